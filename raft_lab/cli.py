@@ -205,7 +205,7 @@ def _assign(options: argparse.Namespace) -> None:
     from raft_lab.course.grading.assign import assign
 
     lessons = checkout_lessons() or _PACKAGE / "_lessons"
-    made = assign(lessons, options.out, options.lessons, options.seed, not options.no_instructors_page)
+    made = assign(lessons, options.out, options.lessons, options.seed, say=say)
     count = sum(path.is_relative_to(options.out / "source") for path in made)
     chosen = ("--lessons", ",".join(options.lessons)) if options.lessons else ()
     seed = ("--seed", options.seed) if options.seed else ()

@@ -73,13 +73,50 @@ def test_assign_says_what_is_wrong_and_writes_nothing(tmp_path, capsys, more, sa
     assert [path.name for path in tmp_path.iterdir()] == ["file"]
 
 
-def test_assign_does_not_write_over_what_is_there(tmp_path, capsys):
-    assert main(["assign", str(tmp_path), "--lessons", "01"]) == 0
-    path = tmp_path / "students" / "01-leader-election.ipynb"
-    path.write_text("mine")
-    assert main(["assign", str(tmp_path), "--lessons", "01"]) == 1
-    assert "already exists; choose another folder" in capsys.readouterr().err
-    assert path.read_text() == "mine"
+def contents(folder):
+    return {path.relative_to(folder): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+def test_two_homeworks_one_after_the_other_give_the_same_folder_as_both_at_once(tmp_path, capsys):
+    for lesson in ("01", "02", "01"):
+        assert main(["assign", str(tmp_path / "term"), "--lessons", lesson, "--seed", "7"]) == 0
+    assert "kept" not in capsys.readouterr().out
+    assert main(["assign", str(tmp_path / "both"), "--lessons", "01,02", "--seed", "7"]) == 0
+    assert contents(tmp_path / "term") == contents(tmp_path / "both")
+
+
+@pytest.mark.parametrize(
+    "name",
+    ["students/01-leader-election.ipynb", "students/glossary.md", "source/01-leader-election/01-leader-election.ipynb"],
+)
+def test_an_edited_file_is_kept_and_named_and_the_next_lesson_is_added(tmp_path, capsys, name):
+    assert main(["assign", str(tmp_path), "--lessons", "01", "--seed", "7"]) == 0
+    path = tmp_path / name
+    edited = path.read_bytes().replace(b"leader", b"boss")
+    path.write_bytes(edited)
+    assert main(["assign", str(tmp_path), "--lessons", "01,02", "--seed", "7"]) == 0
+    assert f"were kept as they are: {path}. To get a new copy" in capsys.readouterr().out
+    assert path.read_bytes() == edited
+    assert (tmp_path / "students" / "02-log-replication.ipynb").is_file()
+
+
+@pytest.mark.parametrize(("first", "second"), [("7", "8"), ("7", "0"), ("0", "7")])
+def test_a_lesson_is_not_assigned_again_with_another_seed(tmp_path, capsys, first, second):
+    assert main(["assign", str(tmp_path), "--lessons", "02", "--seed", first]) == 0
+    before = contents(tmp_path)
+    assert main(["assign", str(tmp_path), "--lessons", "01,02", "--seed", second]) == 1
+    assert f"was made with the seed {first}, not {second}. To keep it, use --seed {first}." in capsys.readouterr().err
+    assert contents(tmp_path) == before
+    assert main(["assign", str(tmp_path), "--lessons", "01", "--seed", second]) == 0
+
+
+@pytest.mark.parametrize("lesson", sorted({task.lesson[:2] for task in GRADED.values()}))
+def test_a_single_lesson_comes_with_all_pages_that_links_lead_to(tmp_path, lesson):
+    assert main(["assign", str(tmp_path), "--lessons", lesson]) == 0
+    students = tmp_path / "students"
+    texts = [path.read_text(encoding="utf-8") for path in students.glob("*.*")]
+    links = {link for text in texts for link in re.findall(r"\]\(([^):#]+)[#)]", text)}
+    assert [link for link in links if not link.endswith(".ipynb") and not (students / link).is_file()] == []
 
 
 @pytest.fixture
@@ -118,10 +155,18 @@ def test_grade_knows_its_lessons(empty_handed, tmp_path, capsys):
     assert not out.exists()
 
 
-def test_the_instructor_decides_whether_students_get_the_page_that_names_the_solutions(tmp_path):
-    assert main(["assign", str(tmp_path / "open")]) == 0
-    assert (tmp_path / "open" / "students" / "for-instructors.md").is_file()
-    assert main(["assign", str(tmp_path / "closed"), "--no-instructors-page"]) == 0
-    students = tmp_path / "closed" / "students"
-    assert len([*students.iterdir()]) == len([*(tmp_path / "open" / "students").iterdir()]) - 1
+@pytest.mark.parametrize("flags", [[], ["--no-instructors-page"]], ids=["by default", "with the flag"])
+def test_students_get_neither_the_page_for_instructors_nor_a_link_to_it(tmp_path, flags):
+    assert main(["assign", str(tmp_path), *flags]) == 0
+    students = tmp_path / "students"
+    assert not (students / "for-instructors.md").exists()
     assert not any("for-instructors" in path.read_text(encoding="utf-8") for path in students.glob("*.*"))
+
+
+def test_a_page_for_instructors_from_an_earlier_version_is_pointed_out(tmp_path, capsys):
+    page = tmp_path / "students" / "for-instructors.md"
+    page.parent.mkdir()
+    page.write_text("## Exam questions")
+    assert main(["assign", str(tmp_path), "--lessons", "02"]) == 0
+    assert f"Remove {page} before you hand out the folder." in capsys.readouterr().out
+    assert page.is_file()

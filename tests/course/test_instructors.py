@@ -51,12 +51,22 @@ def test_a_lesson_fits_into_sittings_and_has_notes_for_the_lecture(path: Path) -
 
 
 def test_the_run_of_each_exam_question_proves_its_answer() -> None:
-    exam = PAGES[0].read_text(encoding="utf-8").partition("## Exam questions\n")[2]
+    exam = (ROOT / "instructors" / "exam-questions.md").read_text(encoding="utf-8")
     runs = re.findall(r"(?s)```python\n(.*?)```", exam)
-    assert len(runs) == exam.count("### ") > 0
+    assert len(runs) == exam.count("\n## ") == len(LESSONS)
     for code in runs:
         assert "assert " in code
         exec(code, {})
+
+
+def test_no_file_that_is_copied_to_students_has_an_answer_to_an_exam_question() -> None:
+    """The students' copies, the site and the wheel are all made from these two folders."""
+    exam = (ROOT / "instructors" / "exam-questions.md").read_text(encoding="utf-8")
+    answers = [answer[:60].encode() for answer in re.findall(r"</summary>\s+(.+)", exam)]
+    assert len(answers) == len(LESSONS)
+    for path in [*(ROOT / "lessons").rglob("*"), *(ROOT / "raft_lab").rglob("*")]:
+        content = path.read_bytes() if path.is_file() else b""
+        assert [answer for answer in answers if answer in content] == [], path
 
 
 def test_the_first_page_leads_to_it() -> None:

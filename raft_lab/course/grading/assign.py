@@ -11,7 +11,7 @@ comment in front of the solution.
 import copy
 import json
 import re
-from collections.abc import Collection
+from collections.abc import Callable, Collection, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -22,6 +22,10 @@ from raft_lab.sim.saved.files import refuse_unwritable, write_whole
 
 BEGIN, END = "# YOUR CODE", "# END OF YOUR CODE"  # the marks in an answer's cell, between which students write
 LINK = re.compile(r"(Teaching a course\? See|Instructors can) \[[\w ]+\]\(for-instructors\.md[^)]*\)[\w ]*\.")
+INSTRUCTORS_PAGE = "for-instructors.md"
+_REFERENCE_PAGES = ("glossary.md", "figure-2.md")  # students get these with every lesson
+_LINKED_PAGE = re.compile(r"\]\(([\w-]+\.md|skeletons/[\w.-]+)[#)]")
+_HIDDEN_SEED = re.compile(r'# BEGIN HIDDEN TESTS\\n[\s",]*seed = (\d+)')  # as `_seeded` writes it, in JSON
 CONFIG = """\
 # Made by `raft-lab assign`. See https://nbgrader.readthedocs.io
 c = get_config()
@@ -30,39 +34,116 @@ c.ExecutePreprocessor.timeout = 300  # seconds per cell; the slowest lesson need
 """
 
 
-def assign(lessons: Path, out: Path, wanted: Collection[str] = (), seed: int = 0, page: bool = True) -> list[Path]:
-    """Write students' and instructors' copies of the `lessons` into `out`, and return the notebooks that were written.
+def assign(
+    lessons: Path,
+    out: Path,
+    wanted: Collection[str] = (),
+    seed: int = 0,
+    page: bool = False,
+    *,
+    say: Callable[[str], object] = lambda _: None,
+) -> list[Path]:
+    """Write the students' and the instructors' copies of lessons into a course folder.
 
-    `wanted` has numbers ("01") or names. If it is empty, students get all lessons, even those without exercises.
-    `seed` chooses the random runs of the checks in the instructors' copies; students' copies use 0. With `page`,
-    students also get the page for instructors, which says where the solutions are. No file is overwritten.
+    Only missing files are written. So one folder can serve for a whole term, no edit is ever lost, and repeating an
+    interrupted call completes it.
+
+        assign(Path("lessons"), Path("course"), ["01"], seed=20260901)
+
+    Args:
+        lessons: the folder with the lessons.
+        out: the course folder, which may contain earlier assignments.
+        wanted: numbers ("01") or names. If it is empty, students get all lessons, even those without exercises.
+        seed: chooses the random runs of the checks in the instructors' copies. Students' copies use 0.
+        page: whether students also get the page for instructors, which says where the solutions are.
+        say: is called with each remark about files that were there already.
+
+    Returns:
+        All files of the assignment, including those that were there already.
+
+    Raises:
+        RaftLabError: a lesson is unknown, or is in `out` with another seed, or `out` cannot be written.
     """
     if seed < 0:
         raise RaftLabError("the seed must not be negative")
     refuse_unwritable(out, folder=True)
-    made: dict[Path, str] = {}
-    for name in chosen(wanted):
-        path = lessons / f"{name}.ipynb"
-        try:
-            notebook = json.loads(path.read_text(encoding="utf-8"))
-        except (OSError, ValueError) as error:
-            raise RaftLabError(f"the lesson {path} cannot be read: {error}") from None
-        made[out / "students" / path.name] = _text(notebook)
-        made[out / "source" / name / path.name] = _text(for_instructors(notebook, name, seed))
-    others = ("glossary.md", "figure-2.md") if wanted else ("*.ipynb", "*.md", "skeletons/*.*")  # without exercises
-    for path in sorted(path for pattern in others for path in lessons.glob(pattern)):
-        made.setdefault(out / "students" / path.relative_to(lessons), path.read_text(encoding="utf-8"))
-    if not page:
-        made.pop(out / "students" / "for-instructors.md", None)
-        made = {path: LINK.sub("", text) for path, text in made.items()}
-    if there := sorted(str(path) for path in made if path.exists()):
-        raise RaftLabError(f"{there[0]} already exists; choose another folder, or move it away")
-    for path, text in made.items():
-        path.parent.mkdir(parents=True, exist_ok=True)
-        write_whole(path, text)
-    if not (out / "nbgrader_config.py").exists():
-        write_whole(out / "nbgrader_config.py", CONFIG)
+    names = chosen(wanted)
+    first = [f"{name}.ipynb" for name in names] if wanted else [path.name for path in _documents(lessons)]
+    copies = _for_students(lessons, first, page)
+    made = {out / "students" / name: text for name, text in copies.items()}
+    for name in names:
+        source = out / "source" / name / f"{name}.ipynb"
+        _refuse_another_seed(source, seed)
+        made[source] = _text(for_instructors(_notebook(lessons / source.name), name, seed))
+    for path in made:
+        if not path.exists():
+            refuse_unwritable(path)
+
+    kept = [str(path) for path, text in made.items() if path.exists() and _present_text(path) != text]
+    for path, text in {**made, out / "nbgrader_config.py": CONFIG}.items():
+        if not path.exists():
+            path.parent.mkdir(parents=True, exist_ok=True)
+            write_whole(path, text)
+    if kept:
+        say(
+            f"These files differ from raft_lab's and were kept as they are: {', '.join(kept)}. "
+            "To get a new copy of one, move it away and run this command again."
+        )
+    old_page = out / "students" / INSTRUCTORS_PAGE
+    if not page and old_page.exists():
+        say(f"Remove {old_page} before you hand out the folder. It may contain the answers to the exam questions.")
     return list(made)
+
+
+def _documents(lessons: Path) -> list[Path]:
+    """Return all notebooks and pages, except the one for instructors."""
+    found = [*lessons.glob("*.ipynb"), *lessons.glob("*.md")]
+    return sorted(path for path in found if path.name != INSTRUCTORS_PAGE)
+
+
+def _for_students(lessons: Path, names: Sequence[str], page: bool) -> dict[str, str]:
+    """Return the texts of these files by name, and those of all pages and skeletons that their links lead to."""
+    waiting = [*names, *_REFERENCE_PAGES]
+    if page:
+        waiting.append(INSTRUCTORS_PAGE)
+    copies: dict[str, str] = {}
+    while waiting:
+        name = waiting.pop(0)
+        if name in copies:
+            continue
+        path = lessons / name
+        text = _text(_notebook(path)) if path.suffix == ".ipynb" else path.read_text(encoding="utf-8")
+        copies[name] = text if page else LINK.sub("", text)
+        linked = _LINKED_PAGE.findall(copies[name])
+        waiting += [target for target in linked if target != INSTRUCTORS_PAGE and (lessons / target).is_file()]
+    return copies
+
+
+def _notebook(path: Path) -> dict[str, Any]:
+    """Read a lesson."""
+    try:
+        notebook: dict[str, Any] = json.loads(path.read_text(encoding="utf-8"))
+    except (OSError, ValueError) as error:
+        raise RaftLabError(f"the lesson {path} cannot be read: {error}") from None
+    return notebook
+
+
+def _present_text(path: Path) -> str:
+    """Return the text of a file in the course folder, whichever line ends Git or an editor gave it."""
+    return path.read_text(encoding="utf-8-sig", errors="replace")
+
+
+def _refuse_another_seed(source: Path, seed: int) -> None:
+    """Check that an instructor's copy from an earlier call has this seed, so that both graders use the same one."""
+    if not source.exists():
+        return
+    found = _HIDDEN_SEED.search(_present_text(source))
+    earlier = int(found[1]) if found else 0
+    if earlier != seed:
+        raise RaftLabError(
+            f"{source} was made with the seed {earlier}, not {seed}. To keep it, use --seed {earlier}. "
+            "To change the seed, move that file away first"
+        )
 
 
 def chosen(wanted: Collection[str]) -> list[str]:
