@@ -26,6 +26,7 @@ from raft_lab.raft.clients import ANSWERED
 from raft_lab.raft.messages import Message, PreVote, PreVoteReply
 from raft_lab.raft.state import Answer, Applied, Candidate, Disk, Follower, Leader, PreCandidate, ReadDone, State
 from raft_lab.sim.actions import Action, Crash, Read, Restart
+from raft_lab.sim.questions import takes_arguments, why_no_answer
 from raft_lab.sim.world import Behaviour, Ghosts, World
 
 Reasons = Iterator[str]
@@ -60,7 +61,18 @@ class Change(Value):
     answers: tuple[Answer, ...] = ()
 
 
-INVARIANTS: list[Invariant] = []
+class Invariants(list[Invariant]):
+    """A list of invariants, from which you can also remove one by its name."""
+
+    def remove(self, value: Invariant | str, /) -> None:
+        """Remove an invariant, or the one with this name. If it is not in the list, raise a `ValueError`."""
+        found = [known for known in self if value in (known, known.name)]
+        if not found:
+            raise ValueError(f"there is no invariant called {getattr(value, 'name', value)!r}; INVARIANTS lists them")
+        super().remove(found[0])
+
+
+INVARIANTS = Invariants()
 
 
 def invariant(name: str, holds: Callable[[World], Any]) -> Invariant:
@@ -69,10 +81,12 @@ def invariant(name: str, holds: Callable[[World], Any]) -> Invariant:
         invariant("Few Terms", lambda world: all(state.current_term < 4 for state in world.servers.values()))
 
     It replaces your earlier invariant of the same name; the name of one of Raft's raises a `ValueError`. To remove it,
-    use `INVARIANTS.remove`.
+    use `INVARIANTS.remove("Few Terms")`.
     """
     if not (isinstance(name, str) and callable(holds)):
         raise TypeError(f'an invariant needs a name and a function, like invariant("…", lambda world: …), not {name!r}')
+    if not takes_arguments(holds, 1):
+        raise TypeError(f"the function of an invariant takes one argument: invariant({name!r}, lambda world: …)")
     before = next((known for known in INVARIANTS if known.name == name), None)
     if before is not None and before.scope != "world":
         raise ValueError(f"Raft itself has an invariant called {name!r}: choose another name")
@@ -85,10 +99,22 @@ def _own(name: str, holds: Callable[[World], Any], world: World) -> str | None:
     try:
         said = holds(world)
     except Exception as error:
-        raise RaftLabError(f"the invariant {name!r} failed: {type(error).__name__}: {error}") from error
-    if isinstance(said, str | Iterator):
-        raise RaftLabError(f"the invariant {name!r} returned {said!r:.60} instead of True or False")
+        raise _unusable(name, f"failed: {type(error).__name__}: {error}") from error
+    if isinstance(said, str):
+        raise _unusable(name, f"returned {said!r:.60} instead of True or False")
+    if why := why_no_answer(said):
+        raise _unusable(name, why)
+    if said is None:
+        return 'it returned None, which counts as false. Did you forget "return"?'
     return None if said else "it is false after this action."
+
+
+def _unusable(name: str, why: str) -> RaftLabError:
+    """Return the error for a user's invariant that gives no answer. It stops every cluster, so say how to go on."""
+    return RaftLabError(
+        f"the invariant {name!r} {why}\nEvery cluster checks this invariant, so define it again "
+        f"under the same name, or remove it: from raft_lab import INVARIANTS; INVARIANTS.remove({name!r})"
+    )
 
 
 def _invariant(

@@ -1,6 +1,7 @@
 """Try lease settings: how long can two pods work at the same time if the leader is paused at the worst moment?"""
 
 from contextlib import suppress
+from numbers import Real
 from typing import Any
 
 from raft_lab.kube import scenarios
@@ -37,7 +38,7 @@ def lease_trial(
     for name, seconds in {"lease_duration": lease_duration, "pause": pause}.items():
         if not 0 <= to_us(seconds) <= LONGEST_S * 1_000_000:
             raise ValueError(f"{name} is a number of seconds up to {LONGEST_S}, not {seconds!r}")
-    if not 0.01 <= clock <= 100:
+    if not (isinstance(clock, Real) and 0.01 <= clock <= 100):
         raise ValueError(f"clock is a number from 0.01 to 100, not {clock!r}")
     slow = max(1, lease_duration / 15)  # servers and pods do as much in a long trial as in a short one
     timing = Timing(heartbeat_us=round(250_000 * slow), election_timeout_us=(round(1e6 * slow), round(2e6 * slow)))

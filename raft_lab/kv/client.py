@@ -6,8 +6,10 @@ store = KV.connect("127.0.0.1:2379")       # runs in real time
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+import weakref
+from collections.abc import Generator, Iterable, Iterator
 from contextlib import contextmanager, suppress
+from functools import cached_property, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
@@ -15,10 +17,12 @@ from raft_lab.kv.clients import concurrency
 from raft_lab.kv.clients.process import Program, one_request
 from raft_lab.kv.clients.watch import BaseWatch
 from raft_lab.kv.connection import ClusterConnection
+from raft_lab.kv.lock import Lock, warn_of_forgotten
 from raft_lab.kv.protocol import requests as etcd
 from raft_lab.kv.server import KVServer
 from raft_lab.kv.store.transactions import check_request
-from raft_lab.raft import RaftLabError, base
+from raft_lab.raft import RaftLabError, Value, base
+from raft_lab.raft.slips import warns_on_instances
 from raft_lab.sim import ActionRefused, Cluster
 
 if TYPE_CHECKING:
@@ -52,6 +56,7 @@ class KV:
             cluster.world.server(member)
         self.connection = ClusterConnection(cluster, name, member)
 
+    @warns_on_instances
     @classmethod
     def connect(
         cls,
@@ -90,13 +95,22 @@ class KV:
 
     def ask(self, request: Any) -> Any:
         """Send any request, such as `Range(b"x", limit=3)`, and return its response."""
-        is_operation = isinstance(request, etcd.Range | etcd.Put | etcd.DeleteRange | etcd.Txn)
-        if is_operation and isinstance(self.connection, ClusterConnection):
+        if not isinstance(request, Value | BaseWatch):
+            raise TypeError(f'ask takes a request such as Range("x") or Put("x", "1"), not {request!r:.100}')
+        if isinstance(request, etcd.Put | etcd.DeleteRange | etcd.Txn):
+            warn_of_forgotten(self._locks)
+        is_simulated = isinstance(self.connection, ClusterConnection)
+        if is_simulated and isinstance(request, etcd.Range | etcd.Put | etcd.DeleteRange | etcd.Txn):
             check_request(request)  # etcd also checks requests before they enter its log
         return self.run(one_request(request))
 
     def run(self, program: Program) -> Any:
         """Run a program to its end as this client, and return its result; see `raft_lab.kv.clients.process`."""
+        if not isinstance(program, Generator):
+            raise TypeError(
+                f"run takes a program, which is what a function with yield returns, not {program!r:.100}. "
+                "To let time pass, use store.wait(seconds)"
+            )
         return self.connection.run(program)
 
     # Keys
@@ -148,6 +162,8 @@ class KV:
             bounds: `min_mod_revision`, `max_mod_revision`, `min_create_revision` and `max_create_revision` leave out
                 keys that were last written, or created, before or after these revisions.
         """
+        if unknown := [name for name in bounds if name not in etcd.Range.__dataclass_fields__]:
+            raise TypeError(f"get has no option {unknown[0]!r}; help(store.get) lists its options")
         first, end = _span(key, range_end, prefix, from_key)
         ordered, by = _choice(etcd.SortOrder, order), _choice(etcd.SortTarget, sort_by)
         request = etcd.Range(first, end, limit, revision, ordered, by, serializable, keys_only, count_only, **bounds)
@@ -211,13 +227,27 @@ class KV:
         response = self.ask(etcd.LeaseGrant(ttl, id))
         return Lease(self, response.id, response.ttl)
 
-    @contextmanager
-    def lock(self, name: str | bytes, lease: Lease | None = None, *, ttl: int = 10) -> Iterator[concurrency.Turn]:
+    def lock(self, name: str | bytes, lease: Lease | None = None, *, ttl: int = 10) -> Lock:
         """Hold a lock inside a `with`. Without a lease, a new one is created and kept alive until the end.
+
+            with store.lock("door") as turn:
+                store.put("room", "mine")
 
         The holder can lose this lock without noticing. To be safe, the protected resource must check `turn.revision`,
         which grows from holder to holder, and refuse earlier holders.
         """
+        _check_lease(lease)
+        lock = Lock(name, partial(self._holding, name, lease, ttl))
+        self._locks.add(lock)
+        return lock
+
+    @cached_property
+    def _locks(self) -> weakref.WeakSet[Lock]:
+        """The locks of this client that the user's code still refers to."""
+        return weakref.WeakSet()
+
+    @contextmanager
+    def _holding(self, name: str | bytes, lease: Lease | None, ttl: int) -> Iterator[concurrency.Turn]:
         mine = lease or self.lease(ttl).keep_alive()
         try:
             turn = _take_turn(self, name, mine)
@@ -233,6 +263,7 @@ class KV:
 
     def election(self, name: str | bytes, lease: Lease | None = None, *, ttl: int = 60) -> Election:
         """Take part in an election. Without a lease, a new one is created and kept alive."""
+        _check_lease(lease)
         return Election(self, name, lease or self.lease(ttl).keep_alive())
 
     # The cluster
@@ -348,12 +379,24 @@ class Election:
         """Return the current leader's key and value, or None."""
         return cast(etcd.KeyValue | None, self._store.run(concurrency.leader(self.name)))
 
+    def __repr__(self) -> str:
+        if self.turn is None:
+            return f"<election {self.name!r}: this client is not a candidate until it calls campaign(value)>"
+        return f"<election {self.name!r}: this client won it at revision {self.turn.revision}>"
+
+
+def _check_lease(lease: object) -> None:
+    if lease and not isinstance(lease, Lease):
+        raise TypeError(f"the lease is what store.lease(10) returns, not {lease!r:.100}. For a duration, write ttl=10")
+
 
 def _several(given: Any) -> tuple[Any, ...]:
     return tuple(given) if isinstance(given, Iterable) else (given,)
 
 
 def _span(key: str | bytes, range_end: str | bytes, prefix: bool, from_key: bool) -> tuple[bytes, bytes]:
+    if isinstance(prefix, str | bytes) or isinstance(from_key, str | bytes):
+        raise TypeError('prefix and from_key are True or False, and the key comes first: get("/pods/", prefix=True)')
     if bool(range_end) + prefix + from_key > 1:
         raise ValueError("a range ends at range_end, with a prefix, or nowhere (from_key): give one of them")
     return etcd.range_of(key, range_end, prefix, from_key)

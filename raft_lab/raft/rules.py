@@ -94,6 +94,8 @@ _BY_NAME = {rule.name: rule for rule in RULES}
 
 def rule(name: str) -> Rule:
     """Return the rule with this name. If there is none, raise a `RaftLabError`."""
+    if not isinstance(name, str):
+        raise RaftLabError(f"give each rule by its name, such as 'pre-vote', not as {name!r:.100}")
     if name not in _BY_NAME:
         raise RaftLabError(f"there is no rule {name!r}; the rules are: {', '.join(_BY_NAME)}")
     return _BY_NAME[name]

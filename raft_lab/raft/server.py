@@ -70,6 +70,7 @@ class Server(Clients):
         sign(cls, depth=2)  # records which module defines the class, so that `is_ours` can tell
         if not is_ours(cls):
             higher("check.handlers.step:check_declaration")(cls)
+            higher("check.handlers.overrides:refuse_suspended")(cls)
         super().__init_subclass__()
 
     @classmethod

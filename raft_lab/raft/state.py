@@ -7,6 +7,7 @@ from raft_lab.raft.log import Command, Log
 from raft_lab.raft.machine import Machine
 from raft_lab.raft.membership import Configuration
 from raft_lab.raft.messages import Message
+from raft_lab.raft.slips import warn_if_compared
 from raft_lab.raft.values import NEVER, FrozenMap, Value
 
 
@@ -90,6 +91,18 @@ class Leader(Value):
 
 
 Role: TypeAlias = Follower | PreCandidate | Candidate | Leader
+
+
+def _role_advice(other: object) -> str:
+    """Explain `role == "leader"` and `role == Leader`, which are never true. Return '' for other comparisons."""
+    for role in (Follower, PreCandidate, Candidate, Leader):
+        if other is role or (isinstance(other, str) and other.lower() == role.__name__.lower()):
+            return f"A role never equals a name or a class. Write isinstance(….role, {role.__name__}) instead."
+    return ""
+
+
+for _role in (Follower, PreCandidate, Candidate, Leader):
+    warn_if_compared(_role, _role_advice)
 
 
 class Disk(Value):

@@ -28,6 +28,11 @@ def switched(server: type[Server], *, off: Collection[str] = (), on: Collection[
 
     Raise a `RaftLabError` if there is no such rule, or it is optional and in `off`, or not optional and in `on`.
     """
+    if not (isinstance(server, type) and issubclass(server, Server)):
+        raise RaftLabError(
+            f"rules are switched on a class, as in without(Server, 'durable vote'), not on {server!r:.100}. "
+            "For a running cluster, use cluster.switch('durable vote', on=False)"
+        )
     for name in (*off, *on):
         if rule(name).optional != (name in on):
             default = "off unless you ask for it" if rule(name).optional else "on unless you turn it off"

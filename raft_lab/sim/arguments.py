@@ -1,33 +1,56 @@
 """Checks for the arguments that users pass to a cluster, which turn them into the engine's values."""
 
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import combinations
+from numbers import Integral, Real
 from typing import Any
 
 from raft_lab.authorship import is_all_ours
-from raft_lab.late import SERVERS
+from raft_lab.late import SERVERS, higher
 from raft_lab.raft import Command, Configuration, Entry, FrozenMap, Log, Machine, Noop, Server, Snapshot, base
+from raft_lab.raft.slips import warn
 from raft_lab.sim.actions.requests import MOST_SERVERS, can_be_written, misnamed
 from raft_lab.sim.errors import ActionRefused, UnknownName
-from raft_lab.sim.schedule import Schedule
+from raft_lab.sim.schedule import Schedule, Timing
 from raft_lab.sim.world import Behaviour, Ghosts, World, behaviour_name
 
 EntryLike = Entry | tuple[int, Any]  # an entry in `Cluster(logs=…)`
 
 
+def shown(value: object) -> str:
+    """Return a wrong argument as an error message shows it: shortened if it is long."""
+    text = repr(value)
+    return text if len(text) <= 100 else f"{text[:99]}…"
+
+
+def plain_number(value: Any) -> Any:
+    """Return a number of numpy, as pandas' tables contain them, as Python's own. Return other values as they are."""
+    if isinstance(value, bool):
+        return value
+    if isinstance(value, Integral):
+        return int(value)
+    return float(value) if isinstance(value, Real) else value
+
+
+def _listed(text: str) -> tuple[str, ...]:
+    """Return the names in a text such as "S1, S2"."""
+    return tuple(name.strip() for name in text.split(",") if name.strip()) if "," in text else (text,)
+
+
 def rule_names(names: Iterable[str]) -> tuple[str, ...]:
-    """Return the names of rules as a tuple. A single name may be given as text."""
+    """Return the names of rules as a tuple. They may be given as one text, with commas between them."""
     if isinstance(names, str):
-        return (names,)
+        return _listed(names)
     if not _are_names(names):
         raise ValueError(f"give rules by name, such as ['pre-vote'], not {names!r}")
     return tuple(names)
 
 
-def server_set(names: Iterable[str]) -> frozenset[str]:
-    """Return the names of servers as a set. A single name may be given as text."""
+def server_set(names: Iterable[str], existing: Iterable[str] = ()) -> frozenset[str]:
+    """Return the names of servers as a set. A text is one of the `existing` names, or names with commas between."""
     if isinstance(names, str):
-        return frozenset([names])
+        return frozenset([names] if names in existing else _listed(names))
     if not _are_names(names):
         raise ActionRefused(f"give servers by name, such as {{'S1', 'S2'}}, not {names!r}")
     return frozenset(names)
@@ -39,6 +62,7 @@ def _are_names(names: Any) -> bool:
 
 def step_count(count: int) -> int:
     """Return `count`, if it is a number of steps."""
+    count = plain_number(count)
     if not isinstance(count, int) or isinstance(count, bool) or count < 1:
         raise ActionRefused(f"the number of steps must be a whole number above 0, not {count!r}")
     return count
@@ -46,6 +70,7 @@ def step_count(count: int) -> int:
 
 def microseconds(ms: float, method: str) -> int:
     """Return a number of milliseconds, which a user gave to `method`, in microseconds."""
+    ms = plain_number(ms)
     if not (isinstance(ms, int | float) and not isinstance(ms, bool) and 0 < ms < 1e9):
         raise ActionRefused(f"{method} takes a number of milliseconds above 0, not {ms!r}")
     return round(ms * 1000)
@@ -67,12 +92,24 @@ def saved_name(server: Behaviour) -> str:
 
 
 def server_names(servers: int | Iterable[str]) -> tuple[str, ...]:
-    """Return the names of the servers: S1, S2, … for a number, or the names that were given."""
+    """Return the names of the servers: S1, S2, … for a number, or the names that were given.
+
+    A text is read as a number ("3"), or as names with commas between them ("S1, S2, S3").
+    """
+    servers = plain_number(servers)
+    if isinstance(servers, str) and re.fullmatch(r"\s*[-+]?\d{1,9}\s*", servers):
+        servers = int(servers)
     if isinstance(servers, int):
         if isinstance(servers, bool) or not 1 <= servers <= MOST_SERVERS:
             raise ValueError(f"a cluster has 1 to {MOST_SERVERS} servers, not {servers}")
         return tuple(f"S{number}" for number in range(1, servers + 1))
-    names = (servers,) if isinstance(servers, str) else tuple(servers) if isinstance(servers, Iterable) else ()
+    names: tuple[str, ...] = ()
+    if isinstance(servers, str):
+        names = _listed(servers)
+    elif isinstance(servers, set | frozenset):
+        names = tuple(sorted(servers, key=str))  # a set has another order in every process, and the run would differ
+    elif isinstance(servers, Iterable):
+        names = tuple(servers)
     if not names or not all(isinstance(name, str) for name in names) or len(set(names)) != len(names):
         raise ValueError("servers must be a number or a list of different names such as ['S1', 'S2', 'S3']")
     if len(names) > MOST_SERVERS:
@@ -80,11 +117,55 @@ def server_names(servers: int | Iterable[str]) -> tuple[str, ...]:
     for name in names:
         if wrong := misnamed(name):
             raise ValueError(wrong)
+    if isinstance(servers, str) and len(names) == 1:
+        warn(
+            f"This cluster has only one server, which is called {servers!r}. For several servers, write Cluster(3) or "
+            f"Cluster(['S1', 'S2', 'S3']). If you do want one, write Cluster([{servers!r}])."
+        )
     return names
+
+
+def check_handlers(server: type[Server]) -> None:
+    """Check that the methods of a user's class really replace Raft's; see `check/handlers/overrides.py`."""
+    if not is_all_ours(server):  # type: ignore[arg-type]
+        higher("check.handlers.overrides:check_overrides")(server)
+
+
+def check_timing(timing: Timing, names: Sequence[str]) -> None:
+    """Warn about settings that are allowed, but probably not meant for a cluster of these servers."""
+    for setting, chosen in (("speeds", timing.speeds), ("regions", timing.regions)):
+        if unknown := [name for name in chosen if name not in names]:
+            warn(
+                f"Timing({setting}=…) names {unknown[0]!r}, but the servers are {', '.join(names)}. "
+                "This has no effect unless you add a server of that name later."
+            )
+    if timing.heartbeat_us * 10 < timing.latency_us[0] and timing.heartbeat_us < 1000:
+        warn(
+            f"heartbeat_us={timing.heartbeat_us} is in microseconds, so the leader will flood the network. "
+            f"For {timing.heartbeat_us} ms, write heartbeat_us={timing.heartbeat_us * 1000:_}."
+        )
+
+
+def check_command(op: Any, server: Any) -> None:
+    """Warn about a text that begins like a command of the standard state machine, but is none.
+
+    Other texts are fine: lessons use words such as "first" to tell entries apart.
+    """
+    if not isinstance(op, str) or getattr(server, "apply", None) is not Server.apply or hasattr(server, "runner"):
+        return
+    match op.split(maxsplit=2):
+        case ["set" | "add", _, _] | ["get", _]:
+            pass
+        case [verb, _, *_] if verb.lower() in ("set", "add", "get", "put"):
+            warn(
+                f"The servers will replicate {shown(op)}, but it does nothing to their data. "
+                "The commands are 'set KEY VALUE', 'add KEY VALUE' and 'get KEY'."
+            )
 
 
 def first_world(names: tuple[str, ...], server: type[Server], logs: Mapping[str, Sequence[EntryLike]]) -> World:
     """Return the world in which a cluster with these servers and logs starts."""
+    check_handlers(server)
     if not (isinstance(logs, Mapping) and all(isinstance(log, Sequence) for log in logs.values())):
         raise ValueError(f"logs must map servers to lists of (term, command) pairs, not {logs!r}")
     if unknown := [name for name in logs if name not in names]:

@@ -171,6 +171,8 @@ class World(Value):
         except (KeyError, TypeError):
             if name is None and not any(state.is_leader for state in self.servers.values()):
                 raise UnknownName("there is no leader now; call cluster.run_until(leader=True) first") from None
+            if isinstance(name, State):
+                raise UnknownName(f"give the server's name, {name.id!r}, instead of its state") from None
             raise UnknownName(f"there is no server {name!r}; the servers are {', '.join(self.servers)}") from None
 
     def role(self, name: str) -> str:

@@ -90,11 +90,17 @@ def test_a_large_cluster_is_explored_at_once():
 
 class Yielding(Server):
     def on_request_vote(self, m):
+        return self.replies(m)
+
+    def replies(self, m):
         yield m
 
 
 class Waiting(Server):
-    async def on_request_vote(self, m):
+    def on_request_vote(self, m):
+        return self.decide(m)
+
+    async def decide(self, m):
         pass
 
 

@@ -370,7 +370,7 @@ def test_a_file_that_is_not_there_is_said(tmp_path):
     with pytest.raises(HistoryError, match="there is no file"):
         History.load(tmp_path / "nothing")
     (tmp_path / "picture").write_bytes(b"\x89PNG\xff")
-    with pytest.raises(HistoryError, match="not text in UTF-8"):
+    with pytest.raises(HistoryError, match="it is a picture, not text"):
         History.load(tmp_path / "picture")
     with pytest.raises(HistoryError, match="cannot be read: it is a folder"):
         History.load(tmp_path)
@@ -381,3 +381,13 @@ def test_an_operation_is_made_of_values():
         Operation("c1", "write", "x", [1])
     with pytest.raises(HistoryError, match="returns before it is called"):
         Operation("c1", "read", "x", None, 3, 2)
+
+
+def test_slips_in_a_history_that_was_written_by_hand_are_explained():
+    with pytest.raises(HistoryError, match="a History takes a list of operations"):
+        History([("alice", "write", 1)])
+    with pytest.raises(HistoryError, match="must be called and return at numbers"):
+        Operation("alice", "write", "x", 1, called="10", returned="20")
+    never_returned = History((Operation("alice", "write", "x", 1), Operation("bob", "read", "x", result=2)))
+    with pytest.warns(UserWarning, match="No operation in this history has returned"):
+        check_linearizable(never_returned)

@@ -77,3 +77,37 @@ def test_one_that_returns_no_truth_value_is_refused():
         invariant("Mine", holds)
         with pytest.raises(RaftLabError, match=r"'Mine' returned .* instead of True or False"):
             explore(Cluster(3))
+
+
+def test_one_that_fails_says_how_to_remove_it():
+    invariant("Broken", lambda world: world.leader)
+    with pytest.raises(RaftLabError, match=r"INVARIANTS\.remove\('Broken'\)") as caught:
+        Cluster(3).step()
+    exec(str(caught.value).rpartition("remove it: ")[2], {})
+    assert Cluster(3).step().violations == ()
+
+
+def test_one_without_an_argument_is_not_added():
+    with pytest.raises(TypeError, match="takes one argument"):
+        invariant("Mine", lambda: True)
+    assert Cluster(3).step().violations == ()
+
+
+def test_a_list_of_answers_does_not_count_as_true():
+    def each_is_leader(world):
+        return [state.is_leader for state in world.servers.values()]
+
+    with pytest.raises(RaftLabError, match=r"until returned \[False, False, False\] instead of True or False"):
+        explore(Cluster(3), until=each_is_leader)
+    invariant("Mine", each_is_leader)
+    with pytest.raises(RaftLabError, match=r"Put all\(…\) or any\(…\) around it"):
+        Cluster(3).step()
+
+
+def test_one_that_returns_nothing_is_asked_about_its_return():
+    invariant("Mine", lambda world: None)
+    assert 'forget "return"' in Cluster(3).step().violations[0].reason
+
+
+def test_a_search_says_that_it_missed_its_goal():
+    assert "None of these runs makes your condition" in str(explore(Cluster(3), until=lambda world: False, depth=2))

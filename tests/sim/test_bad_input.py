@@ -345,10 +345,10 @@ def forged(content, where, value):
 
 
 DAMAGE = {
-    "empty": (lambda text, c: "", "it is not valid JSON"),
+    "empty": (lambda text, c: "", "it is empty"),
     "cut short": (lambda text, c: text[: len(text) // 2], "it is not valid JSON .* was it cut short?"),
     "one byte short": (lambda text, c: text.rstrip()[:-1], "it is not valid JSON"),
-    "prose": (lambda text, c: "Dear diary", "it is not valid JSON"),
+    "prose": (lambda text, c: "Dear diary", "not a run saved by raft_lab"),
     "a list": (lambda text, c: "[1, 2]", "not a run saved by raft_lab"),
     "a number": (lambda text, c: "7", "not a run saved by raft_lab"),
     "another format": (lambda text, c: json.dumps({"format": "notebook"}), "not a run saved by raft_lab"),

@@ -127,3 +127,52 @@ def test_a_string_that_leads_elsewhere_than_when_it_was_shared_opens_and_says_so
     assert not Cluster.from_share(text).differs
     changed = Cluster.from_share(text.replace("seed=1", "seed=2"))
     assert "no longer ends as it did when it was shared" in changed.differs
+
+
+def test_a_line_that_ends_elsewhere_says_so_when_it_is_shown():
+    assert "no longer ends as it did" in repr(Cluster.from_share("raft-lab:1;3;step:2;end=000000"))
+
+
+def short_run() -> Cluster:
+    cluster = Cluster(3, seed=4)
+    cluster.timeout("S2")
+    cluster.deliver("S2", "S1")
+    cluster.step(12)
+    cluster.propose("set x 1", "S2")
+    return cluster
+
+
+def test_every_cut_of_a_puzzles_answer_is_refused():
+    way = short_run().share_way()
+    for length in range(len(way)):
+        with pytest.raises(TraceError, match=r"cut short|does not begin with"):
+            Cluster(3, seed=4).follow_way(way[:length])
+
+
+PASTED = {
+    "quotes": '"{a}{b}"',
+    "single quotes": "'{a}{b}'",
+    "curly quotes": "“{a}{b}”",
+    "backticks": "`{a}{b}`",
+    "a code block": "```text\n{a}\n{b}\n```\nWhat do you think?",
+    "a quoted e-mail": "> {a}\n> {b}\n",
+    "quoted twice": "> > `{a}\n> > {b}`",
+    "wrapped before a >": "{a}\n{b}",
+    "a sentence": "Here is my run: {a}{b}.",
+    "Python": 'run = Cluster.from_share(\n    "{a}"\n    "{b}"\n)',
+}
+
+
+@pytest.mark.parametrize("form", PASTED.values(), ids=PASTED)
+def test_a_line_opens_however_it_was_pasted(form):
+    def pasted(line):
+        middle = line.index(">")
+        return form.format(a=line[:middle], b=line[middle:])
+
+    cluster, follower = short_run(), Cluster(3, seed=4)
+    follower.follow_way(pasted(cluster.share_way()))
+    assert Cluster.from_share(pasted(cluster.share())).world == follower.world == cluster.world
+
+
+def test_one_server_may_be_called_like_a_number():
+    assert Cluster.from_share(Cluster(["3"]).share()).servers == ("3",)

@@ -19,6 +19,7 @@ from raft_lab.check.renaming import symmetries
 from raft_lab.check.violations import broken_by, broken_in, known_names
 from raft_lab.raft import HandlerError, RaftLabError, Server, Value, base
 from raft_lab.sim import Action, Cluster, Violation
+from raft_lab.sim.questions import why_no_answer
 from raft_lab.sim.world import World, behaviour_name
 
 __all__ = ["Bounds", "Counterexample", "Report", "Run", "explore"]
@@ -50,6 +51,7 @@ class Report(Value):
         handler_calls: how many handler calls all these transitions needed.
         bytes_per_state: memory for each state, including remembered steps, measured with `sys.getsizeof`.
         difference: the smallest situation in which the class does something else than Raft, if it was looked for.
+        has_goal: whether the search was given `until`.
     """
 
     states: int
@@ -68,6 +70,7 @@ class Report(Value):
     handler_calls: int = 0
     bytes_per_state: int = 0
     difference: Difference | None = None
+    has_goal: bool = False
 
     @property
     def states_per_second(self) -> int:
@@ -86,6 +89,8 @@ class Report(Value):
         stopped = f" (reached: {', '.join(sorted(self.hit))})" if self.hit else ""
         early = "interrupted; " if self.interrupted else ""
         lines = [f"{seen}, within the bounds {self.bounds}{stopped}: {early}no invariant is broken."]
+        if self.has_goal:
+            lines.append("None of these runs makes your condition (until=…) true.")
         if missed := [name for name, came in self.reached.items() if not came]:
             lines.append(f"Never reached: {', '.join(missed)}.")
         if self.hit & {"depth", "states"}:
@@ -164,7 +169,7 @@ def explore(
     report = _search(engine, reach or {}, until, cluster.code())
     if not report.failure and (why := impurity(world.behaviour)):  # what the class did proves nothing
         report = replace(report, counterexample=None, found=None, failure=why)
-    return replace(report, difference=difference)
+    return replace(report, difference=difference, has_goal=until is not None)
 
 
 def _refuse(cluster: Any, bounds: Any, reach: Any, until: Any, symmetry: Any, limits: Mapping[str, Any]) -> None:
@@ -247,12 +252,17 @@ def _search(engine: RaftSystem, reach: Mapping[str, Question], until: Question |
 def _ask(name: str, question: Question, world: World) -> bool:
     """Ask one question. If it raises an error, say which question it was."""
     try:
-        return bool(question(world))
+        result = question(world)
+        why = why_no_answer(result)
+        is_true = bool(result)
     except Exception as error:
         raise RaftLabError(
             f"{name} failed: {type(error).__name__}: {error}. A question is a function of a World, as in "
             "lambda world: any(state.is_leader for state in world.servers.values())"
         ) from error
+    if why:
+        raise RaftLabError(f"{name} {why}")
+    return is_true
 
 
 def _first_asked(engine: RaftSystem, broken: Iterable[Violation]) -> Violation | None:

@@ -21,6 +21,7 @@ from raft_lab.check.linearizability.recorder import history_of
 from raft_lab.check.linearizability.search import Search
 from raft_lab.late import higher
 from raft_lab.raft import Server, Value
+from raft_lab.raft.slips import warn
 from raft_lab.sim.cluster import Cluster
 
 BUDGET = 1_000_000
@@ -99,6 +100,7 @@ def check_linearizable(
     elif isinstance(subject, History):
         history = subject
         model = model or model_for(history)
+        _warn_of_ignored_results(history)
     else:
         raise TypeError(f"check_linearizable takes a Cluster or a History, not {subject!r}")
     if not isinstance(budget, int) or budget < 1:
@@ -113,6 +115,13 @@ def check_linearizable(
                 searches[number] = search = _told_in_full(search, wrong_at)
                 wrong_at = min(wrong_at, search.returns[search.furthest] if search.failed else inf)
     return _verdict(history, model, searches, budget)
+
+
+def _warn_of_ignored_results(history: History) -> None:
+    """Warn if a history was written by hand without `returned`. Nothing can contradict such a history."""
+    operations = history.operations
+    if all(o.unknown for o in operations) and any(o.result is not None for o in operations):
+        warn("No operation in this history has returned, so the results are ignored. Give each Operation returned=….")
 
 
 def _told_in_full(search: Search, until: float) -> Search:

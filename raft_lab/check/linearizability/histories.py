@@ -6,7 +6,7 @@ that only show the order of events; the clock's times and the tape's steps are s
 
 import contextlib
 import json
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import field
 from functools import partial
 from os import PathLike
@@ -14,6 +14,7 @@ from typing import Any
 
 from raft_lab.late import higher
 from raft_lab.raft import RaftLabError, Value
+from raft_lab.raft.slips import warns_on_instances
 from raft_lab.sim.saved.values import LATER
 
 
@@ -51,6 +52,9 @@ class Operation(Value):
     failed: bool = False
 
     def __post_init__(self) -> None:
+        if isinstance(self.called, str | None) or isinstance(self.returned, str):
+            moments = f"{self.called!r} and {self.returned!r}"
+            raise HistoryError(f"{self.client}'s {self} must be called and return at numbers, not at {moments}")
         if self.returned is not None and self.returned < self.called:
             raise HistoryError(f"{self.client}'s {self} returns before it is called")
         try:
@@ -146,7 +150,13 @@ class History(Value):
     nil_is_unknown: bool = field(default=False, metadata=LATER)
 
     def __post_init__(self) -> None:
-        object.__setattr__(self, "operations", tuple(sorted(self.operations, key=lambda o: o.called)))
+        operations = list(self.operations) if isinstance(self.operations, Iterable) else [self.operations]
+        if not all(isinstance(operation, Operation) for operation in operations):
+            raise HistoryError(
+                "a History takes a list of operations, such as [Operation('alice', 'write', 'x', 1, called=0, "
+                f"returned=1)], not {self.operations!r:.100}. To read a file, use History.load(path)"
+            )
+        object.__setattr__(self, "operations", tuple(sorted(operations, key=lambda o: o.called)))
 
     def proves_nothing(self, operation: Operation) -> bool:
         """Return whether nobody knows what this read returned."""
@@ -161,11 +171,13 @@ class History(Value):
             return f"{us / 1000:.1f} ms" if span >= 10_000 else f"{us} µs"
         return f"step {self.steps[moment]}" if self.steps else f"moment {moment}"
 
+    @warns_on_instances
     @classmethod
     def load(cls, path: str | PathLike[str]) -> "History":
         """Read what `save` wrote, or a history of Jepsen, Porcupine or etcd's robustness tests.
 
         `history_files.py` and `operation_files.py` describe the formats. A `HistoryError` names the line that is wrong.
+        `path` may also be a pipe, or "-" for the standard input.
         """
         from raft_lab.check.linearizability.history_files import load
 

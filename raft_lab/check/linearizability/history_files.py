@@ -15,13 +15,13 @@ import re
 from collections.abc import Iterator
 from dataclasses import replace
 from os import PathLike
-from pathlib import Path
 from typing import Any
 
 from raft_lab.check.linearizability.histories import History, HistoryError, Mark, Operation, WrongFile, value_text
 from raft_lab.check.linearizability.operation_files import KINDS, NO_RESULT, client_name, fields_of, read_operations
 from raft_lab.raft.values import Value, freeze
-from raft_lab.sim.saved.files import Unreadable, read_whole, write_whole
+from raft_lab.sim.saved.contents import kind_of
+from raft_lab.sim.saved.files import Unreadable, as_text, file_named, read_bytes, write_whole
 from raft_lab.sim.saved.values import decode, encode
 
 FORMAT = "raft_lab history"
@@ -38,22 +38,33 @@ def save(history: History, path: str | PathLike[str]) -> None:
 
 def load(path: str | PathLike[str]) -> History:
     """Read a history; see `History.load`."""
+    file = file_named(path)
+    is_input = str(file) == "-"
     remark = ""
     try:
-        try:
-            text = read_whole(path)
-        except Unreadable as wrong:
-            if not isinstance(wrong.__context__, UnicodeDecodeError):
-                raise
-            text, remark = Path(path).read_text("latin-1"), "not text in UTF-8, so read as Latin-1"
-        if "\0" in text[:2]:
-            text, remark = Path(path).read_text("utf-16-be" if text[0] == "\0" else "utf-16-le"), ""
+        text, remark = _decoded(read_bytes(file, pipes=True))
         history = _read(text.removeprefix("\ufeff"))  # some editors begin a file with this mark
     except FileNotFoundError:
         raise HistoryError(f"there is no file {path}") from None
-    except (Unreadable, HistoryError, UnicodeDecodeError) as wrong:
-        raise HistoryError(f"{path} cannot be read: {remark and f'{remark}: '}{wrong}") from None
-    return history if history.source else replace(history, source=f"{Path(path).name}{remark and f' ({remark})'}")
+    except (Unreadable, HistoryError) as wrong:
+        why = f"{remark}: {wrong}" if remark else wrong
+        raise HistoryError(f"{'the standard input' if is_input else path} cannot be read: {why}") from None
+    source = "standard input" if is_input else file.name
+    if remark:
+        source += f" ({remark})"
+    return history if history.source else replace(history, source=source)
+
+
+def _decoded(data: bytes) -> tuple[str, str]:
+    """Return the text of a file, and a remark if its encoding was only guessed."""
+    if b"\0" in data[:2]:  # UTF-16 without a mark
+        return as_text(data, "utf-16-be" if data[0] == 0 else "utf-16-le"), ""
+    try:
+        return as_text(data), ""
+    except Unreadable:
+        if b"\0" in data:
+            raise Unreadable("it is not text") from None
+        return as_text(data, "latin-1"), "not text in UTF-8, so read as Latin-1"
 
 
 def _read(text: str) -> History:
@@ -64,6 +75,9 @@ def _read(text: str) -> History:
     is_json = re.match(r"\s*\[?\s*\{\s*(\"|$)", text[found.start() :])
     if is_json and f'"{FORMAT}"' in text[:100]:
         return _from_json(text)
+    kind, advice = kind_of(text)
+    if kind:
+        raise WrongFile(f"it is {kind}, not a history. {advice}")
     if found[0].strip() not in ("{", "[", "(", "#"):
         text = _printed_as_edn(text).rstrip() or text
     maps = [(line, fields_of(line, form)) for line, form in _values(text, JSON if is_json else EDN)]

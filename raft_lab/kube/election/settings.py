@@ -41,6 +41,12 @@ class Settings(Value):
             raise ValueError(f"lock is one of {', '.join(LOCK_TYPES)}, not {self.lock!r}")
         if not (isinstance(self.speed, int | float) and 0 < self.speed < 1000):
             raise ValueError(f"speed must be a number above 0, such as 1.1, not {self.speed!r}")
+        for name in ("lease_duration", "renew_deadline", "retry_period", "ttl", "offset"):
+            if isinstance(getattr(self, name), str):
+                raise ValueError(f"{name} is a number of seconds, such as 15, not {getattr(self, name)!r}")
+        for name in ("release_on_cancel", "unique_identity"):
+            if isinstance(getattr(self, name), str):  # "false" would count as true
+                raise ValueError(f"{name} is True or False, not {getattr(self, name)!r}")
         if to_us(self.work_every) < 0 or to_us(self.restart_after or 0) < 0:
             raise ValueError("work_every and restart_after are seconds, 0 or more")
 

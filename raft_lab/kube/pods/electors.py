@@ -42,6 +42,7 @@ from raft_lab.late import higher
 from raft_lab.raft import FrozenMap
 from raft_lab.sim import ActionRefused, Cluster, UnknownName
 from raft_lab.sim.actions import Arguments
+from raft_lab.sim.questions import condition_of
 from raft_lab.sim.saved import values
 
 Method = TypeVar("Method", bound=Callable[..., Any])
@@ -92,6 +93,17 @@ class Electors(PodHistory):
         seed: int | None = None,
         **settings: Any,
     ) -> None:
+        if not isinstance(cluster, Cluster):
+            raise TypeError(
+                f"Electors takes a cluster, as in Electors(Cluster(3, server=KVServer)), not {cluster!r:.100}. "
+                "Then start each pod with electors.start('pod-a')"
+            )
+        if not (isinstance(latency, tuple | list) and len(latency) == 2):
+            raise TypeError(f"latency is the shortest and the longest time, such as (0.001, 0.005), not {latency!r}")
+        if not isinstance(faults, Faults):
+            raise TypeError(f"faults must be a Faults, such as Faults(error=0.1), not {faults!r:.100}")
+        if not (isinstance(election, str) and isinstance(namespace, str)):
+            raise TypeError(f"election and namespace are names such as 'demo', not {election!r} and {namespace!r}")
         clients = clients_of(cluster)
         others = len(clients.elections)
         self._join(clients, f"electors{others + 1 if others else ''}")
@@ -236,14 +248,15 @@ class Electors(PodHistory):
         """Let this many seconds of the cluster's time pass."""
         self.cluster.run(duration_us(seconds) / 1000)
 
-    def run_until(self, condition: "Callable[[Electors], bool]", seconds: float = 120) -> None:
-        """Let time pass until `condition(electors)` is true.
+    def run_until(self, condition: "Callable[[Electors], bool] | Callable[[], bool]", seconds: float = 120) -> None:
+        """Let time pass until `condition(electors)` is true. The condition may also be a function without arguments.
 
         After `seconds` of the cluster's time, raise `ActionRefused`. The time has passed anyway.
         """
+        is_true = condition_of(condition, self, "electors", "electors.leader is not None")
         end_us = self.now_us + duration_us(seconds)
-        self._clients.run_until(lambda: condition(self) or self.now_us >= end_us, max_steps=1_000_000)
-        if self.now_us >= end_us and not condition(self):
+        self._clients.run_until(lambda: is_true() or self.now_us >= end_us, max_steps=1_000_000)
+        if self.now_us >= end_us and not is_true():
             stand = "; ".join(map(str, self.pods.values()))
             raise ActionRefused(
                 f"the condition did not become true in {seconds:g} s of the cluster's time ({stand}); "
@@ -266,7 +279,11 @@ class Electors(PodHistory):
     # State
 
     def __getitem__(self, name: str) -> Pod:
-        if name not in self.pods:
+        if isinstance(name, Pod):
+            raise UnknownName(f"give the pod's name, {name.name!r}, instead of the pod itself")
+        if name is None and self.pods and self.leader is None:
+            raise UnknownName("no pod leads now; call electors.run_until(lambda: electors.leader) first")
+        if not isinstance(name, str) or name not in self.pods:
             raise UnknownName(f"there is no pod {name!r}; the pods are: {', '.join(self.pods) or 'none yet'}")
         return self.pods[name]
 

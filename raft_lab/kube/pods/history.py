@@ -8,6 +8,7 @@ from raft_lab.kube.election.settings import to_us
 from raft_lab.kube.pods.lifecycle import PodLifecycle
 from raft_lab.kv.clients import clients_of
 from raft_lab.raft import Server
+from raft_lab.raft.slips import warns_on_instances
 from raft_lab.sim import ActionRefused, Cluster, Step
 from raft_lab.sim.actions import Instruct, Wait
 from raft_lab.sim.cluster import step_code
@@ -83,6 +84,7 @@ class PodHistory(PodLifecycle):
         """
         return self.cluster.share(with_clients=True)
 
+    @warns_on_instances
     @classmethod
     def from_share(cls, text: str, *servers: type[Server]) -> Self:
         """Return the pods whose `share()` returned `text`, after repeating the run; see `Cluster.from_share`.
@@ -95,6 +97,7 @@ class PodHistory(PodLifecycle):
         """Write the run with all its branches to a file for `load`, or raise a `TraceError`; see `share`."""
         self.cluster.save(path, with_clients=True)
 
+    @warns_on_instances
     @classmethod
     def load(cls, path: str | PathLike[str], *servers: type[Server]) -> Self:
         """Return the pods that `save` wrote to a file; see `Cluster.load`, and `from_share` for errors."""

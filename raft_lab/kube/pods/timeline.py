@@ -10,6 +10,7 @@ WORKS = "works"  # the context of the pod's work has not been canceled
 PAUSED = "paused"  # the process is paused: by a garbage collection, SIGSTOP, or the migration of a virtual machine
 CUT = "cut"  # the pod is disconnected from the API server
 DOWN = "down"  # the pod has no process
+KINDS = (BELIEVES, MAY, WORKS, PAUSED, CUT, DOWN)
 
 
 class Interval(Value):
@@ -75,6 +76,8 @@ class Timeline:
 
     def intervals(self, what: str = "", who: str = "") -> list[Interval]:
         """Return all intervals, or those of one kind or one pod, ordered by their start."""
+        if what not in ("", *KINDS):
+            raise ValueError(f"there are no intervals of the kind {what!r}; the kinds are {', '.join(KINDS)}")
         still = [Interval(who, what, begin) for (what, who), begin in self._open.items()]
         found = [i for i in (*self._closed, *still) if what in ("", i.what) and who in ("", i.who)]
         return sorted(found, key=lambda i: (i.begin_us, i.who, i.what))

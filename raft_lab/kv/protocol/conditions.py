@@ -28,6 +28,21 @@ class Field:
     __lt__ = partialmethod(_compare, CompareResult.LESS)
     __hash__ = None  # type: ignore[assignment]
 
+    def __ge__(self, other: Any) -> Compare:
+        self._refuse_unless_whole(">=", other)
+        return self._compare(CompareResult.GREATER, other - 1)
+
+    def __le__(self, other: Any) -> Compare:
+        self._refuse_unless_whole("<=", other)
+        return self._compare(CompareResult.LESS, other + 1)
+
+    def _refuse_unless_whole(self, sign: str, other: Any) -> None:
+        """Check that `>=` or `<=`, which etcd lacks, can be written with `>` or `<` and the neighboring number."""
+        if self.target is CompareTarget.VALUE:
+            raise TypeError(f"etcd compares values with ==, !=, < and >, but not with {sign}")
+        if type(other) is not int:
+            raise TypeError(f"a {self.target.name.lower()} is compared with a whole number, not {other!r}")
+
     def __bool__(self) -> bool:
         raise TypeError('compare it with something: value("x") == "1"')
 

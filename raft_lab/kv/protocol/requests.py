@@ -8,9 +8,10 @@ from __future__ import annotations
 import shlex
 from dataclasses import fields
 from enum import IntEnum
-from typing import TypeAlias
+from typing import NoReturn, TypeAlias
 
 from raft_lab.kv.protocol.arguments import Checked, Message, as_bytes as as_bytes
+from raft_lab.raft.slips import is_called_by_user, warn, warn_if_compared
 
 FROM_KEY = b"\0"  # as `range_end`: all keys from `key` on
 
@@ -60,6 +61,16 @@ def field_of(target: IntEnum) -> str:
     return {"CREATE": "create_revision", "MOD": "mod_revision"}.get(target.name, target.name.lower())
 
 
+def _is_true(request: object) -> bool:
+    """Count an operation as true, like any object, but warn: `Put(…) and Put(…)` silently drops the first one."""
+    if is_called_by_user():
+        warn(
+            f"A {type(request).__name__} always counts as true, so `a and b` means only b, and `a or b` only a. "
+            "To do several operations in a transaction, put them in a list: store.txn(condition, [a, b])"
+        )
+    return True
+
+
 class Range(Checked):
     """Read a key, or all keys in [key, range_end). `KV.get` explains the options."""
 
@@ -77,6 +88,8 @@ class Range(Checked):
     max_mod_revision: int = 0
     min_create_revision: int = 0
     max_create_revision: int = 0
+
+    __bool__ = _is_true
 
     def __str__(self) -> str:
         words = ["get", *_span_words(self.key, self.range_end)]
@@ -107,6 +120,8 @@ class Put(Checked):
     ignore_value: bool = False
     ignore_lease: bool = False
 
+    __bool__ = _is_true
+
     def __str__(self) -> str:
         words = ["put", shown(self.key), *([] if self.ignore_value else [shown(self.value)])]
         words += [f"--lease={self.lease:x}"] if self.lease else []
@@ -119,6 +134,8 @@ class DeleteRange(Checked):
     key: bytes
     range_end: bytes = b""
     prev_kv: bool = False
+
+    __bool__ = _is_true
 
     def __str__(self) -> str:
         return " ".join(["del", *_span_words(self.key, self.range_end), *_flags(self, "prev_kv")])
@@ -133,6 +150,14 @@ class Compare(Checked):
     # Bytes for the target VALUE, otherwise a number. A value of the wrong kind counts as 0 or empty.
     value: int | bytes = 0
     range_end: bytes = b""  # the end of the range; see `Range`
+
+    def __bool__(self) -> NoReturn:
+        """Refuse to be true or false. Otherwise, `a and b` would silently mean `b`, and `a or b` would mean `a`."""
+        raise TypeError(
+            f"only the store can decide whether {self} holds, so it does not work with and, or, not or if. "
+            "To require several conditions, put them in a list: store.txn([first, second], …). "
+            "For one or the other, put a second Txn into the failure branch"
+        )
 
     def __str__(self) -> str:
         sign = ("=", ">", "<", "!=")[self.result] if 0 <= self.result <= 3 else f"?{self.result}"
@@ -152,6 +177,8 @@ class Txn(Message, repr=True):
     success: tuple[Operation, ...] = ()
     failure: tuple[Operation, ...] = ()
 
+    __bool__ = _is_true
+
     def __post_init__(self) -> None:
         for name, kinds, wanted in (
             ("compare", Compare, 'conditions such as value("x") == "1"'),
@@ -159,6 +186,11 @@ class Txn(Message, repr=True):
             ("failure", Operation, "Range, Put, DeleteRange or Txn"),
         ):
             given = getattr(self, name)
+            if isinstance(given, tuple | list) and any(isinstance(part, Response) for part in given):
+                raise TypeError(
+                    f"{name} of Txn contains a response, so that request has already run, outside the transaction. "
+                    'Write Put("x", "1") instead of store.put("x", "1"), and Range("x") instead of store.get("x")'
+                )
             if not isinstance(given, tuple | list) or not all(isinstance(part, kinds) for part in given):
                 raise TypeError(f"{name} of Txn is a list of {wanted}, not {given!r:.100}")
             object.__setattr__(self, name, tuple(given))
@@ -286,11 +318,27 @@ class Response(Message):
 
 
 class RangeResponse(Response):
-    """The keys of a range. `count` ignores the limit, and `more` tells whether the limit left out keys."""
+    """The keys of a range. `count` ignores the limit, and `more` tells whether the limit left out keys.
+
+    In an `if`, the response is true if the range has any keys.
+    """
 
     kvs: tuple[KeyValue, ...] = ()
     more: bool = False
     count: int = 0
+
+    def __bool__(self) -> bool:
+        return bool(self.count or self.kvs)
+
+
+def _range_advice(other: object) -> str:
+    """Explain `store.get("x") == "1"`, which is never true. Return '' for other comparisons."""
+    if isinstance(other, str | bytes):
+        return f"A response never equals a text. Compare its value: response.kvs[0].value == {as_bytes(other)!r:.60}"
+    return ""
+
+
+warn_if_compared(RangeResponse, _range_advice)
 
 
 class PutResponse(Response):
@@ -307,10 +355,16 @@ class DeleteRangeResponse(Response, repr=True):
 
 
 class TxnResponse(Response, repr=True):
-    """Whether the conditions held, and the responses of that branch. In a nested transaction, the revision is 0."""
+    """Whether the conditions held, and the responses of that branch. In a nested transaction, the revision is 0.
+
+    In an `if`, the response is true if the conditions held.
+    """
 
     succeeded: bool = False
     responses: tuple[RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse, ...] = ()
+
+    def __bool__(self) -> bool:
+        return self.succeeded
 
 
 class CompactionResponse(Response, repr=True):

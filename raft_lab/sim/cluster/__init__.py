@@ -13,11 +13,20 @@ This module creates clusters.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from raft_lab.late import higher
 from raft_lab.raft import Server, switched
-from raft_lab.sim.arguments import EntryLike, first_world, origin_code, rule_names, server_names
+from raft_lab.raft.slips import warn
+from raft_lab.sim.arguments import (
+    EntryLike,
+    check_timing,
+    first_world,
+    origin_code,
+    plain_number,
+    rule_names,
+    server_names,
+)
 from raft_lab.sim.cluster.faults import Faults
 from raft_lab.sim.cluster.history import step_code
 from raft_lab.sim.cluster.requests import Requests
@@ -26,6 +35,15 @@ from raft_lab.sim.cluster.simulation import Driver
 from raft_lab.sim.schedule import Schedule, Timing
 
 __all__ = ["Cluster", "Driver", "step_code"]
+
+_INSTEAD_OF_SETTING = {  # what to do instead of assigning to an attribute that a cluster does not have
+    "timing": "Create the cluster with it: Cluster(3, timing=Timing(…))",
+    "loss": "Create the cluster with it: Cluster(3, timing=Timing(loss=…))",
+    "logs": "Create the cluster with them: Cluster(3, logs=…)",
+    "server": "Use cluster.swap(MyServer)",
+    "rules": "Use cluster.switch('pre-vote', on=True)",
+    "without": "Use cluster.switch('election restriction', on=False)",
+}
 
 
 class Cluster(Requests, Faults, Saving):
@@ -57,6 +75,7 @@ class Cluster(Requests, Faults, Saving):
         logs: Mapping[str, Sequence[EntryLike]] | None = None,
     ) -> None:
         names = server_names(servers)
+        seed = plain_number(seed)
         if not isinstance(seed, int):
             raise ValueError(f"the seed must be a whole number, not {seed!r}")
         if not isinstance(timing, Timing | None):
@@ -66,7 +85,15 @@ class Cluster(Requests, Faults, Saving):
         server = switched(server, on=rule_names(rules), off=rule_names(without))
         world = first_world(names, server, logs or {})
         schedule = Schedule.begin(world, seed, timing or Timing())
+        check_timing(schedule.timing, names)
         super().__init__(world, schedule, origin_code(world, schedule))
+
+    if not TYPE_CHECKING:  # with this method, mypy would accept assignments to any attribute
+
+        def __setattr__(self, name: str, value: Any) -> None:
+            if name in _INSTEAD_OF_SETTING and type(self) is Cluster:
+                warn(f"Assigning to cluster.{name} does not change how the cluster runs. {_INSTEAD_OF_SETTING[name]}.")
+            object.__setattr__(self, name, value)
 
     def lab(self, **options: Any) -> Any:
         """Show this cluster as a live picture with controls."""
@@ -91,4 +118,5 @@ class Cluster(Requests, Faults, Saving):
 
     def __repr__(self) -> str:
         led = f"{self.leader} leads term {self[self.leader].current_term}" if self.leader else "no leader"
-        return f"<Cluster of {len(self.servers)} at step {self.now.id}: {led}>"
+        differs = f". {self.differs}" if self.differs else ""
+        return f"<Cluster of {len(self.servers)} at step {self.now.id}: {led}{differs}>"

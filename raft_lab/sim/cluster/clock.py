@@ -6,9 +6,10 @@ from typing import Any, Self
 
 from raft_lab.raft import AppendEntries, Command, Log, RaftLabError
 from raft_lab.sim import actions
-from raft_lab.sim.arguments import microseconds, step_count
+from raft_lab.sim.arguments import microseconds, shown, step_count
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused
+from raft_lab.sim.questions import condition_of
 from raft_lab.sim.stuck import why_stuck, why_waiting
 from raft_lab.sim.tape import Step
 
@@ -100,7 +101,7 @@ class Clock(Simulation):
 
     def run_until(
         self,
-        condition: Callable[[Self], bool] | None = None,
+        condition: Callable[[Self], bool] | Callable[[], bool] | None = None,
         *,
         leader: bool | str | None = None,
         committed: str | None = None,
@@ -109,7 +110,7 @@ class Clock(Simulation):
         """Let everything happen that is due until a condition is true. Give exactly one condition.
 
         Args:
-            condition: a function of the cluster.
+            condition: a function of the cluster, or a function without arguments.
             leader: True for "a server leads, and a majority knows it", False for "no server leads", or the name of
                 the server that should lead.
             committed: a command that should be committed.
@@ -151,12 +152,18 @@ class Clock(Simulation):
     def _condition(self, condition: Any, leader: Any, committed: str | None) -> Callable[[], bool]:
         """Check the conditions that `run_until` was given, and return the one that it waits for."""
         if sum(given is not None for given in (condition, leader, committed)) != 1:
-            raise ValueError("run_until waits for one thing: a function of the cluster, leader=… or committed=…")
+            raise ValueError(
+                "run_until waits for one thing: a function of the cluster, leader=… or committed=…. "
+                "For example: run_until(leader=True)"
+            )
         if condition is not None:
-            if not callable(condition):
-                raise ValueError(f"run_until waits for a function to be true, not for {condition!r}"[:200])
-            return lambda: condition(self)
+            return condition_of(condition, self, "cluster", "cluster['S1'].commit_index >= 2")
         if committed is not None:
+            if not isinstance(committed, getattr(self.world.behaviour, "commands", object)):
+                raise ValueError(
+                    f"committed is the command itself, such as 'set x 1', not {shown(committed)}. "
+                    "To wait for a proposal, use run_until(lambda: proposal.status == 'committed')"
+                )
             return lambda: any(
                 isinstance(entry.value, Command) and entry.value.op == committed
                 for log in (self.world.ghosts.committed, *self._committed_after_a_loss())

@@ -1,10 +1,12 @@
 """What the network does with messages, and how servers and links fail and recover."""
 
 from collections.abc import Iterable
+from numbers import Integral
+from typing import Any
 
 from raft_lab.raft.messages import MESSAGE_TYPES, Message
 from raft_lab.sim import actions
-from raft_lab.sim.arguments import microseconds
+from raft_lab.sim.arguments import microseconds, server_set, shown
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.tape import Step
@@ -43,13 +45,19 @@ class Faults(Simulation):
 
         If there are still more after `limit` messages, raise `ActionRefused`.
         """
+        if not isinstance(limit, Integral):
+            raise ActionRefused(
+                f"deliver_all takes the largest number of messages to deliver, not {shown(limit)}. "
+                "To deliver a single message, use cluster.deliver('S1', 'S2')"
+            )
         with self.as_one_change():
-            for _ in range(limit):
-                ready = [m for m in self.messages if self.world.blocked(m) is None]
-                if not ready:
-                    return self.now
+            delivered = 0
+            while ready := [m for m in self.messages if self.world.blocked(m) is None]:
+                if delivered >= limit:
+                    raise ActionRefused(f"{limit} messages were delivered and there are still more; raise the limit?")
                 self.deliver(ready[0])
-            raise ActionRefused(f"{limit} messages were delivered and there are still more; raise the limit?")
+                delivered += 1
+            return self.now
 
     def crash(self, server: str) -> Step:
         """Stop the server. It loses everything that is not on its disk."""
@@ -95,12 +103,25 @@ class Faults(Simulation):
         """Divide the network into groups that cannot reach each other. Servers that are not named form one more group.
 
         For example `cluster.partition({"S1", "S2"}, {"S3", "S4", "S5"})`, or just `cluster.partition({"S1"})`.
+        The groups may also be given as one list: `cluster.partition([["S1"], ["S2", "S3"]])`.
         """
-        if not all(isinstance(group, Iterable) for group in groups):
-            raise ActionRefused("a partition takes groups of servers: cluster.partition({'S1', 'S2'}, {'S3'})")
-        sides = tuple(frozenset([group] if isinstance(group, str) else group) for group in groups)
+        given = [self._members(group) for group in groups]
+        if len(given) == 1 and any(_is_group(member) for member in given[0]):
+            given = [self._members(group) for group in given[0]]
+        for group in given:
+            for name in group:
+                self.world.server(name)
+        sides = tuple(frozenset(group) for group in given)
         rest = frozenset(self.servers).difference(*sides)
         return self.perform(actions.Partition((*sides, rest) if rest else sides))
+
+    def _members(self, group: Any) -> list[Any]:
+        """Return what one argument of `partition` contains."""
+        if isinstance(group, str):
+            return sorted(server_set(group, self.servers))
+        if not _is_group(group):
+            raise ActionRefused("a partition takes groups of servers: cluster.partition({'S1', 'S2'}, {'S3'})")
+        return list(group)
 
     def heal(self) -> Step:
         """Repair all links."""
@@ -109,10 +130,16 @@ class Faults(Simulation):
     def _find(self, message: Message | str, dst: str | None, kind: str | None) -> Message:
         """Return the message in flight that the arguments of `deliver` mean."""
         if isinstance(message, MESSAGE_TYPES):
+            if dst not in (None, message.dst):
+                raise ActionRefused(f"this message goes to {message.dst}, and cannot be sent to {shown(dst)} instead")
             return message
+        kinds = [message_type.__name__ for message_type in MESSAGE_TYPES]
+        kind = getattr(kind, "__name__", kind)  # the class is as good as its name
+        if kind is not None and kind not in kinds:
+            raise ActionRefused(f"there is no kind of message {shown(kind)}; the kinds are {', '.join(kinds)}")
         if dst is None and kind is None:
             example = "cluster.deliver('S1', 'S2')"
-            raise ActionRefused(f"name one of cluster.messages, or its two servers: {example}, not {message!r}")
+            raise ActionRefused(f"name one of cluster.messages, or its two servers: {example}, not {shown(message)}")
         for name in (message, dst):
             self.world.server(name)  # type: ignore[arg-type]
         found = [m for m in dict.fromkeys(self.messages) if (m.src, m.dst) == (message, dst)]
@@ -124,3 +151,7 @@ class Faults(Simulation):
             raise ActionRefused(f"no {wanted} is in flight; cluster.messages lists those that are")
         listed = "; ".join(map(str, found))
         raise ActionRefused(f"{len(found)} different messages match {wanted}; choose one of them: {listed}")
+
+
+def _is_group(value: object) -> bool:
+    return isinstance(value, Iterable) and not isinstance(value, str)

@@ -1,7 +1,7 @@
 """Moving between the steps of a run, and the run as Python code."""
 
 from raft_lab.sim import actions
-from raft_lab.sim.arguments import step_count
+from raft_lab.sim.arguments import plain_number, step_count
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.tape import Step
@@ -37,7 +37,7 @@ class History(Simulation):
         first, end = self.tape.first, len(self.tape)
         if isinstance(step, Step) and first <= step.id and (step.id >= end or self.tape[step.id] is not step):
             raise UnknownName(f"{step} is a step of another cluster")
-        number = step.id if isinstance(step, Step) else step
+        number = step.id if isinstance(step, Step) else plain_number(step)
         if not isinstance(number, int) or not first <= number < end:
             raise UnknownName(f"there is no step {number!r}; the tape holds steps {first} to {end - 1}")
         return self.tape[number]

@@ -1,12 +1,13 @@
 """Requests from clients and administrators to a cluster."""
 
 from collections.abc import Iterable
+from functools import partial
 from typing import Any
 
 from raft_lab.raft.server import Server
 from raft_lab.raft.switching import switched, turned
 from raft_lab.sim import actions
-from raft_lab.sim.arguments import rule_names, server_set
+from raft_lab.sim.arguments import check_command, check_handlers, rule_names, server_set
 from raft_lab.sim.cluster.handles import Proposal, ReadHandle, Transfer
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused, UnknownName
@@ -27,7 +28,9 @@ class Requests(Simulation):
         """
         with self.lock:
             target = server or self._the_leader("propose")
-            return Proposal(self, self.perform(actions.Propose(target, op, client, seq)), target, op)
+            step = self.perform(actions.Propose(target, op, client, seq))
+            check_command(op, self.world.behaviour)
+            return Proposal(self, step, target, op)
 
     def read(self, server: str | None = None, *, how: str = "read-index", name: str = "") -> ReadHandle:
         """Read the state machine of the leader, or of `server`, for a client.
@@ -67,9 +70,10 @@ class Requests(Simulation):
         with self.lock:
             target = server or self._the_leader("reconfigure")
             now = self[target].configuration
-            gone = server_set(remove)
-            wanted = ((now.voters if voters is None else server_set(voters)) | server_set(add)) - gone
-            listening = (now.learners if learners is None else server_set(learners)) - wanted - gone
+            named = partial(server_set, existing=self.servers)
+            gone = named(remove)
+            wanted = ((now.voters if voters is None else named(voters)) | named(add)) - gone
+            listening = (now.learners if learners is None else named(learners)) - wanted - gone
             if unknown := sorted((wanted | gone) - frozenset(self.servers)):
                 raise UnknownName(
                     f"there is no server {unknown[0]!r}; a new server starts as a learner: "
@@ -105,6 +109,7 @@ class Requests(Simulation):
         """
         if isinstance(server, type) and issubclass(server, Server):
             server = switched(server, on=rule_names(rules), off=rule_names(without))
+            check_handlers(server)
         return self.perform(actions.Swap(server))
 
     def switch(self, rule: str, on: bool) -> Step:

@@ -6,12 +6,14 @@ from typing import Any, Self
 
 from raft_lab.late import higher
 from raft_lab.raft import HandlerError, RaftLabError, Server, base
+from raft_lab.raft.slips import warn, warns_on_instances
 from raft_lab.sim.arguments import servers_by_name
 from raft_lab.sim.cluster.clock import Clock
 from raft_lab.sim.cluster.history import History
 from raft_lab.sim.errors import ActionRefused, TraceError, UnknownName
 from raft_lab.sim.saved import share, trace
-from raft_lab.sim.saved.files import Unreadable
+from raft_lab.sim.saved.contents import SHARE_LINE, kind_of
+from raft_lab.sim.saved.files import Unreadable, file_named, read_whole
 from raft_lab.sim.saved.recorded import Reader, perform
 from raft_lab.sim.saved.values import decode
 from raft_lab.sim.tape import Step
@@ -29,17 +31,28 @@ class Saving(Clock, History):
             raise TraceError("the beginning of this run was deleted, so clients cannot repeat it: save it without them")
         with self.lock:
             trace.save(path, self.tape, self.now, self.origin, with_clients)
+        if file_named(path).suffix.lower() in (".html", ".htm", ".svg", ".png"):
+            warn(f"{path} now contains JSON for Cluster.load. For a web page, use cluster.lab().save_html('run.html').")
 
+    @warns_on_instances
     @classmethod
     def load(cls, path: str | PathLike[str], *servers: type[Server]) -> Self:
-        """Read a saved tape. If the run needs handlers of your own, add their classes after the path.
+        """Return a new cluster with the run in a file: `cluster = Cluster.load("run.json")`.
+
+        The file contains what `save` wrote, or a share line. If the run needs handlers of your own, add their classes
+        after the path.
 
         If a handler has changed since the run was saved, the run still opens, and `differs` says what is different.
         A `TraceError` means that the file is damaged, was edited, has a newer version, or needs another class.
         """
         known = servers_by_name(servers)
+        path = file_named(path)
         with trace.explained(path):
-            content = trace.content_of(path)
+            text = read_whole(path)
+        if kind_of(text)[0] == SHARE_LINE:
+            return cls.from_share(text, *servers)
+        with trace.explained(path):
+            content = trace.content_of(text)
             cluster = cls.resume(*trace.start_of(content, known))
             read = Reader(content.get("values", []))
             try:
@@ -92,12 +105,14 @@ class Saving(Clock, History):
                 raise TraceError(f"clients would not do the same again, {why}: save this run as a file instead")
         return text
 
+    @warns_on_instances
     @classmethod
     def from_share(cls, text: str, *servers: type[Server]) -> Self:
         """Return the cluster whose `share()` returned `text`, after repeating all its actions.
 
-        If the run needs handlers of your own, add their classes after the text. A `TraceError` means that the text is
-        damaged, has a newer version, or needs another class.
+        The line may be wrapped, in quotes or backticks, or quoted with `>` as in an e-mail. If the run needs handlers
+        of your own, add their classes after the text. A `TraceError` means that the text was cut short, is damaged, has
+        a newer version, or needs another class.
         """
         start, parts, end = share.read(text, servers)
         with share.explained(text):

@@ -60,8 +60,13 @@ class Simulation:
         return cls.resume(world, Schedule.begin(world, seed, timing or Timing(), now_us), origin)
 
     @classmethod
-    def resume(cls, world: World, schedule: Schedule, origin: str = "") -> Self:
-        """Return a cluster whose tape begins in this situation. It will do the same as the one that it comes from."""
+    def resume(cls, world: World, schedule: Schedule | None = None, origin: str = "") -> Self:
+        """Return a cluster whose tape begins in this situation. It will do the same as the one that it comes from.
+
+        To let a paused server go on, use `wake` instead.
+        """
+        if schedule is None:  # pods have a `resume` that ends a pause, so users try it here, too
+            raise TypeError("to let a paused server go on, use cluster.wake('S1'); resume needs a world and a schedule")
         cluster = cls.__new__(cls)
         Simulation.__init__(cluster, world, schedule, origin or "cluster = …  # a situation that was set up by hand")
         return cluster
@@ -89,6 +94,10 @@ class Simulation:
     def __getitem__(self, name: str) -> State:
         """Return the present state of one server."""
         return self.world.server(name)
+
+    def __iter__(self) -> Iterator[str]:
+        """Yield the names of all servers, so that `for name in cluster` and `"S1" in cluster` work."""
+        return iter(self.servers)
 
     @property
     def leader(self) -> str | None:
@@ -138,6 +147,8 @@ class Simulation:
 
     def on_change(self, listener: Callable[[], object]) -> Callable[[], None]:
         """Call `listener()` whenever the present step changes. Return a function that ends this."""
+        if not callable(listener):
+            raise TypeError(f"on_change takes a function, such as lambda: print(cluster), not {listener!r:.100}")
         self._listeners.append(listener)
 
         def stop() -> None:

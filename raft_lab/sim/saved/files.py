@@ -3,12 +3,16 @@
 import codecs
 import contextlib
 import glob
+import io
 import os
+import stat
+import sys
 import time
 from os import PathLike
 from pathlib import Path
 
 from raft_lab.sim.errors import TraceError
+from raft_lab.sim.saved.contents import SHARE_LINE, kind_of, why_not_text
 
 LARGEST = 512 * 2**20  # Larger files are neither read nor written. In bytes.
 
@@ -20,31 +24,94 @@ class Unreadable(Exception):
     """Why a file cannot be read, in words."""
 
 
+def file_named(path: object) -> Path:
+    """Return the file that a user has named. `~` stands for the home folder, as in a shell.
+
+    Raises:
+        TraceError: `path` is not the name of a file. It may be an open file, or what a file would contain.
+    """
+    if not isinstance(path, str | PathLike):
+        name = getattr(path, "name", None)
+        if isinstance(path, io.IOBase) and isinstance(name, str):
+            raise TraceError(f"give the name of the file, {name!r}, instead of an open file")
+        raise TraceError(f"give the name of a file, such as 'run.json', not {path!r:.100}")
+    name = os.fsdecode(path)
+    kind, advice = kind_of(name)
+    if kind == SHARE_LINE:
+        raise TraceError(f"{name[:40]!r} begins a share line, not the name of a file. {advice}")
+    if "\n" in name or kind:
+        raise TraceError(f"give the name of a file, such as 'run.json', instead of its content: {name[:40]!r}…")
+    return Path(os.path.expanduser(name))  # noqa: PTH111  unlike Path's, it accepts names such as "~draft.json"
+
+
 def read_whole(path: str | PathLike[str]) -> str:
     """Return the text in a file."""
+    return as_text(read_bytes(path))
+
+
+def read_bytes(path: str | PathLike[str], pipes: bool = False) -> bytes:
+    """Return the content of a file. With `pipes`, it may also be a pipe, or "-" for the standard input.
+
+    Raises:
+        FileNotFoundError: there is no such file.
+        Unreadable: it cannot be read, is too large, or is an archive or another known format that is not text.
+    """
     file = Path(path)
     try:
-        size = file.stat().st_size
-        if file.is_dir():
-            raise Unreadable("it is a folder")
-        if not file.is_file():
-            raise Unreadable("it is not an ordinary file")  # reading from a pipe may never end
-        if size > LARGEST:
-            raise Unreadable(f"it is larger than {LARGEST // 2**20} MiB")
-        with file.open("rb") as opened:
-            begins = opened.read(2)
-        if begins == b"\x1f\x8b":
-            raise Unreadable("it is compressed with gzip; unpack it first")
-        is_utf_16 = begins in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)  # PowerShell's > writes it
-        return file.read_text(encoding="utf-16" if is_utf_16 else "utf-8-sig")
+        if pipes and str(path) == "-":
+            data = sys.stdin.buffer.read(LARGEST + 1)
+        elif pipes and stat.S_ISFIFO(file.stat().st_mode):
+            data = _read_pipe(file)
+        else:
+            data = _read_file(file)
     except FileNotFoundError:
         raise
-    except UnicodeDecodeError:
-        raise Unreadable("it is not text in UTF-8") from None
     except OSError as error:
         raise Unreadable(error.strerror or str(error)) from None
     except ValueError as error:
         raise Unreadable(str(error)) from None
+    _refuse_large(len(data))
+    if why := why_not_text(data):
+        raise Unreadable(why)
+    return data
+
+
+def _read_file(file: Path) -> bytes:
+    size = file.stat().st_size
+    if file.is_dir():
+        raise Unreadable("it is a folder")
+    if not file.is_file():
+        raise Unreadable("it is not an ordinary file")  # reading from a pipe or a device may never end
+    _refuse_large(size)
+    return file.read_bytes()
+
+
+def _read_pipe(file: Path) -> bytes:
+    """Read until the program at the other end has finished. Do not wait for a program that has not started."""
+    if os.name != "posix":
+        return file.read_bytes()
+    with os.fdopen(os.open(file, os.O_RDONLY | os.O_NONBLOCK), "rb") as pipe:
+        os.set_blocking(pipe.fileno(), True)
+        data = pipe.read(LARGEST + 1)
+    if not data:
+        raise Unreadable("it is not an ordinary file but a pipe, and no program wrote to it")
+    return data
+
+
+def _refuse_large(size: int) -> None:
+    if size > LARGEST:
+        raise Unreadable(f"it is larger than {LARGEST // 2**20} MiB")
+
+
+def as_text(data: bytes, encoding: str = "") -> str:
+    """Return a file's content as text, with Unix line ends. By default, it must be UTF-8, or UTF-16 with a mark."""
+    if not encoding:
+        is_utf_16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))  # PowerShell's > writes it
+        encoding = "utf-16" if is_utf_16 else "utf-8-sig"
+    try:
+        return io.TextIOWrapper(io.BytesIO(data), encoding).read()
+    except UnicodeDecodeError:
+        raise Unreadable("it is not text in UTF-8") from None
 
 
 def write_whole(path: str | PathLike[str], text: str) -> Path:
@@ -52,6 +119,7 @@ def write_whole(path: str | PathLike[str], text: str) -> Path:
 
     A symbolic link stays, and the file that it points to is written. An earlier file keeps its permissions.
     """
+    path = file_named(path)
     target = Path(os.path.realpath(path))
     draft = None
     try:
@@ -81,7 +149,7 @@ def write_whole(path: str | PathLike[str], text: str) -> Path:
         if draft is not None:
             with contextlib.suppress(OSError):
                 draft.unlink()
-    return Path(path)
+    return path
 
 
 def _replace(draft: Path, target: Path) -> None:

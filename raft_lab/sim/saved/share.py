@@ -6,6 +6,9 @@
 web addresses (`%3B`). A message is named by its two ends, and also by its number in the run (`S1>S2#12`) if several
 different messages are on that link. `end` is a hash of the final state, which shows if the handlers have changed. In
 lines with clients, a hash of the line follows it.
+
+A line of version 2 must end with `end`, so it is refused if it was cut short. In version 1, `end` is optional: use that
+version to write a line by hand.
 """
 
 import contextlib
@@ -23,12 +26,13 @@ from raft_lab.sim.actions import ACTIONS, Action, Instruct, Swap
 from raft_lab.sim.arguments import first_world, saved_name, servers_and_logs, servers_by_name
 from raft_lab.sim.errors import TraceError
 from raft_lab.sim.saved.files import Unreadable
+from raft_lab.sim.saved.pasted import line_in
 from raft_lab.sim.saved.values import decode, encode, fingerprint
 from raft_lab.sim.schedule import Timing
 from raft_lab.sim.tape import Step
 from raft_lab.sim.world import World, behaviour_name
 
-VERSION = 2  # of lines with what users asked of clients and pods; all others have version 1
+VERSION = 2  # the latest version
 LONGEST = 10_000_000  # longer strings are neither read nor written
 MOST_STEPS = 1_000_000  # the same goes for strings that take more timed steps than this
 MOST_STEPS_OF_A_WAY = 100_000  # students hand in ways as answers to puzzles, and the grader repeats them
@@ -52,7 +56,7 @@ def write(now: Step, with_clients: bool = False) -> str:
 
 def write_way(now: Step) -> str:
     """Return the steps up to this one, without how the cluster was created."""
-    return _within_limits(["raft-lab-way:1", *_acts(now)])
+    return _within_limits([f"raft-lab-way:{VERSION}", *_acts(now)])
 
 
 def _within_limits(parts: list[str]) -> str:
@@ -103,17 +107,30 @@ def _parts(text: str, kind: str) -> tuple[list[str], str]:
     """Return the parts of a line, and the hash of the final state."""
     if len(text) > LONGEST:
         raise Unreadable(f"it is longer than {LONGEST} characters")
-    parts = [part for part in "".join(text.split()).split(";") if part]
+    parts = [part for part in line_in(text, f"{kind}:").split(";") if part]
     name, _, version = (parts or [""])[0].partition(":")
     if name != kind or not version.isdecimal():
-        raise Unreadable(f"it does not begin with {kind}: and a version")
+        raise Unreadable(f"it does not begin with {kind}: and a version{_what_else(text, kind)}")
     if int(version) > VERSION:
         raise Unreadable(f"it has version {version}, and this raft_lab reads up to {VERSION}: upgrade raft_lab")
     end = parts.pop().partition("=")[2] if parts[-1].startswith("end=") else ""
+    if 0 < len(end) < 6 or (int(version) == VERSION and not end):
+        raise Unreadable("it was cut short. Copy the whole line again, up to end= and the characters after that")
     whole = f"{end[:6]}{_hash(';'.join([*parts, f'end={end[:6]}']))}"
     if int(version) == VERSION and end not in (whole[:6], whole):
         raise Unreadable("a part of it was lost or changed; copy the whole line again")
     return parts, end[:6]
+
+
+def _what_else(text: str, kind: str) -> str:
+    """Return a sentence to append to a refusal, if the text is something that users mistake for a line of this kind."""
+    if kind == "raft-lab" and "raft-lab-way:" in text:
+        return ". It is the answer to a puzzle: paste it into the puzzle's answer cell"
+    if kind == "raft-lab-way" and "raft-lab:" in text:
+        return ". It is a whole run from the Share drawer: paste the line that appears when the puzzle is solved"
+    if text.strip().endswith(".json"):
+        return ". To open a file, use Cluster.load(path)"
+    return ""
 
 
 def _read_acts(parts: list[str], known: dict[str, type[Server]], most: int = MOST_STEPS) -> list[Part]:
@@ -159,13 +176,18 @@ def _start(step: Step) -> list[str]:
             "this run does not begin with a new cluster, and its first situation is too much for a short string: "
             "save it as a file instead, cluster.save('run.json')"
         )
-    parts = [str(servers) if isinstance(servers, int) else ",".join(map(_text, servers)), f"seed={schedule.seed}"]
+    parts = [str(servers) if isinstance(servers, int) else _names(servers), f"seed={schedule.seed}"]
     parts += [f"{name}={_setting(value)}" for name, value in schedule.timing.changes().items()]
     parts += [f"{key}={value}" for key, value in _handlers(server)]
     if logs:
         text = "|".join(f"{_text(n)}:{','.join(f'{t}.{_text(op)}' for t, op in log)}" for n, log in logs.items())
         parts.append(f"logs={text}")
     return parts
+
+
+def _names(servers: Sequence[str]) -> str:
+    text = ",".join(map(_text, servers))
+    return f"%{ord(text[0]):X}{text[1:]}" if text.isdecimal() else text  # one server called "3" is not three servers
 
 
 def _is_fresh(world: World, server: type[Server], logs: dict[str, Any]) -> bool:

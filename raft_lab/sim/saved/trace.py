@@ -19,7 +19,8 @@ from raft_lab.sim.actions import Action, Instruct, Swap
 from raft_lab.sim.arguments import saved_name
 from raft_lab.sim.errors import TraceError
 from raft_lab.sim.saved import share
-from raft_lab.sim.saved.files import Unreadable, read_whole, write_whole
+from raft_lab.sim.saved.contents import RUN, kind_of
+from raft_lab.sim.saved.files import Unreadable, write_whole
 from raft_lab.sim.saved.recorded import Writer, pack
 from raft_lab.sim.saved.values import decode, encode, fingerprint
 from raft_lab.sim.schedule import Schedule, Timing
@@ -28,6 +29,7 @@ from raft_lab.sim.world import World, behaviour_name
 
 FORMAT = "raft_lab trace"
 WITHOUT_CLIENTS, WITH_CLIENTS = 2, 3  # the versions that are written
+_BEGINNING = f'{{"format":"{FORMAT}"'  # of every file
 
 
 class Recorded(Value):
@@ -71,11 +73,21 @@ def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_
     write_whole(path, text + "\n")
 
 
-def content_of(path: str | PathLike[str]) -> dict[str, Any]:
-    """Return the content of a file that is complete and unchanged."""
-    content = json.loads(read_whole(path))
+def content_of(text: str) -> dict[str, Any]:
+    """Return the content of a file with this text, if it is a run that is complete and unchanged."""
+    kind, advice = kind_of(text)
+    if kind not in ("", RUN):
+        raise Unreadable(f"it is {kind}, not {RUN}. {advice}")
+    if not text.strip():
+        raise Unreadable("it is empty")
+    try:
+        content = json.loads(text)
+    except json.JSONDecodeError as error:
+        if kind == RUN or _BEGINNING.startswith(text):
+            raise Unreadable(f"it is not valid JSON (line {error.lineno}: {error.msg}); was it cut short?") from None
+        content = None
     if not isinstance(content, dict) or content.get("format") != FORMAT:
-        raise Unreadable("it is not a run saved by raft_lab")
+        raise Unreadable(f"it is not {RUN}. If it is a log, use raft-lab replay, or replay(path) in Python")
     version = content.get("version")
     if not isinstance(version, int) or version > WITH_CLIENTS:
         raise Unreadable(f"it has version {version!r}, and this raft_lab reads up to {WITH_CLIENTS}: upgrade raft_lab")
@@ -118,9 +130,6 @@ def explained(path: str | PathLike[str]) -> Iterator[None]:
         raise TraceError(f"there is no file {path}") from None
     except Unreadable as wrong:
         raise TraceError(f"{path} cannot be loaded: {wrong}") from None
-    except json.JSONDecodeError as error:
-        why = f"it is not valid JSON (line {error.lineno}: {error.msg}); was it cut short?"
-        raise TraceError(f"{path} cannot be loaded: {why}") from None
     except RaftLabError as error:
         raise TraceError(f"{path} cannot be loaded: its actions cannot be repeated: {error}") from error
     except (KeyError, TypeError, ValueError, IndexError, AttributeError, RecursionError, OverflowError) as error:

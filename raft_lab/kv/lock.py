@@ -1,0 +1,70 @@
+"""What `KV.lock` returns: a lock that is taken by `with`, and that says so if the `with` was forgotten."""
+
+from collections.abc import Callable, Iterable
+from contextlib import AbstractContextManager, ContextDecorator
+from types import TracebackType
+from typing import Any, NoReturn, TypeVar
+
+from raft_lab.kv.clients.concurrency import Turn
+from raft_lab.raft.slips import warn
+
+Holding = AbstractContextManager[Turn]
+F = TypeVar("F", bound=Callable[..., Any])
+
+
+class Lock(ContextDecorator):
+    """A lock of etcd. The client holds it only inside a `with` block, or inside a function that it decorates.
+
+    Args:
+        name: the name of the lock.
+        hold: returns a context manager that takes the lock and releases it.
+    """
+
+    def __init__(self, name: str | bytes, hold: Callable[[], Holding]) -> None:
+        self.name = name
+        self._hold = hold
+        self._holdings: list[Holding] = []
+        self._needs_reminder = True
+
+    def __enter__(self) -> Turn:
+        self._needs_reminder = False
+        holding = self._hold()
+        turn = holding.__enter__()
+        self._holdings.append(holding)
+        return turn
+
+    def __exit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
+    ) -> bool | None:
+        return self._holdings.pop().__exit__(kind, error, traceback)
+
+    def __call__(self, function: F) -> F:
+        """Return a function that holds the lock during each call."""
+        self._needs_reminder = False
+        return super().__call__(function)
+
+    def __getattr__(self, name: str) -> NoReturn:
+        """Explain `lock.acquire()` and the like, which other libraries have."""
+        raise AttributeError(f"a lock has no {name!r}. It is taken and released by: with store.lock(name) as turn: …")
+
+    def __repr__(self) -> str:
+        if self._holdings:
+            return f"<lock {self.name!r}: held>"
+        return f"<lock {self.name!r}: not held. To take it, write: with store.lock({self.name!r}): …>"
+
+    def __del__(self) -> None:
+        self._remind()
+
+    def _remind(self) -> None:
+        """Warn once if this lock has never been taken."""
+        if self._needs_reminder:
+            self._needs_reminder = False
+            warn(f"The lock {self.name!r} has not been taken. To take it, write: with store.lock({self.name!r}): …")
+
+
+def warn_of_forgotten(locks: Iterable[Lock]) -> None:
+    """Warn about locks that were created but never taken, because their client is about to write without any lock."""
+    locks = list(locks)
+    if not any(lock._holdings for lock in locks):
+        for lock in locks:
+            lock._remind()

@@ -1,0 +1,82 @@
+"""Warnings about code that runs, but probably does not do what its author meant.
+
+If a call can only be a mistake, raft_lab raises an error. If a correct program might make the same call, it warns.
+"""
+
+import functools
+import sys
+import warnings
+from collections.abc import Callable
+from types import FrameType
+from typing import Any, TypeVar, cast
+
+T = TypeVar("T")
+
+_PACKAGE = __name__.partition(".")[0]
+
+
+def warn(text: str) -> None:
+    """Show a warning, and point at the user's line that led to it."""
+    frame: FrameType | None = sys._getframe()
+    level = 1
+    while frame is not None and frame.f_back is not None and _runs_our_code(frame):
+        frame = frame.f_back
+        level += 1
+    warnings.warn(text, stacklevel=level)
+
+
+def _runs_our_code(frame: FrameType) -> bool:
+    return str(frame.f_globals.get("__name__")).partition(".")[0] == _PACKAGE
+
+
+def is_called_by_user() -> bool:
+    """Return whether the function that asks this was called directly by code outside this package."""
+    return not _runs_our_code(sys._getframe(2))
+
+
+def warn_if_compared(kind: type, advice: Callable[[Any], str]) -> None:
+    """Make a dataclass warn if a user compares it with something that it can never equal.
+
+    Args:
+        kind: the dataclass.
+        advice: gets the other side of the comparison, which has another class. It returns the warning, or ''.
+    """
+    are_equal: Any = kind.__eq__
+
+    def compare(self: object, other: object) -> Any:
+        if type(other) is type(self):
+            return are_equal(self, other)
+        if isinstance(other, str | bytes | type) and is_called_by_user() and (text := advice(other)):
+            warn(text)
+        return NotImplemented
+
+    kind.__eq__ = compare  # type: ignore[assignment,method-assign]
+
+
+def warns_on_instances(constructor: T) -> T:
+    """Make a class method that returns a new object, such as `Cluster.load`, warn if it is called on an existing one.
+
+    `cluster.load(path)` looks as if it changed `cluster`, but it does not.
+    """
+    return cast("T", _Constructor(cast("Any", constructor).__func__))
+
+
+class _Constructor(classmethod):  # type: ignore[type-arg]
+    """A class method that notices whether it was looked up on the class or on an object."""
+
+    def __get__(self, instance: Any, owner: type | None = None) -> Any:
+        method = super().__get__(instance, owner)
+        if instance is None:
+            return method
+
+        @functools.wraps(method)
+        def create_and_warn(*by_place: Any, **by_name: Any) -> Any:
+            created = method(*by_place, **by_name)
+            kind, name = type(instance).__name__, method.__name__
+            warn(
+                f"{name}() returns a new {kind}, and does not change the one that you called it on. "
+                f"Call it on the class, and keep the result: new = {kind}.{name}(…)"
+            )
+            return created
+
+        return create_and_warn
