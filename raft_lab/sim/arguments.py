@@ -156,7 +156,7 @@ def check_command(op: Any, server: Any) -> None:
     match op.split(maxsplit=2):
         case ["set" | "add", _, _] | ["get", _]:
             pass
-        case [verb, _, *_] if verb.lower() in ("set", "add", "get", "put"):
+        case [verb, _, *_] if verb.lower() in ("set", "add", "get"):
             warn(
                 f"The servers will replicate {shown(op)}, but it does nothing to their data. "
                 "The commands are 'set KEY VALUE', 'add KEY VALUE' and 'get KEY'."
