@@ -96,3 +96,21 @@ def test_a_difference_that_does_no_harm_is_told_but_has_its_own_exit_code(tmp_pa
     said = capsys.readouterr().out
     assert said.startswith("This class differs from Raft in a single step.")
     assert "No run has shown any harm" in said
+
+
+@pytest.mark.parametrize("step", ["fuzz.single_step_difference", "explore.search.Search._expand", "fuzz.play"])
+def test_after_ctrl_c_there_is_no_verdict_and_the_exit_code_is_130(step, tmp_path, monkeypatch, capsys):
+    def ctrl_c(*_):
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(f"raft_lab.check.{step}", ctrl_c)
+    file = tmp_path / "own.py"
+    file.write_text("from raft_lab import Server\nclass Own(Server): ...\n", encoding="utf-8")
+    server = (
+        [] if step == "fuzz.play" else ["--server", f"{file}:Own"]
+    )  # only such a class is compared and explored first
+
+    assert cli.main(["fuzz", *server]) == 130
+    assert capsys.readouterr().out == (
+        "0 runs, 0 actions (interrupted): there is no verdict, because the campaign did not finish.\n"
+    )

@@ -82,6 +82,11 @@ class RunResult(Value):
     seen: Mapping[str, int]
     found: Counterexample | None = None  # the whole run, if it goes wrong
 
+    @property
+    def violation(self) -> Violation | None:
+        """What the run has broken, or None."""
+        return None if self.found is None else self.found.violation
+
 
 class Finding(Value):
     """A run that goes wrong. Only the shortest one for each invariant has a `counterexample`, made even smaller."""
@@ -132,6 +137,11 @@ class FuzzReport(Value):
     search: ShortSearches | None = None
 
     @property
+    def is_wrong(self) -> bool:
+        """Whether any check found a mistake. If the campaign was `interrupted`, False only means "none so far"."""
+        return bool(self.findings or self.failure or self.difference) or self.counterexample is not None
+
+    @property
     def counterexample(self) -> Counterexample | None:
         """The shortest run that goes wrong, or None."""
         found = [self.search.counterexample if self.search is not None else None]
@@ -140,26 +150,54 @@ class FuzzReport(Value):
 
     def __str__(self) -> str:
         """Say what is wrong: in a single step, in the shortest run, and in each run that went wrong."""
-        lines = [self.difference.in_a_report()] if self.difference else []
+        return "\n".join([*self.mistake(), *map(str, self.findings), self.summary()])
+
+    def mistake(self) -> list[str]:
+        """Say what is wrong: in a single step, and in the shortest run.
+
+        Returns:
+            A paragraph about the `difference`, and one about the `counterexample`, if the report has them.
+
+        Example:
+            >>> fuzz(Server, seeds=3, progress=False).mistake()
+            []
+        """
+        paragraphs = []
+        if self.difference:
+            single_step = self.difference.in_a_report()
+            if not self.findings and self.counterexample is None and not self.interrupted:
+                single_step += "\nNo run has shown any harm, but unless you chose this on purpose, it is a mistake."
+            paragraphs.append(single_step)
         if self.counterexample is not None:
-            lines.append(str(self.counterexample))
-        elif self.difference and not self.findings:
-            lines.append("No run has shown any harm, but unless you chose this on purpose, it is a mistake.")
-        return "\n".join([*lines, *map(str, self.findings), self.summary()])
+            paragraphs.append(str(self.counterexample))
+        return paragraphs
 
     def summary(self) -> str:
         """Say how much was tried, how many runs went wrong, and what happened in them."""
         if self.failure:
             return f"{self.failure}."
-        early = " (interrupted)" if self.interrupted else " (stopped early)" if self.stopped else ""
-        wrong = f"{len(self.findings)} went wrong" if self.findings else "no run broke an invariant"
-        seen = ", ".join(f"{what} ({count:,})" for what, count in self.seen.items())
         lines = [str(self.search)] if self.search is not None else []
-        runs = f"{self.runs:,} run{'s' * (self.runs != 1)}"
-        lines += [f"{runs}, {self.actions:,} actions{early}: {wrong}.", f"Events: {seen}."]
+        lines.append(self._outcome())
+        if self.seen:
+            events = ", ".join(f"{what} ({count:,})" for what, count in self.seen.items())
+            lines.append(f"Events: {events}.")
         if self.missing:
             lines.append(f"Never happened, and therefore not tested: {', '.join(self.missing)}.")
         return "\n".join(lines)
+
+    def _outcome(self) -> str:
+        """Say how many runs were made, and how many went wrong. An interrupted campaign never gives the all-clear."""
+        runs = "1 run" if self.runs == 1 else f"{self.runs:,} runs"
+        tried = f"{runs}, {self.actions:,} actions"
+        if self.interrupted:
+            tried += " (interrupted)"
+        elif self.stopped:
+            tried += " (stopped early)"
+        if self.findings:
+            return f"{tried}: {len(self.findings)} went wrong."
+        if self.interrupted:
+            return f"{tried}: there is no verdict, because the campaign did not finish."
+        return f"{tried}: no run broke an invariant."
 
     __repr__ = __str__
 
@@ -190,8 +228,8 @@ def fuzz(
         progress: whether to show a progress bar, and to print a wrong single step before the runs begin.
 
     The report is the same on every machine and with any executor. If you interrupt the runs (Ctrl-C, or the notebook's
-    stop button), it covers those made so far. An argument that makes no sense raises a `ValueError`. If the executor's
-    workers cannot import `server`, you get a `RaftLabError`.
+    stop button), it covers those made so far, and `interrupted` is True. An argument that makes no sense raises a
+    `ValueError`. If the executor's workers cannot import `server`, you get a `RaftLabError`.
     """
     from tqdm.auto import tqdm
 
@@ -208,10 +246,13 @@ def fuzz(
     difference = search = None
     is_own_class = base(server) is not Server and not plan.is_program
     if isinstance(seeds, int) and mix is None and invariants is None and is_own_class:
-        difference = single_step_difference(server)
-        if difference and progress:
-            tqdm.write(difference.in_a_report())
-        search = searched(server)
+        try:
+            difference = single_step_difference(server)
+            if difference and progress:
+                tqdm.write(difference.in_a_report())
+            search = searched(server)
+        except KeyboardInterrupt:
+            return FuzzReport(0, 0, {}, (), interrupted=True, difference=difference)
     results = (play(plan, seed) for seed in numbers) if executor is None else _there(plan, numbers, executor)
     done: list[RunResult] = []
     failed = 0

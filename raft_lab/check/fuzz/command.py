@@ -10,7 +10,7 @@ from dataclasses import replace
 from importlib import import_module, util
 from pathlib import Path
 
-from raft_lab.check.fuzz import fuzz
+from raft_lab.check.fuzz import FuzzReport, fuzz
 from raft_lab.raft import RaftLabError, Server, switched
 from raft_lab.terminal import own_command
 
@@ -44,8 +44,18 @@ def run(options: argparse.Namespace) -> tuple[int, str]:
     if options.save and small is not None:
         small.cluster().save(options.save)
         told += f"\nThe shortest run is saved in {options.save}. Open it with Cluster.load."
-    harmful = report.findings or report.failure or small is not None
-    return 1 if harmful else 3 if report.difference else 0, told
+    return _exit_code(report), told
+
+
+def _exit_code(report: FuzzReport) -> int:
+    """Return the code that `raft-lab fuzz --help` explains. After Ctrl-C, it is the same as for all other commands."""
+    if report.interrupted:
+        return 130
+    if report.findings or report.failure or report.counterexample is not None:
+        return 1
+    if report.difference:
+        return 3
+    return 0
 
 
 def _again(options: argparse.Namespace, seed: int) -> str:

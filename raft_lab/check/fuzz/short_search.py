@@ -32,9 +32,15 @@ class ShortSearches(Value):
 
 
 def explore_from(starts: Iterable[tuple[Cluster, Bounds]], **options: Any) -> Iterator[Report]:
-    """Explore from one start after another, until a search finds something. That is then the last report."""
+    """Explore from one start after another, until a search finds something. That is then the last report.
+
+    Raises:
+        KeyboardInterrupt: a search was interrupted. Its report would look like that of a search that found nothing.
+    """
     for cluster, bounds in starts:
         report = explore(cluster, bounds=bounds, single_steps=False, **options)
+        if report.interrupted:
+            raise KeyboardInterrupt
         yield report
         if report.counterexample or report.failure or report.found:
             return
