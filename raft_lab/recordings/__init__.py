@@ -11,8 +11,9 @@ from collections.abc import Iterable
 from dataclasses import replace
 from os import PathLike
 from pathlib import Path
-from typing import Any
+from typing import Any, overload
 
+from raft_lab.recordings.arguments import files_in
 from raft_lab.recordings.clusters import clusters_in
 from raft_lab.recordings.incidents import Incidents
 from raft_lab.recordings.json_lines import printable
@@ -24,6 +25,7 @@ from raft_lab.recordings.run import run_of
 from raft_lab.recordings.seen import ReplayError, Seen
 from raft_lab.recordings.signs import IS_ID, while_running
 from raft_lab.recordings.tests_in_one_file import TestRun, runs_in, tests_in
+from raft_lab.sim.cluster import Cluster
 from raft_lab.sim.recording import Arrive, Record
 
 MOST_SERVERS = 100
@@ -32,7 +34,14 @@ Reigns = dict[tuple[int, str], str]  # terms and their leaders, with the log lin
 
 
 class Replay:
-    """A recorded run. Print it for a short summary.
+    """A recorded run, as `replay` returns it. Print it for a short summary.
+
+    There are two ways to make one yourself:
+
+    - `Replay(about, seen, all_runs)` takes lines of logs: those that describe a server, all lines of this run, and the
+      lines in which to look for incidents.
+    - `Replay(cluster, incidents, heard_of)` takes a run that is built already, its `Incidents`, and the leaders that
+      only other servers have mentioned.
 
     Attributes:
         cluster: the run.
@@ -41,19 +50,44 @@ class Replay:
         test: if the logs contain several tests: which one this is, in words.
     """
 
-    def __init__(self, about: list[Seen], seen: list[Seen], all_runs: list[Seen]) -> None:
-        self.cluster, self._doubts = run_of(about)
-        self.violations = problems_in(self.cluster)
+    @overload
+    def __init__(self, about: list[Seen], seen: list[Seen], all_runs: list[Seen]) -> None: ...
+
+    @overload
+    def __init__(self, cluster: Cluster, incidents: Incidents, heard_of: Reigns) -> None: ...
+
+    def __init__(self, *by_place: Any, **by_name: Any) -> None:
+        first = by_place[0] if by_place else by_name.get("cluster")
+        if isinstance(first, Cluster):
+            self._from_run(*by_place, **by_name)
+        else:
+            self._from_lines(*by_place, **by_name)
+
+    def _from_run(self, cluster: Cluster, incidents: Incidents, heard_of: Reigns) -> None:
+        self.cluster = cluster
+        self.violations = problems_in(cluster)
         self.others: list[Replay] = []
         self.test = ""
-        self._lines = f"{about[0].source} to {about[-1].source}."
-        self._incidents, self._pauses = Incidents(all_runs), list(pauses([*while_running(seen)]))
-        self._without_term = {one.says["leader"]: one.source for one in reversed(seen) if one.says.get("leader")}
-        self._heard_of: Reigns = {
+        self._incidents = incidents
+        self._heard_of = heard_of
+        # Only the lines themselves show the rest.
+        self._lines = ""
+        self._doubts: list[str] = []
+        self._pauses: list[str] = []
+        self._without_term: dict[str, str] = {}
+
+    def _from_lines(self, about: list[Seen], seen: list[Seen], all_runs: list[Seen]) -> None:
+        cluster, doubts = run_of(about)
+        heard_of = {
             (one.says["term"], one.server): one.source
             for one in reversed(about)
             if one.is_hearsay and one.says.get("role") == "lead"
         }
+        self._from_run(cluster, Incidents(all_runs), heard_of)
+        self._lines = f"{about[0].source} to {about[-1].source}."
+        self._doubts = doubts
+        self._pauses = list(pauses([*while_running(seen)]))
+        self._without_term = {one.says["leader"]: one.source for one in reversed(seen) if one.says.get("leader")}
 
     @property
     def tables(self) -> Any:
@@ -120,13 +154,22 @@ def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]]) -> Repla
     """Read the logs of a cluster's servers, from one file, from several, or from all files in a folder.
 
     The clocks of the servers may differ. Messages and elections that appear in several files show by how much.
-    Raise a `ReplayError` if a file cannot be read, or if no file describes a Raft server.
+
+    Args:
+        *files: the names of files or folders, or lists of such names. "-" means the standard input.
+
+    Returns:
+        The run. Print it for a summary, or call `lab()` to step through it.
+
+    Raises:
+        ReplayError: an argument is not the name of a file, a file cannot be read, or no file describes a Raft server.
+
+    Example:
+        run = replay("s1.log", "s2.log", "s3.log")
+        print(run)
     """
-    given = (file if isinstance(file, Iterable) and not isinstance(file, str) else [file] for file in files)
-    named = [Path(file) for some in given for file in some]
-    files_in = ([*filter(Path.is_file, sorted(path.iterdir()))] if path.is_dir() else [path] for path in named)
-    paths = {path.resolve(): path for some in files_in for path in some}.values()  # each file once
-    short = _short_names([*paths])
+    paths = files_in(files)
+    short = _short_names(paths)
     logs, *others = clusters_in(read_logs(zip(paths, short, strict=True)))
     runs = runs_in(logs)
     tests = [test for seen in runs for test in tests_in(seen)]

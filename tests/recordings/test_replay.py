@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import io
 import json
 from pathlib import Path
 
 import pytest
 
-from raft_lab import ActionRefused, TraceError, replay
+from raft_lab import ActionRefused, Cluster, TraceError, replay
 from raft_lab.recordings import ReplayError
 
 
@@ -286,3 +287,30 @@ def test_the_times_of_each_test_may_begin_at_0(tmp_path):
     test = ["=== RUN   Test", '{"time": 1, "server": "S1", "term": 0}', '{"time": 9, "server": "S1", "term": 1}']
     (tmp_path / "run.log").write_text("\n".join([*test, "--- PASS: Test (0.01s)", *test, "--- PASS: Test (0.01s)"]))
     assert replay(tmp_path / "run.log").violations == []
+
+
+@pytest.mark.parametrize(
+    ("given", "named", "advice"),
+    [
+        (json.dumps(PLAIN), "the text of a log", "write_text(text)"),
+        ("S1 became leader\nS2 became leader\n", "the text of a log", "write_text(text)"),
+        ("S1 became leader. " * 500, "the text of a log", "write_text(text)"),
+        ([json.dumps(PLAIN)] * 2, "the text of a log", "write_text(text)"),
+        ([PLAIN, PLAIN], "dicts", "json.dumps"),
+        (PLAIN, "dicts", "json.dumps"),
+        (Cluster(3), "a cluster", "cluster.lab()"),
+        (io.StringIO("S1 became leader"), "an open file", "Pass its name"),
+        (b"S1 became leader", "bytes", "Write them to a file"),
+        (None, "a value of the type NoneType", "s1.log"),
+    ],
+    ids=lambda value: f"{value!s:.20}",
+)
+def test_what_is_not_the_name_of_a_file_is_refused_with_advice(given, named, advice):
+    with pytest.raises(ReplayError, match=f"^replay takes the names of log files, not {named}") as refused:
+        replay(given)
+    assert advice in str(refused.value)
+
+
+def test_a_file_that_is_missing_is_not_taken_for_the_text_of_a_log(tmp_path):
+    with pytest.raises(ReplayError, match="No such file"):
+        replay(str(tmp_path / "s1 {old}.log"))

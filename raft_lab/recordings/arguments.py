@@ -1,0 +1,68 @@
+"""Turn the arguments of `replay` into a list of files, or explain what to pass instead."""
+
+import errno
+import io
+from collections.abc import Iterable, Iterator, Mapping
+from os import PathLike
+from pathlib import Path
+
+from raft_lab.recordings.seen import ReplayError
+from raft_lab.sim.cluster import Cluster
+
+_WRITE_TEXT = 'Write the text to a file first: Path("run.log").write_text(text), and then replay("run.log").'
+_WRITE_JSON = (
+    'Write one line of JSON for each dict first: Path("run.log").write_text("\\n".join(map(json.dumps, lines))), '
+    'and then replay("run.log").'
+)
+
+
+def files_in(arguments: Iterable[object]) -> list[Path]:
+    """Return each file that the arguments name once. A folder stands for the files in it.
+
+    Raises:
+        ReplayError: an argument is neither the name of a file or folder, nor a list of such names.
+    """
+    files: dict[Path, Path] = {}
+    for argument in arguments:
+        for path in _paths(argument):
+            inside = filter(Path.is_file, sorted(path.iterdir())) if path.is_dir() else [path]
+            files.update((file.resolve(), file) for file in inside)
+    return list(files.values())
+
+
+def _paths(argument: object) -> Iterator[Path]:
+    """Yield the paths in one argument."""
+    match argument:
+        case str() | PathLike() if _is_text_of_a_log(Path(argument)):
+            raise _refusal("the text of a log", _WRITE_TEXT)
+        case str() | PathLike():
+            yield Path(argument)
+        case Cluster():
+            raise _refusal("a cluster", "To step through the run of a cluster, call cluster.lab().")
+        case Mapping():
+            raise _refusal("dicts", _WRITE_JSON)
+        case io.IOBase():
+            raise _refusal("an open file", 'Pass its name instead, as in replay("run.log").')
+        case bytes() | bytearray():
+            raise _refusal("bytes", 'Write them to a file first, and pass its name, as in replay("run.log").')
+        case Iterable():
+            for item in argument:
+                yield from _paths(item)
+        case _:
+            raise _refusal(f"a value of the type {type(argument).__name__}", 'For example: replay("s1.log", "s2.log").')
+
+
+def _is_text_of_a_log(path: Path) -> bool:
+    """Return whether no file has this name, and it looks like lines of a log."""
+    name = str(path)
+    try:
+        path.stat()
+    except ValueError:  # it contains a character that no name can have
+        return True
+    except OSError as error:
+        return error.errno == errno.ENAMETOOLONG or "\n" in name or '":' in name
+    return False
+
+
+def _refusal(given: str, advice: str) -> ReplayError:
+    return ReplayError(f"replay takes the names of log files, not {given}. {advice}")
