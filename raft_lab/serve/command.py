@@ -3,6 +3,7 @@
 import argparse
 import contextlib
 import os
+import shlex
 import signal
 import sys
 import threading
@@ -45,7 +46,7 @@ def _etcd(options: argparse.Namespace) -> None:
         wait(stop, endpoints.live, lambda: _has_leader(endpoints.live))
         kept = f"with data in {options.data_dir}" if options.data_dir is not None else "with data in memory"
         say(f"A Raft cluster of {len(cluster.servers)} servers is running, {kept}. In another terminal, run:\n")
-        say(f"{etcdctl(endpoints, 'put', 'greeting', 'hello')}\n\nPress Ctrl-C to stop.")
+        _invite(etcdctl(endpoints, "put", "greeting", "hello"), "ETCDCTL_ENDPOINTS", str(endpoints))
         wait(stop, endpoints.live)
 
 
@@ -65,8 +66,20 @@ def _kubernetes(options: argparse.Namespace) -> None:
         over = f"the etcd at {options.etcd}" if options.etcd else f"a Raft cluster of {options.servers} servers"
         say(f"The Kubernetes API is at {k8s.url}, on top of {over}. In another terminal, run:\n")
         watching = shell_command("kubectl", "--kubeconfig", k8s.kubeconfig, "get", "leases", "--watch")
-        say(f"{watching}\n\nPress Ctrl-C to stop.")
+        _invite(watching, "KUBECONFIG", str(k8s.kubeconfig))
         wait(stop, live)
+
+
+def _invite(command: str, variable: str, value: str) -> None:
+    """Print a command to try. If a script reads the output, also print the variable that tells clients where we are.
+
+    Scripts wait for that line, and parse or evaluate it, so its form must not change.
+    """
+    say(f"{command}\n")
+    if not sys.stdout.isatty():
+        quoted = value if os.name == "nt" else shlex.quote(value)
+        say(f"For shell scripts:\n    export {variable}={quoted}\n")
+    say("Press Ctrl-C to stop.")
 
 
 def _connected(address: str) -> "KV":

@@ -129,7 +129,21 @@ class Live:
         for process in list(self._callbacks):
             self._refuse(process, process.error or Stopped())
 
+    @property
+    def before_answers(self) -> Callable[[World, int], None] | None:
+        """An older name of `persist`."""
+        return self.persist
+
+    @before_answers.setter
+    def before_answers(self, persist: Callable[[World, int], None] | None) -> None:
+        self.persist = persist
+
     # Time
+
+    @property
+    def pace(self) -> Clock:
+        """An older name of `clock`."""
+        return self.clock
 
     @property
     def speed(self) -> float:
@@ -219,6 +233,11 @@ class Live:
         """Run a coroutine in the live loop from another thread, and return its result."""
         return self._thread.call(coroutine)
 
+    def forget(self, look: Callable[[World], None]) -> None:
+        """Stop calling a function that was given to `follow`. You may do this more than once, or after `close`."""
+        with contextlib.suppress(RuntimeError):  # the loop is closed already
+            self.loop.call_soon_threadsafe(self._followers.pop, look, None)
+
     # In the live loop
 
     async def ask(self, program: Program, member: str | None = None, client: str = "") -> Any:
@@ -236,11 +255,19 @@ class Live:
             raise process.error
         return process.result
 
-    def begin(self, program: Program, member: str | None, then: Callback, client: str = "") -> Process:
-        """Start a program; `then` receives its process when it has ended or was refused."""
+    def begin(self, program: Program, member: str | None, then: Callback, client: str = "", **how: bool) -> Process:
+        """Start a program, and return its process.
+
+        Args:
+            program: see `raft_lab.kv.clients.process`.
+            member: the server that receives the requests, or None for the current leader.
+            then: called with the process when it has ended or was refused.
+            client: the beginning of the client's name.
+            **how: with `served=False`, a write waits for the next leader instead of being lost with a crashed one.
+        """
         self._count += 1
         name = f"{client} {self._count}" if client else f"c{self._count}"
-        process = Process(ForwardingCaller(name, member), program)
+        process = Process(ForwardingCaller(name, member, **how), program)
         self._new.append(process)
         self._callbacks[process] = then
         if self.trouble is not None:

@@ -196,3 +196,21 @@ def test_the_mistake_of_a_program_is_reported_once() -> None:
     cluster.back()
     cluster.forward()
     assert KV(cluster).put("x", "2").revision == 3
+
+
+def test_a_pause_that_was_cut_short_is_cut_short_again_after_going_back() -> None:
+    def late_write() -> Program:
+        yield Pause(60_000_000)
+        return (yield Put(b"x", b"1")).revision
+
+    cluster = Cluster(3, server=KVServer, seed=5)
+    clients = clients_of(cluster)
+    process = clients.start(late_write())
+    clients.advance(process)
+    assert clients.finish(process) == 2
+    end = cluster.now.id
+
+    cluster.goto(0)
+    cluster.goto(end)
+
+    assert (process.result, clients.others) == (2, [])

@@ -30,7 +30,7 @@ def test_kubernetes_is_served_until_ctrl_c() -> None:
     process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
     try:
         assert process.stdout is not None
-        lines = [process.stdout.readline() for _ in range(5)]
+        lines = [process.stdout.readline() for _ in range(8)]
         url = lines[0].split(" is at ")[1].split(",")[0]
         with urllib.request.urlopen(f"{url}/api/v1/namespaces", timeout=120) as answer:
             names = [item["metadata"]["name"] for item in json.load(answer)["items"]]
@@ -40,7 +40,8 @@ def test_kubernetes_is_served_until_ctrl_c() -> None:
 
     assert names == ["default", "kube-node-lease", "kube-public", "kube-system"]
     assert re.fullmatch(r"kubectl --kubeconfig \S+ get leases --watch\n", lines[2])
-    assert lines[3:] == ["\n", "Press Ctrl-C to stop.\n"]
+    assert lines[3:6] == ["\n", "For shell scripts:\n", f"    export KUBECONFIG={shlex.split(lines[2])[2]}\n"]
+    assert lines[6:] == ["\n", "Press Ctrl-C to stop.\n"]
     assert (trouble, process.returncode) == ("", 0)
 
 
@@ -80,6 +81,30 @@ def test_etcd_is_served_once_there_is_a_leader_until_ctrl_c() -> None:
         process.send_signal(signal.SIGINT)
         _, trouble = process.communicate(timeout=120)
     assert (trouble, process.returncode) == ("", 0)
+
+
+@takes_ctrl_c
+def test_a_script_can_wait_for_the_line_with_the_endpoints() -> None:
+    process = started("--servers", "1")
+    try:
+        assert process.stdout is not None
+        line = next(line for line in process.stdout if "ETCDCTL_ENDPOINTS=" in line or "Ctrl-C" in line)
+        assert line.startswith("    export ETCDCTL_ENDPOINTS=")
+        with grpc.insecure_channel(line.partition("=")[2].strip()) as channel:
+            assert ask(channel, "Maintenance/Status").leader
+    finally:
+        process.send_signal(signal.SIGINT)
+        process.communicate(timeout=120)
+
+
+@pytest.mark.parametrize("protocol", ["etcd", "kubernetes"])
+def test_a_terminal_shows_no_line_for_scripts(
+    protocol: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(command, "wait", lambda *_: None)
+    monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
+    assert cli.main(["serve", protocol, "--port", "0", "--servers", "1"]) == 0
+    assert not re.search("ETCDCTL_ENDPOINTS|KUBECONFIG", capsys.readouterr().out)
 
 
 def test_a_port_that_is_taken_is_said_in_a_line() -> None:

@@ -133,6 +133,9 @@ class Clients(Processes):
             case "stop":
                 for process in [process for process in self.processes if process.name == name]:
                     self.end(process)
+            case "advance":
+                for process in [process for process in self.processes if process.name == name]:
+                    self._take_turn(process)
             case "watch":
                 request, server = arguments
                 return self.add_watch(request, server, made)
@@ -161,6 +164,53 @@ class Clients(Processes):
         turn = self.next()
         if turn is not None:
             self.cluster._do(turn[1], timed=True, now_us=max(turn[0], self.now_us))
+
+    def next_process(self) -> Process | None:
+        """Return the process that is due first, or None if no process will act by itself."""
+        self._go_along()
+        waiting = [process for process in self.processes if process.due_us is not None]
+        return min(waiting, key=lambda process: process.due_us or 0, default=None)
+
+    def advance(self, process: Process) -> None:
+        """Let a process take its next turn now, even if it is not due yet. No time passes.
+
+        A process that pauses continues. A process that waits for an answer sends its request, perhaps again.
+
+        Args:
+            process: what `start` or `next_process` has returned. If it has ended, nothing happens.
+
+        Example:
+            >>> from raft_lab.kv import KVServer
+            >>> def nap():
+            ...     yield Pause(5_000_000)
+            >>> clients = Clients(Cluster(3, server=KVServer))
+            >>> process = clients.start(nap())
+            >>> clients.advance(clients.next_process())
+            >>> process.done
+            True
+        """
+        with self.cluster.lock:
+            self._go_along()
+            if process not in self.processes or process.due_us is None:
+                return
+            if process.woken_at is self.heard:
+                # The caller has waited until the process was due, and so the process has just taken this turn itself.
+                process.woken_at = None
+                return
+            was_calling = process.asked is not None
+            if process.sends is None:
+                self._turn_early(process)
+            if was_calling and process.sends is not None:
+                self.cluster.perform(process.sends)
+                self.catch_up()
+
+    def _turn_early(self, process: Process) -> None:
+        """Give a process a turn that is not due. It goes on the tape, so that it happens again after going back."""
+        if self.callers.get(process.name) is process.caller:
+            self.instruct(process.name, "advance", Arguments())
+        else:
+            self._take_turn(process)
+            self.act_now()
 
     def step(self) -> None:
         """Do the next thing that is due: a step of the cluster, or an action of a client."""

@@ -16,11 +16,16 @@ PATIENCE = Patience(pause_us=10_000)  # etcd's members wait as long: five second
 
 
 class ForwardingCaller(Caller):
-    """A client of `member`, whose responses contain what that server has applied. None means the current leader."""
+    """A client of `member`, whose responses contain what that server has applied. None means the current leader.
 
-    def __init__(self, name: str, member: str | None = None) -> None:
+    If `served` is True, a write is lost when the member sends it to a leader that has crashed, as in etcd. Otherwise,
+    the write waits for the next leader.
+    """
+
+    def __init__(self, name: str, member: str | None = None, served: bool = True) -> None:
         super().__init__(name, (member or "",), PATIENCE)
         self.member = member
+        self.served = served
 
     def start_over(self, session: str) -> None:
         super().start_over(session)
@@ -41,7 +46,7 @@ class ForwardingCaller(Caller):
         if now_us >= gives_up:
             self._finish(call, self._given_up(call))
             return None
-        if call.seq and self.place is None and is_lost(world, self.target, call.request):
+        if self.served and call.seq and self.place is None and is_lost(world, self.target, call.request):
             call.accepted, self.place = 1, (0, 0)  # it is in no log, but the member cannot know that
         elif call.seq and self.place is None and self._is_held(world):
             call.accepted, self.due_us = 1, min(now_us + self.patience.pause_us, gives_up)

@@ -26,7 +26,7 @@ from raft_lab.kv.clients.call import Call, Caller
 from raft_lab.kv.clients.watch import Watch
 from raft_lab.kv.protocol.requests import Request, WatchCreate
 from raft_lab.raft import Value
-from raft_lab.sim import Action, ActionRefused
+from raft_lab.sim import Action, ActionRefused, Step
 
 
 class Pause(Value):
@@ -86,6 +86,8 @@ class Process:
         self.sends: Action | None = None  # what it sends to a server next
         self.watch: Watch | None = None
         self.wakes_us: int | None = None  # when the program continues, if it waits for nothing else
+        self.woken_at: Step | None = None  # the step at which its last pause ran out
+        self._sleeps_us = 0  # how long its last pause was
 
     @property
     def name(self) -> str:
@@ -98,6 +100,20 @@ class Process:
         if self.sends is not None:
             return 0
         return self.caller.due_us if self.asked is not None else self.wakes_us
+
+    def sleep(self, us: int, now_us: int) -> None:
+        """Pause the program for `us` microseconds, counted from `now_us`."""
+        self._sleeps_us = us
+        self.wakes_us = now_us + us
+
+    def wakes(self, us: int | None) -> None:
+        """Let the program continue at the time `us`. With None, it does not continue by itself."""
+        self.wakes_us = us
+
+    def wakes_by(self, now_us: int) -> None:
+        """Shorten the pause, so that from `now_us` on it is no longer than the program asked for."""
+        if self.wakes_us is not None:
+            self.wakes_us = min(self.wakes_us, now_us + self._sleeps_us)
 
     def __repr__(self) -> str:
         return f"<{self.name}: {'done' if self.done else self.asked.call.request if self.asked else 'waits'}>"

@@ -97,12 +97,18 @@ class Processes:
                 return None if first is None else (due_us, None)
             if first.sends is not None and first.sends.refusal(world) is None:
                 return now_us, first.sends
-            elif first.asked is None:
-                first.wakes_us = None
-                self._go_on(first, None)
-            else:  # perhaps again, because the server has crashed just now
-                first.sends = first.caller.send(world, now_us)
-                self._answered(first)
+            if first.asked is None:
+                first.woken_at = self.heard
+            self._take_turn(first)
+
+    def _take_turn(self, process: Process) -> None:
+        """End the pause of a process, or let it choose what it sends next."""
+        if process.asked is None:
+            process.wakes(None)
+            self._go_on(process, None)
+        else:  # perhaps again, because the server has crashed just now
+            process.sends = process.caller.send(self.heard.world, self.now_us)
+            self._answered(process)
 
     def _answered(self, process: Process) -> None:
         asked = process.asked
@@ -139,9 +145,9 @@ class Processes:
     def _wait(self, process: Process, wish: Instruction) -> None:
         match wish:
             case Pause(us):
-                process.wakes_us = self.now_us + max(us, 1)
+                process.sleep(max(us, 1), self.now_us)
             case Until(us):
-                process.wakes_us = us
+                process.sleep(us - self.now_us, self.now_us)
             case WatchCreate():
                 self._go_on(process, self.add_watch(wish))
             case Watch():
