@@ -1,8 +1,10 @@
 """Lists what users may import and call, and says what has gone since such a list was made.
 
 The list holds the names that each `__init__` exports, the names in modules that the README or a lesson imports from,
-and the commands. Arguments are written as in a `def`: `...` stands for a default that has no short form, and `data_dir`
-for a command's `--data-dir`. To print a list: `python -m compatibility.public_names`.
+the commands, and the names that users type as strings. Arguments are written as in a `def`: `...` stands for a default
+that has no short form, and `data_dir` for a command's `--data-dir`.
+
+`python -m compatibility.public_names EARLIER.txt …` prints the list, without the lines that the earlier lists have.
 """
 
 from __future__ import annotations
@@ -12,11 +14,15 @@ import ast
 import contextlib
 import importlib
 import inspect
+import json
 import pkgutil
 import re
+import sys
+import textwrap
 from collections.abc import Iterable, Iterator
 from functools import cache
 from inspect import Parameter, Signature
+from itertools import groupby
 from keyword import iskeyword
 from pathlib import Path
 from types import ModuleType
@@ -27,6 +33,7 @@ from raft_lab import cli
 
 ROOT = Path(raft_lab.__file__).parents[1]
 COMMANDS = "Commands"
+STRINGS = "Strings"
 VARIABLE = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
 
 
@@ -45,6 +52,27 @@ def listed() -> Iterator[str]:
             seen.add(kind)
     yield COMMANDS
     yield from (f"    {name}{signature}" for name, signature in commands().items())
+    yield STRINGS
+    yield from (f"    {name}" for name in strings())
+
+
+def by_module(listing: Iterable[str]) -> Iterator[tuple[str, str]]:
+    """Yield each indented line of a list, with the heading above it."""
+    heading = ""
+    for line in listing:
+        if line.startswith(" "):
+            yield heading, line
+        else:
+            heading = line
+
+
+def added(listing: Iterable[str], earlier: Iterable[str]) -> Iterator[str]:
+    """Yield a list without the lines that an earlier one has under the same heading."""
+    known = set(by_module(earlier))
+    new = (line for line in by_module(listing) if line not in known)
+    for heading, lines in groupby(new, key=lambda line: line[0]):
+        yield heading
+        yield from (line for _, line in lines)
 
 
 def packages() -> set[str]:
@@ -55,8 +83,10 @@ def packages() -> set[str]:
 
 def imported() -> set[str]:
     """Every module that the README or a lesson imports from."""
-    pages = [ROOT / "README.md", *(ROOT / "lessons").glob("*.ipynb")]
-    lines = re.findall(r"from (raft_lab[\w.]*) import ([\w, ]+)", "\n".join(page.read_text("utf-8") for page in pages))
+    texts = [page.read_text("utf-8") for page in (ROOT / "README.md", *(ROOT / "lessons").glob("*.md"))]
+    for book in (ROOT / "lessons").glob("*.ipynb"):
+        texts += ["".join(cell["source"]) for cell in json.loads(book.read_text("utf-8"))["cells"]]
+    lines = re.findall(r"from (raft_lab[\w.]*) import \(?\s*([\w, ]+)", "\n".join(texts))
     names = {f"{module}.{name.split()[0]}" for module, names in lines for name in names.split(",") if name.strip()}
     return {module for module, _ in lines} | {name for name in names if is_module(name)}
 
@@ -87,15 +117,24 @@ def members(kind: type) -> set[str]:
         if base.__module__.startswith("raft_lab"):
             found |= {*vars(base), *inspect.get_annotations(base)}
             with contextlib.suppress(OSError, TypeError):  # a class that was made by a function has no source
-                found.update(re.findall(r"^ +self\.(\w+)(?:: .+)? = ", inspect.getsource(base), re.MULTILINE))
+                found.update(assigned(inspect.getsource(base)))
     return {name for name in found if not name.startswith("_")}
+
+
+def assigned(source: str) -> Iterator[str]:
+    """Yield the attributes of `self` to which a class assigns, also in `self.a, self.b = …`."""
+    for node in ast.walk(ast.parse(textwrap.dedent(source))):
+        match node:
+            case ast.Attribute(value=ast.Name(id="self"), attr=name, ctx=ast.Store()):
+                yield name
 
 
 def arguments(value: Any) -> str:
     """The arguments of a function or class without their types; '' for what users do not call."""
     value = inspect.unwrap(value)
     if inspect.isfunction(value) or (isinstance(value, type) and not issubclass(value, BaseException)):
-        return written(inspect.signature(value).parameters.values())
+        with contextlib.suppress(ValueError):  # a subclass of dict has no signature
+            return written(inspect.signature(value).parameters.values())
     return ""
 
 
@@ -119,38 +158,48 @@ class Default(str):
 
 
 def commands(parser: argparse.ArgumentParser | None = None) -> dict[str, str]:
-    """Each command of `raft-lab` with its arguments."""
+    """Each command of `raft-lab` with its arguments, and each choice that one of its flags offers."""
     parser = parser or cli._parser()
-    found, parameters = {}, []
+    found, parameters, choices = {}, [], {}
     for action in parser._actions:
         if isinstance(action, argparse._SubParsersAction):
             for one in action.choices.values():
                 found |= commands(one)
         elif not isinstance(action, argparse._HelpAction | argparse._VersionAction):
             for name in action.option_strings or [action.dest]:
+                choices |= {f"{parser.prog} {name} {choice}": "" for choice in action.choices or ()}
                 kind = Parameter.KEYWORD_ONLY if action.option_strings else Parameter.POSITIONAL_OR_KEYWORD
                 default = Parameter.empty if action.required else action.default
                 name = name.lstrip("-").replace("-", "_")
                 parameters.append(Parameter(name + "_" * iskeyword(name), kind, default=default))
-    return found or {parser.prog: written(sorted(parameters, key=lambda one: one.kind))}
+    return found or {parser.prog: written(sorted(parameters, key=lambda one: one.kind)), **choices}
+
+
+def strings() -> list[str]:
+    """The names that users type as strings: those of rules and invariants."""
+    return [
+        *(f"rule {rule.name}" for rule in raft_lab.RULES),
+        *(f"invariant {invariant.name}" for invariant in raft_lab.INVARIANTS),
+    ]
 
 
 def lost(listing: str) -> Iterator[str]:
     """Say in a sentence each what a list has and raft_lab has not any more."""
-    module, present = "", commands()
-    for line in listing.splitlines():
+    present = commands() | dict.fromkeys(strings(), "")
+    for module, line in by_module(listing.splitlines()):
         name, bracket, old = line.strip().partition("(")
-        if not line.startswith(" "):
-            module = name
-            continue
-        full = name if module == COMMANDS else f"{module}.{name}"
-        new = present.get(name) if module == COMMANDS else now(module, *name.split("."))
+        if module in (COMMANDS, STRINGS):
+            full, new = name, present.get(name)
+        else:
+            full, new = f"{module}.{name}", now(module, *name.split("."))
         if new is None:
             yield f"{full} is gone."
         elif bracket and not new:
             yield f"{full} cannot be called any more."
         elif bracket:
             yield from (f"{full}{why}." for why in refused(read(bracket + old), read(new)))
+        elif new and "." in name:
+            yield f"{full} has become a method."
 
 
 def now(module: str, name: str, member: str = "") -> str | None:
@@ -191,4 +240,5 @@ def refused(old: dict[str, Parameter], new: dict[str, Parameter]) -> Iterator[st
 
 
 if __name__ == "__main__":
-    print("\n".join(listed()))
+    earlier = [line for file in sys.argv[1:] for line in Path(file).read_text(encoding="utf-8").splitlines()]
+    print("\n".join(added(listed(), earlier)))
