@@ -232,7 +232,7 @@ def refused(old: dict[str, Parameter], new: dict[str, Parameter]) -> Iterator[st
                 yield f" takes no {name} any more"
         elif one.kind <= Parameter.POSITIONAL_OR_KEYWORD and places[place : place + 1] != [name]:
             yield f" takes {name} at another place"
-        elif one.default != new[name].default:
+        elif one.default is not Parameter.empty and one.default != new[name].default:
             yield f" has another default for {name}: {one.default!r} became {new[name].default!r}"
     for name, one in new.items():
         if name not in old and one.default is Parameter.empty and one.kind not in VARIABLE:

@@ -60,6 +60,7 @@ def test_a_later_list_has_only_what_is_new() -> None:
     ("old", "new", "why"),
     [
         ("(a, b=1)", "(a, b=1, c=2, *, d=3)", []),
+        ("(a)", "(a=None)", []),
         ("(a, *, b=1)", "(a, **options)", []),
         ("(a, b=1)", "(a)", [" takes no b any more"]),
         ("(a, b=1)", "(b=1, a=2)", [" takes a at another place", " takes b at another place"]),
