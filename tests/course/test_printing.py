@@ -1,9 +1,10 @@
 """What students print while they look for their mistake does not hide the verdict."""
 
 import io
+import logging
 from contextlib import redirect_stdout
 
-from raft_lab.course import REQUEST_VOTE
+from raft_lab.course import MAY_WRITE, REQUEST_VOTE
 from raft_lab.course.exercises.printing import SHOWN, FirstLines
 
 
@@ -27,3 +28,17 @@ def test_few_lines_are_all_shown_however_they_are_written():
     out = io.StringIO()
     print("one", 2, sep="\n", end="", file=FirstLines(out, shown=3))
     assert out.getvalue() == "one\n2"
+
+
+def test_an_answer_may_log_and_only_its_first_records_are_written(caplog, capsys):
+    caplog.set_level(logging.DEBUG)
+
+    def may_write(seen, token):
+        logging.getLogger("fence").debug("token %d", token)
+        return token >= (seen or 0), max(seen or 0, token)
+
+    assert MAY_WRITE.check(may_write).passed
+    assert len(caplog.records) == 10
+    assert "Only the first 10 log records" in capsys.readouterr().err
+    logging.getLogger("fence").debug("afterwards")
+    assert caplog.messages[-1] == "afterwards"

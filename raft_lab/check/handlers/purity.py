@@ -6,6 +6,7 @@ it in a sample of small situations.
 """
 
 import dis
+import logging
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, MutableSequence
@@ -128,7 +129,7 @@ def _refuse_what_it_does(server: type[Server]) -> None:
 def _depends_on_names(server: type[Server], s: Situation, first: Outcome, names: Mapping[str, str]) -> bool:
     """Return whether the class does something else if servers have these names. `first` is what it did before."""
     elsewhere = Situation(renamed(s.state, names), renamed(s.event, names), s.now)
-    return _as_bag(renamed(first, names)) != _as_bag(_tried(server, elsewhere))
+    return as_bag(renamed(first, names)) != as_bag(_tried(server, elsewhere))
 
 
 def _sample() -> Iterator[Situation]:
@@ -150,7 +151,7 @@ def _tried(server: type[Server], situation: Situation) -> Outcome | None:
         return None
 
 
-def _as_bag(outcome: Outcome | None) -> object:
+def as_bag(outcome: Outcome | None) -> object:
     """Return an outcome without the order of its messages, and without the wording of refusals."""
     if outcome is None:
         return None
@@ -178,6 +179,8 @@ def _marks(server: type[Server]) -> dict[str, object]:
 
 
 def _mark(value: object, depth: int = 4) -> object:
+    if isinstance(value, logging.Logger | logging.LoggerAdapter | logging.Handler):
+        return type(value)  # logging changes its caches and streams, but no server reads them
     if depth == 0 or isinstance(value, str | bytes | int | float | bool | type(None)):
         return value if isinstance(value, str | bytes | int | float | bool | type(None)) else type(value)
     if isinstance(value, dict):

@@ -13,6 +13,8 @@ from typing import Any, TypeVar, get_origin
 
 import raft_lab
 from raft_lab.authorship import is_ours
+from raft_lab.check.handlers.numpy_values import without_numpy
+from raft_lab.check.handlers.student_code import student_code
 from raft_lab.check.handlers.work_limit import limited
 from raft_lab.raft import Entry, HandlerError, Log, Machine, Server
 from raft_lab.raft.core import Core
@@ -70,8 +72,8 @@ def check_results(server: Core, name_before: str) -> None:
             if isinstance(value, int) and abs(value) >= 2**63:
                 raise HandlerError(f"{name} sent a {part.name} that does not fit into 64 bits")
             if part.type in _PART_TYPES and type(value) is not (get_origin(part.type) or part.type):
-                what = f"{type(message).__name__} with {part.name}={value!r}"
-                raise HandlerError(f"{name} sent a {what}; it must be {_PART_TYPES[part.type]}")
+                what = f"{part.name}={value!r} in its {type(message).__name__}"
+                raise HandlerError(f"{name} sent {what}; it must be {_PART_TYPES[part.type]}")
         freeze(message)
     freeze(server.role)
 
@@ -101,6 +103,8 @@ def step(cls: type[Core], state: State, event: Event, now: int) -> Outcome:
         server = cls(state, now)
         limited(cls, f"{state.id} while handling {what}", server._handle, event)
         try:
+            if student_code(cls).uses_numpy:
+                vars(server).update(without_numpy(vars(server)))
             check_results(server, state.id)
             return server._outcome(state)
         except (AttributeError, RecursionError) as error:

@@ -23,6 +23,12 @@ class StudentCode(Value):
     functions: tuple[FunctionType, ...]  # the functions that it defines or uses by name
     codes: Mapping[str, CodeType]  # their code objects, inner functions included, each with a readable name
     meanings: tuple[Meaning, ...]  # the values of the names that they use, which a notebook may redefine at any time
+    uses_numpy: bool  # whether it uses numpy or pandas, whose numbers and truth values are not Python's own
+
+    @property
+    def names(self) -> frozenset[str]:
+        """The global names and the names of attributes that the code uses."""
+        return frozenset(name for code in self.codes.values() for name in code.co_names)
 
     def is_current(self) -> bool:
         """Return whether all names still have the same values."""
@@ -66,7 +72,15 @@ def _find(definition: Any) -> StudentCode:
     codes: dict[str, CodeType] = {}
     for function in functions.values():
         codes |= nested_code(function.__code__, function.__qualname__)
-    return StudentCode(tuple(functions.values()), codes, tuple(meanings))
+    packages = {package_of(value) for _, _, value in meanings} | {name.split(".")[0] for name in imports_in(codes)}
+    uses_numpy = not packages.isdisjoint({"numpy", "pandas"})
+    return StudentCode(tuple(functions.values()), codes, tuple(meanings), uses_numpy)
+
+
+def imports_in(codes: Mapping[str, CodeType]) -> set[str]:
+    """Return the modules that these functions import when they run."""
+    steps = (step for code in codes.values() for step in dis.get_instructions(code))
+    return {step.argval for step in steps if step.opname == "IMPORT_NAME"}
 
 
 def _uses(value: Any) -> list[Meaning]:
@@ -74,7 +88,7 @@ def _uses(value: Any) -> list[Meaning]:
     if isinstance(value, FunctionType):
         names = global_names(value.__code__)
         found: list[Meaning] = [(value.__globals__, name, value.__globals__.get(name)) for name in names]
-        around = _enclosing_variables(value)
+        around = enclosing_variables(value)
         found += ((around, name, used) for name, used in around.items())
         for _, _, module in tuple(found):
             if isinstance(module, ModuleType) and not _is_library(package_of(module)):
@@ -134,10 +148,11 @@ def outside_values(function: FunctionType) -> dict[str, Any]:
     """Return what `function` uses from outside itself: global names, and variables of enclosing functions."""
     outside = function.__globals__
     used = {name: outside[name] for name in global_names(function.__code__) if name in outside}
-    return used | _enclosing_variables(function)
+    return used | enclosing_variables(function)
 
 
-def _enclosing_variables(function: FunctionType) -> dict[str, Any]:
+def enclosing_variables(function: FunctionType) -> dict[str, Any]:
+    """Return the variables of enclosing functions that `function` uses."""
     found = {}
     for name, cell in zip(function.__code__.co_freevars, function.__closure__ or (), strict=False):
         if name != "__class__":

@@ -1,13 +1,15 @@
-"""Shorten what an answer prints while it is checked: a check may call it thousands of times."""
+"""Shorten what an answer prints and logs while it is checked: a check may call it thousands of times."""
 
 import contextlib
 import io
+import logging
 import sys
 import threading
 from collections.abc import Iterator
-from typing import TextIO
+from typing import Any, TextIO
 
-SHOWN = 10  # the number of lines that are shown
+SHOWN = 10  # the number of lines, and of log records, that are shown
+AND_SO_ON = "… and so on. A check calls your code thousands of times.\n"
 
 
 class FirstLines(io.TextIOBase):
@@ -22,13 +24,57 @@ class FirstLines(io.TextIOBase):
                 self._out.write(line)
                 self._left -= line.endswith("\n")
                 if not self._left:
-                    self._out.write("… and so on. A check calls your code thousands of times.\n")
+                    self._out.write(AND_SO_ON)
         return len(text)
 
 
 @contextlib.contextmanager
 def prints_little() -> Iterator[None]:
-    """Show only the first lines that a check prints. Do so only in the main thread, since threads share one output."""
-    is_main = threading.current_thread() is threading.main_thread()
-    with contextlib.redirect_stdout(FirstLines(sys.stdout)) if is_main else contextlib.nullcontext():
+    """Show only the first lines that a check prints or logs.
+
+    Do so only in the main thread, since all threads share one output.
+    """
+    if threading.current_thread() is not threading.main_thread():
         yield
+        return
+    with _few_log_records(), _first_lines_of("stdout"), _first_lines_of("stderr"):
+        yield
+
+
+@contextlib.contextmanager
+def _first_lines_of(name: str) -> Iterator[None]:
+    """Shorten `sys.stdout` or `sys.stderr`."""
+    whole = getattr(sys, name)
+    shortened = FirstLines(whole)
+    setattr(sys, name, shortened)
+    try:
+        yield
+    finally:
+        setattr(sys, name, whole)
+        # The first call of `logging.debug` sets up a handler, which must not keep the shortened stream.
+        for handler in logging.root.handlers:
+            if isinstance(handler, logging.StreamHandler) and handler.stream is shortened:
+                handler.setStream(whole)
+
+
+@contextlib.contextmanager
+def _few_log_records() -> Iterator[None]:
+    """Turn logging off after the first records. Its handlers keep their own streams and files."""
+    make_record, disabled_before = logging.getLogRecordFactory(), logging.root.manager.disable
+    out, count = sys.stderr, 0
+
+    def counted(*arguments: Any, **options: Any) -> logging.LogRecord:
+        nonlocal count
+        count += 1
+        if count == SHOWN:
+            logging.disable()
+        return make_record(*arguments, **options)
+
+    logging.setLogRecordFactory(counted)
+    try:
+        yield
+    finally:
+        logging.setLogRecordFactory(make_record)
+        logging.disable(disabled_before)
+        if count >= SHOWN and out is not None:
+            out.write(f"Only the first {SHOWN} log records were written. A check calls your code thousands of times.\n")

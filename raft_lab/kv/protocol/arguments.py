@@ -4,6 +4,7 @@ import functools
 from dataclasses import Field, fields
 from typing import Any, ClassVar
 
+from raft_lab.check.handlers.numpy_values import without_numpy
 from raft_lab.raft.values import Value
 
 LARGEST = 2**63 - 1  # the largest number in etcd's protocol, which uses 64 bits
@@ -50,6 +51,7 @@ class Checked(Message):
     def _converted(self, name: str, given: Any, declared: str) -> Any:
         """Return `given`, which does not have the declared type yet, as that type."""
         of = f"{name} of {type(self).__name__}"
+        given = without_numpy(given)
         whole = isinstance(given, int) and not isinstance(given, bool)
         if whole and not -LARGEST <= given <= LARGEST:
             raise ValueError(f"{of} is a number of 64 bits; {given} is too large")

@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from functools import partialmethod
 from typing import Any
 
+from raft_lab.check.handlers.numpy_values import without_numpy
 from raft_lab.kv.protocol.requests import Compare, CompareResult, CompareTarget, as_bytes, prefix_end
 
 
@@ -16,7 +17,7 @@ class Field:
     prefix: bool
 
     def _compare(self, result: CompareResult, other: Any) -> Compare:
-        is_value = self.target is CompareTarget.VALUE
+        is_value, other = self.target is CompareTarget.VALUE, without_numpy(other)
         if not (isinstance(other, str | bytes) if is_value else type(other) is int):
             wanted = "text or bytes" if is_value else "a whole number"
             raise TypeError(f"a {self.target.name.lower()} is compared with {wanted}, not {other!r}")
@@ -40,7 +41,7 @@ class Field:
         """Check that `>=` or `<=`, which etcd lacks, can be written with `>` or `<` and the neighboring number."""
         if self.target is CompareTarget.VALUE:
             raise TypeError(f"etcd compares values with ==, !=, < and >, but not with {sign}")
-        if type(other) is not int:
+        if type(without_numpy(other)) is not int:
             raise TypeError(f"a {self.target.name.lower()} is compared with a whole number, not {other!r}")
 
     def __bool__(self) -> bool:
