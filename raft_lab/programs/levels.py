@@ -11,6 +11,7 @@ from raft_lab.check.fuzz.liveness import ANSWERS, ELECTION, GOALS, PROGRESS, Rec
 from raft_lab.check.fuzz.mixes import Mix
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.programs.lives import NotRepeatable
+from raft_lab.programs.machine import refuse_full_disk
 from raft_lab.programs.server import Program
 from raft_lab.raft import Value
 
@@ -88,7 +89,7 @@ class Attempt(Value):
 
 
 def attempt(server: type[Program], level: Level, seed: int = 0, runs: int = RUNS) -> Attempt:
-    """Make the runs of a level, until one goes wrong."""
+    """Make the runs of a level, until one goes wrong. If this machine has a fault, raise a `MachineFault`."""
     assert server.runner is not None
     if level.needs and level.needs not in server.supports:
         return Attempt(level, 0, failure=f'The program does not say "supports": ["{level.needs}"] in its `done`.')
@@ -102,8 +103,10 @@ def attempt(server: type[Program], level: Level, seed: int = 0, runs: int = RUNS
                 server.runner.repeat()
             server.runner.stop()
             if report.counterexample:
+                refuse_full_disk()
                 return Attempt(level, number + 1, report.counterexample)
     except NotRepeatable as error:
+        refuse_full_disk()
         return Attempt(level, 0, failure=str(error))
     return Attempt(level, runs)
 

@@ -13,6 +13,7 @@ from itertools import zip_longest
 from typing import Any
 from weakref import WeakValueDictionary
 
+from raft_lab.programs.machine import refuse_full_disk, refuse_shortage
 from raft_lab.programs.process import Disk, Failed, Process, Start
 from raft_lab.raft import HandlerError, RaftLabError, Value
 from raft_lab.recordings.json_lines import printable
@@ -118,23 +119,29 @@ class Runner:
             try:
                 process = Process(self.command, self._disk(known), self.start)
             except (Failed, OSError) as error:
+                refuse_shortage(error)
+                refuse_full_disk()
                 hint = ". Check its #! line, and its line endings" if isinstance(error, FileNotFoundError) else ""
                 raise failure(known, f"could not start: {getattr(error, 'strerror', error)}{hint}") from None
         try:
-            if all(self._read(process, one) for one in reversed(unread)):
+            failed = next((one for one in reversed(unread) if not self._read(process, one)), None)
+            if failed is None:
                 _WAITING[self, life] = process
         finally:
             if (self, life) not in _WAITING:
                 process.stop()
         if len(_WAITING) > MOST_PROCESSES:
             _WAITING.pop(next(iter(_WAITING))).stop()
-        self._known.setdefault(life.digest, ("failed at an earlier line, which it had handled before", ""))
+        if failed is not None:
+            what, printed = self._known[failed.digest]
+            self._known.setdefault(life.digest, (f"could not go on, because at an earlier line it {what}", printed))
 
     def _disk(self, start: Life) -> Disk:
         """Return what a process finds on its disk when it reads this `init`."""
         if start.before and start.digest not in self._disks:
             self._catch_up(start.before)
             self.written(start.before)
+            refuse_full_disk()
             self._disks[start.digest] = _WAITING.pop((self, start.before)).crash()
         return self._disks.get(start.digest, {})
 
@@ -147,6 +154,7 @@ class Runner:
             *sent, done = process.read(life.line)
             messages = [*sorted(sent, key=lambda message: message["dest"]), done]
         except Failed as failed:
+            refuse_full_disk()
             messages = str(failed)
         printed = "\n".join(map(printable, process.printed().replace("\t", "  ").splitlines()))
         before = self._known.setdefault(life.digest, (messages, printed))[0]
