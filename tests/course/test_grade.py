@@ -11,7 +11,6 @@ import subprocess
 import sys
 import time
 from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
-from dataclasses import replace
 from multiprocessing import active_children, get_context
 from pathlib import Path
 from subprocess import PIPE
@@ -27,7 +26,7 @@ from raft_lab.course.grading.register import GRADED
 from raft_lab.course.grading.reports import class_page, student_page, write_gradescope, write_reports
 from raft_lab.course.grading.results import Mark, Result, Results
 from raft_lab.course.grading.submission import one
-from raft_lab.course.sandbox import LOST, fork_server
+from raft_lab.course.sandbox import fork_server
 from raft_lab.course.sandbox.fork_server import JUDGES
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
@@ -282,16 +281,6 @@ def test_what_is_done_is_not_done_again_but_what_was_handed_in_anew_is(tmp_path)
     after = written(kept)
     assert [result.points for result in again.results] == [0, 5, 0]
     assert {name for name in before if before[name] != after[name]} == {"bob.json", "carol.json"}
-
-
-def test_an_answer_whose_process_was_killed_is_graded_again(tmp_path):
-    folder, kept = tmp_path / "submissions", tmp_path / "kept"
-    hand_in(folder, "alice", {"increment": RIGHT["increment"]})
-    [result] = grade(folder, exercises=["increment"], keep=kept, progress=False).results
-    [mark] = result.marks
-    replace(result, marks=(replace(mark, points=0.0, passed=False, summary=LOST),)).save(kept / "alice.json")
-    [again] = grade(folder, exercises=["increment"], keep=kept, progress=False).results
-    assert again.points == 5
 
 
 def test_killed_half_way_nothing_is_lost_and_nothing_is_graded_twice(tmp_path):

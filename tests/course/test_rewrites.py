@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import os
 import re
-import sys
 from collections.abc import Iterator
 from dataclasses import replace
 from random import Random
@@ -16,9 +15,8 @@ from typing import Any
 from unittest.mock import patch
 
 import pytest
-from IPython.core.interactiveshell import InteractiveShell
-from traitlets.config import Config
 
+from course.kernel import Kernel
 from course.rewrites import WAYS, Written, written
 from course.right import RIGHT
 from course.wrong import WRONG
@@ -28,6 +26,7 @@ from raft_lab.course.grading.marking import grade_answer
 from raft_lab.course.grading.register import GRADED
 from raft_lab.course.grading.results import Mark
 from raft_lab.course.grading.submission import Cell, Notebook, Submission
+from raft_lab.course.records.output import Record
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 
@@ -46,29 +45,22 @@ def collection() -> Iterator[tuple[str, str, bool]]:
             yield name, wrong, False
 
 
-def in_the_notebook(homework: Written) -> Verdict:
-    """Run the cells as a student does, and return the verdict in the answer's own cell, or else the last one."""
+def in_the_notebook(homework: Written) -> tuple[Verdict, list[Record]]:
+    """Run the cells. Return the verdict in the answer's cell, or else the last one, and the records."""
     exercise = homework.task.exercise
     check = exercise.check
     verdicts: dict[int, Verdict] = {}  # by the cell in which they were given
 
-    def recorded(answer: Any, **options: Any) -> Verdict:
+    def noted(answer: Any, **options: Any) -> Verdict:
         verdicts[number] = check(answer, **options)
         return verdicts[number]
 
-    main = sys.modules["__main__"]
-    InteractiveShell.clear_instance()
-    shell: Any = InteractiveShell.instance(config=Config({"HistoryManager": {"enabled": False}}))
-    shell.display_formatter.ipython_display_formatter.enabled = False  # a lab for each verdict would take time
-    try:
-        with patch.object(exercise, "check", recorded):
-            for number in homework.order:
-                shell.run_cell(homework.cells[number])
+    with Kernel() as kernel, patch.object(exercise, "check", noted):
+        for number in homework.order:
+            kernel.run(homework.cells[number])
         if not verdicts:
-            return check(shell.user_ns[homework.task.defines])
-        return verdicts.get(homework.own) or [*verdicts.values()][-1]
-    finally:
-        sys.modules["__main__"] = main
+            noted(kernel.shell.user_ns[homework.task.defines])
+    return verdicts.get(homework.own) or [*verdicts.values()][-1], kernel.records
 
 
 def by_the_grader(homework: Written) -> Mark:
@@ -81,7 +73,9 @@ def by_the_grader(homework: Written) -> Mark:
 
 def difference(homework: Written, is_right: bool) -> str:
     """Return what is wrong with the two verdicts on an answer, or ''."""
-    notebook, grader = in_the_notebook(homework), by_the_grader(homework)
+    (notebook, records), grader = in_the_notebook(homework), by_the_grader(homework)
+    if notebook.passed and (warnings := [record.warning for record in records if record.warning]):
+        return f"The answer was not recorded: {warnings[0]}"
     said = re.sub(" at 0x[0-9a-f]+", "", notebook.summary)
     if not (is_right or notebook.points or grader.started):  # some wrong answers are the drafts that students get
         return ""
@@ -119,7 +113,7 @@ NOT_ALLOWED = [
 def test_the_notebook_refuses_what_the_grader_refuses(name: str, answer: str, reason: str) -> None:
     homework = written(GRADED[name], answer)
     assert not difference(homework, is_right=False)
-    assert reason in in_the_notebook(homework).summary
+    assert reason in in_the_notebook(homework)[0].summary
 
 
 def test_numpy_may_be_used() -> None:

@@ -520,7 +520,7 @@ def test_the_mark_is_what_the_check_says_in_a_notebook(name):
     written = list(WRONG[name].values())[1]  # the first one may be the lesson's draft
     verdict = told.exercise.check(answer_cells.handed_in(told, written))
     earned = in_lesson(name, answer_cells.filled_in(told, written))
-    assert replace(earned, notebook="", note="", code="") == mark_of(told, verdict)
+    assert replace(earned, notebook="", note="", code="", source="") == mark_of(told, verdict)
 
 
 @pytest.mark.parametrize("name", ["may-write", "request-vote", "figure-8"])

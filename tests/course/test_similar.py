@@ -15,7 +15,7 @@ from raft_lab.course.grading.forms import code_cells
 from raft_lab.course.grading.register import GRADED
 from raft_lab.course.grading.results import Mark, Result, Results
 from raft_lab.course.grading.similar import PUBLISHED, published, same_answers
-from raft_lab.course.sandbox.answer import _given
+from raft_lab.course.sandbox.answer_process import _given
 from raft_lab.course.sandbox.definitions import find
 from raft_lab.course.sandbox.fingerprint import fingerprint
 

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from raft_lab.course import MAY_WRITE
 from raft_lab.course.grading.drafts import given
 from raft_lab.course.grading.forms import Cell, result_shown
 from raft_lab.course.grading.marking import IN_FILES, grade_answer
@@ -47,7 +48,6 @@ def test_the_points_are_shown_below_the_answer() -> None:
 @pytest.mark.parametrize("output", [None, [], "", 7, [{"data": None}], [{"data": {"text/plain": "✗ It is wrong ✓ "}}]])
 def test_other_output_shows_no_result(output: object) -> None:
     assert result_shown(CHECK, output) == ""
-    assert result_shown("print('✓ I have finished')", [{"text": PASSED}]) == ""
 
 
 def graded(**more: str) -> Results:
@@ -75,6 +75,7 @@ def test_results_of_earlier_versions_still_open(tmp_path: Path) -> None:
     new = graded().results[0]
     saved = json.loads(new.text())
     del saved["remarks"], saved["marks"][0]["shown"], saved["marks"][0]["code"]
+    del saved["marks"][0]["source"], saved["marks"][0]["checked"]
     (tmp_path / "ada.json").write_text(json.dumps(saved), encoding="utf-8")
     old = Result.load(tmp_path / "ada.json")
     assert (old.remarks, old.marks[0].shown, old.marks[0].code) == ((), "", "")
@@ -130,8 +131,11 @@ def test_answers_in_two_files_are_mentioned() -> None:
         ("MAY_WRITE.check(may_write).points", "0.0", ""),
         ("REQUEST_VOTE.check(Mine)", "✓ It works.", ""),
         ("REQUEST_VOTE.check(Mine), MAY_WRITE.check(may_write)", "✓ It works.", ""),
+        ("print('✓ I have finished')", "✓ I have finished", ""),
+        ("test_everything()", f"{PASSED}\n✓ {MAY_WRITE.right}", f"The notebook shows “✓ {MAY_WRITE.right}”, so"),
+        ("MAY_WRITE.check(may_write); test_the_rest()", PASSED, ""),
     ],
-    ids=["passed", "points", "no points", "another exercise", "nobody knows which"],
+    ids=["passed", "points", "no points", "another exercise", "nobody knows which", "no check", "a helper", "mixed"],
 )
 def test_only_a_better_result_of_the_same_exercise_counts(checked: str, shown: str, better: str) -> None:
     draft = Cell(("l7-fence-answer",), given("may-write")[0])

@@ -14,10 +14,14 @@ def test_a_draft_that_fails_at_a_key_that_is_not_there_first_fails_at_its_revisi
     assert said.startswith("After put a 1 and put b 1: the store is at revision 2, but yours is at 3.")
 
 
-def test_a_leader_that_commits_backwards_is_told_its_own_line_and_the_rule():
+def test_a_leader_that_commits_backwards_is_told_the_rule():
     found = verdict("commit-rule", WRONG["commit-rule"]["may go back (26)"])
     assert found.layer == "small situations"
-    assert "a snapshot up to entry 1 (term 1)" in found.difference.situation
+    assert "commitIndex should now be 2; with your code, it is 1." in str(found.difference)
+
+
+def test_an_answer_that_asks_for_a_missing_entry_is_told_its_own_line_and_the_rule():
+    found = verdict("commit-rule", "committed = n > self.commit_index and self.log.term(n + 9) == self.current_term")
     assert "(line 10 of advance_commit_index" in found.difference.found
     assert "_upto" not in str(found)
     assert "it only commits if N > commitIndex" in found.difference.rule
@@ -51,7 +55,7 @@ def test_of_a_read_that_nobody_was_asked_for_it_is_not_said_that_the_leader_is_i
 
 def test_what_is_lost_in_a_crash_is_told_in_words():
     found = verdict("persist", WRONG["persist"]["the role"]).difference
-    assert found.found == "with your code, it is a pre-candidate with 1 vote (from S1)."
+    assert found.found == "with your code, it is a candidate with 1 vote (from S1)."
 
 
 def test_a_vote_that_came_late_is_told_with_the_rule_about_old_terms():
@@ -102,7 +106,7 @@ def test_a_return_that_is_missing_in_one_case_only_is_named_too():
 
 def test_a_none_that_no_method_of_raft_returned_is_shown_where_it_went():
     said = verdict("request-vote", "granted = None").summary
-    assert said == "Mine sent a RequestVoteReply with vote_granted=None; it must be bool"
+    assert said == "Mine sent vote_granted=None in its RequestVoteReply; it must be bool"
 
 
 def test_none_means_no_where_raft_only_asks_whether_something_is_true():

@@ -7,7 +7,7 @@ mistakes at once, together with the rule that they break.
 
 import functools
 import itertools
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import field, replace
 from typing import Any
 
@@ -48,7 +48,12 @@ class Difference(Value):
 
 
 def differences(
-    server: type[Server], kinds: Collection[str] = KINDS, *, raft: MaybeRaft = None, or_as: MaybeRaft = None
+    server: type[Server],
+    kinds: Collection[str] = KINDS,
+    *,
+    raft: MaybeRaft = None,
+    or_as: MaybeRaft = None,
+    only: Callable[[Situation], bool] | None = None,
 ) -> Difference | None:
     """Return the smallest difference between `server` and Raft, or None if no situation of these kinds shows one.
 
@@ -58,6 +63,8 @@ def differences(
     `raft` is Raft with the choices of the class. With it, the class is also free in everything that a single step
     cannot judge; an exercise asks for exactly what Raft does. `or_as` is Raft without the optional rules. Handlers that
     never check these rules may behave like it, but must still wait for the disk, and delay their votes after a restart.
+
+    If `only` is given, the situations for which it returns False are left out.
     """
     if unknown := sorted(set(kinds) - set(KINDS)):
         raise ValueError(f"there is no kind {unknown[0]!r}; there are {', '.join(KINDS)}")
@@ -65,7 +72,8 @@ def differences(
     if why := impurity(server):
         return Difference("", "", f"{why}.", "", about="purity")
     late: Difference | None = None
-    for tried, situation in enumerate(_announced(server, _situations(server, wanted)), start=1):
+    situations = filter(only, _situations(server, wanted))
+    for tried, situation in enumerate(_announced(server, situations), start=1):
         found = difference(server, situation, raft)
         if found and or_as and found.about != "disk" and found.kind != "Restart":
             found = found if difference(server, situation, or_as) else None

@@ -15,6 +15,7 @@ from raft_lab.raft.values import FrozenMap, Value
 from raft_lab.sim.schedule import Timing, draw
 
 _TABLES = tomllib.loads(Path(__file__).with_name("mixes.toml").read_text(encoding="utf-8"))
+SCENARIOS: list[str] = _TABLES["scenarios"]  # the scenarios in which a run may start, by name
 
 
 class Mix(Value):
@@ -31,6 +32,7 @@ class Mix(Value):
     # What clients ask for. `RandomRun` fills in the braces, mostly with the numbers of actions.
     commands: tuple[str, ...] = ("set x {digit}", "add x {digit}")
     goal: str = "Progress"  # what must happen once enough servers are healed; see liveness.py
+    scenarios: tuple[str, ...] = tuple(SCENARIOS)  # the scenarios in which the `staged` runs may start
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "weights", FrozenMap(self.weights))
@@ -76,5 +78,4 @@ def _mix(name: str, row: dict[str, Any], groups: Mapping[str, list[str]]) -> Mix
 
 MIXES: Mapping[str, Mix] = {name: _mix(name, row, _TABLES["groups"]) for name, row in _TABLES["mixes"].items()}
 SWARM, LEASES, LEASES_AND_CHANGES = MIXES["swarm"], MIXES["leases"], MIXES["leases and changes"]
-SCENARIOS: list[str] = _TABLES["scenarios"]  # the scenarios in which a run may start, by name
 COSTS: Mapping[str, str] = _TABLES["costs"]  # the bound of a search that allows each kind of action

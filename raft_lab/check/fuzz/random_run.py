@@ -12,7 +12,7 @@ from bisect import bisect
 from collections.abc import Iterator, Sequence
 from typing import Any, TypeVar
 
-from raft_lab.check.fuzz.mixes import SCENARIOS, SWARM, Mix, RunSettings
+from raft_lab.check.fuzz.mixes import SWARM, Mix, RunSettings
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.raft import Applied, RaftLabError, Server, State, with_rules
 from raft_lab.sim import Action, Cluster, Transition, World, actions as act, scenarios
@@ -68,7 +68,7 @@ class RandomRun:
     def _beginning(self, mix: Mix) -> tuple[World, tuple[Action, ...]]:
         """Return the world in which the run starts, and its first actions, if they come from a scenario."""
         if draw(self.key, "staged") % 100 < mix.staged and "slow disk" not in self.server.rules_on:
-            name = SCENARIOS[draw(self.key, "stage") % len(SCENARIOS)]
+            name = mix.scenarios[draw(self.key, "stage") % len(mix.scenarios)]
             server: Any = self.server
             if staged := scenario(name, server):
                 start, actions = staged

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from raft_lab.check.situations.situation import FIVE, JOINT, THREE, Situation, entries, make_leader, make_state
+from raft_lab.check.situations.situation import FIVE, FOUR, JOINT, THREE, Situation, entries, make_leader, make_state
 from raft_lab.raft import Command, Configuration, Entry, FrozenMap, Log, Snapshot, messages as rpc, state as raft
 from raft_lab.raft.machine import Machine, Session
 from raft_lab.raft.state import Follower, Leader, PendingRead, Progress, State
@@ -66,6 +66,11 @@ def _to_followers() -> Iterator[tuple[State, rpc.Message]]:
 def _replies() -> Iterator[tuple[State, rpc.Message]]:
     # The reply is to the same leader, but in an earlier term.
     yield make_leader(2, (2,), {"S2": 0, "S3": 0}), rpc.AppendEntriesReply("S2", "S1", 1, True, 1)
+    # Two of four servers store an entry, which is one too few.
+    state = make_leader(1, (1,), {"S2": 0, "S3": 0, "S4": 0}, configuration=FOUR)
+    yield state, rpc.AppendEntriesReply("S2", "S1", 1, True, 1)
+    # A leader has committed more than its matchIndexes show now. Its commitIndex must not go back (Figure 2).
+    yield make_leader(1, (1, 1), {"S2": 0, "S3": 0}, commit=2), rpc.AppendEntriesReply("S2", "S1", 1, True, 1)
     # A new leader knows less about the others than its snapshot shows.
     state = make_leader(2, (1, 2), {"S2": 0, "S3": 0}, commit=1, snapshot=1)
     yield state, rpc.AppendEntriesReply("S2", "S1", 2, True)

@@ -2,7 +2,7 @@
 
 A check asks four questions. Does the handler use only its state and the message? Does it do what the rule says in every
 small situation? Is there a short run, or a longer random one, in which it breaks a property of the paper's Figure 3?
-Does the cluster make any progress?
+Does the cluster make any progress? All four are asked only about the topics that the lesson has taught (`topics.py`).
 """
 
 import dis
@@ -22,7 +22,8 @@ from raft_lab.check.handlers.purity import refuse_impure
 from raft_lab.check.handlers.student_code import outside_values, student_code
 from raft_lab.check.situations.small import small_situations
 from raft_lab.course.exercises.allowed import not_allowed
-from raft_lab.course.exercises.printing import prints_little
+from raft_lab.course.exercises.checking import checks_an_answer
+from raft_lab.course.exercises.topics import EVERYTHING, Topic, restricted, topics_attempted, topics_of
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS, Verdict
 from raft_lab.raft.values import Value
 from raft_lab.sim import World
@@ -76,25 +77,44 @@ _ELECTION = Goal(
 
 @dataclass(eq=False)
 class Exercise:
-    """Write the methods that are missing from `base`."""
+    """An exercise in which students write the methods that are missing from `base`.
+
+    Attributes:
+        missing: the names of these methods. Students are asked for the first one.
+        kinds: the events for which all small situations are compared with Raft: names from `KINDS`.
+        stages: where to explore from, and how far.
+        points: how many points a right answer earns.
+        source: where the rule is stated.
+        goals: what a cluster must achieve when nothing fails, besides electing a leader.
+        base: the class that students subclass; by default, `Server` without the missing methods.
+        invariants: the names of the invariants to check; all of them if None.
+        taught: the topics that students know besides elections and replication. The small situations and the random
+            runs contain no others.
+    """
 
     walks = 20  # the number of random runs
     actions = 150  # how many actions each of them has before its faults are healed
     mix: ClassVar[Mix | None] = WALKING
 
-    missing: tuple[str, ...]  # the names of these methods; students are asked for the first one
-    kinds: tuple[str, ...]  # the events for which all small situations are compared with Raft: names from `KINDS`
-    stages: tuple[StartingPoint, ...]  # where to explore from
-    points: float = 5.0  # how many points a right answer earns
-    source: str = "Figure 2"  # where the rule is stated
-    goals: tuple[Goal, ...] = ()  # what a cluster must achieve when nothing fails, besides electing a leader
-    base: type[Server] = None  # type: ignore[assignment]  # what students subclass; by default `Server` without these
-    invariants: tuple[str, ...] | None = None  # names of the invariants to check; all of them if None
+    missing: tuple[str, ...]
+    kinds: tuple[str, ...]
+    stages: tuple[StartingPoint, ...]
+    points: float = 5.0
+    source: str = "Figure 2"
+    goals: tuple[Goal, ...] = ()
+    base: type[Server] = None  # type: ignore[assignment]
+    invariants: tuple[str, ...] | None = None
+    taught: frozenset[Topic] = EVERYTHING
 
     def __post_init__(self) -> None:
         self.base = self.base or _without(self.missing)
 
-    @prints_little()
+    @property
+    def praise(self) -> str:
+        """A regular expression for the beginning of the sentence that a right answer gets."""
+        return f"Your {self.missing[0]} does what "
+
+    @checks_an_answer
     def check(self, answer: type[Server], *, seed: int = 0) -> Verdict:
         """Return whether `answer`, a subclass of `base`, is right, and if not, the evidence.
 
@@ -154,11 +174,13 @@ class Exercise:
     @property
     def compares(self) -> int:
         """Return the number of small situations in which an answer is compared with the rule."""
-        return len(small_situations(*self.kinds))
+        return sum(topics_of(situation) <= self.taught for situation in small_situations(*self.kinds))
 
     def compared(self, answer: type[Server]) -> Difference | None:
         """Return the smallest situation in which `answer` does not do what the rule says, or None."""
-        return differences(answer, self.kinds)
+        names = getattr(answer, "names_used", None) or student_code(answer).names  # a proxy knows those of its original
+        topics = self.taught | topics_attempted(names)
+        return differences(answer, self.kinds, only=lambda situation: topics_of(situation) <= topics)
 
     def refusal(self, answer: Any) -> str:
         """Return why `answer` cannot be checked, or ''."""
@@ -193,7 +215,10 @@ class Exercise:
         """Return a random run that breaks something, shortened, and the number of actions tried."""
         seeds = range(seed * self.walks, (seed + 1) * self.walks)
         asked = self.invariants and (*self.invariants, "Progress", "Linearizability", "No Handler Fails")
-        report = fuzz(answer, seeds, self.actions, mix=self.mix, invariants=asked, findings=1, progress=False)
+        mix = restricted(self.mix, self.taught) if self.mix else None
+        report = fuzz(answer, seeds, self.actions, mix=mix, invariants=asked, findings=1, progress=False)
+        if report.interrupted:  # the runs that were made so far prove too little
+            raise KeyboardInterrupt
         return (report.findings[0].counterexample if report.findings else None), report.actions
 
     def _guilty_step(self, broken: Counterexample) -> Difference | None:

@@ -1,15 +1,15 @@
 """What an answer may use. A notebook refuses the same as the grader, where nothing else can be loaded or opened."""
 
-import dis
 import sys
 from typing import Any
 
 from raft_lab.check.handlers.purity import OUTSIDE
-from raft_lab.check.handlers.student_code import global_names, outside_values, package_of, student_code
+from raft_lab.check.handlers.student_code import global_names, imports_in, outside_values, package_of, student_code
 
 NOT_ALLOWED = "an answer may use raft_lab, numpy, pandas and Python's standard library, but not {}"
-_HOMEWORK = frozenset({"", "__main__", *sys.stdlib_module_names})
-_LIBRARIES = _HOMEWORK | {"raft_lab", "numpy", "pandas", "IPython"}
+LIBRARIES = frozenset({"raft_lab", "numpy", "pandas", "IPython", *sys.stdlib_module_names})
+RECORDED = "__recorded_answer__"  # the module in which an answer runs that a check has recorded
+_HOMEWORK = frozenset({"", "__main__", RECORDED, *sys.stdlib_module_names})
 _OUTSIDE = OUTSIDE | {"open", "input", "urllib"}
 
 
@@ -23,9 +23,8 @@ def not_allowed(answer: Any) -> str:
         used |= {package_of(value) for value in outside.values()}
         own = {name for name, value in outside.items() if package_of(value) != "IPython"}  # which has its own `open`
         used |= _OUTSIDE.intersection(global_names(function.__code__)) - own
-    for inner in code.codes.values():
-        used |= {step.argval.partition(".")[0] for step in dis.get_instructions(inner) if step.opname == "IMPORT_NAME"}
-    if foreign := sorted(used - _LIBRARIES - _OUTSIDE):
+    used |= {module.partition(".")[0] for module in imports_in(code.codes)}
+    if foreign := sorted(used - LIBRARIES - _HOMEWORK - _OUTSIDE):
         return f"Not allowed: {NOT_ALLOWED.format(foreign[0])}."
     if not isinstance(answer, type) and (outside_world := sorted(used & _OUTSIDE)):  # for classes, see `purity.py`
         return f"Your function uses {outside_world[0]}, but it may use only its arguments."

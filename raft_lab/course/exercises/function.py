@@ -1,14 +1,16 @@
 """Exercises in which students write one plain function. It is checked case by case."""
 
 import functools
+import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
+from raft_lab.check.handlers.numpy_values import without_numpy
 from raft_lab.check.handlers.step import where_it_failed
 from raft_lab.check.handlers.work_limit import limited
 from raft_lab.course.exercises.allowed import not_allowed
-from raft_lab.course.exercises.printing import prints_little
+from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.raft import HandlerError
 
@@ -17,12 +19,11 @@ Case = Callable[[Callable[..., Any]], str]
 
 
 def is_truth_value(value: Any) -> bool:
-    """Return whether a value is True or False. Those of numpy count, too, since the grader converts them."""
-    is_of_numpy = type(value).__module__ == "numpy" and getattr(value, "shape", None) == ()
-    return isinstance(value.item() if is_of_numpy else value, bool)
+    """Return whether a value is True or False. Those of numpy count, too."""
+    return isinstance(without_numpy(value), bool)
 
 
-@dataclass
+@dataclass(eq=False)
 class FunctionExercise:
     """Write one function."""
 
@@ -31,7 +32,12 @@ class FunctionExercise:
     right: str  # the verdict on a right answer, in one sentence
     points: float = 3.0
 
-    @prints_little()
+    @property
+    def praise(self) -> str:
+        """A regular expression for the beginning of the sentence that a right answer gets."""
+        return re.escape(self.right)
+
+    @checks_an_answer
     def check(self, answer: Callable[..., Any], *, seed: int = 0) -> Verdict:
         """Return whether the function is right, and if not, the smallest case in which it is wrong."""
         if not callable(answer) or isinstance(answer, type):
@@ -53,7 +59,7 @@ class FunctionExercise:
         def noted(*arguments: Any) -> Any:
             asked[:] = (f"{argument!r:.200}" for argument in arguments)
             try:
-                return limited(answer, "your function", answer, *arguments)
+                return without_numpy(limited(answer, "your function", answer, *arguments))
             except HandlerError as error:
                 stopped.append(str(error))
                 raise

@@ -5,7 +5,10 @@ from html import escape
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from raft_lab import Cluster, RaftLabError
+from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import task_of
+from raft_lab.course.records.output import Record
 from raft_lab.raft.values import Value
 from raft_lab.sim import Step, World
 from raft_lab.sim.actions import Swap, Wait
@@ -62,6 +65,8 @@ class Standing(Value):
         )
         line = f"<code style='overflow-wrap:anywhere;user-select:all'>{escape(self.way)}</code>"
         to_hand_in = f"<details><summary>To hand it in, in a course</summary>{line}</details>" if self.way else ""
+        if self.way and (task := task_of(self.puzzle)):  # so it counts, even if the student forgets to paste the line
+            to_hand_in += Record(task.name, repr(self.way)).html()
         return (
             f"<div style='border-left:4px solid {colour};padding:2px 14px;margin:8px 0;max-width:760px'>"
             f"<p style='margin:6px 0'><strong>{'✓ ' if self.solved else ''}{escape(self.summary)}</strong></p>"
@@ -133,6 +138,12 @@ class RunExercise:
         self.puzzle = puzzle
         self.points = puzzle.points
 
+    @property
+    def praise(self) -> str:
+        """A regular expression for the beginning of the sentence that a right answer gets."""
+        return rf"Solved, with \d+ of {self.puzzle.budget} actions"
+
+    @checks_an_answer
     def check(self, answer: str, *, seed: int = 0) -> Verdict:
         """Replay the run, and return whether it solves the puzzle."""
         if not isinstance(answer, str) or not answer.strip():

@@ -1,5 +1,6 @@
 """The result of a check."""
 
+from dataclasses import field
 from html import escape
 from typing import Any
 
@@ -23,6 +24,7 @@ class Verdict(Value):
         layer: the layer of the check that found the mistake: `SITUATIONS`, `EXPLORATION` or `WALKS`. It is '' if the
             answer is right or could not be checked.
         states: how many situations, states or actions that layer had tried by then.
+        advice: what a student must do to hand the answer in, or ''.
     """
 
     passed: bool
@@ -33,6 +35,7 @@ class Verdict(Value):
     points: float = 0.0
     layer: str = ""
     states: int = 0
+    advice: str = field(default="", compare=False)
 
     def __str__(self) -> str:
         parts = [("✓ " if self.passed else "✗ ") + self.summary, self.difference, self.counterexample, self.looked]
@@ -51,8 +54,7 @@ class Verdict(Value):
             which = "The shortest run that shows this has" if self.counterexample.shortest else "This run has"
             steps = "steps" if n > 1 else "step"
             lines.append(f"{which} {n} {steps}. Press <b>Step</b> below to walk through it, or <b>Play</b>.")
-        if self.looked:
-            lines.append(f"<small>{escape(self.looked)}</small>")
+        lines += [f"<small>{escape(aside)}</small>" for aside in (self.looked, self.advice) if aside]
         body = "".join(f"<p style='margin:6px 0'>{line}</p>" for line in lines)
         return f"<div style='border-left:4px solid {colour};padding:2px 14px;max-width:760px'>{body}</div>"
 

@@ -19,7 +19,6 @@ from raft_lab.course.grading.names import file_name
 from raft_lab.course.grading.register import GRADED, POINTS
 from raft_lab.course.grading.results import Mark, Result, Results
 from raft_lab.course.grading.submission import Submission, submissions
-from raft_lab.course.sandbox import LOST
 from raft_lab.raft import RaftLabError
 
 AHEAD = 64  # the number of tasks that are handed to an executor in advance
@@ -49,7 +48,8 @@ def grade(
         progress: whether to show a progress bar.
 
     Raises:
-        RaftLabError: there is nothing to grade, there is no exercise of that name, or a process of the executor ended.
+        RaftLabError: there is nothing to grade, there is no exercise of that name, or this machine has a fault, such
+            as a full disk. Such a fault never becomes a grade.
     """
     from tqdm import tqdm
 
@@ -88,10 +88,10 @@ def known_names(exercises: Collection[str] | None) -> tuple[str, ...]:
 
 
 def _known(file: Path, key: str) -> Result | None:
-    """Return the saved result of the same submission, grader, seed and exercises, unless something interrupted it."""
+    """Return the saved result of the same submission, grader, seed and exercises, if there is one."""
     with contextlib.suppress(RaftLabError):
         result = Result.load(file)
-        return result if result.key == key and all(mark.summary != LOST for mark in result.marks) else None
+        return result if result.key == key else None
     return None
 
 

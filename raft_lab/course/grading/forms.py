@@ -12,6 +12,7 @@ from itertools import pairwise
 from pathlib import PurePath
 from typing import Any
 
+from raft_lab.course.records.output import Record, records_in
 from raft_lab.raft.values import Value
 from raft_lab.sim.saved.files import Unreadable
 
@@ -20,7 +21,8 @@ MOST_CODE = 400_000  # The most characters of code in a notebook. A lesson has a
 READ = re.compile(r"\.(ipynb(\.txt|\.json)?|json|py|html?|zip|tar|tgz|tar\.(gz|bz2|xz))$", re.IGNORECASE)
 DOCUMENT = re.compile(r"\.(pdf|docx?|odt|rtf|txt|pages|rar|7z)$", re.IGNORECASE)
 CONFLICT = re.compile(r"^(<{7}|>{7})( |$)", re.MULTILINE)  # the lines that Git writes where two versions differ
-_PASSED = re.compile(r'(?:"|\\n|<strong>)(✓ [^"<\\]+)')
+_PASSED = re.compile(r'(?:"|\\n|>|[\[(] ?|[:,] )(✓ [^"<\\]+)')
+_BEFORE_CODE = re.compile(r'\bhl-[\w-]{1,40}">\s{0,40}<pre>')  # in nbconvert's pages; output is preformatted, too
 _POINTS = re.compile(r'"text/plain": \[?"(\d+\.?\d*)"')
 
 
@@ -29,7 +31,8 @@ class Cell(Value):
 
     names: tuple[str, ...]  # its id, and the `grade_id` that nbgrader knows it by
     source: str
-    shown: str = ""  # the result of a check in its saved output, such as "✓ Your …" or "5.0"
+    shown: str = ""  # the results in its saved output, such as "✓ Your …" or "5.0", one in each line
+    records: tuple[Record, ...] = ()  # the answers that checks have recorded in that output
 
 
 def stem_of(name: str) -> str:
@@ -71,12 +74,12 @@ def _of_script(text: str) -> Iterator[Cell]:
 
 def _of_page(text: str) -> Iterator[Cell]:
     """Yield the cells of a page that nbconvert has made. In other pages, take all preformatted text."""
-    parts = list(pairwise(text.split("<pre>")))
-    cells = [part for part in parts if re.search(r'\bhl-[\w-]+">\s*$', part[0][-80:])]
-    for before, part in cells or parts:
+    parts = _BEFORE_CODE.split(text) if _BEFORE_CODE.search(text) else text.split("<pre>")
+    for before, part in pairwise(parts):
         inside, _, output = part.partition("</pre>")
         code = html.unescape(re.sub(r"<[^<>]*>", "", inside)).strip("\n")
-        yield Cell(tuple(re.findall(r'id="cell-id=([^"]+)"', before)[-1:]), code, result_shown(code, output))
+        names = tuple(re.findall(r'id="cell-id=([^"]+)"', before)[-1:])
+        yield Cell(names, code, result_shown(code, output), records_in(output))
 
 
 def _of_notebook(text: str) -> Iterator[Cell]:
@@ -103,7 +106,8 @@ def _of_notebook(text: str) -> Iterator[Cell]:
             raise Unreadable("the source of one of its cells is not text")
         names = (cell.get("id"), metadata.get("id"), nbgrader.get("grade_id"))  # Colab stores the id in the metadata
         own = tuple(name for name in names if isinstance(name, str) and name)
-        yield Cell(own, code, result_shown(code, cell.get("outputs")))
+        output = cell.get("outputs")
+        yield Cell(own, code, result_shown(code, output), records_in(json.dumps(output)))
 
 
 def _mapping(value: Any) -> dict[str, Any]:
@@ -111,12 +115,10 @@ def _mapping(value: Any) -> dict[str, Any]:
 
 
 def result_shown(code: str, output: Any) -> str:
-    """Return the result of a check that a cell shows: "✓ Your …" if the answer passed, or its points; otherwise ''.
-
-    Saved output may be out of date or made up, so it earns no points.
-    """
-    if ".check(" not in code:
-        return ""
+    """Return the results that a cell's output shows, one in each line: sentences that begin with ✓, or else points."""
     text = json.dumps(output, ensure_ascii=False)  # one form for texts, lists of lines, and HTML
-    found = _PASSED.search(text) or (".points" in code and _POINTS.search(text))
-    return html.unescape(found[1]) if found else ""
+    found = _PASSED.findall(text)
+    if not found and ".points" in code:
+        found = _POINTS.findall(text)
+    sentences = (" ".join(html.unescape(line).split())[:300] for line in found)
+    return "\n".join(dict.fromkeys(sentences)).encode(errors="replace").decode()

@@ -6,22 +6,28 @@ import gc
 import hashlib
 import itertools
 import re
+import sys
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from raft_lab import HandlerError, Server, TraceError
+from raft_lab import HandlerError
+from raft_lab.check.handlers.purity import as_bag
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.grading.drafts import begun
 from raft_lab.course.grading.programs import judge
-from raft_lab.course.grading.register import GRADED, POINTS, called
+from raft_lab.course.grading.register import GRADED, POINTS
 from raft_lab.course.grading.results import TOO_LATE, Mark
+from raft_lab.course.grading.shown import records_of, results_shown
 from raft_lab.course.grading.submission import Notebook, Submission
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.course.sandbox import LOST, NO_ANSWER, SILENCE_S, Ended, Sandbox, protocol
+from raft_lab.course.sandbox import LOST, SILENCE_S, SILENT, Sandbox, protocol
+from raft_lab.course.sandbox.asking import NO_ANSWER, Ended
 from raft_lab.course.sandbox.fork_server import JUDGES, REPEATS
-from raft_lab.course.sandbox.proxy import for_class, for_function
+from raft_lab.course.sandbox.proxy import verdict_on
+from raft_lab.programs.machine import MachineFault, refuse_shortage
+from raft_lab.raft import Outcome
 
 SELDOM = (100_000, 50, 50)  # the garbage collector's thresholds while an answer is graded
 MOST_ANSWERS = 10  # the most different answers of one student to one exercise that are graded, latest first
@@ -31,6 +37,8 @@ THE_BEST = "There is more than one answer; the best one counts."
 TOO_MANY = f"There are more answers than the {MOST_ANSWERS} that were graded, so an instructor should look at them."
 IN_FILES = "The exercise is in more than one file; the best answer counts."
 THE_LATEST = "The exercise was handed in more than once; the latest answer on time counts."
+FROM_THE_RECORD = "This is the code that the notebook's check recorded. The cells do not define the same answer now."
+_START_AGAIN = "Repair this, and start again: finished results are kept, and no grade depends on this fault"
 RECHECKED = 500  # how many steps are repeated in a new process, in which sets have another order
 _ADDRESS = re.compile(" at 0x[0-9a-f]+")  # an object's address in memory, which differs each time
 ENDLESS = "Comes to an End"  # the property that an answer breaks if it never ends or stops replying
@@ -74,49 +82,115 @@ def _seldom_collecting() -> Iterator[None]:
 def grade_answer(submission: Submission, exercise: str, seed: int = 0, silence_s: float = SILENCE_S) -> Mark:
     """Grade an answer; its problems go into the mark. `silence_s` limits each reply, even in an endless loop of C."""
     graded = GRADED.get(exercise)  # None for a level
-    notebooks = submission.notebooks_with(graded) if graded else [one for one in submission.notebooks if one.files]
-    there = ", ".join(notebook.name for notebook in submission.notebooks if notebook.cells)[:200]
-    said = f"Nothing was handed in for this exercise{', only ' * bool(there)}{there}."
-    nothing = Mark(exercise, 0.0, POINTS[exercise], False, said, started=False)
+    notebooks = _with_answers(submission, graded) if graded else [one for one in submission.notebooks if one.files]
     if not notebooks:
-        unread = [n for n in submission.notebooks if not n.cells and n.trouble]
-        its_own = [n for n in unread if graded and graded.lesson in n.name.lower()] or unread
-        return replace(nothing, summary=unreadable(its_own[0]), started=True) if its_own else nothing
-    written = [notebook for notebook in notebooks if not graded or begun(exercise, notebook)]
+        return _nothing_handed_in(submission, exercise)
+    written = [one for one in notebooks if not graded or begun(exercise, one) or _shows_a_result(graded, one)]
     if not written:
         said = "Not started: the answer's cell still contains the draft."
-        return replace(nothing, summary=said, notebook=notebooks[0].name, shown=_better_result(nothing, notebooks))
+        return Mark(exercise, 0.0, POINTS[exercise], False, said, notebook=notebooks[0].name, started=False)
     if not (counting := submission.counting(written)):
-        return replace(nothing, summary=TOO_LATE, notebook=written[0].name, started=True)
+        return Mark(exercise, 0.0, POINTS[exercise], False, TOO_LATE, notebook=written[0].name)
     counting.sort(key=lambda notebook: notebook.handed_in, reverse=True)
+    try:
+        in_code = _different_marks(exercise, counting, seed, silence_s)
+        best = max(in_code, key=lambda mark: mark.points)
+        if graded and not best.passed:
+            best = max([best, *_marks_of_records(graded, counting, seed, silence_s)], key=lambda mark: mark.points)
+    except MachineFault as fault:
+        raise MachineFault(f"{fault}. Grading stopped at {exercise} of {submission.student}. {_START_AGAIN}") from None
+
+    if len(in_code) == MOST_ANSWERS and not best.passed:
+        several = TOO_MANY
+    elif len(counting) < sum(not notebook.too_late for notebook in written):
+        several = THE_LATEST
+    elif len(counting) > 1:
+        several = IN_FILES
+    else:
+        several = THE_BEST if len(in_code) > 1 else ""
+    best = replace(best, note=f"{best.note} {several}".strip())
+    return _compared_with_output(best, graded, counting) if graded else best
+
+
+def _with_answers(submission: Submission, task: Task) -> list[Notebook]:
+    """Return the notebooks that may contain an answer, judging by their code or by their output."""
+    by_code = submission.notebooks_with(task)
+    return by_code + [one for one in submission.notebooks if one not in by_code and _shows_a_result(task, one)]
+
+
+def _shows_a_result(task: Task, notebook: Notebook) -> bool:
+    return bool(records_of(task, notebook)) or any(shown.points for shown in results_shown(task, notebook))
+
+
+def _nothing_handed_in(submission: Submission, exercise: str) -> Mark:
+    """Return the mark of a student who has no file for this exercise, or none that could be read."""
+    if unread := [notebook for notebook in submission.notebooks if not notebook.cells and notebook.trouble]:
+        its_own = [one for one in unread if exercise in GRADED and GRADED[exercise].lesson in one.name.lower()]
+        return Mark(exercise, 0.0, POINTS[exercise], False, unreadable((its_own or unread)[0]))
+    said = "Nothing was handed in for this exercise."
+    if others := ", ".join(notebook.name for notebook in submission.notebooks if notebook.cells):
+        said = f"Nothing was handed in for this exercise, only {others[:200]}."
+    return Mark(exercise, 0.0, POINTS[exercise], False, said, started=False)
+
+
+def _different_marks(exercise: str, notebooks: Sequence[Notebook], seed: int, silence_s: float) -> list[Mark]:
+    """Mark the different answers in the cells of these notebooks, or these programs, until one passes."""
     known: dict[str, Mark] = {}
 
     def marks(notebook: Notebook) -> Iterator[Mark]:
-        if graded:
-            yield from _Marking(graded, notebook, seed, silence_s, known).marks()
+        if exercise in GRADED:
+            yield from _Marking(GRADED[exercise], notebook, seed, silence_s, known).marks()
         else:
             mark = replace(mark_of(exercise, judge(notebook.files, exercise, seed)), notebook=notebook.name)
             yield known.setdefault(f"{notebook.name} {notebook.handed_in}", mark)
 
-    for mark in itertools.islice(itertools.chain.from_iterable(map(marks, counting)), MOST_LOADED):
+    for mark in itertools.islice(itertools.chain.from_iterable(map(marks, notebooks)), MOST_LOADED):
         if mark.passed or len(known) == MOST_ANSWERS:
             break
-    best = max(known.values(), key=lambda mark: mark.points)
-    replaced = len(counting) < sum(not notebook.too_late for notebook in written)
-    several = THE_LATEST * replaced or IN_FILES * (len(counting) > 1) or THE_BEST * (len(known) > 1)
-    several = TOO_MANY if len(known) == MOST_ANSWERS and not best.passed else several
-    return replace(best, note=f"{best.note} {several}".strip(), shown=_better_result(best, counting))
+    return list(known.values())
 
 
-def _better_result(mark: Mark, notebooks: Sequence[Notebook]) -> str:
-    """Return which result these notebooks show for the exercise, if it has more points than the mark, or ''."""
-    for cell in (cell for notebook in notebooks for cell in notebook.cells if cell.shown):
-        if {*re.findall(r"(\w+)\.check\(", cell.source)} == {called(mark.exercise)}:
-            passed = cell.shown.startswith("✓")
-            if (mark.max_points if passed else float(cell.shown)) > mark.points:
-                shown = cell.shown if passed else f"{float(cell.shown):g} points"
-                return f"The notebook shows “{shown}”, so an instructor should look at this answer."
-    return ""
+def _marks_of_records(task: Task, notebooks: Sequence[Notebook], seed: int, silence_s: float) -> Iterator[Mark]:
+    """Mark the different answers that checks have recorded in these notebooks, until one passes."""
+    programs: dict[str, Notebook] = {}
+    for notebook in notebooks:
+        for record in records_of(task, notebook):
+            if record.program:
+                programs.setdefault(record.program, notebook)
+    for program, notebook in itertools.islice(programs.items(), MOST_ANSWERS):
+        [mark] = _Marking(task, notebook, seed, silence_s, {}, recorded=program).marks()
+        yield replace(mark, note=FROM_THE_RECORD)
+        if mark.passed:
+            return
+
+
+def _compared_with_output(mark: Mark, task: Task, notebooks: Sequence[Notebook]) -> Mark:
+    """Add a remark and the student's code to a mark if the notebooks show a better result."""
+    if mark.passed:
+        return mark
+    own_cells = (cell.source for notebook in notebooks for cell in notebook.cells if task.cell in cell.names)
+    mark = replace(mark, source=mark.source or next(own_cells, "")[:MOST_CODE])
+    better = [shown for notebook in notebooks for shown in results_shown(task, notebook) if shown.points > mark.points]
+    records = [record for notebook in notebooks for record in records_of(task, notebook)]
+    warned = [record for record in records if record.warning]
+    if better:
+        remark = f"The notebook shows “{better[0].words}”, so an instructor should look at this answer."
+        records = [record for record in better[0].cell.records if record.task == task.name]
+    elif warned or (records and not mark.points):  # the cell did not display its verdict
+        remark = "The notebook's check gave this answer points, so an instructor should look at it."
+    else:
+        return mark
+    if records and records[0].warning:
+        remark += f" The student was warned that it could not be recorded, because {records[0].warning}"
+    if records and _is_newer(records[0].python):
+        remark += f" The student used Python {records[0].python}, which is newer than the grader's."
+    checked = next((record.program for record in records if record.program), better[0].cell.source if better else "")
+    return replace(mark, shown=remark, checked=checked[:MOST_CODE], started=True)
+
+
+def _is_newer(python: str) -> bool:
+    """Return whether a version of Python, such as "3.13", is newer than this one."""
+    return tuple(map(int, re.findall("[0-9]+", python))) > sys.version_info[:2]
 
 
 def unreadable(notebook: Notebook) -> str:
@@ -127,19 +201,23 @@ def unreadable(notebook: Notebook) -> str:
 
 @dataclass
 class _Marking:
-    """Marks the answers to one exercise in one notebook."""
+    """Marks the answers to one exercise in the cells of one notebook, or one answer that a check has recorded."""
 
     graded: Task
     notebook: Notebook
     seed: int
     silence_s: float
     known: dict[str, Mark]  # the marks of the student's other answers, by their code; see `do_load`
+    recorded: str = ""  # the program to mark instead of the cells
     answers: int = 1
     which: int = 0  # the number of the answer that is marked now
     code: str = ""
+    source: str = ""
 
     @property
     def request(self) -> tuple[Any, ...]:
+        if self.recorded:
+            return "load_recorded", self.recorded, self.graded.name
         return "load", [(cell.names, cell.source) for cell in self.notebook.cells], self.graded.name, self.which
 
     def marks(self) -> Iterator[Mark]:
@@ -147,12 +225,15 @@ class _Marking:
         while self.which < self.answers:
             self.digest = f"{self.notebook.name} {self.which}"
             mark = self.mark()
-            if mark.summary == LOST:  # its process may have been killed for another reason
+            if mark.summary == LOST or mark.summary.startswith(SILENT):  # the machine may have been busy or asleep
                 mark = self.mark()
+            if mark.summary == LOST:
+                raise MachineFault(LOST)
             if not mark.passed and any(words in one for words in _ENDLESS for one in (mark.summary, mark.found)):
                 mark = replace(mark, property=ENDLESS)
             summary, found = (_ADDRESS.sub("", one) for one in (mark.summary, mark.found))
-            mark = replace(mark, notebook=self.notebook.name, summary=summary, found=found, code=self.code)
+            mark = replace(mark, notebook=self.notebook.name, summary=summary, found=found)
+            mark = replace(mark, code=self.code, source=self.source)
             yield self.known.setdefault(self.digest, mark)
             self.which += 1
 
@@ -165,40 +246,26 @@ class _Marking:
                     return self.refused(NO_ANSWER)
                 self.answers = there if isinstance(there := about.get("answers"), int) else 1
                 self.code = str(about.get("fingerprint", ""))[:MOST_CODE]
+                self.source = str(about.get("source", ""))[:MOST_CODE].encode(errors="replace").decode()
                 self.digest = str(about.get("digest", self.digest))[:100]
                 if self.digest in self.known:
                     return self.known[self.digest]
-                mark = self._checked(about, box)
+                mark = mark_of(self.graded, verdict_on(self.graded, about, box, self.seed))
+                mark = replace(mark, started=about.get("started") is not False)
                 if why := box.trouble or self._differs_elsewhere(box):
                     return self.refused(why)
                 return replace(mark, note=str(about.get("note", ""))[:200])
             except (Ended, HandlerError) as error:
                 return self.refused(str(error))
+            except MachineFault:
+                raise
             except Exception as error:  # an error in the check must not affect other marks
+                refuse_shortage(error)
                 return self.refused(f"The check itself failed, which is a bug in raft_lab: {error!r}"[:300])
 
     def refused(self, why: str) -> Mark:
         """Return a mark without points that gives the reason."""
         return Mark(self.graded.name, 0.0, self.graded.exercise.points, False, why)
-
-    def _checked(self, about: Mapping[str, Any], box: Sandbox) -> Mark:
-        if failed := about.get("failed"):
-            return self.refused(f"The answer's code could not be run: {str(failed)[:1000]}")
-        if refused := about.get("missing") or about.get("refused") or about.get("impure"):
-            return replace(self.refused(str(refused)[:1000]), started=about.get("started") is not False)
-        return mark_of(self.graded, self.graded.exercise.check(self._answer(dict(about), box), seed=self.seed))
-
-    def _answer(self, about: dict[str, Any], box: Sandbox) -> Any:
-        exercise: Any = self.graded.exercise
-        with contextlib.suppress(*protocol.DAMAGE, TraceError):
-            match about.get("kind"):
-                case "class":
-                    return for_class(about, getattr(exercise, "base", Server), box, getattr(exercise, "missing", ()))
-                case "function":
-                    return for_function(about, box)
-                case "value":
-                    return protocol.unpack(about["value"])
-        raise HandlerError("The answer's process sent an invalid description of it.")
 
     def _differs_elsewhere(self, box: Sandbox) -> str:
         """Repeat a sample in a process whose sets have another order. Return what to say if results differ, or ''."""
@@ -209,10 +276,17 @@ class _Marking:
             sample = {at: it for at, it in recorded if not (isinstance(it, str) and it.startswith(protocol.TOO_LONG))}
             if not sample:
                 return ""
-            repeats, why = [lambda other: other.does(sample, to_the_end=True)], NOT_THE_SAME
+            repeats, why = [lambda other: other.does(sample, to_the_end=True, are_alike=_are_alike)], NOT_THE_SAME
         with Sandbox(REPEATS, self.silence_s) as other:
             other.ask(*self.request, False)
             return "" if all(repeat(other) for repeat in repeats) else why
+
+
+def _are_alike(one: Outcome | str | None, other: Outcome | str | None) -> bool:
+    """Compare two outcomes as a notebook's check does. Messages may leave in any order, such as that of a set."""
+    if isinstance(one, str) or isinstance(other, str):
+        return one == other
+    return as_bag(one) == as_bag(other)
 
 
 def mark_of(graded: Task | str, verdict: Verdict) -> Mark:

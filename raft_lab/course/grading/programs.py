@@ -1,7 +1,6 @@
 # mypy: disable-error-code="name-defined, attr-defined"
 """Judge a student's program at a level. It runs from a copy of its files, with few rights; see `confinement.py`."""
 
-import errno
 import functools
 import os
 import subprocess
@@ -15,6 +14,7 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.grading.register import LEVEL_OF, POINTS
 from raft_lab.course.sandbox.protocol import DAMAGE
 from raft_lab.programs import command_of, levels, lives, process, server
+from raft_lab.programs.machine import MachineFault, refuse_full_disk, refuse_shortage
 from raft_lab.raft import HandlerError, RaftLabError
 
 if sys.platform != "win32":  # so mypy misses these names there; see the first line
@@ -22,13 +22,15 @@ if sys.platform != "win32":  # so mypy misses these names there; see the first l
 
 _SYSTEM = "lib* bin usr/lib* usr/bin usr/share usr/local/lib etc/ld.so.cache etc/java* etc/ssl/*.cnf dev/*random"
 _EMPTY = {".py": ["-c", ""], ".js": ["-e", ""], ".jar": ["-version"]}  # how to start an interpreter without a program
-_BAD_LUCK = (process.HANGS, "could not start", "exit code -9")  # a busy machine can cause these
+_KILLED = "ended with exit code -9"
+_BAD_LUCK = (process.HANGS, "could not start", _KILLED)  # a busy machine can cause these
 _ENVIRONMENT = {"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8", "PYTHONHASHSEED": "0", "PYTHONUTF8": "1", "TMPDIR": "."}
 _FOREIGN = " Was it built for the grader's system? If it is a script, does its #! line name an interpreter there?"
 
 
 def judge(files: Sequence[tuple[str, bytes]], exercise: str, seed: int) -> Verdict:
-    """Return the verdict on the first of these files. If this machine cannot run it, raise a `RaftLabError`."""
+    """Return the verdict on the first of these files. If this machine cannot run it, raise a `MachineFault`."""
+    refuse_full_disk()
     with tempfile.TemporaryDirectory(prefix="raft-lab-") as home:
         copy = Path(home, "submission")
         for name, content in files:
@@ -36,8 +38,7 @@ def judge(files: Sequence[tuple[str, bytes]], exercise: str, seed: int) -> Verdi
                 (copy / name).parent.mkdir(parents=True, exist_ok=True)
                 (copy / name).write_bytes(content)
             except OSError as error:  # an archive can contain names that no folder can
-                if error.errno in (errno.ENOSPC, errno.EDQUOT):
-                    raise
+                refuse_shortage(error)
         start, command = _starter(copy / files[0][0])
         for _ in range(2):
             runner, run = lives.Runner(command, start), None
@@ -54,6 +55,8 @@ def judge(files: Sequence[tuple[str, bytes]], exercise: str, seed: int) -> Verdi
                 runner.stop()
             if not any(words in said for words in _BAD_LUCK):
                 break
+        if _KILLED in said:  # twice, and a confined program cannot send a signal
+            raise MachineFault("something else ended a program. If this machine is short of memory, use fewer workers")
         return Verdict(False, said.replace(f"{copy}/", ""), counterexample=run)
 
 
@@ -76,7 +79,7 @@ def _starter(file: Path) -> tuple[Any, list[str]]:
             if trial.returncode:
                 raise RaftLabError(f"{first} does not start with the rights of a student's program: {printed[-500:]}")
     except (RaftLabError, OSError) as error:
-        raise RaftLabError(f"this machine cannot run {file.name}: {error}") from None
+        raise MachineFault(f"this machine cannot run {file.name}: {error}") from None
     return start, [first, *memory, *rest]
 
 

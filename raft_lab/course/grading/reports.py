@@ -20,8 +20,8 @@ from raft_lab.sim.saved.files import write_whole
 
 FEW = 5  # the class page hides longer lists of names until they are opened
 _ALL = "The table of <code>--out</code> counts all lessons, unless you choose some with <code>--lessons</code>."
-_LOOK = """These notebooks could not be read, or show a better result than the grade. Perhaps the code was changed after
-the check, or your seed found a rare mistake. If a grade is wrong, correct it with <code>--corrections</code>."""
+_LOOK = """These notebooks could not be read, or show a better result than the grade. Perhaps your seed found a rare
+mistake, or the answer could not be recorded. If a grade is wrong, correct it with <code>--corrections</code>."""
 _SAME = """Apart from names and layout, these students gave the same answers, and few others did. They may have worked
 together or used the same source, or it is a coincidence. Let them explain their code."""
 _MISTAKE = "<th>Exercise</th><th>Property or rule</th><th>Caught by</th><th>Students</th><th>Who</th>"
@@ -64,12 +64,41 @@ def _section(mark: Mark, runs: list[dict[str, Any]]) -> str:
     if mark.run is not None:
         parts.append(f'<details><summary>Play this run</summary><div data-run="{len(runs)}"></div></details>')
         runs.append(dict(mark.run))
+    if not mark.passed:
+        parts.append(_code(mark))
     caught = f"Caught by {mark.layer}, after {mark.states:,} {_COUNTED.get(mark.layer, 'of them')}."
     caught = "" if mark.passed or not mark.layer else caught
     asides = (mark.looked, mark.note, caught, mark.notebook and f"From {mark.notebook}.")
     parts += [f"<p class='aside'>{escape(aside)}</p>" for aside in asides if aside]
     kind = "passed" if mark.passed else "failed"
     return f'<section class="{kind}" id="{escape(mark.exercise)}">' + "".join(parts) + "</section>"
+
+
+def _code(mark: Mark) -> str:
+    """Return the student's code. It is folded, unless the notebook shows a better result than the grade."""
+    versions = {"The code that was graded": mark.source}
+    if mark.checked != mark.source:
+        versions["The code for which the notebook shows its result"] = mark.checked
+    opened = " open" if mark.shown else ""
+    return "".join(
+        f"<details{opened}><summary>{title}</summary><pre tabindex='0'>{escape(code)}</pre></details>"
+        for title, code in versions.items()
+        if code
+    )
+
+
+def _to_check(results: Results, links: Mapping[str, str]) -> str:
+    """Return the part of the class page that lists unreadable files, and results that the grades do not explain."""
+    parts = []
+    for result in results.results:
+        who = _who([result.student], links)
+        parts += [f"<section><h3>{who}</h3><p>{escape(reason)}</p></section>" for reason in result.unread]
+        for mark in result.marks:
+            if mark.shown and not mark.corrected:
+                heading = f"<h3>{who}: {escape(title_of(mark.exercise))}, {_of(mark.points, mark.max_points)}</h3>"
+                results_of_both = f"<p>{escape(mark.shown)}</p><p>The grader says: {escape(mark.summary)}</p>"
+                parts.append(f"<section>{heading}{results_of_both}{_code(mark)}</section>")
+    return f"<h2>Check by hand</h2><p>{_LOOK}</p>{''.join(parts)}" if parts else ""
 
 
 def class_page(results: Results, links: Mapping[str, str]) -> str:
@@ -90,7 +119,7 @@ def class_page(results: Results, links: Mapping[str, str]) -> str:
     body = f"""<div class="report">
 <h1>{sum(bool(result.key) for result in results.results)} submissions</h1>
 {left_out}
-{_table("Check by hand", _LOOK, _MISTAKE, _rows(counted.mistakes(to_check=True), links))}
+{_to_check(counted, links)}
 {_table("The same answers", _SAME, "<th>Exercises</th><th>Who</th>", same)}
 {_table("Mistakes", "The most frequent mistakes of each exercise come first.", _MISTAKE, _rows(mistakes, links))}
 <h2>Points</h2>

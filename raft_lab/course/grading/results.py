@@ -45,6 +45,8 @@ class Mark(Value):
     corrected: str = ""  # how and why the instructor changed the points, or ''
     shown: str = ""  # that the notebook's saved output shows a better result, or ''
     code: str = ""  # the answer's code without the student's names and layout; see fingerprint.py
+    source: str = ""  # the code that was graded, or the answer's cell if none was found
+    checked: str = ""  # if the notebook shows a better result: the code that it was shown for, as far as it is known
 
 
 class Result(Value):

@@ -13,6 +13,10 @@ class Checks(Protocol):
 
     points: float
 
+    @property
+    def praise(self) -> str:
+        """A regular expression for the beginning of the sentence that a right answer gets."""
+
     def check(self, answer: Any, *, seed: int = 0) -> Verdict:
         """Return whether `answer` is right; `seed` chooses what is drawn at random."""
 
@@ -29,6 +33,7 @@ class Task(Value):
     solution: str  # the lines that replace the draft between the marks of the cell, without their indentation
 
 
+_TASKS: list[Task] = []  # those of all lessons that have been imported
 _SOLUTIONS: dict[str, str] = tomllib.loads(Path(__file__).with_name("solutions.toml").read_text(encoding="utf-8"))
 
 
@@ -41,4 +46,14 @@ class Lesson:
 
     def exercise(self, name: str, title: str, check: Checks, *, cell: str, defines: str) -> None:
         """Declare an exercise, in the order of the notebook. See `Task` for the arguments."""
-        self.tasks.append(Task(name, title, self.notebook, cell, defines, check, _SOLUTIONS[name]))
+        task = Task(name, title, self.notebook, cell, defines, check, _SOLUTIONS[name])
+        self.tasks.append(task)
+        _TASKS.append(task)
+
+
+def task_of(exercise: object) -> Task | None:
+    """Return the task that is graded with this exercise or puzzle, or None if no lesson has declared one."""
+    for task in _TASKS:
+        if exercise is task.exercise or exercise is getattr(task.exercise, "puzzle", task.exercise):
+            return task
+    return None

@@ -3,10 +3,12 @@
 from raft_lab import Bounds, Cluster, RequestVote
 from raft_lab.course.exercises import Exercise, opened_by_raft
 from raft_lab.course.exercises.puzzle import Puzzle, ever, leaders
+from raft_lab.course.exercises.topics import Topic
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.sim import scenarios
 
 LESSON = Lesson("01-leader-election")
+_TAUGHT = frozenset[Topic]()
 
 TWO_LEADERS = Puzzle(
     task="Make two servers believe that they are the leader at the same time.",
@@ -25,6 +27,7 @@ LOG_IS_UP_TO_DATE = Exercise(
     ),
     points=2.0,
     source="§5.4.1",
+    taught=_TAUGHT,
 )
 LESSON.exercise(
     "up-to-date", "Whose log is up-to-date", LOG_IS_UP_TO_DATE, cell="l1-uptodate-answer", defines="UpToDate"
@@ -39,6 +42,7 @@ REQUEST_VOTE = Exercise(
         (scenarios.longer_but_older, Bounds(term=4, states=4_000)),
         (lambda server: Cluster(3, server=server), Bounds(term=2, duplicates=1, states=4_000)),
     ),
+    taught=_TAUGHT,
 )
 LESSON.exercise("request-vote", "Answer a RequestVote", REQUEST_VOTE, cell="l1-build-answer", defines="Mine")
 
@@ -72,5 +76,6 @@ TALLY = Exercise(
         (_two_candidates, Bounds(term=1, duplicates=2, states=2_000)),
         (lambda server: Cluster(4, server=server), Bounds(term=1, messages=12, states=4_000)),
     ),
+    taught=_TAUGHT,
 )
 LESSON.exercise("tally", "Count the votes", TALLY, cell="l1-tally-answer", defines="Counts")

@@ -2,14 +2,16 @@
 
 from raft_lab import AppendEntries, AppendEntriesReply, Bounds, Cluster, Server, with_rules
 from raft_lab.course.exercises import Exercise, opened_by_raft
-from raft_lab.course.exercises.printing import prints_little
+from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
+from raft_lab.course.exercises.topics import Topic
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.sim import World, scenarios
 from raft_lab.sim.scenarios import Director
 
 LESSON = Lesson("02-log-replication")
+_TAUGHT = frozenset[Topic]()
 
 
 # --- Commit with two servers down ---
@@ -50,7 +52,7 @@ _PAIRS: tuple[tuple[tuple[int, ...], tuple[int, ...]], ...] = (
 class _BackUp(Exercise):
     """Go back by whole terms to where two logs agree (end of section 5.3)."""
 
-    @prints_little()
+    @checks_an_answer
     def check(self, answer: type[Server], *, seed: int = 0) -> Verdict:
         """Check the answer as in any exercise, and that it needs few requests. `seed` chooses the random runs."""
         verdict = super().check(answer, seed=seed)
@@ -111,6 +113,7 @@ BACK_UP = _BackUp(
         (lambda server: Cluster(3, server=server), Bounds(term=1, commands=1, messages=4, states=2_000)),
     ),
     source="the end of §5.3",
+    taught=_TAUGHT,
 )
 LESSON.exercise("back-up", "Go back by whole terms", BACK_UP, cell="l2-back-up-answer", defines="BacksUp")
 
@@ -132,6 +135,7 @@ ADVANCE_COMMIT_INDEX = Exercise(
         (lambda server: Cluster(3, server=server), Bounds(term=1, commands=1, states=3_000)),
     ),
     source="Figure 2, rules for leaders,",
+    taught=_TAUGHT,
 )
 LESSON.exercise(
     "commit-rule", "What a leader commits", ADVANCE_COMMIT_INDEX, cell="l2-commit-answer", defines="Commits"
@@ -202,5 +206,6 @@ APPEND_ENTRIES = Exercise(
         (lambda server: Cluster(3, server=server), Bounds(term=1, commands=1, messages=4, states=3_000)),
         (_repeated, Bounds(term=1, states=3_000)),
     ),
+    taught=_TAUGHT,
 )
 LESSON.exercise("append-entries", "Handle an AppendEntries", APPEND_ENTRIES, cell="l2-build-answer", defines="Mine")

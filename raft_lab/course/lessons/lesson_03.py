@@ -9,12 +9,14 @@ from raft_lab.check.handlers.step import FIELD_TYPES, explained
 from raft_lab.check.handlers.work_limit import limited
 from raft_lab.course.exercises import SAFETY, Exercise, opened_by_raft
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever
+from raft_lab.course.exercises.topics import Topic
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.sim import scenarios
 from raft_lab.sim.actions import Deliver
 from raft_lab.sim.scenarios import Director
 
 LESSON = Lesson("03-log-compaction")
+_TAUGHT = frozenset({Topic.SNAPSHOTS, Topic.SESSIONS})  # sessions are part of `machine`, which the drafts pass on whole
 
 
 # --- A follower needs a snapshot ---
@@ -66,6 +68,7 @@ COMPACT = Exercise(
     ),
     points=3.0,
     source="§7",
+    taught=_TAUGHT | {Topic.MEMBERS},  # the draft says that an entry can change the configuration
 )
 LESSON.exercise("compact", "Take a snapshot", COMPACT, cell="l3-compact-answer", defines="Compacts")
 
@@ -126,6 +129,7 @@ PERSIST = Exercise(
     points=3.0,
     base=Persists,
     invariants=(*SAFETY, "State Is the Fold"),
+    taught=_TAUGHT,
 )
 LESSON.exercise("persist", "What must be on disk", PERSIST, cell="l3-persist-answer", defines="OnDisk")
 
@@ -150,6 +154,7 @@ INSTALL_SNAPSHOT = Exercise(
         (opened_by_raft(scenarios.stray_tail_start), Bounds(term=2, commands=1, log=4, states=2_000)),
     ),
     source="Figure 13",
+    taught=_TAUGHT,
 )
 LESSON.exercise(
     "install-snapshot", "Handle an InstallSnapshot", INSTALL_SNAPSHOT, cell="l3-build-answer", defines="Mine"

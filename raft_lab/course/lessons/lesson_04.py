@@ -9,11 +9,13 @@ from raft_lab.check.handlers.step import explained
 from raft_lab.check.situations.situation import FIVE, FOUR, JOINT, THREE, WITH_LEARNER, make_state
 from raft_lab.course.exercises import Exercise, Goal, opened_by_raft
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever
+from raft_lab.course.exercises.topics import Topic
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.sim import World, scenarios
 from raft_lab.sim.scenarios import Director
 
 LESSON = Lesson("04-membership-changes")
+_TAUGHT = frozenset({Topic.SNAPSHOTS, Topic.MEMBERS})
 
 # --- Move to other servers ---------------------------------------------------------------------------
 
@@ -102,7 +104,11 @@ def _sets_of_servers() -> Iterator[tuple[Configuration, tuple[str, ...]]]:
 
 
 HAS_QUORUM = _Quorum(
-    ("has_quorum",), ("RequestVoteReply",), ((_two_elections, Bounds(term=2, messages=14, states=3_000)),), source="§6"
+    ("has_quorum",),
+    ("RequestVoteReply",),
+    ((_two_elections, Bounds(term=2, messages=14, states=3_000)),),
+    source="§6",
+    taught=_TAUGHT,
 )
 LESSON.exercise("has-quorum", "What a quorum is", HAS_QUORUM, cell="l4-build-answer", defines="Mine")
 
@@ -156,6 +162,7 @@ LEAVE_JOINT = Exercise(
         (_leader_lost, Bounds(term=3, log=5, messages=8, states=4_000)),
     ),
     source="§6",
+    taught=_TAUGHT,
     goals=(
         Goal("the change never ends: the old servers stay in the configuration", _just_begun, _is_over),
         Goal(

@@ -1,15 +1,7 @@
-"""The process in which an answer runs: it loads the answer, and does one step or call after another."""
+"""The answer's end of the conversation with the grader: do one step or call after another, and reply in JSON."""
 
-import ast
-import contextlib
 import functools
-import hashlib
-import pickle
-import random
-import struct
-import time
 from collections.abc import Callable, Generator
-from socket import socket
 from types import FunctionType
 from typing import Any
 
@@ -17,76 +9,40 @@ from raft_lab import HandlerError, RaftLabError, Server, State
 from raft_lab.authorship import is_ours
 from raft_lab.check.differences import stepped
 from raft_lab.check.handlers import work_limit
+from raft_lab.check.handlers.numpy_values import without_numpy
 from raft_lab.check.handlers.purity import refuse_impure
 from raft_lab.check.handlers.step import FIELDS, where_it_failed
+from raft_lab.check.handlers.student_code import student_code
 from raft_lab.check.situations.situation import Situation
 from raft_lab.course.exercises.allowed import not_allowed
-from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.grading.register import GRADED
 from raft_lab.course.sandbox import protocol
-from raft_lab.course.sandbox.definitions import NoAnswer, find
-from raft_lab.course.sandbox.fingerprint import fingerprint
 from raft_lab.sim.saved import outcomes
 
 IN_ALL = 15_000_000  # the most loop iterations and calls that an answer may need in total while it is graded
 
 
-class AnswerProcess:
-    """Replies to the grader's requests."""
+class Answerer:
+    """Replies to the grader's requests about one answer. Each method `do_…` is a kind of request."""
 
-    def __init__(self, line: socket, held: list[str]) -> None:
-        self.line = line
-        self.held = held
-        self.answer: Any = None
+    def __init__(self, answer: Any) -> None:
+        self.answer = answer
         self.running: list[Any] = []
+        self.most_work = work_limit.work_done() + IN_ALL
 
-    def serve(self) -> None:
-        """Reply to requests until the grader hangs up."""
-        requests = pickle.Unpickler(self.line.makefile("rb"))  # noqa: S301  the grader wrote them
-        while True:
-            verb, *arguments = requests.load()
-            try:
-                said = getattr(self, f"do_{verb}")(*arguments)
-            except HandlerError as error:
-                said = {"error": str(error)}
-            reply = protocol.dumps(said).encode()
-            self.line.sendall(struct.pack(">I", len(reply)) + reply)
-
-    def do_held(self) -> list[str]:
-        """Return which protections this system offers; see `confine`."""
-        return self.held
+    def reply(self, verb: str, *arguments: Any) -> str:
+        """Carry out a request, and return the reply as JSON."""
+        try:
+            return protocol.dumps(getattr(self, f"do_{verb}")(*arguments))
+        except HandlerError as error:
+            return protocol.dumps({"error": str(error)})
 
     # Beginning
 
-    def do_load(self, cells: Any, graded: str, which: int, judges: bool) -> Any:
-        """Run the definition of an answer. If it is to be checked, describe it and say how many there are."""
-        exercise: Any = GRADED[graded].exercise
-        for task in GRADED.values():  # a statement that defines an answer may also check it
-            vars(task.exercise)["check"] = lambda *_, **__: Verdict(False, "")
-        base = getattr(exercise, "base", Server)
-        _blank(getattr(exercise, "missing", ()))
-        given = _given()
-        time.sleep = lambda _: None
-        random.seed(0)  # so that a client's random waiting times are the same in every run
-        try:
-            found = find(cells, GRADED[graded], given)
-        except NoAnswer as error:
-            return dict(zip(("missing", "started"), error.args, strict=True))
-        there = {"answers": len(found.answers), "note": found.note}
-        with contextlib.suppress(Exception):  # such as a RecursionError: it must never cost points
-            answer = found.answers[which]
-            code = "\n".join(ast.unparse(node) for node in (answer.value, *(one.node for one in answer.depends)))
-            there["digest"] = hashlib.sha256(code.encode()).hexdigest()
-            there["fingerprint"] = fingerprint(statement.node for statement in answer.depends)
-        try:
-            self.answer = found.load(which, given)
-        except ModuleNotFoundError as error:
-            return {"refused": f"Not allowed: {error}.", **there}
-        except (Exception, SystemExit, GeneratorExit) as error:
-            return {"failed": _told(error), **there}
-        if not judges:
-            return {}
-        about = {**there, **self._about(base)}
+    def do_describe(self, task: str) -> dict[str, Any]:
+        """Return what the grader needs to make a proxy of the answer, and why the answer is refused, if it is."""
+        exercise: Any = GRADED[task].exercise
+        about = self._about(getattr(exercise, "base", Server))
         refusal = getattr(exercise, "refusal", not_allowed) if about.get("fits") else not_allowed
         if callable(self.answer):
             about["refused"] = refusal(self.answer)
@@ -116,7 +72,8 @@ class AnswerProcess:
         except HandlerError as error:
             fields, impure = {"durable": protocol.pack({}), "volatile": protocol.pack({})}, str(error)
         plain = _is_plain(answer, base, mine)
-        return {"fits": True, "owns": owns, "plain": plain, "impure": impure, "fields": fields}
+        used = sorted(student_code(answer).names)
+        return {"fits": True, "owns": owns, "names": used, "plain": plain, "impure": impure, "fields": fields}
 
     # Steps
 
@@ -176,15 +133,16 @@ class AnswerProcess:
 
     def _run(self, call: Callable[[], Any], limit: bool = False) -> Any:
         """Return the result of `call`, or raise a `HandlerError` for any failure. Steps limit their work themselves."""
-        if work_limit.work_done() > IN_ALL:
+        if work_limit.work_done() > self.most_work:
             raise HandlerError(f"{protocol.TOO_LONG} it needed more than {IN_ALL:,} loop iterations and calls")
         try:
-            return work_limit.limited(self.answer, "a call", call) if limit else call()
+            return without_numpy(work_limit.limited(self.answer, "a call", call)) if limit else call()
         except (Exception, SystemExit, GeneratorExit) as error:
-            raise HandlerError(_told(error)) from None
+            raise HandlerError(told(error)) from None
 
 
-def _told(error: BaseException) -> str:
+def told(error: BaseException) -> str:
+    """Return an error of an answer in words, with the line in which it happened."""
     return str(error) if isinstance(error, RaftLabError) else where_it_failed(error)
 
 
@@ -204,32 +162,9 @@ def _changes_nothing(name: str, value: Any, base: type) -> bool:
     return name in ("durable", "volatile") or not hasattr(base, name) or (method and callable(getattr(base, name)))
 
 
-_OF_EVERY_CLASS = {*vars(NoAnswer), "__dict__", "__annotations__", "__annotate_func__", "__annotations_cache__"}
+class _AnyClass:
+    """A class without attributes of its own."""
+
+
+_OF_EVERY_CLASS = {*vars(_AnyClass), "__dict__", "__annotations__", "__annotate_func__", "__annotations_cache__"}
 """What the interpreter itself puts into every class."""
-
-
-def _given() -> dict[str, Any]:
-    """Return the names that an answer may use even if the cell that imports them was deleted."""
-    import dataclasses
-
-    import raft_lab
-    from raft_lab import course, kv
-
-    found: dict[str, Any] = {"replace": dataclasses.replace, "display": lambda *_, **__: None}
-    for module in (kv, course, raft_lab):
-        for name in module.__all__:
-            with contextlib.suppress(ImportError):  # pictures and tables, which are not loaded here
-                found[name] = getattr(module, name)
-    return found
-
-
-def _blank(missing: tuple[str, ...]) -> None:
-    """Remove the methods from Raft itself, so that an answer cannot call `Server.on_request_vote(self, m)`."""
-
-    def refuse(self: Server, name: str, *_: Any) -> None:
-        raise HandlerError(f"{type(self).__name__} calls {name} of Server, but writing it is the exercise")
-
-    for cls in Server.__mro__:
-        for name in missing:
-            if name in vars(cls):
-                setattr(cls, name, functools.partialmethod(refuse, name))

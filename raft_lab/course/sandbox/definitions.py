@@ -46,6 +46,15 @@ class Found(Value):
     note: str  # a remark for the report, or ''
     flags: int  # what the notebook imports from `__future__`, for the compiler
 
+    def source_of(self, answer: Answer) -> str:
+        """Return the lines of the notebook on which an answer depends, as the student wrote them."""
+        parts = {}
+        for statement in answer.depends:
+            node, lines = statement.node, self.cells[statement.cell][1].split("\n")
+            first = min(part.lineno for part in (node, *getattr(node, "decorator_list", ())))
+            parts[statement.cell, first] = "\n".join(lines[first - 1 : node.end_lineno])
+        return "\n".join(parts.values())
+
     def load(self, which: int, given: Mapping[str, Any]) -> Any:
         """Run what answer number `which` depends on, and return it. It need not import the names in `given`."""
         answer = self.answers[which]

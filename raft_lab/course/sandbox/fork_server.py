@@ -10,6 +10,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+from raft_lab.programs.machine import MachineFault
 from raft_lab.raft import RaftLabError
 
 JUDGES = 1  # the hash seed of the fork server whose children check the answers
@@ -43,7 +44,7 @@ class ForkServer:
         there.close()
         if self.control.recv(16) != b"ready":
             self.close()
-            raise RaftLabError("the process in which answers run did not start; is raft_lab installed as a whole?")
+            raise MachineFault("the process in which answers run did not start; is memory short?")
 
     def begin(self) -> socket.socket:
         """Fork a child, and return a connection to it."""

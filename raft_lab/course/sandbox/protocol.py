@@ -71,8 +71,6 @@ def pack(value: Any) -> Any:
     kind = type(value)
     if kind in _PLAIN:
         return value
-    if kind.__module__ == "numpy" and getattr(value, "shape", None) == ():  # one of its numbers or truth values
-        return pack(value.item())
     if kind in (tuple, list):
         return {kind.__name__: [pack(item) for item in value]}
     if kind in (frozenset, set):

@@ -9,13 +9,19 @@ Raft itself. If an answer does the same in each of them, a search would find the
 be repeated for every student of a class.
 """
 
+import contextlib
 import functools
 from collections.abc import Callable, Collection, Generator, Iterable, Mapping
 from typing import Any, ClassVar, NoReturn, cast
 
+from raft_lab import TraceError
 from raft_lab.check.situations.situation import Crash
 from raft_lab.course.exercises import Exercise, Looked
-from raft_lab.course.sandbox import Here, Sandbox, protocol
+from raft_lab.course.exercises.checking import without_records
+from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.course.sandbox import protocol
+from raft_lab.course.sandbox.asking import Asker, Here
 from raft_lab.course.sandbox.protocol import Asked, Rules, with_rules
 from raft_lab.raft import Event, FrozenMap, HandlerError, Outcome, Server, State
 
@@ -38,7 +44,7 @@ def _raft_without(name: str, base: type, methods: frozenset[str]) -> type:
 class ClassProxy:
     """Makes a class ask another process for its steps. This must be the first base class."""
 
-    sandbox: ClassVar[Sandbox]
+    sandbox: ClassVar[Asker]
     rules_off: ClassVar[tuple[str, ...]]
     rules_on: ClassVar[tuple[str, ...]]
     methods: ClassVar[frozenset[str] | None]  # only steps that call one of these are asked for; all steps if None
@@ -85,7 +91,7 @@ class _Recorder:
         self.steps: dict[Asked, Outcome] = {}
 
     def step(self, rules: Rules, state: State, event: Event, now: int, here: Here) -> Outcome:
-        """See `Sandbox.step`."""
+        """See `Asker.step`."""
         if done := here(state, event, now):
             return done
         asked = (rules, state, event, now)
@@ -142,7 +148,30 @@ _CLASS_METHODS = {"crashed": classmethod(_crashed), "timers": classmethod(_timer
 _NOT_ASKED = {"durable", "volatile", "step", "initial", "rules_on", "rules_off", "switched_from"}
 
 
-def for_class(about: dict[str, Any], base: type, sandbox: Sandbox, missing: Collection[str] = ()) -> type:
+def verdict_on(task: Task, about: dict[str, Any], sandbox: Asker, seed: int) -> Verdict:
+    """Check an answer that has described itself as `about`, through a proxy."""
+    if failed := about.get("failed"):
+        return Verdict(False, f"The answer's code could not be run: {str(failed)[:1000]}")
+    if refused := about.get("missing") or about.get("refused") or about.get("impure"):
+        return Verdict(False, str(refused)[:1000])
+    answer = _proxy(task.exercise, about, sandbox)
+    with without_records():
+        return task.exercise.check(answer, seed=seed)
+
+
+def _proxy(exercise: Any, about: dict[str, Any], sandbox: Asker) -> Any:
+    with contextlib.suppress(*protocol.DAMAGE, TraceError):
+        match about.get("kind"):
+            case "class":
+                return for_class(about, getattr(exercise, "base", Server), sandbox, getattr(exercise, "missing", ()))
+            case "function":
+                return for_function(about, sandbox)
+            case "value":
+                return protocol.unpack(about["value"])
+    raise HandlerError("The answer's process sent an invalid description of it.")
+
+
+def for_class(about: dict[str, Any], base: type, sandbox: Asker, missing: Collection[str] = ()) -> type:
     """Return a proxy for a student's class. Methods in `missing` are always called in the other process."""
     name = _name(about)
     if about.get("fits") is not True:
@@ -151,6 +180,7 @@ def for_class(about: dict[str, Any], base: type, sandbox: Sandbox, missing: Coll
         fields = {kind: dict(protocol.unpack(about["fields"][kind])) for kind in ("durable", "volatile")}
         owns = {own for own in map(str, about["owns"]) if hasattr(base, own) and not own.startswith("__")}
         body: dict[str, Any] = {"__module__": __name__, "sandbox": sandbox, "base": base}
+        body["names_used"] = frozenset(map(str, about["names"]))
         body["methods"] = frozenset({*missing, *owns}) if about["plain"] is True else None
         body |= {own: _CLASS_METHODS[own] if own in _CLASS_METHODS else _asks(own) for own in owns - _NOT_ASKED}
         made: Any = type(name, (ClassProxy, base), body)
@@ -161,7 +191,7 @@ def for_class(about: dict[str, Any], base: type, sandbox: Sandbox, missing: Coll
         raise HandlerError(f"its description of itself cannot be read: {error}"[:300]) from None
 
 
-def for_function(about: dict[str, Any], sandbox: Sandbox) -> Callable[..., Any]:
+def for_function(about: dict[str, Any], sandbox: Asker) -> Callable[..., Any]:
     """Return a proxy for a function or a generator function."""
 
     def function(*arguments: Any) -> Any:

@@ -1,7 +1,7 @@
 """The fork server: it loads everything once, and forks a child for each answer.
 
 It never runs students' code itself. On "begin" it forks a child, which gives up its rights (`confinement.py`) and runs
-the answer (`answer.py`). When the grader asks, it ends the child and reports how it had ended.
+the answer (`answer_process.py`). When the grader asks, it ends the child and reports how it had ended.
 """
 
 import ast
@@ -17,10 +17,13 @@ import time
 
 from raft_lab.check.situations.small import KINDS, small_situations
 from raft_lab.course.sandbox import confinement
-from raft_lab.course.sandbox.answer import AnswerProcess
+from raft_lab.course.sandbox.answer_process import AnswerProcess
 from raft_lab.kv.protocol.errors import MissingLibrary
 
 assert sys.platform != "win32"  # tells mypy that signals and `fork` exist
+
+_TOOLS = {"antigravity", "idlelib", "turtledemo", "lib2to3", "distutils", "f2py", "test", "tests", "conftest", "setup"}
+"""Programs and tests that come with the libraries. They are slow to import, or do something when they are imported."""
 
 
 def serve(control: socket.socket, judges: bool) -> None:
@@ -45,13 +48,10 @@ def serve(control: socket.socket, judges: bool) -> None:
 def _load_everything(judges: bool) -> None:
     from raft_lab.course import breaking, tasks  # noqa: F401
 
-    more = ("concurrent.futures", "xml.etree.ElementTree", "numpy.linalg", "numpy.random", "pandas")
-    for name in (*sorted(sys.stdlib_module_names - {"antigravity"}), *more):
-        if not name.startswith("_"):
-            with contextlib.suppress(Exception):  # it is for another system, or needs a display
-                importlib.import_module(name)  # for answers, since nothing else can be loaded once they are confined
+    for name in (*sorted(sys.stdlib_module_names), "numpy", "pandas"):
+        _import_all(name)  # for answers, since nothing else can be loaded once they are confined
     ast.unparse(ast.Module([], []))  # loads another module in Python 3.14
-    for package in ("encodings", *(f"raft_lab.{room}" for room in ("raft", "sim", "check", "kv", "kube"))):
+    for package in (f"raft_lab.{room}" for room in ("raft", "sim", "check", "kv", "kube")):
         for module in pkgutil.walk_packages(importlib.import_module(package).__path__, f"{package}."):
             with contextlib.suppress(ImportError, MissingLibrary):  # it is for another system, or needs an extra
                 importlib.import_module(module.name)
@@ -61,6 +61,15 @@ def _load_everything(judges: bool) -> None:
     gc.collect()
     gc.freeze()
     gc.set_threshold(100_000, 50, 50)
+
+
+def _import_all(name: str) -> None:
+    """Import a module with all its public submodules. Libraries import many of them only when they are first used."""
+    last = name.rpartition(".")[2]
+    if not last.startswith("_") and last not in _TOOLS:
+        with contextlib.suppress(Exception):  # it is for another system, or needs a display or another library
+            for inner in pkgutil.iter_modules(getattr(importlib.import_module(name), "__path__", ()), f"{name}."):
+                _import_all(inner.name)
 
 
 def _end(child: int, patience_s: float) -> str:

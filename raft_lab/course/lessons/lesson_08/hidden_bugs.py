@@ -8,7 +8,7 @@ from raft_lab.check.handlers.purity import refuse_impure
 from raft_lab.check.handlers.student_code import student_code
 from raft_lab.course.exercises import Exercise, StartingPoint
 from raft_lab.course.exercises.allowed import not_allowed
-from raft_lab.course.exercises.printing import prints_little
+from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.sim import scenarios
 
@@ -35,13 +35,18 @@ class HideABug(Exercise):
 
     walks = 30
     mix = None
+    praise = "Well hidden: "
 
     def __init__(self) -> None:
         super().__init__((), (), _STARTING_POINTS, base=Server)
 
-    @prints_little()
+    @checks_an_answer
     def check(self, answer: type[Server], *, seed: int = 0) -> Verdict:
-        """Return whether there is a bug, whether it is hidden, and a run in which it does harm."""
+        """Return whether there is a bug, whether it is hidden, and a run in which it does harm.
+
+        The random runs are the same for every `seed`. They must find the harm for the answer to pass, so other runs
+        could only take away points that the student has seen.
+        """
         runs_elsewhere = hasattr(answer, "does_as_raft")  # and was checked there
         if refusal := "" if runs_elsewhere else self.refusal(answer):
             return Verdict(False, refusal)
@@ -50,7 +55,7 @@ class HideABug(Exercise):
             if seen := _seen_in_fair_weather(answer):
                 return Verdict(False, seen)
             departs = differences(answer)
-            harm = self.shortest_run(answer)[0] or self.random_run(answer, seed)[0]
+            harm = self.shortest_run(answer)[0] or self.random_run(answer, seed=0)[0]
         except HandlerError as error:
             return Verdict(False, str(error))
         if harm is not None:

@@ -10,8 +10,8 @@ from raft_lab.check.fuzz.random_run import RandomRun
 from raft_lab.check.fuzz.short_search import explore_from
 from raft_lab.course.exercises import Opening, StartingPoint
 from raft_lab.course.exercises.allowed import not_allowed
+from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.function import is_truth_value
-from raft_lab.course.exercises.printing import prints_little
 from raft_lab.course.exercises.verdict import EXPLORATION, Verdict
 from raft_lab.course.lessons.lesson_02 import figure_8
 from raft_lab.sim import Action, Violation, World, scenarios
@@ -63,8 +63,9 @@ class InvariantExercise:
     """Write State Machine Safety as a predicate over a world. Each missing rule that it notices earns some points."""
 
     points = 3.0
+    praise = "Your invariant holds for Raft, and fails"
 
-    @prints_little()
+    @checks_an_answer
     def check(self, answer: Predicate, *, seed: int = 0) -> Verdict:
         """Return whether the predicate holds in all states of Raft, and fails where a rule is missing."""
         if not callable(answer) or isinstance(answer, type):

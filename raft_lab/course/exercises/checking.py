@@ -1,0 +1,53 @@
+"""What happens around every check: the answer prints little, and a notebook records it for the grader."""
+
+import contextlib
+import functools
+import sys
+from collections.abc import Callable, Iterator
+from contextvars import ContextVar
+from typing import Any, TypeVar, cast
+
+from raft_lab.course.exercises.printing import prints_little
+from raft_lab.course.exercises.verdict import Verdict
+
+Check = TypeVar("Check", bound=Callable[..., Verdict])
+
+_may_record = ContextVar("may_record", default=True)
+
+
+def checks_an_answer(check: Check) -> Check:
+    """Decorate the method `check(self, answer, *, seed=0)` of an exercise.
+
+    The decorated method shortens what the answer prints. In a notebook, it also records an answer that earns points in
+    the cell's output; see `raft_lab.course.records`.
+    """
+
+    @functools.wraps(check)
+    def checked(exercise: Any, *arguments: Any, **options: Any) -> Verdict:
+        def judge() -> Verdict:
+            with without_records(), prints_little():  # a check may call that of its base class
+                return check(exercise, *arguments, **options)
+
+        answers = [*arguments, *(value for name, value in options.items() if name != "seed")]
+        if not (answers and _may_record.get() and _is_in_a_notebook()):
+            return judge()
+        from raft_lab.course.records.recording import judge_and_record
+
+        return judge_and_record(exercise, answers[0], options.get("seed", 0), judge)
+
+    return cast(Check, checked)
+
+
+@contextlib.contextmanager
+def without_records() -> Iterator[None]:
+    """Let checks record nothing, because another check or the grader calls them."""
+    token = _may_record.set(False)
+    try:
+        yield
+    finally:
+        _may_record.reset(token)
+
+
+def _is_in_a_notebook() -> bool:
+    ipython = sys.modules.get("IPython")
+    return ipython is not None and ipython.get_ipython() is not None

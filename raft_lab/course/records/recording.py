@@ -1,0 +1,101 @@
+"""Record an answer that earns points in a notebook, or warn the student at once that it cannot be recorded."""
+
+import contextlib
+import io
+import logging
+import sys
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from html import escape
+from types import FunctionType
+from typing import Any
+
+from raft_lab.authorship import home
+from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Task, task_of
+from raft_lab.course.records.output import Record
+from raft_lab.course.records.program import program_of
+from raft_lab.course.records.sources import CannotRecord
+
+KEEP_THE_OUTPUT = "If you hand this in, save the notebook with this output. It records the answer that was checked."
+MAY_GET_NO_POINTS = "If you hand this in, it may get no points"
+_WHAT_TO_DO = "Write the answer with plain classes, functions and values in this notebook, and check it again."
+
+
+def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[], Verdict]) -> Verdict:
+    """Return the verdict of `judge` on an answer. If it earns points in a graded task, record it in the output."""
+    task = task_of(exercise)
+    if task is None:
+        return judge()
+    record = _record_of(task, answer)  # first, since the check may change the answer's variables
+    verdict = judge()
+    if not verdict.points:
+        return verdict
+    record = _rehearsed(task, record, verdict, seed)
+    _show(record)
+    return verdict if record.warning else replace(verdict, advice=KEEP_THE_OUTPUT)
+
+
+def _record_of(task: Task, answer: Any) -> Record:
+    python = "{}.{}".format(*sys.version_info)
+    try:
+        return Record(task.name, program_of(answer), python)
+    except CannotRecord as error:
+        return Record(task.name, "", python, warning=f"{error}.")
+    except Exception as error:  # no object of a student, however odd, may keep the check from running
+        return Record(task.name, "", python, warning=f"it cannot be written as code ({type(error).__name__}: {error}).")
+
+
+def _rehearsed(task: Task, record: Record, verdict: Verdict, seed: int) -> Record:
+    """Return the record, with a warning if the grader would give it fewer points than the notebook shows."""
+    from raft_lab.course.records.rehearsal import rehearse  # it loads all lessons
+
+    if record.warning:
+        return record
+    if changed := _change_to_raft_lab(task):
+        return replace(record, warning=f"this notebook has changed {changed}, which belongs to raft_lab itself.")
+    with _silence():
+        graded = rehearse(task, record.program, seed)
+    if graded.points >= verdict.points:
+        return record
+    return replace(record, warning=f"the grader would say: {graded.summary}"[:500])
+
+
+def _change_to_raft_lab(task: Task) -> str:
+    """Return the name of a function that the notebook has put into one of our classes, or ''.
+
+    The rehearsal would find it there, but the grader would not.
+    """
+    engine = [module for name, module in list(sys.modules.items()) if name.startswith("raft_lab.raft")]
+    classes = [value for module in engine for value in vars(module).values() if isinstance(value, type)]
+    for cls in dict.fromkeys([getattr(task.exercise, "base", object), *classes]):
+        for name, value in vars(cls).items():
+            if isinstance(value, FunctionType) and home(value) == "__main__":
+                return f"{cls.__name__}.{name}"
+    return ""
+
+
+@contextlib.contextmanager
+def _silence() -> Iterator[None]:
+    """Hide what an answer prints and logs. The student has seen it already."""
+    disabled_before = logging.root.manager.disable
+    logging.disable()
+    try:
+        with contextlib.redirect_stdout(io.StringIO()), contextlib.redirect_stderr(io.StringIO()):
+            yield
+    finally:
+        logging.disable(disabled_before)
+
+
+def _show(record: Record) -> None:
+    """Put the record into the cell's output at once, since the notebook may never display the verdict."""
+    html, text = record.html(), ""
+    if record.warning:
+        why = f"The answer could not be recorded for the grader, because {record.warning} {_WHAT_TO_DO}"
+        text = f"⚠ {MAY_GET_NO_POINTS}. {why}"
+        html += (
+            "<div role='alert' style='border-left:4px solid #E69F00;padding:2px 14px;max-width:760px'>"
+            f"<p style='margin:6px 0'><strong>⚠ {MAY_GET_NO_POINTS}.</strong></p>"
+            f"<p style='margin:6px 0'>{escape(why)}</p></div>"
+        )
+    sys.modules["IPython"].get_ipython().display_pub.publish({"text/html": html, "text/plain": text})

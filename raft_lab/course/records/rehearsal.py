@@ -1,0 +1,41 @@
+"""Let the grader's own code judge a recorded program, inside the student's kernel.
+
+Only the process boundary is missing. The answer gets the same requests, its replies take the same way through JSON,
+and the same limits on its work apply. So what passes here also passes there.
+"""
+
+import functools
+from typing import Any
+
+from raft_lab import HandlerError
+from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.course.records.program import run_program
+from raft_lab.course.sandbox import protocol
+from raft_lab.course.sandbox.answer import Answerer
+from raft_lab.course.sandbox.asking import Asker, Ended
+from raft_lab.course.sandbox.proxy import verdict_on
+
+
+class _InThisProcess(Asker):
+    """Asks an answer that runs in this process."""
+
+    def __init__(self, answerer: Answerer) -> None:
+        super().__init__()
+        self.answerer = answerer
+
+    def exchange(self, request: tuple[Any, ...]) -> Any:
+        return protocol.loads(self.answerer.reply(*request))
+
+
+@functools.lru_cache(maxsize=64)
+def rehearse(task: Task, program: str, seed: int) -> Verdict:
+    """Return the grader's verdict on a program that `program_of` has written."""
+    try:
+        answerer = Answerer(run_program(program))
+        asker = _InThisProcess(answerer)
+        return verdict_on(task, asker.ask("describe", task.name), asker, seed)
+    except (HandlerError, Ended) as error:
+        return Verdict(False, str(error))
+    except Exception as error:
+        return Verdict(False, f"{type(error).__name__}: {error}")

@@ -1,0 +1,123 @@
+"""A right answer passes under every seed, because a check asks only about what its lesson has taught.
+
+Each answer is tried with one seed besides the notebook's. With thirty: `RAFT_LAB_SEEDS=30 pytest
+tests/course/test_seeds.py -n 2`.
+"""
+
+import os
+from zlib import crc32
+
+import pytest
+
+from course import answer_cells
+from course.careful import CAREFUL
+from course.right import RIGHT
+from raft_lab import Cluster
+from raft_lab.check.fuzz.random_run import RandomRun
+from raft_lab.check.situations.situation import Situation
+from raft_lab.course import APPEND_ENTRIES, TALLY, Exercise
+from raft_lab.course.exercises import WALKING
+from raft_lab.course.exercises.topics import EVERYTHING, Topic, restricted, topics_of
+from raft_lab.course.grading.register import GRADED, called
+from raft_lab.raft.state import ElectionTimeout
+from raft_lab.sim import scenarios
+
+COUNT = int(os.environ.get("RAFT_LAB_SEEDS", "1"))
+OF_THE_INSTRUCTIONS = 20260901
+SEEDS = (OF_THE_INSTRUCTIONS, *range(1, 30))
+
+
+def right_answers():
+    """Yield each exercise with each right answer that we have. CI takes one careful answer to each, in turns."""
+    for number, (name, task) in enumerate(GRADED.items()):
+        for kind, answer in enumerate(CAREFUL.get(called(name), ())):
+            marks = () if kind == (number + 2) % 3 else pytest.mark.nightly
+            yield pytest.param(task, answer, id=f"{name}: {answer.__name__}", marks=marks)
+        for title, written in {"the solution": task.solution, **RIGHT.get(name, {})}.items():
+            yield pytest.param(task, written, id=f"{name}: {title}", marks=pytest.mark.nightly)
+
+
+@pytest.mark.parametrize(("task", "answer"), list(right_answers()))
+def test_a_right_answer_passes_under_every_seed(task, answer, request):
+    if isinstance(answer, str):
+        answer = answer_cells.handed_in(task, answer)
+    first = crc32(request.node.name.encode())
+    seeds = [SEEDS[number % len(SEEDS)] for number in range(first, first + COUNT)]
+    if task.name == "hide-a-bug":  # whose check has no use for the seed
+        del seeds[1:]
+    for seed in seeds:
+        if seed != seeds[0] and isinstance(task.exercise, Exercise):  # nothing else in the check depends on the seed
+            assert task.exercise.random_run(answer, seed)[0] is None, f"With the seed {seed}"
+        else:
+            verdict = task.exercise.check(answer, seed=seed)
+            assert verdict.passed, f"With the seed {seed}: {verdict}"
+
+
+def test_there_are_careful_answers_to_every_coding_task():
+    assert set(CAREFUL) == {called(name) for name, task in GRADED.items() if task.defines != "my_run"}
+
+
+FIGURE_2_WORD_FOR_WORD = """
+if m.prev_log_index > self.log.last_index or self.log.term(m.prev_log_index) != m.prev_log_term:
+    self.refuse_entries(m)
+    return
+for index, entry in enumerate(m.entries, start=m.prev_log_index + 1):
+    if index <= self.log.last_index and self.log.term(index) != entry.term:
+        self.log = self.log.truncate(index)
+    if index > self.log.last_index:
+        self.log = self.log.append(entry)
+"""
+
+
+def test_figure_2_word_for_word_passes_although_it_cannot_handle_snapshots():
+    answer = answer_cells.handed_in(GRADED["append-entries"], FIGURE_2_WORD_FOR_WORD)
+    assert APPEND_ENTRIES.check(answer, seed=OF_THE_INSTRUCTIONS).passed
+    after_lesson_03 = Exercise(APPEND_ENTRIES.missing, (), APPEND_ENTRIES.stages, base=APPEND_ENTRIES.base)
+    assert "IndexError" in after_lesson_03.check(answer, seed=OF_THE_INSTRUCTIONS).summary
+
+
+COUNTS_FOR_ITSELF = """
+class Counts(TALLY.base):
+    def on_request_vote_reply(self, m):
+        if isinstance(self.role, Candidate) and m.term == self.current_term and m.vote_granted:
+            self.role = Candidate(self.role.votes | {m.src})
+            if len(self.role.votes) > len(%s) / 2:
+                self.become_leader()
+"""
+
+
+def test_lesson_01_asks_about_joint_consensus_only_if_the_answer_is_about_it():
+    def passes(servers):
+        return TALLY.check(answer_cells.handed_in(GRADED["tally"], COUNTS_FOR_ITSELF % servers)).passed
+
+    assert passes("[self.id, *self.peers]")
+    assert not passes("self.configuration.voters | self.configuration.old")
+
+
+def topics_in(cluster: Cluster) -> set[Topic]:
+    states = {state for step in cluster.history for state in step.world.servers.values()}
+    return {topic for state in states for topic in topics_of(Situation(state, ElectionTimeout()))}
+
+
+EARLY = [task for task in GRADED.values() if getattr(task.exercise, "taught", EVERYTHING) != EVERYTHING]
+
+
+@pytest.mark.parametrize("task", EARLY, ids=lambda task: task.name)
+def test_no_search_starts_in_a_situation_that_has_not_been_taught(task):
+    answer = answer_cells.handed_in(task, task.solution)
+    for begin, bounds in task.exercise.stages:
+        assert topics_in(begin(answer)) <= task.exercise.taught
+        assert Topic.SNAPSHOTS in task.exercise.taught or not bounds.compactions
+
+
+@pytest.mark.parametrize("taught", {task.exercise.taught: None for task in EARLY}, ids=len)
+def test_no_random_run_contains_what_has_not_been_taught(taught):
+    mix = restricted(WALKING, taught)
+    for name in mix.scenarios:
+        assert topics_in(getattr(scenarios, name)()) <= taught, name
+    seen = set()
+    for seed in range(30):
+        for _, _, done in RandomRun(seed, mix=mix).steps(150):
+            seen |= {t for state in done.world.servers.values() for t in topics_of(Situation(state, ElectionTimeout()))}
+    assert seen <= taught
+    assert Topic.SNAPSHOTS in seen or Topic.SNAPSHOTS not in taught
