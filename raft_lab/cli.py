@@ -282,6 +282,7 @@ def _parser() -> argparse.ArgumentParser:
     grade.add_argument("--gradescope", type=Path, metavar="FOLDER", help=told["--gradescope"])
     grade.add_argument("--roster", type=Path, metavar="CLASS.csv", help=told["--roster"])
     grade.add_argument("--gradebook", type=Path, metavar="HOMEWORK.csv", help=told["--gradebook"])
+    grade.add_argument("--feedback", type=Path, metavar="FOLDER", help=told["--feedback"])
     grade.add_argument("--deadline", default="", metavar="2026-10-05T23:59", help=told["--deadline"])
     grade.add_argument("--latest", action="store_true", help=told["--latest"])
     grade.add_argument("--group-work", action="store_true", help=told["--group-work"])

@@ -8,7 +8,8 @@ import pytest
 
 from course.handed_in import cell, notebook
 from raft_lab import RaftLabError
-from raft_lab.course.grading.deadlines import in_time, local_time
+from raft_lab.cli import main
+from raft_lab.course.grading.deadlines import in_time, local_time, unchecked
 from raft_lab.course.grading.marking import IN_FILES, THE_LATEST, grade_answer
 from raft_lab.course.grading.roster import Roster
 from raft_lab.course.grading.submission import Submission, submissions
@@ -40,7 +41,23 @@ def handed_in(folder: Path, *names: str) -> Submission:
         ("Oct 5, 2026 100 AM", "2026-10-05 01:00"),  # Brightspace
         ("Monday, 5 October 2026, 9:30 AM", "2026-10-05 09:30"),  # Moodle
         ("2026-10-05 21:59:44.558420000 Z", local_time("2026-10-05T21:59Z")),  # Gradescope
+        ("Tuesday, October 6, 2026, 9:30 AM", "2026-10-06 09:30"),  # Moodle in the United States
+        ("Tuesday, 6 October 2026, 21:30", "2026-10-06 21:30"),
+        ("Tuesday, October 6, 2026, 12:05\u202fAM", "2026-10-06 00:05"),
+        ("6 October 2026 1230 PM", "2026-10-06 12:30"),  # Brightspace in Ireland
+        ("Sept. 6th, 2026 at 5 p.m.", "2026-09-06 17:00"),
+        ("05-Oct-26", DUE),  # Excel
+        ("2026/10/05", DUE),
+        ("10/25/2026 11:00 PM", "2026-10-25 23:00"),
+        ("25/10/2026 23:00", "2026-10-25 23:00"),
+        ("10/10/2026", "2026-10-10 23:59"),
         ("10/5/2026 23:59", ""),  # in October or in May
+        ("10-05-2026", ""),
+        ("25/10/26", ""),  # in 2025 or in 2026
+        ("31 September 2026", ""),
+        ("5 Oct 2026 13:00 AM", ""),
+        ("5 Oct 2026 23:59 EST", ""),
+        ("6 Deireadh Fómhair 2026", ""),
     ],
 )
 def test_times_are_read_as_platforms_and_instructors_write_them(text: str, read: str) -> None:
@@ -62,6 +79,11 @@ def test_times_are_read_as_platforms_and_instructors_write_them(text: str, read:
         (BLACKBOARD.format("06-00-00-00"), DUE, "Handed in late (2026-10-06 00:00) and not counted"),
         (BRIGHTSPACE.format("5, 2026 1159 PM"), DUE, ""),
         (BRIGHTSPACE.format("6, 2026 930 AM"), DUE, "Handed in late (2026-10-06 09:30) and not counted"),
+        ("12-5 - Ada Lee - 5 October 2026 1159 PM/a.ipynb", DUE, ""),
+        ("12-5 - Ada Lee - 6 October 2026 930 AM/a.ipynb", DUE, "Handed in late (2026-10-06 09:30) and not counted"),
+        ("12-5 - Ada Lee - 5 October 2026 0930 - a.ipynb", "2026-10-05 12:00", ""),
+        ("12-5 - Ada Lee - 5 October 2026/a.ipynb", "2026-10-05 12:00", "Counted, although the time is not known"),
+        ("group_a_LATE_12_56_07-kubernetes.ipynb", DUE, "Handed in late and not counted"),
         ("Ada Lee_7_assignsubmission_file_/a.ipynb", DUE, "Counted, although the time is not known"),
     ],
 )
@@ -113,3 +135,45 @@ def test_the_class_list_has_extensions_and_moodles_times(tmp_path: Path) -> None
     ada, bo = (in_time(submissions(tmp_path / name)[0], DUE, roster) for name in ("Ada Lee_7", "Bo Li_8"))
     assert (len(ada.counting([*ada.notebooks])), ada.remarks) == (1, ())
     assert bo.remarks == ("Handed in late (2026-10-06 09:30) and not counted: a.ipynb.",)
+
+
+def test_a_group_has_the_latest_extension_of_its_members(tmp_path: Path) -> None:
+    (tmp_path / "class.csv").write_text("Name,Group,Deadline\nAda Lee,7,9 Oct 2026\nBo Li,7,12 Oct 2026\n")
+    submission = handed_in(tmp_path / "work", "HW_group7_attempt_2026-10-11-09-00-00_a.ipynb")
+    assert in_time(submission, DUE, Roster(tmp_path / "class.csv")).remarks == ()
+
+
+def test_an_extension_that_can_mean_two_days_stops_the_command(tmp_path: Path) -> None:
+    (tmp_path / "class.csv").write_text("Name,Deadline\nAda Lee,10/7/2026\n")
+    with pytest.raises(RaftLabError, match="on the class list, for Ada Lee, the deadline '10/7/2026' is not clear"):
+        in_time(handed_in(tmp_path / "work", "Ada Lee/a.ipynb"), DUE, Roster(tmp_path / "class.csv"))
+
+
+def test_the_command_names_the_students_whose_time_is_not_known(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("class.csv").write_text(
+        "Identifier,Full name,Last modified (submission)\n"
+        'Participant 7,Ada Lee,"Monday, October 5, 2026, 9:30 AM"\n'
+        "Participant 8,Bo Li,10/6/2026 9:30\n"
+        "Participant 9,Cy Wu,-\n",
+        encoding="utf-8",
+    )
+    Path("work").mkdir()
+    for name in ("Ada Lee_7", "Bo Li_8", "Cy Wu_9"):
+        Path("work", f"{name}_assignsubmission_file_a.ipynb").write_text(
+            notebook([cell("a", "x = 1")]), encoding="utf-8"
+        )
+    command = ["grade", "work", "--roster", "class.csv", "--exercises", "tally", "--workers", "1", "--out", "g.csv"]
+    assert main(command) == 0
+    assert "not known" not in capsys.readouterr().out
+    assert main([*command, "--deadline", DUE]) == 0
+    for said in capsys.readouterr():  # before grading, and at the end
+        assert "is not known, so it counts even if it was late: Bo Li, Cy Wu.\n" in said
+        assert "A time such as '10/6/2026 9:30' cannot be read, or can mean two days." in said
+
+
+def test_the_instructor_is_told_that_canvas_decides_what_is_late(tmp_path: Path) -> None:
+    (remark,) = unchecked([handed_in(tmp_path, CANVAS)], DUE, None)
+    assert remark.endswith("check that Canvas has the same due date.")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shutil
 from pathlib import Path
 from unicodedata import normalize
 
@@ -9,6 +10,7 @@ import pytest
 
 from raft_lab.course.grading.folders import Folders
 from raft_lab.course.grading.roster import Roster
+from raft_lab.course.grading.submission import submissions
 
 LESSONS = ["01-leader-election", "07-kubernetes"]
 FIRST, LAST = "01-leader-election.ipynb", "07-kubernetes.ipynb"
@@ -77,6 +79,7 @@ PLATFORMS = {
     "ada7, bob": [
         f"gradebook_CS1/HW 1_{who}_attempt_2026-10-05-09-30-00_{LAST}" for who in ("ada7", "bob")
     ],  # Blackboard
+    "ada, j_smith": [f"Leader_Election_{who}_attempt_2026-10-05-09-30-00_{LAST}" for who in ("ada", "j_smith")],
     "Ada Lee_12, Bo Li_13": [  # Brightspace
         f"HW Download Oct 6, 2026/{who} - Oct 5, 2026 930 AM/{LAST}" for who in ("12-9 - Ada Lee", "13-9 - Bo Li")
     ],
@@ -94,7 +97,18 @@ PLATFORMS = {
     ("students", "files"), [*OWN_FOLDERS.items(), *COURSES.items(), *PLATFORMS.items()], ids=lambda one: str(one[0])
 )
 def test_each_file_goes_to_the_student_whose_it_is(tmp_path: Path, students: str, files: list[str]) -> None:
-    assert ", ".join(sorted(Folders(hand_in(tmp_path, *files), LESSONS).students)) == students
+    folder = hand_in(tmp_path / "submissions", *files)
+    assert ", ".join(sorted(Folders(folder, LESSONS).students)) == students
+    zipped = shutil.make_archive(str(folder), "zip", folder)
+    assert submissions(zipped, LESSONS) == submissions(folder, LESSONS)
+
+
+@pytest.mark.parametrize("usernames", [["ada"], ["s_ada", "s_bob"]])
+def test_the_class_list_tells_where_blackboards_title_ends(tmp_path: Path, usernames: list[str]) -> None:
+    (tmp_path / "class.csv").write_text("\n".join(["Username", *usernames]))
+    files = [f"Leader_Election_{who}_attempt_2026-10-05-09-30-00_{LAST}" for who in usernames]
+    found = Folders(hand_in(tmp_path / "class", *files), LESSONS, Roster(tmp_path / "class.csv"))
+    assert sorted(found.students) == usernames
 
 
 def test_names_that_leave_it_open_are_pointed_out_and_a_class_list_decides(tmp_path: Path) -> None:

@@ -14,6 +14,7 @@ from raft_lab.course.grading.names import file_name, student_of
 from raft_lab.course.grading.reports import class_page, write_reports
 from raft_lab.course.grading.results import Mark, Result, Results
 from raft_lab.course.grading.roster import Roster
+from raft_lab.course.grading.tables import as_csv
 
 LESSONS = ["06-etcd", "07-kubernetes"]
 CANVAS = """\
@@ -36,6 +37,14 @@ Participant 502,Ada Núñez,an@uni.edu,No submission,,100.00,-
     [
         ("turingalan_1235_5679_07-kubernetes", "turingalan_1235"),  # Canvas
         ("turingalan_LATE_1235_5680_06-etcd-1", "turingalan_1235"),
+        ("group_a_LATE_12_56_06-etcd", "group_a_12"),
+        ("group_a_12_56_06-etcd", "group_a_12"),
+        ("group_7_1235_5679_06-etcd", "group_7_1235"),
+        ("van_der_bergada_1235_5679_my_1_2_copy", "van_der_bergada_1235"),
+        ("ada_lee_2026_10_05_06-etcd", "ada_lee_2026_10_05"),  # not Canvas
+        ("HW_1_ada_attempt_2026-10-05-09-30-00_06-etcd", "ada"),  # Blackboard
+        ("HW_1_20231234_attempt_2026-10-05-09-30-00_06-etcd", "20231234"),
+        ("HW 1_j_smith_attempt_2026-10-05-09-30-00_06-etcd", "j_smith"),
         ("Ada Lovelace_1234567_assignsubmission_file_", "Ada Lovelace_1234567"),  # Moodle
         ("Ada Lovelace_1234567_assignsubmission_file_06-etcd", "Ada Lovelace_1234567"),
         ("Homework 1_ada7_attempt_2026-10-05-09-30-00_07-kubernetes", "ada7"),  # Blackboard
@@ -207,6 +216,99 @@ def test_a_namesake_who_is_not_on_the_list_gets_nobodys_row(tmp_path: Path) -> N
     assert roster.students_called("Lee Kim_99") == ["Lee Kim"]  # a number of Moodle's
 
 
+# --- Lists that a spreadsheet has saved ---
+
+FROM_EXCEL = """\
+Student,ID,SIS User ID,SIS Login ID,Section
+    Points Possible,,,,
+"?, ?",40201,40202,wwang,A
+"Miller, Kate",40202,77002,kmiller,A
+"Kowalski, ?ukasz",40203,77003,lkowalski,A
+"Lee, Grace",40204,77004,glee,A
+"""
+
+
+@pytest.mark.parametrize(
+    ("submission", "students"),
+    [
+        ("王伟_40201", ["? ? (40201)"]),
+        ("millerkatherine_40202", ["Kate Miller"]),  # not the student whose SIS User ID this is
+        ("kowalskiłukasz_40203", ["?ukasz Kowalski"]),
+        ("Łukasz Kowalski", ["?ukasz Kowalski"]),
+        ("李娜_40299", []),
+        ("李娜", []),
+        ("group7_40204", []),  # Grace only handed it in
+    ],
+)
+def test_canvass_id_decides_if_the_name_differs(tmp_path: Path, submission: str, students: list[str]) -> None:
+    assert roster(tmp_path, FROM_EXCEL).students_called(submission) == students
+
+
+@pytest.mark.parametrize(
+    ("submission", "students"),
+    [
+        ("Katherine Miller_12", ["Kate Miller"]),
+        ("Kathy Jones_km@uni.edu", ["Kate Miller"]),
+        ("Bo Li_12", ["Bo Li"]),
+        ("Cy Wu_12", []),
+        ("cy_km@uni.edu", []),
+        ("0040102", ["Ada Núñez"]),
+        ("Ada Núñez", ["Ada Núñez"]),
+    ],
+)
+def test_a_number_from_another_system_needs_a_name_that_fits(
+    tmp_path: Path, submission: str, students: list[str]
+) -> None:
+    people = roster(tmp_path, "Name,ID,Email\nKate Miller,12,km@uni.edu\nBo Li,13,\nAda NÃºÃ±ez,40102,\n")
+    assert people.students_called(submission) == students
+
+
+def reversed_columns(text: str) -> str:
+    return as_csv(row[::-1] for row in csv.reader(text.splitlines()))
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        CANVAS.replace("1235", "1235.0"),
+        CANVAS.replace("1235", '"1,235"'),
+        "Student ID list\nCourse ID,77\nExported; 5 October\n\n" + CANVAS,
+        reversed_columns(CANVAS),
+        CANVAS + CANVAS.splitlines()[0] + "\n , ,\nTotal,,,,,17,170\n",
+    ],
+    ids=["pandas", "thousands", "title rows", "reversed", "repeated header and a sum"],
+)
+def test_a_list_that_was_saved_again_gives_the_same_gradebook(tmp_path: Path, text: str) -> None:
+    people = roster(tmp_path, text)
+    results = people.applied(Results((graded("turingalan_1235", 4, 1.5),)))
+    assert [result.student for result in results.results] == ["Alan Turing", "Ada Núñez", "Lee Kim"]
+    assert people.gradebook(results, "Homework 1").splitlines() == [
+        "Student,ID,SIS User ID,SIS Login ID,Section,Homework 1",
+        "Points Possible,,,,,8",
+        '"Turing, Alan",1235,u1,at@uni.edu,Monday,5.5',
+    ]
+
+
+def test_a_student_is_not_mistaken_for_the_header_or_a_sum(tmp_path: Path) -> None:
+    people = roster(tmp_path, "Surname,First name,Full name\nSum,Sid,Sid Sum\nLee,Ada,Ada Lee\n")
+    assert [*people.rows] == ["Sid Sum", "Ada Lee"]
+
+
+def test_ids_that_a_spreadsheet_has_rounded_are_refused(tmp_path: Path) -> None:
+    with pytest.raises(RaftLabError, match=r"has rounded the ID of Alan Turing to 1.23457E\+11"):
+        roster(tmp_path, CANVAS.replace("1235", "1.23457E+11"))
+
+
+def test_a_maximum_grade_that_is_no_number_is_refused(tmp_path: Path) -> None:
+    with pytest.raises(RaftLabError, match="the maximum grade of Alan Turing is '#VALUE!'"):
+        roster(tmp_path, WORKSHEET.replace("100.00", "#VALUE!"))
+
+
+def test_students_without_a_group_are_no_group(tmp_path: Path) -> None:
+    people = roster(tmp_path, "Name,Group\nAda Lee,#N/A\nBo Li,#N/A\nCy Wu,7.0\n")
+    assert people.groups == {"7": ["Cy Wu"]}
+
+
 # --- The command ---
 
 
@@ -334,3 +436,34 @@ def test_no_list_is_overwritten(tmp_path):
     (tmp_path / "class.csv").write_text("Name\nAda\n")
     assert main(["grade", str(tmp_path), "--roster", f"{tmp_path}/class.csv", "--out", f"{tmp_path}/class.csv"])
     assert (tmp_path / "class.csv").read_text() == "Name\nAda\n"
+
+
+def test_nobody_is_counted_twice_or_wrongly_called_absent(homework: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    Path("class.csv").write_text(CANVAS.replace("Turing, Alan", "Turing, Al"), encoding="utf-8")
+    assert grade("--roster", "class.csv") == 0
+    said = capsys.readouterr().out
+    assert "although their names differ from it: turingalan_1235 is Al Turing.\n" in said
+    assert "These students handed in nothing: Lee Kim.\n" in said
+    assert "revisions: 0 of 2 passed" in said
+
+    Path("handed-in", "lk2026").mkdir()
+    assert grade("--roster", "class.csv") == 0
+    said = capsys.readouterr().out
+    assert "handed in nothing" not in said
+    assert "but one of those named above may be theirs: Lee Kim.\n" in said
+    assert "revisions: 0 of 3 passed" in said
+
+
+def test_feedback_for_moodle_is_in_folders_with_the_participants_numbers(
+    homework: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    assert grade("--roster", "class.csv", "--feedback", "feedback") == 1
+    assert "--feedback needs --roster with the grading worksheet" in capsys.readouterr().err
+    Path("class.csv").write_text(WORKSHEET + "Participant 503,Lee Kim,,,,,\n", encoding="utf-8")
+    assert grade("--roster", "class.csv", "--feedback", "feedback") == 0
+    pages = sorted(Path("feedback").glob("*/report.html"))
+    assert [page.parent.name for page in pages] == [
+        "Ada Núñez_502_assignsubmission_file_",
+        "Alan Turing_501_assignsubmission_file_",
+    ]
+    assert "<h1>Ada Núñez: 0 of 4 points</h1>" in pages[0].read_text(encoding="utf-8")

@@ -4,17 +4,20 @@ from __future__ import annotations
 
 import ast
 import json
+import os
 from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
+from course.handed_in import RIGHT, hand_in
+from raft_lab.cli import main
 from raft_lab.course.grading.assign import for_instructors
 from raft_lab.course.grading.forms import code_cells
 from raft_lab.course.grading.register import GRADED
 from raft_lab.course.grading.results import Mark, Result, Results
-from raft_lab.course.grading.similar import PUBLISHED, published, same_answers
+from raft_lab.course.grading.similar import PUBLISHED, Equal, equal_to_published, published, same_answers
 from raft_lab.course.sandbox.answer_process import _given
 from raft_lab.course.sandbox.definitions import find
 from raft_lab.course.sandbox.fingerprint import fingerprint
@@ -108,6 +111,30 @@ def test_one_exercise_alone_and_common_answers_say_nothing() -> None:
 def test_the_published_solutions_are_recognised() -> None:
     ada = answers("ada", map(published, TASKS))
     assert same_answers(Results((*a_class().results, ada))) == [([*TASKS], [PUBLISHED, "ada"])]
+
+
+@pytest.mark.parametrize("copies", [1, 17, 250])
+def test_answers_that_equal_the_published_one_are_counted_however_many_there_are(copies: int) -> None:
+    copiers = (answers(f"copier {number}", [published(TASKS[0]), "own", "-"]) for number in range(copies))
+    results = Results((*a_class(300 - copies).results, *copiers))
+    assert equal_to_published(results) == [Equal("request-vote", copies, 300)]
+
+
+@pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+def test_the_command_and_the_class_page_show_the_count(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    lesson = GRADED["increment"].lesson
+    solved = for_instructors(json.loads((LESSONS / f"{lesson}.ipynb").read_text(encoding="utf-8")), lesson)
+    own = RIGHT["increment"].replace("count + 1", "1 + count")
+    hand_in(tmp_path / "class", "cy", {"increment": own})
+    for student in ("ada", "bob"):
+        (tmp_path / "class" / f"{student}.ipynb").write_text(json.dumps(solved))
+    command = ["grade", str(tmp_path / "class"), "--reports", str(tmp_path / "reports"), "--workers", "1"]
+    assert main([*command, "--exercises", "increment"]) == 0
+    said = capsys.readouterr().out
+    assert "increment: 3 of 3 passed, 2 answers equal the published one (" in said
+    assert "Equal answers do not prove copying" in said
+    page = (tmp_path / "reports" / "index.html").read_text(encoding="utf-8")
+    assert ">2 of 3</td>" in page.partition("Answers that equal the published one")[2].partition("</table>")[0]
 
 
 def test_the_members_of_a_group_are_not_listed_for_their_common_work() -> None:

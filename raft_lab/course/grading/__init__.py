@@ -40,7 +40,7 @@ def grade(
         Path("grades.csv").write_text(results.csv())
 
     Args:
-        handed_in: a folder with a folder, or a notebook, for each student; or what `submissions` has read there.
+        handed_in: a folder or zip file with the work of each student; or what `submissions` has read there.
         exercises: names from `GRADED`, or levels such as "level-1"; all of `GRADED` if None.
         seed: chooses the random runs. Students who do not know it cannot try them at home.
         executor: runs the grading, or None for this process. Dask has one: `distributed.Client(…).get_executor()`.

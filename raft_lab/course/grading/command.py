@@ -13,13 +13,14 @@ from pathlib import Path
 
 from raft_lab.course.grading import grade, known_names
 from raft_lab.course.grading.assign import chosen
-from raft_lab.course.grading.deadlines import in_time, local_time
+from raft_lab.course.grading.deadlines import in_time, local_time, unchecked
 from raft_lab.course.grading.folders import Folders
 from raft_lab.course.grading.programs import unprotected_programs
 from raft_lab.course.grading.register import GRADED, LEVEL_OF
-from raft_lab.course.grading.reports import write_gradescope, write_reports
+from raft_lab.course.grading.reports import student_page, write_gradescope, write_reports
 from raft_lab.course.grading.results import TOO_LATE, Results
 from raft_lab.course.grading.roster import Roster, corrected
+from raft_lab.course.grading.similar import BY_CHANCE, equal_to_published
 from raft_lab.course.grading.submission import one, submissions
 from raft_lab.course.sandbox import unprotected
 from raft_lab.course.sandbox.fork_server import NOT_HERE
@@ -32,7 +33,8 @@ def run(options: argparse.Namespace) -> str:
     """Grade, write the requested files, and return the text to print."""
     if os.name != "posix" and not options.dask:
         raise RaftLabError(NOT_HERE)
-    outputs = [*filter(None, (options.out, options.reports, options.failures, options.gradescope, options.gradebook))]
+    asked = (options.out, options.reports, options.failures, options.gradescope, options.gradebook, options.feedback)
+    outputs = [path for path in asked if path]
     if not outputs:
         raise RaftLabError("choose what to write: --out grades.csv, --reports FOLDER, --failures or --gradescope")
     if options.workers is not None and options.workers < 1:
@@ -44,16 +46,18 @@ def run(options: argparse.Namespace) -> str:
     if not kept and (options.student is None or options.out):  # results between runs are next to the output
         kept = outputs[0].with_suffix(".results") if outputs[0].name else outputs[0] / "grades.results"
     files = [*filter(None, (options.out, options.failures, options.gradebook))]
-    named = [*files, *filter(None, (options.roster, options.corrections))]
+    named = [*files, *filter(None, (options.folder, options.roster, options.corrections))]
     if len({file.resolve() for file in named}) < len(named):
         raise RaftLabError("two options name the same file, which would be overwritten")
     for file in files:
         refuse_unwritable(file)
-    for folder in filter(None, (options.reports, options.gradescope, kept)):
+    for folder in filter(None, (options.reports, options.gradescope, options.feedback, kept)):
         refuse_unwritable(folder, folder=True)
     roster = Roster(options.roster) if options.roster else None
     if options.gradebook and not roster:
         raise RaftLabError("--gradebook needs --roster CLASS.csv, because it uses the same columns")
+    if options.feedback and not (roster and roster.platform == "Moodle"):
+        raise RaftLabError("--feedback needs --roster with the grading worksheet of this assignment in Moodle")
     if options.group_work and not (roster and roster.groups):
         raise RaftLabError("--group-work needs --roster CLASS.csv with a column Group")
     if options.corrections:  # find some mistakes in this file before hours of work
@@ -62,12 +66,17 @@ def run(options: argparse.Namespace) -> str:
     if due := local_time(options.deadline, deadline=True):
         remarks.append(f"Files that came after {due} do not count. This is the local time of this computer.")
     if options.student:
-        handed_in = [one(options.folder, options.student, options.program)]
+        handed_in = [one(options.folder, options.student, options.program, roster)]
     else:
         work = [word.lower() for name in options.program for word in (f"_{Path(name).stem}", name)]  # alice_raft.py
         found = Folders(options.folder, work, roster)
         remarks += found.remarks()
         handed_in = submissions(found, programs=options.program)
+    remarks += unchecked(handed_in, due, roster)
+    if roster and (by_id := roster.matched_by_id(submission.student for submission in handed_in)):
+        pairs = ", ".join(f"{name} is {student}" for name, student in by_id.items())
+        remarks.append(f"These submissions match the class list, although their names differ from it: {pairs}.")
+    if not options.student:
         sys.stderr.writelines(f"{remark}\n" for remark in remarks)  # now, before hours of work
     handed_in = [in_time(submission, due, roster, options.latest) for submission in handed_in]
     bar = options.student is None
@@ -81,6 +90,7 @@ def run(options: argparse.Namespace) -> str:
     if missing:
         where = "the cluster's workers" if options.dask else "this machine"
         remarks.append(f"On {where}, students' code runs without limits on: {missing}. Use Linux 6.2+ if you can.")
+    strangers = ""
     if roster:
         results = roster.applied(results, options.group_work)
         if strangers := ", ".join(result.student for result in results.results if result.student not in roster.rows):
@@ -88,7 +98,7 @@ def run(options: argparse.Namespace) -> str:
             remarks.append(f"These names match no student on the class list, or several: {strangers}. {way_out}")
     if options.corrections:
         results = corrected(results, options.corrections, roster)
-    return "\n".join([*_written(options, results, roster), *remarks, summary(results)])
+    return "\n".join([*_written(options, results, roster), *remarks, summary(results, unmatched=bool(strangers))])
 
 
 def _exercises(options: argparse.Namespace) -> list[str] | None:
@@ -166,25 +176,50 @@ def _written(options: argparse.Namespace, results: Results, roster: Roster | Non
     if roster and options.gradebook:
         text = roster.gradebook(results.handed_in(), options.gradebook.stem)
         yield f"The file to import into Canvas or Moodle is {write_whole(options.gradebook, text)}."
+    if roster and options.feedback:
+        _write_feedback(results, roster, options.feedback)
+        yield f"To return the students' pages, zip {options.feedback} and upload it to Moodle as feedback files."
 
 
-def summary(results: Results) -> str:
-    """Return a summary for the terminal: how many students passed each exercise."""
+def _write_feedback(results: Results, roster: Roster, folder: Path) -> None:
+    """Write the page of each student on the list who has work or a correction, in the folders that Moodle expects."""
+    for result in results.handed_in().results:
+        if result.student in roster.rows and (result.key or any(mark.corrected for mark in result.marks)):
+            own = folder / roster.moodle_folder(result.student)
+            own.mkdir(parents=True, exist_ok=True)
+            write_whole(own / "report.html", student_page(result))
+
+
+def summary(results: Results, unmatched: bool = False) -> str:
+    """Return a summary for the terminal: how many of the students who handed in work passed each exercise.
+
+    If some submissions are `unmatched` on the class list, students without one may have handed in all the same.
+    """
     counted = results.handed_in()
-    marks = [mark for result in counted.results for mark in result.marks]
+    marks = [mark for result in counted.results for mark in result.marks if result.key or mark.corrected]
     count = sum(bool(result.key) for result in results.results)  # without students who handed in nothing
     lines = [f"{count} submission{'s' if count != 1 else ''}."]
     if unread := [result.student for result in results.results if result.unread]:
         lines.append(f"Ask these students to hand in again, because a notebook could not be read: {', '.join(unread)}.")
     if late := [one.student for one in results.results if any(mark.summary == TOO_LATE for mark in one.marks)]:
         lines.append(f"These students handed in work too late to count: {', '.join(late)}.")
-    if absent := [result.student for result in results.results if not result.key]:
-        lines.append(f"These students handed in nothing: {', '.join(absent)}.")
+    absent = ", ".join(result.student for result in results.results if not result.key)
+    if absent and unmatched:
+        lines.append(f"No submission matches these students, but one of those named above may be theirs: {absent}.")
+    elif absent:
+        lines.append(f"These students handed in nothing: {absent}.")
     lines += results.to_check()
+    equal = {one.task: one for one in equal_to_published(counted)}
     for name in counted.exercises:
         mine = [mark for mark in marks if mark.exercise == name]
-        passed, idle = sum(mark.passed for mark in mine), sum(not mark.started for mark in mine)
-        lines.append(f"  {name}: {passed} of {len(mine)} passed{f', {idle} not started' if idle else ''}")
+        parts = [f"{sum(mark.passed for mark in mine)} of {len(mine)} passed"]
+        if idle := sum(not mark.started for mark in mine):
+            parts.append(f"{idle} not started")
+        if name in equal:
+            parts.append(str(equal[name]))
+        lines.append(f"  {name}: {', '.join(parts)}")
+    if equal:
+        lines.append(BY_CHANCE)
     if counted is not results:
         lessons = ",".join(dict.fromkeys(GRADED[name].lesson[:2] for name in counted.exercises))
         lines.append(f"Nobody handed in the other lessons. To remove them from the table, add --lessons {lessons}.")

@@ -1,51 +1,110 @@
 """Decide which files came in time. Times are texts such as 2026-10-05 23:59, in the time zone of this computer."""
 
-import re
 from collections import defaultdict
-from contextlib import suppress
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
 
+from raft_lab.course.grading.dates import read_date
 from raft_lab.course.grading.names import LATE, ON_TIME
 from raft_lab.course.grading.roster import Roster
-from raft_lab.course.grading.submission import Submission
+from raft_lab.course.grading.submission import Notebook, Submission
 from raft_lab.raft import RaftLabError
 
-_FORMS = (
-    "%Y-%m-%d-%H-%M-%S",  # Blackboard
-    "%b %d, %Y %I%M %p",  # Brightspace
-    "%A, %d %B %Y, %I:%M %p",  # Moodle's grading worksheet
-    *("%d %b %Y %H:%M", "%d.%m.%Y %H:%M", "%b %d, %Y %I:%M %p"),  # instructors
-)
+_UNKNOWN = "Counted, although the time is not known"
+_NO_DEADLINE = ("", "-", "–", "na", "n/a", "n.a.", "#n/a", "nan", "none", "null")  # in a class list: no extension
+_MOODLES_COLUMN = "last modified (submission)"
 
 
 def local_time(text: str, deadline: bool = False) -> str:
-    """Return a time in the form above, or '' if it cannot be read. A day means its last minute."""
-    told = re.sub(r"\b(\d{3} [AP]M)$", r"0\1", text.strip())  # Brightspace writes 930 AM
-    for time in (f"{told} 23:59", told):
-        for form in _FORMS:
-            with suppress(ValueError, OverflowError):
-                return f"{datetime.strptime(time, form):%Y-%m-%d %H:%M}"
-        with suppress(ValueError, OverflowError):
-            return f"{datetime.fromisoformat(time).astimezone():%Y-%m-%d %H:%M}"
-    if text.strip("-–/ naN.A") and deadline:  # in a class list, n/a means no extension
-        raise RaftLabError(f"the deadline {text!r} is not clear: write it like 2026-10-05T23:59")
+    """Return a time in the form above, or '' if it cannot be read. A day means its last minute.
+
+    Raises:
+        RaftLabError: the text is a `deadline` that cannot be read, or that can mean two days.
+    """
+    when = read_date(text)
+    if isinstance(when, datetime):
+        return f"{when:%Y-%m-%d %H:%M}"
+    if when is not None:
+        return f"{when:%Y-%m-%d} 23:59"
+    if deadline and text.casefold().strip("-–/ ") not in _NO_DEADLINE:
+        raise RaftLabError(f"the deadline {text!r} is not clear: write it like 2026-10-05T23:59, or 5 Oct 2026 23:59")
     return ""
 
 
 def in_time(submission: Submission, due: str, roster: Roster | None, latest: bool = False) -> Submission:
-    """Mark the files that came too late to count, and add remarks about late ones. All count if nothing is `due`."""
-    extended = local_time(roster.told(submission.student, "deadline"), deadline=True) if due and roster else ""
-    changed = roster.told(submission.student, "last modified (submission)") if roster else ""  # Moodle's
+    """Mark the files that came too late to count, and add remarks about late ones.
+
+    Args:
+        submission: the files, with their times in the platform's words.
+        due: the deadline, from `local_time`. If it is '', all files count.
+        roster: the class list, which may have extensions and Moodle's times.
+        latest: whether the latest answers count, and not the best ones.
+
+    Raises:
+        RaftLabError: the student's extension on the class list is not clear.
+    """
+    extended = _extension(submission.student, roster) if due else ""
     notebooks, remarks = [], defaultdict(list)
     for notebook in submission.notebooks:
-        time = local_time(notebook.handed_in or changed)
+        time = _known_time(_told_time(notebook, submission.student, roster), extended or due)
         late = time > (extended or due) if time and due else notebook.handed_in == LATE and not extended
         if late:
-            why = f"Handed in late{f' ({time})' * bool(time)}{' and not counted' * bool(due)}"
-            remarks[why].append(notebook.name)
+            remarks[_late_remark(time, counted=not due)].append(notebook.name)
         elif (due or latest) and not time and notebook.handed_in != ON_TIME and (notebook.cells or notebook.files):
-            remarks["Counted, although the time is not known"].append(notebook.name)
+            remarks[_UNKNOWN].append(notebook.name)
         notebooks.append(replace(notebook, handed_in=time, too_late=bool(late and due)))
     told = tuple(f"{why}: {', '.join(names)}." for why, names in remarks.items())
     return replace(submission, notebooks=tuple(notebooks), remarks=told, latest=latest)
+
+
+def unchecked(submissions: Sequence[Submission], due: str, roster: Roster | None) -> Iterator[str]:
+    """Yield remarks for the instructor about work that cannot be compared with the deadline, if there is one.
+
+    The `submissions` are as they were read, before `in_time`.
+    """
+    if not due:
+        return
+    students, unread = [], []
+    for submission in submissions:
+        if any(remark.startswith(_UNKNOWN) for remark in in_time(submission, due, roster).remarks):
+            students.append(roster.listed_as(submission.student) if roster else submission.student)
+            texts = (_told_time(notebook, submission.student, roster) for notebook in submission.notebooks)
+            unread += [text for text in texts if text not in ("", "-", LATE, ON_TIME) and not local_time(text)]
+    if students:
+        names = ", ".join(dict.fromkeys(students))
+        yield f"The time of these students' work is not known, so it counts even if it was late: {names}."
+    if unread:
+        yield f"A time such as {unread[0]!r} cannot be read, or can mean two days. Use the platform in English."
+    if any(notebook.handed_in in (LATE, ON_TIME) for one in submissions for notebook in one.notebooks):
+        yield "Canvas's file names have no times. Its mark LATE decides, so check that Canvas has the same due date."
+
+
+def _extension(student: str, roster: Roster | None) -> str:
+    """Return the student's own deadline on the class list, or ''. A group has the latest one of its members."""
+    try:
+        cells = roster.cells(student, "deadline") if roster else []
+        return max((local_time(cell, deadline=True) for cell in cells), default="")
+    except RaftLabError as error:
+        raise RaftLabError(f"on the class list, for {student}, {error}") from None
+
+
+def _told_time(notebook: Notebook, student: str, roster: Roster | None) -> str:
+    """Return when a file came, in the words of its name or of Moodle's worksheet."""
+    if notebook.handed_in or not roster:
+        return notebook.handed_in
+    return max(roster.cells(student, _MOODLES_COLUMN), key=local_time, default="")
+
+
+def _known_time(text: str, due: str) -> str:
+    """Return when a file came, or ''. A day alone is not enough if the deadline falls within that day."""
+    time = local_time(text)
+    is_only_a_day = not isinstance(read_date(text), datetime)
+    if is_only_a_day and time[:10] == due[:10] and time > due:
+        return ""
+    return time
+
+
+def _late_remark(time: str, counted: bool) -> str:
+    remark = f"Handed in late ({time})" if time else "Handed in late"
+    return remark if counted else f"{remark} and not counted"

@@ -8,13 +8,14 @@ from itertools import product
 from pathlib import Path
 from unicodedata import normalize
 
+from raft_lab.course.grading.downloads import Zipped, entries
 from raft_lab.course.grading.forms import READ, stem_of
-from raft_lab.course.grading.names import is_person, student_of, time_in
+from raft_lab.course.grading.names import is_from_blackboard, is_person, student_of, time_in
 from raft_lab.course.grading.register import GRADED
 from raft_lab.course.grading.roster import Roster
 from raft_lab.raft import RaftLabError
 
-File = tuple[str, Path, str]  # its path within the submission, where it is, and when it came; see `time_in`
+File = tuple[str, Path | Zipped, str]  # its path within the submission, where it is, and when it came; see `time_in`
 Parts = tuple[str, ...]  # the names of the folders on the way to a file, and its own, which is '' in an empty folder
 _NOBODY = (
     "{} does not name a student: put each student's notebooks into a separate folder, or rename it like "
@@ -38,7 +39,7 @@ class Folders:
         self._lessons = lessons or {task.lesson for task in GRADED.values()}
         self._roster = roster
         self._who = cache(self._who_in)
-        files = dict(sorted(visible(root)))
+        files = dict(sorted(visible(root), key=lambda file: file[0]))
         lists = [files.pop(parts) for parts in [*files] if parts[-1] == "submission_metadata.yml"]
         owners = {folder: names for path in lists for folder, names in _by_gradescope(path)}
         files = {one: files[parts] for parts in files for one in product(*(owners.get(part, [part]) for part in parts))}
@@ -61,6 +62,34 @@ class Folders:
             nothing = f"there is nothing to grade: {root} contains neither folders nor notebooks"
             raise RaftLabError(next(filter(None, self.others.values()), nothing))
         self.unclear |= {student for student, where in homes.items() if len(where) > 1}
+        self._remove_blackboards_titles()
+
+    def _remove_blackboards_titles(self) -> None:
+        """Remove the rest of the assignment's title from usernames: Leader_Election_ada_attempt_… is ada's.
+
+        Both titles and usernames may contain underscores, so one name cannot tell where the title ends. It ends where
+        the class list knows most students, or else after the words with which all names begin.
+        """
+        by_title = defaultdict(list)
+        for student, files in self.students.items():
+            if "_" in student and any(is_from_blackboard(name) for name, _, _ in files):
+                by_title[student.partition("_")[0]].append(student)
+        for students in by_title.values():
+            words = [student.split("_") for student in students]
+            shared = 0
+            while all(len(own) > shared + 1 and own[shared] == words[0][shared] for own in words):
+                shared += 1
+            choices = [["_".join(own[length:]) for own in words] for length in range(shared + 1)]
+            usernames = max(choices, key=self._count_listed)
+            if not self._count_listed(usernames) and len(students) > 1:
+                usernames = choices[-1]
+            work = [self.students.pop(student) for student in students]
+            for username, files in zip(usernames, work, strict=True):
+                self.students[username] += files
+
+    def _count_listed(self, names: Collection[str]) -> int:
+        """Return how many of these names are on the class list."""
+        return sum(1 for name in names if self._roster and self._roster.students_called(name))
 
     def remarks(self) -> Iterator[str]:
         """Yield how many students there are, and what an instructor should check."""
@@ -109,10 +138,29 @@ class Folders:
         return [*people, *numbers, *[len(parts) - 1] * bool(self._who(parts[-1])[0]), start][0]
 
 
-def visible(root: Path) -> Iterator[tuple[Parts, Path]]:
-    """Yield all files and empty folders, without hidden ones and the output of earlier grading."""
-    if not root.is_dir():
-        raise RaftLabError(f"{root} is not a folder: choose the one with the students' notebooks")
+def visible(root: Path) -> Iterator[tuple[Parts, Path | Zipped]]:
+    """Yield all files and empty folders in a folder or zip file, without hidden ones and earlier grading's output."""
+    if root.is_dir():
+        return _visible_in_folder(root)
+    if root.is_file() and root.suffix.lower() == ".zip":
+        return _visible_in_zip(root)
+    raise RaftLabError(
+        f"{root} is not a folder or a zip file: choose the one with the students' work, and unpack other archives"
+    )
+
+
+def _visible_in_zip(root: Path) -> Iterator[tuple[Parts, Zipped]]:
+    shown = [(parts, file) for parts, file in entries(root) if not _HIDDEN.search("/".join(parts))]
+    with_content = {parts[:at] for parts, _ in shown for at in range(len(parts))}
+    for parts, file in shown:
+        names = tuple(normalize("NFC", name) for name in parts)
+        if not file.is_dir():
+            yield names, file
+        elif parts not in with_content:
+            yield (*names, ""), file
+
+
+def _visible_in_folder(root: Path) -> Iterator[tuple[Parts, Path]]:
     for entry in sorted(root.iterdir()):
         for path in (entry, *(path for path in entry.rglob("*") if not path.is_symlink())):  # to another's work
             names = [name.encode(errors="backslashreplace").decode() for name in path.relative_to(root).parts]
@@ -121,9 +169,10 @@ def visible(root: Path) -> Iterator[tuple[Parts, Path]]:
                 yield (*(normalize("NFC", name) for name in names), *[""] * path.is_dir()), path
 
 
-def _by_gradescope(path: Path) -> Iterator[tuple[str, list[str]]]:
+def _by_gradescope(path: Path | Zipped) -> Iterator[tuple[str, list[str]]]:
     """Yield each folder of Gradescope's export, with names that tell its students and the time."""
-    for folder, about in re.findall(r"^(\w+):\n((?:[ -].*\n?)+)", path.read_text("utf-8", "replace"), re.M):
+    text = path.read_bytes().decode("utf-8", "replace").replace("\r\n", "\n")
+    for folder, about in re.findall(r"^(\w+):\n((?:[ -].*\n?)+)", text, re.M):
         time = "".join(re.findall(r"^  :created_at: (.*)", about, re.M))
         people = ([value.strip("'\" ") for value in person] for person in _SUBMITTER.findall(about))
         yield folder, [f"{name}_{sid or email}_gradescope_{time}" for name, sid, email in people]

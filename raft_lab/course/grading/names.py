@@ -3,19 +3,35 @@
 import hashlib
 import re
 import unicodedata
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 
 LATE, ON_TIME = "late", "on time"  # what Canvas tells
-_PLATFORMS = (  # Canvas, Moodle, Blackboard, Brightspace, and what `folders.py` makes of Gradescope's list
-    r"(?P<name>[^_\s]+)_(?P<late>LATE_)?(?P<id>\d+)_(?:\d+_.+|text|link)",  # turingalan_LATE_12_56_07-kubernetes
+_CANVAS_REST = r"_(?P<late>LATE_)?(?P<id>\d+)_(?:\d+_.+|text|link)"
+# Canvas keeps underscores in names. To tell such names from an instructor's own, such as ada_lee_2026_10_05_raft,
+# ask for lower case and for numbers that look like Canvas's.
+_CANVAS_NUMBERS = r"(?=_LATE_|_(?!20\d\d_\d\d_\d\d(?!\d))[1-9]\d+_(?:[1-9]\d+_|text$|link$))"
+_CANVAS_WORDS = r"(?-i:[^\W_A-Z]+(?:_(?!\d+_)[^\W_A-Z]+)+)"
+_CANVAS_GROUP = r"\w*?(?:group|team|gruppe)_\d{1,2}"
+# Blackboard begins with the assignment's title. A username has no spaces, and does not begin with a short number.
+_BLACKBOARD = r"(?:[^_]*_(?:(?:[^_]* [^_]*|\d{1,2})_)*)?(?P<name>.+)_attempt_(?P<time>%s).*(?P<id>)"
+_BRIGHTSPACE_TIME = r".*?\d{4}\b(?:,?\s\d[\d:._]{2,7}(?:\s?[AP]\.?M\b\.?|(?=$| - )))?"
+_PLATFORMS = (  # the most distinctive ones first, because each name ends with one that the student chose
+    r"(?:(?:default )?(?:group|team|gruppe)\b[^_]*?-)?(?P<name>.+)_(?P<id>\d+)_assignsubmission_.*",  # Moodle
+    _BLACKBOARD % r"\d{4}(?:-\d\d){5}",  # HW_1_ada_attempt_2026-10-05-09-30-00_07-kubernetes
+    rf"(?P<name>{_CANVAS_GROUP}){_CANVAS_NUMBERS}{_CANVAS_REST}",  # group_7_12_56_07-kubernetes
+    rf"(?P<name>[^_\s]+){_CANVAS_REST}",  # turingalan_LATE_12_56_07-kubernetes
     r"(?P<late>LATE_)?(?P<name>anon)_(?P<id>\w{5})_(?:\d+_.+|text|link)",  # Canvas, if it hides the names
-    r"(?:(?:default )?(?:group|team|gruppe)\b[^_]*?-)?(?P<name>.+)_(?P<id>\d+)_assignsubmission_.*",  # Group 7-Ada_12_…
-    r"(?:[^_]*_)?(?P<name>.+)_attempt_(?P<time>\d{4}-[\d-]+).*(?P<id>)",  # HW 1_ada_attempt_2026-10-05-09-30-00_07
-    r"(?P<id>\d+)-\d+ - (?P<name>.+?) ?- (?P<time>.*?\d{4}\b(?: \d+ [AP]M)?).*",  # 12-5 - Ada - Oct 5, 2026 930 AM
-    r"(?P<name>.+)_gradescope_(?P<time>.*)(?P<id>)",
+    rf"(?P<name>{_CANVAS_WORDS}){_CANVAS_NUMBERS}{_CANVAS_REST}",  # group_a_LATE_12_56_07-kubernetes
+    _BLACKBOARD % r"\d{4}-[\d-]+",
+    rf"(?P<id>\d+)-\d+ - (?P<name>.+?) ?- (?P<time>{_BRIGHTSPACE_TIME}).*",  # 12-5 - Ada - Oct 5, 2026 930 AM
+    r"(?P<name>.+)_gradescope_(?P<time>.*)(?P<id>)",  # what `folders.py` makes of Gradescope's list
 )
 # What platforms add to the name of a file, and to that of a second upload: raft-1.py, raft (1).py
-PREFIX = r"[^/]*?((_\d+|anon_\w{5})_\d+_|_assignsubmission_file_|_attempt_[\d-]+_|\d [AP]M - )"
+PREFIX = (
+    r"[^/]*?(_assignsubmission_file_|_attempt_[\d-]+_)"
+    rf"|{_CANVAS_GROUP}_\d+_\d+_"
+    r"|[^/]*?((_\d+|anon_\w{5})_\d+_|\d\s?[AP]M - |\d{4} \d{3,4} - )"
+)
 COPY = re.compile(r"(-\d{1,3}| ?\(\d{1,3}\))(?=(\.\w+)?$)")
 _NAME_AFTER_LESSON = r"_((?!copy|final|solution)[^\W\d_]{2}.*)"  # 07-kubernetes_bob, but not 07-kubernetes_v2
 _WORK = re.compile(  # a word that names work, not a student
@@ -45,6 +61,16 @@ def _by_platform(stem: str) -> re.Match[str] | None:
     return next(filter(None, (re.fullmatch(platform, stem, re.IGNORECASE) for platform in _PLATFORMS)), None)
 
 
+def students_named_in(names: Iterable[str]) -> set[str]:
+    """Return the students after whom a learning platform has named these files or folders."""
+    return {student for name in names if (student := student_of(name, ())) != name}
+
+
+def is_from_blackboard(name: str) -> bool:
+    """Return whether Blackboard has named this file."""
+    return re.search(r"_attempt_\d{4}-", name) is not None
+
+
 def time_in(stem: str) -> str:
     """Return when a file was handed in, in its platform's words, LATE or ON_TIME if only that is known, or ''."""
     told = found.groupdict() if (found := _by_platform(stem)) else {}
@@ -68,7 +94,28 @@ def may_be_called(name: str, *ids: str) -> set[str]:
     names = {plain("".join(words[at:] + words[:at])) for at in range(len(words))}
     numbers = re.findall(r"\d+$", "\n".join(ids), re.MULTILINE)
     own = {plain(text) for one in ids for text in (one, one.partition("@")[0]) if text}
-    return names | own | {name + one for name in names for one in (*numbers, *own)}
+    return (names | own | {name + one for name in names - {""} for one in (*numbers, *own)}) - {""}
+
+
+def fits_damaged(listed: str, name: str) -> bool:
+    """Return whether `name` may be a name in which a spreadsheet replaced the letters that it could not save with "?".
+
+    For example, "?ukasz Kowalski" fits kowalskiłukasz. A name that has lost nearly all of its letters fits nothing.
+    """
+    words = re.findall(r"(?:[^\W_]|[?\ufffd])+", unicodedata.normalize("NFC", listed.lower()))
+    letters = "".join(re.findall(r"[^\W_]", unicodedata.normalize("NFC", name.lower())))
+    if not re.search("[?\ufffd]", listed) or len(plain(listed)) < 4:
+        return False
+    orders = ("".join(words[at:] + words[:at]) for at in range(len(words)))
+    return any(re.fullmatch(re.sub("[?\ufffd]", "[^a-z0-9]", order), letters) for order in orders)
+
+
+def resembles(listed: str, name: str) -> bool:
+    """Return whether two names may be one person's: they share a word, or the listed one has lost letters."""
+    words = [plain(word) for word in re.split(r"[\W_]+", listed)]
+    if any(len(word) > 2 and word in plain(name) for word in words):
+        return True
+    return bool(re.search("[?\ufffd]", listed)) and not name.isascii()
 
 
 def file_name(student: str) -> str:

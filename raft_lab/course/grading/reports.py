@@ -15,7 +15,7 @@ from raft_lab.course.exercises.verdict import EXPLORATION, WALKS
 from raft_lab.course.grading.names import file_name
 from raft_lab.course.grading.register import title_of
 from raft_lab.course.grading.results import LEFT_OUT, UNREAD, Mark, Result, Results
-from raft_lab.course.grading.similar import same_answers
+from raft_lab.course.grading.similar import BY_CHANCE, equal_to_published, same_answers
 from raft_lab.sim.saved.files import write_whole
 
 FEW = 5  # the class page hides longer lists of names until they are opened
@@ -121,6 +121,7 @@ def class_page(results: Results, links: Mapping[str, str]) -> str:
 {left_out}
 {_to_check(counted, links)}
 {_table("The same answers", _SAME, "<th>Exercises</th><th>Who</th>", same)}
+{_published_table(counted)}
 {_table("Mistakes", "The most frequent mistakes of each exercise come first.", _MISTAKE, _rows(mistakes, links))}
 <h2>Points</h2>
 <p>A dash means that the student has not started the exercise.</p>
@@ -128,6 +129,18 @@ def class_page(results: Results, links: Mapping[str, str]) -> str:
 <tr><th>Passed by</th>{sums}<td></td></tr>{rows}</table>
 </div>"""
     return page.with_runs("Grades", body, [], style=_STYLE)
+
+
+def _published_table(results: Results) -> str:
+    """Return a table that counts the answers that equal the published ones, or nothing if there are none."""
+    text = f"Names, comments and layout are ignored. {BY_CHANCE}"
+    head = "<th>Exercise</th><th>Equal answers</th><th>Length of the solution</th>"
+    rows = [
+        f"<td>{escape(title_of(count.task))}</td><td class='points'>{count.equal} of {count.answers}</td>"
+        f"<td class='points'>{count.length}</td>"
+        for count in equal_to_published(results)
+    ]
+    return _table("Answers that equal the published one", text, head, rows)
 
 
 def _table(title: str, text: str, head: str, rows: Sequence[str]) -> str:

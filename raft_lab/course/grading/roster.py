@@ -6,78 +6,182 @@ that a platform imports. Corrections are in a file of their own, so they still a
 
 import re
 from collections import Counter, defaultdict
+from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
+from typing import NamedTuple
+from unicodedata import normalize
 
-from raft_lab.course.grading.names import may_be_called, plain, student_of
+from raft_lab.course.grading.names import fits_damaged, may_be_called, plain, resembles, student_of
 from raft_lab.course.grading.register import POINTS
 from raft_lab.course.grading.results import Mark, Result, Results
-from raft_lab.course.grading.tables import as_csv, number, read_table
+from raft_lab.course.grading.tables import as_csv, number, read_table, restored_id, restored_text
 from raft_lab.raft import RaftLabError
 
 _KINDS = "student|full|first|given|last|family|sur|vor|nach|vollständiger"
-_NAMES = f"student|(({_KINDS}) ?)?name|(pré)?nom( de.*)?|nombre|apellido.*"
-_IDS = r"(?!.*group).*((^|[\W_]|s|student|user|net)id([\W_]|$)|identifier|login|user ?name|e-?mail).*"
+_NAMES = re.compile(f"student|(({_KINDS})[ _-]?)?name|(pré)?nom( de.*)?|nombre|apellido.*", re.IGNORECASE)
+_FULL_NAME = re.compile("student.*|full.*|voll.*", re.IGNORECASE)
+_GIVEN_NAME = re.compile("first|given|vor|prénom", re.IGNORECASE)
+_FAMILY_NAME = re.compile("last|family|sur|nach|apellido|nom$", re.IGNORECASE)
+_IDS = re.compile(
+    r"(?!.*(group|course|section|assignment|@))"
+    r".*((^|[\W_]|s|student|user|net)id([\W_]|$)|identifier|login|user[ _]?name|e-?mail).*",
+    re.IGNORECASE,
+)
 _GROUPS = "(group|team)s?([ _]name)?|gruppen?|groupes?|grupos?"
+_GROUP_NAME = r"(project|lab)?[ _]?(group|team|gruppe)[ _]?(\d+|[a-z])"
+_NO_GROUP = ("", "na", "nan", "none", "null")  # as `plain` writes them
 _NOBODY = ("", "Points Possible", "Test Student")  # rows of Canvas that are not students
 _NOTHING = "Nothing was handed in for this exercise."
+_CANVAS_IDS = ("id", "sis user id", "sis login id", "integration id", "root account")  # as its import expects them
+_NUMBER_COLUMNS = {"Canvas": "id", "Moodle": "identifier"}  # these have the number that is also in the files' names
 
 
 class Roster:
-    """The class list, as Canvas, Moodle or a spreadsheet saved it."""
+    """The class list, as Canvas, Moodle or a spreadsheet saved it.
+
+    Attributes:
+        header: the names of the columns.
+        titles: the same in lower case.
+        rows: each student's row, by the name under which the student appears in all results.
+        groups: the members of each group, by its name in lower case.
+        platform: "Canvas" or "Moodle" if that platform exported the list, or ''.
+
+    Raises:
+        RaftLabError: the file is no table, lists no students, has damaged numbers, or has two indistinguishable rows.
+    """
 
     def __init__(self, path: Path) -> None:
-        self.header, *rows = read_table(path)
-        heads = [*enumerate(self.header)]
-        names, ids = ([at for at, head in heads if re.fullmatch(kind, head, re.IGNORECASE)] for kind in (_NAMES, _IDS))
-        names.sort(key=lambda at: bool(re.match("last|family|sur|nach|apellido|nom$", self.header[at], re.IGNORECASE)))
-        people = {}
-        for row in rows:
-            own = [row[at] for at in ids if row[at]]
-            name = " ".join(row[at] for at in names).strip() or " ".join(own[:1])
-            one = re.sub("(.+?), (.+)", r"\2 \1", name), *own
-            if name and not own and one in people:
-                raise RaftLabError(f"{path} lists two students called {name}: add a column with their IDs or emails")
-            people[one] = row
-        same = Counter(name for name, *_ in people)
-        named = {f"{one[0]} ({', '.join(one[1:])})" if same[one[0]] > 1 else one[0]: one for one in people}
-        self.rows = {student: people[one] for student, one in named.items() if one[0] not in _NOBODY}
-        self.called = {student: may_be_called(*named[student]) for student in self.rows}
-        self.groups: defaultdict[str, list[str]] = defaultdict(list)
-        for at in (at for at, head in heads if re.fullmatch(_GROUPS, head, re.IGNORECASE)):
-            for student, row in self.rows.items():
-                for group in filter(plain, row[at].split(",")):
-                    self.groups[group.strip().casefold()].append(student)
-        self.titles = [head.casefold() for head in self.header]
-        is_canvas = {"id", "section"} <= {*self.titles}
-        self.platform = "Canvas" if is_canvas else "Moodle" if "identifier" in self.titles else ""
-        if not self.rows:
+        self.header, *rows = read_table(path, _weight)
+        self.titles = [normalize("NFKC", head).casefold() for head in self.header]
+        self._name_columns = _name_columns(self.header)
+        self._id_columns = [at for at, head in enumerate(self.header) if _IDS.fullmatch(head)]
+        self.platform = ""
+        if {"id", "section"} <= {*self.titles}:
+            self.platform = "Canvas"
+        elif "identifier" in self.titles:
+            self.platform = "Moodle"
+
+        people: dict[_Person, list[str]] = {}
+        for written in rows:
+            row = [restored_id(cell) if at in self._id_columns else cell for at, cell in enumerate(written)]
+            person = self._person_in(row)
+            if person.name in _NOBODY or _is_footer(row) or not plain("".join(row)):
+                continue
+            self._refuse_damaged_numbers(path, person.name, row)
+            if not person.ids and person in people:
+                raise RaftLabError(
+                    f"{path} lists two students called {person.name}: add a column with their IDs or emails"
+                )
+            people[person] = row
+        if not people:
             raise RaftLabError(f"{path} lists no students: it needs a column called Name, ID or Email")
 
-    def students_called(self, name: str) -> list[str]:
-        """Return the students who match a name, an id, an e-mail address or the name of a submission."""
-        called = student_of(name, ())
-        texts = [plain(called)]
-        platform = "Canvas" if called.islower() and " " not in called else "Moodle"  # leekim_99, or Lee Kim_99
-        if platform != self.platform:  # on the same platform, another number means another student with that name
-            texts.append(plain(re.sub(r"_(\d+|\S+@\S+)$", "", called)))
-        for text in texts:
-            if found := [student for student, names in self.called.items() if text in names]:
-                return [name] if name in found else found
-        return []
+        namesakes = Counter(person.name for person in people)
+        self._people = {person.label(namesakes[person.name] > 1): person for person in people}
+        self._called = {student: may_be_called(one.name, *one.ids) for student, one in self._people.items()}
+        self.rows = {student: people[person] for student, person in self._people.items()}
+        self.groups: defaultdict[str, list[str]] = defaultdict(list)
+        for at in (at for at, head in enumerate(self.header) if re.fullmatch(_GROUPS, head, re.IGNORECASE)):
+            for student, row in self.rows.items():
+                for group in restored_id(normalize("NFKC", row[at])).split(","):
+                    if plain(group) not in _NO_GROUP:
+                        self.groups[group.strip().casefold()].append(student)
 
-    def told(self, name: str, column: str) -> str:
-        """Return what a column says about the student of a submission, or ''."""
-        rows = (dict(zip(self.titles, self.rows[one], strict=True)) for one in self._owners(name))
-        return max((row.get(column, "") for row in rows), default="")
+    def _person_in(self, row: list[str]) -> "_Person":
+        ids = tuple(row[at] for at in self._id_columns if row[at])
+        name = " ".join(" ".join(restored_text(row[at]) for at in self._name_columns).split()) or " ".join(ids[:1])
+        return _Person(re.sub("(.+?), (.+)", r"\2 \1", name), ids)
+
+    def _refuse_damaged_numbers(self, path: Path, name: str, row: list[str]) -> None:
+        """Check the numbers in a student's row on which the gradebook depends."""
+        cells = dict(zip(self.titles, row, strict=True))
+        way_out = "Export the list again, and use it without saving it in a spreadsheet"
+        if self.platform == "Canvas" and re.search(r"\dE\+\d", cells["id"]):
+            raise RaftLabError(f"{path}: a spreadsheet has rounded the ID of {name} to {cells['id']}. {way_out}")
+        if (most := cells.get("maximum grade")) and number(most) is None:
+            raise RaftLabError(f"{path}: the maximum grade of {name} is {most!r}, which is no plain number. {way_out}")
+
+    def students_called(self, name: str) -> list[str]:
+        """Return the students who match a name, an ID, an email address or the name of a submission.
+
+        A submission such as leekim_1237 has a name and a number. It matches a student who has both. Otherwise, the
+        number decides if it is one of the list's IDs. The name alone decides last.
+        """
+        if name in self.rows:
+            return [name]
+        called = student_of(name, ())
+        if found := self._exactly(called):
+            return found
+        with_id = re.fullmatch(r"(.+?)_(\d+|\S+@\S+)", called)
+        if not with_id:
+            return self._with_id(called) or self._despite_damage(called)
+        own_name, own_id = with_id.groups()
+        if self._members(called) or re.fullmatch(_GROUP_NAME, own_name, re.IGNORECASE):
+            return []  # the number is that of the member who handed in
+        platform = "Canvas" if called == called.lower() and " " not in called else "Moodle"  # leekim_99, or Lee Kim_99
+        if platform == self.platform and own_id.isdigit():
+            # On the same platform, another number means another student with that name.
+            column = self.titles.index(_NUMBER_COLUMNS[platform])
+            return [student for student, row in self.rows.items() if re.sub(r"^\D+", "", row[column]) == own_id]
+        by_id = self._with_id(own_id)
+        if by_id and "@" in own_id and " " in own_name:  # Gradescope's "Kate Lee_kl@uni.edu", but not kate_kl@uni.edu
+            return by_id
+        # The number may be from another system and equal an ID by chance, so the name must not contradict it.
+        if by_name := self._exactly(own_name) or self._despite_damage(own_name):
+            return [student for student in by_name if student in by_id] or by_name
+        return [student for student in by_id if resembles(self._people[student].name, own_name)]
+
+    def _exactly(self, text: str) -> list[str]:
+        """Return the students who have this name or ID, apart from accents, punctuation and the order of words."""
+        letters = plain(text)
+        return [student for student, names in self._called.items() if letters in names]
+
+    def _with_id(self, text: str) -> list[str]:
+        """Return the students who have this ID. Spreadsheets drop the zeros with which long numbers begin."""
+        wanted = _comparable(restored_id(text))
+        return [student for student, one in self._people.items() if wanted in map(_comparable, one.ids)]
+
+    def _despite_damage(self, name: str) -> list[str]:
+        """Return the students whose names on the list are this one, apart from letters that were lost."""
+        if name.isascii():
+            return []
+        return [student for student, one in self._people.items() if fits_damaged(one.name, name)]
+
+    def listed_as(self, name: str) -> str:
+        """Return the name on the list for a submission, or its own name if it does not match exactly one student."""
+        students = self.students_called(name)
+        return students[0] if len(students) == 1 else name
+
+    def matched_by_id(self, names: Iterable[str]) -> dict[str, str]:
+        """Return the submissions that match a student who has another name on the list, each with that student."""
+        found = {}
+        for name in names:
+            student = self.listed_as(name)
+            if student != name and student not in self._exactly(name) + self._exactly(name.rpartition("_")[0]):
+                found[name] = student
+        return found
+
+    def cells(self, name: str, column: str) -> list[str]:
+        """Return what a column says about the student of a submission, or about each member of its group."""
+        if column not in self.titles:
+            return []
+        return [self.rows[student][self.titles.index(column)] for student in self._owners(name)]
+
+    def _members(self, name: str) -> list[str]:
+        """Return the members of the group after which a submission is named, or an empty list."""
+        called = student_of(name, ())
+        for text in (plain(re.sub(r"_\d+$", "", called)), plain(called)):
+            found = [own for group, own in self.groups.items() if text == _group_called(group)]
+            if len(found) == 1:
+                return found[0]
+        return []
 
     def _owners(self, name: str, group_work: bool = False) -> list[str]:
         """Return the students on the list who get the points of a submission. Its name may be that of a group."""
         students = self.students_called(name)
         if len(students) != 1:
-            called = plain(re.sub(r"_\d+$", "", student_of(name, ())))
-            found = [own for group, own in self.groups.items() if plain("group" * group.isdigit() + group) == called]
-            return found[0] if len(found) == 1 else []
+            return self._members(name)
         return next((group for group in self.groups.values() if group_work and students[0] in group), students)
 
     def applied(self, results: Results, group_work: bool = False) -> Results:
@@ -101,26 +205,93 @@ class Roster:
 
     def gradebook(self, results: Results, title: str) -> str:
         """Return the points in the list's columns, to import. Leave out students without a graded answer."""
-        rows, at, after = [[*self.header, title]], len(self.titles), len(self.titles)
+        columns: list[int | None] = [*range(len(self.header)), None]  # None stands for the points
         if self.platform == "Canvas":
-            at = self.titles.index("section") + 1
-            most = f"{results.results[0].max_points:g}"
-            rows = [[*self.header[:at], title], ["Points Possible", *[""] * (at - 1), most]]
+            columns = [*self._canvas_columns(), None]
         elif {"identifier", "grade"} <= {*self.titles}:  # Moodle's grading worksheet
-            at, after, rows = self.titles.index("grade"), self.titles.index("grade") + 1, [self.header]
+            grade = self.titles.index("grade")
+            title = self.header[grade]
+            columns = [None if at == grade else at for at in range(len(self.header))]
+        rows = [[title if at is None else self.header[at] for at in columns]]
+        if self.platform == "Canvas":
+            rows.append(["Points Possible", *[""] * (len(columns) - 2), f"{results.results[0].max_points:g}"])
         for result in results.results:
             readable = any(mark.started and mark.summary not in result.unread for mark in result.marks)
             graded = result.key and (readable or not result.unread)
             if (row := self.rows.get(result.student)) and (graded or any(mark.corrected for mark in result.marks)):
                 scale = number(dict(zip(self.titles, row, strict=True)).get("maximum grade", "")) or result.max_points
-                rows.append([*row[:at], f"{round(result.points * scale / result.max_points, 2):g}", *row[after:]])
+                points = f"{round(result.points * scale / result.max_points, 2):g}"
+                rows.append([points if at is None else row[at] for at in columns])
         return as_csv(rows, formulas=True)
+
+    def moodle_folder(self, student: str) -> str:
+        """Return the name of the folder by which Moodle knows a student of its grading worksheet."""
+        participant = re.sub(r"\D", "", self.rows[student][self.titles.index("identifier")])
+        name = " ".join(re.findall(r"[^\W_]+", student))[:50]  # Moodle expects the number after the first underscore
+        return f"{name}_{participant}_assignsubmission_file_"
+
+    def _canvas_columns(self) -> list[int]:
+        """Return the columns that identify a student, in the order that Canvas's import expects."""
+        names = self._name_columns[::-1]  # LastName, FirstName
+        ids = [self.titles.index(title) for title in _CANVAS_IDS if title in self.titles]
+        return list(dict.fromkeys([*names, *ids, *self._id_columns, self.titles.index("section")]))
+
+
+class _Person(NamedTuple):
+    """A student on the list: the name, given name first, and all IDs and email addresses."""
+
+    name: str
+    ids: tuple[str, ...]
+
+    def label(self, has_namesake: bool) -> str:
+        """Return the name for all results. It includes IDs if the name alone does not tell who it is."""
+        if has_namesake:
+            return f"{self.name} ({', '.join(self.ids)})"
+        if self.ids and not plain(self.name):
+            return f"{self.name} ({self.ids[0]})"
+        return self.name
+
+
+def _weight(cell: str) -> int:
+    """Return how strongly a cell suggests that its row is the header of a class list."""
+    if _NAMES.fullmatch(cell):
+        return 2
+    return 1 if _IDS.fullmatch(cell) else 0
+
+
+def _name_columns(header: list[str]) -> list[int]:
+    """Return the columns that make up a student's name, family name last."""
+    columns = [at for at, head in enumerate(header) if _NAMES.fullmatch(head)]
+    given = [at for at in columns if _GIVEN_NAME.match(header[at])]
+    family = [at for at in columns if _FAMILY_NAME.match(header[at])]
+    if given and family:
+        return [*given, *family]
+    if full := [at for at in columns if _FULL_NAME.fullmatch(header[at])]:
+        return full[-1:]
+    return sorted(columns, key=lambda at: (at not in given, at in family))
+
+
+def _is_footer(row: list[str]) -> bool:
+    """Return whether a row is a sum or a note below the students."""
+    first = next(cell for cell in row if cell)
+    return re.match(r"(total|average)s?( ?:|$| \d)|\d+ students$|# ", first, re.IGNORECASE) is not None
+
+
+def _comparable(id: str) -> str:
+    """Return an ID in the form in which it is compared."""
+    return id.lstrip("0") if re.fullmatch(r"\d{4,}", id) else id.casefold()
+
+
+def _group_called(group: str) -> str:
+    """Return the name of a group's files, as `plain` writes it. The group 7 hands in as group7."""
+    return f"group{group}" if group.isdigit() else plain(group)
 
 
 def corrected(results: Results, path: Path, roster: Roster | None = None) -> Results:
     """Return the results with the instructor's points. Skip lines about tasks that were not graded this time."""
-    header, *rows = read_table(path)
-    if missing := {"student", "task", "points"} - {*map(str.casefold, header)}:
+    needed = {"student", "task", "points"}
+    header, *rows = read_table(path, lambda cell: cell.casefold() in needed)
+    if missing := needed - {*map(str.casefold, header)}:
         raise RaftLabError(f"{path} has no column {min(missing)}; the first line must be: student,task,points,reason")
     new = {(result.student, mark.exercise): mark for result in results.results for mark in result.marks}
     for row in rows:

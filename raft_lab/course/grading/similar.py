@@ -15,9 +15,36 @@ from raft_lab.course.grading.drafts import given
 from raft_lab.course.grading.register import GRADED
 from raft_lab.course.grading.results import Results
 from raft_lab.course.sandbox.fingerprint import fingerprint
+from raft_lab.raft import Value
 
 PUBLISHED = "the published solution"
+BY_CHANCE = "Equal answers do not prove copying: students who work alone often write the same short answer."
 MARGIN = 4  # a match must be 2 ** MARGIN times rarer than one that a student would find in the class by chance
+
+
+class Equal(Value):
+    """How many answers to a task equal the published solution, apart from names, comments and layout.
+
+    Attributes:
+        task: the task's name.
+        equal: the number of students with such an answer.
+        answers: the number of students who answered.
+    """
+
+    task: str
+    equal: int
+    answers: int
+
+    @property
+    def length(self) -> str:
+        """The length of the published solution in words. Short answers are often equal by chance."""
+        lines = [line for line in GRADED[self.task].solution.splitlines() if line.strip()[:1] not in ("", "#")]
+        return "1 line" if len(lines) == 1 else f"{len(lines)} lines"
+
+    def __str__(self) -> str:
+        if self.equal == 1:
+            return f"1 answer equals the published one ({self.length})"
+        return f"{self.equal} answers equal the published one ({self.length})"
 
 
 def same_answers(results: Results) -> list[tuple[list[str], list[str]]]:
@@ -43,6 +70,19 @@ def same_answers(results: Results) -> list[tuple[list[str], list[str]]]:
         if not any({*students} <= {*others} for _, others in groups):
             groups.append(([name for name in results.exercises if name in dict(shared)], students))
     return groups
+
+
+def equal_to_published(results: Results) -> list[Equal]:
+    """Count the students' answers that equal the published solution, for each task that has such an answer.
+
+    Unlike `same_answers`, this does not weigh how rare an answer is, so it also shows what most of a class did.
+    """
+    counts = []
+    for task in (name for name in results.exercises if name in GRADED):
+        marks = [mark for one in results.results for mark in one.marks if mark.exercise == task and mark.started]
+        if equal := sum(mark.code == published(task) for mark in marks):
+            counts.append(Equal(task, equal, len(marks)))
+    return counts
 
 
 @cache

@@ -12,11 +12,14 @@ from pathlib import Path, PurePosixPath
 from typing import Any, TypeVar
 
 from raft_lab.course.grading.archives import unpacked
+from raft_lab.course.grading.downloads import Zipped
 from raft_lab.course.grading.folders import File, Folders, visible
 from raft_lab.course.grading.forms import CONFLICT, DOCUMENT, READ, Cell, code_cells, stem_of
-from raft_lab.course.grading.names import COPY, PREFIX, student_of
+from raft_lab.course.grading.names import COPY, PREFIX, may_be_called, plain, students_named_in
 from raft_lab.course.grading.register import called, cells_of_others
+from raft_lab.course.grading.roster import Roster
 from raft_lab.course.lessons.declaration import Task
+from raft_lab.raft import RaftLabError
 from raft_lab.raft.values import Value
 from raft_lab.sim.saved.files import Unreadable
 
@@ -72,7 +75,7 @@ class Submission(Value):
 def submissions(
     folder: str | PathLike[str] | Folders, lessons: Collection[str] = (), programs: Sequence[str] = ()
 ) -> list[Submission]:
-    """Read all submissions in a folder. Raise a `RaftLabError` if it is missing or empty, or names no student.
+    """Read all submissions in a folder or zip file. Raise a `RaftLabError` if it is missing or names no student.
 
     A folder for each student may contain notebooks at any depth. A file that is not in such a folder is named after its
     student: alice.ipynb, alice_01-leader-election.ipynb, or alice.zip. See `Folders` for courses, sections and others.
@@ -82,11 +85,45 @@ def submissions(
     return [_read_all(student, files, programs) for student, files in sorted(found.students.items())]
 
 
-def one(folder: str | PathLike[str], student: str, programs: Sequence[str] = ()) -> Submission:
-    """Read the submission of one student."""
-    every = visible(Path(folder))
-    files = [("/".join(parts), path, "") for parts, path in every if parts[-1] and not path.is_symlink()]
+def one(
+    folder: str | PathLike[str], student: str, programs: Sequence[str] = (), roster: Roster | None = None
+) -> Submission:
+    """Read the submission of one student.
+
+    Args:
+        folder: the student's own folder, zip file or notebook, or a platform's download with several students.
+        student: the name under which the submission is filed. In a download, it chooses the student.
+        programs: the names of programs to read instead of notebooks.
+        roster: the class list, with which a download's student can also be chosen by ID or email address.
+
+    Raises:
+        RaftLabError: `folder` cannot be read, or is a zip file with several students, of whom none has this name.
+    """
+    root = Path(folder)
+    if root.is_file() and root.suffix.lower() != ".zip":
+        return _read_all(student, [(root.name, root, "")], programs)
+    every = [(parts, path) for parts, path in visible(root) if parts[-1]]
+    if len(students_named_in(stem_of(part) for parts, _ in every for part in parts)) > 1:
+        found = Folders(root, roster=roster).students
+        chosen = [name for name in found if _is_same_student(name, student, roster)]
+        if len(chosen) == 1:
+            return _read_all(student, found[chosen[0]], programs)
+        if root.is_file():  # a student's own folder may have such names by chance, and Gradescope must still grade it
+            raise RaftLabError(
+                f"{root} contains the work of {len(found)} students, and {student!r} is not exactly one of them. "
+                f"Choose a name such as {min(found)!r}, or leave out --student to grade everyone"
+            )
+    files = [("/".join(parts), path, "") for parts, path in every if isinstance(path, Zipped) or not path.is_symlink()]
     return _read_all(student, files, programs)
+
+
+def _is_same_student(filed_as: str, asked: str, roster: Roster | None) -> bool:
+    """Return whether an instructor means the student who has this name in a download, such as turingalan_1235."""
+    if roster and len(listed := roster.students_called(asked)) == 1:
+        return roster.students_called(filed_as) == listed
+    name, _, number = filed_as.rpartition("_")
+    known_as = {plain(filed_as), plain(name), number} - {""}
+    return not known_as.isdisjoint(may_be_called(asked))
 
 
 def _programs(student: str, files: Sequence[File], names: Sequence[str]) -> Iterator[Notebook]:
@@ -137,15 +174,16 @@ def notebook(path: Path, name: str = "") -> Notebook:
     return next(_read(name or path.name, path))
 
 
-def _content(path: Path, wanted: bool = True) -> bytes:
-    if path.stat().st_size > LARGEST_NOTEBOOK:
+def _content(path: Path | Zipped, wanted: bool = True) -> bytes:
+    size = path.size if isinstance(path, Zipped) else path.stat().st_size
+    if size > LARGEST_NOTEBOOK:
         raise Unreadable(f"it is larger than {LARGEST_NOTEBOOK >> 20} MiB")
-    if not path.is_file():
+    if isinstance(path, Path) and not path.is_file():
         raise Unreadable("it is not an ordinary file")  # reading from a pipe may never end
     return path.read_bytes() if wanted else b""
 
 
-def _read(name: str, path: Path) -> Iterator[Notebook]:
+def _read(name: str, path: Path | Zipped) -> Iterator[Notebook]:
     """Read a file, or everything in an archive."""
     try:
         data = _content(path, wanted=bool(READ.search(name)) or name.lower().endswith(".txt"))
@@ -153,7 +191,7 @@ def _read(name: str, path: Path) -> Iterator[Notebook]:
         if len(files) == 1 and files[0][0].lower().endswith(".zip"):  # there is nothing but another archive
             files = _homework(list(unpacked(*files[0]))) or files
         parts = {part for inner, _ in files for part in inner.split("/")[1:]}
-        if len(owners := {student for part in parts if (student := student_of(part, ())) != part}) > 1:
+        if len(owners := students_named_in(parts)) > 1:
             raise Unreadable(f"it contains the homework of {len(owners)} students; unpack it")
     except (Unreadable, OSError) as wrong:
         yield Notebook(name, trouble=getattr(wrong, "strerror", None) or str(wrong))

@@ -3,29 +3,64 @@
 import csv
 import io
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 
 from raft_lab.raft import RaftLabError
 from raft_lab.sim.saved.files import Unreadable, read_whole
 
+_DELIMITERS = ",;\t|"
+_MOST_TITLE_ROWS = 20  # how far down the header may be
 
-def read_table(path: Path) -> list[list[str]]:
-    """Return the rows of a table with any delimiter, the header first. All rows have the same length."""
+
+def read_table(path: Path, weight: Callable[[str], int]) -> list[list[str]]:
+    """Return the rows of a table with any delimiter, the header first. All rows have the same length.
+
+    Title rows above the header, empty rows and repetitions of the header are left out.
+
+    Args:
+        path: a CSV file.
+        weight: says how strongly a cell suggests that its row is the header; 0 if it is no expected column's name.
+
+    Raises:
+        RaftLabError: the file is no table, or a row has more cells than the header.
+    """
     try:
         text = read_whole(path)
     except Unreadable:  # older versions of Excel do not write UTF-8
         text = path.read_text("cp1252", "replace")
-    if text.startswith("PK") or not text.strip():
+    if text.startswith("PK\3\4") or not text.strip():
         raise RaftLabError(f"{path} is not a table: save it as CSV")
     text = re.sub(r"^sep=.\s*\n", "", text)  # Excel's
-    delimiter = max(",;\t|", key=text.partition("\n")[0].count)
-    rows = [[cell.strip() for cell in row] for row in csv.reader(io.StringIO(text), delimiter=delimiter) if any(row)]
-    if long := next((row for row in rows if any(row[len(rows[0]) :])), None):
+    tables = []
+    for delimiter in _DELIMITERS:
+        rows = _rows(text, delimiter)
+        tables += [rows[start:] for start in range(min(len(rows), _MOST_TITLE_ROWS + 1))]
+    if not tables:
+        raise RaftLabError(f"{path} is not a table: save it as CSV")
+    header, *rows = max(tables, key=lambda table: _header_rank(table, weight))
+    if long := next((row for row in rows if any(row[len(header) :])), None):
         raise RaftLabError(
             f"{path}: the line {', '.join(long)!r} has more cells than the first; put texts with commas in quotes"
         )
-    return [[*row, *[""] * len(rows[0])][: len(rows[0])] for row in rows]
+    filled = [[*row, *[""] * len(header)][: len(header)] for row in rows]
+    return [header, *(row for row in filled if row != header)]
+
+
+def _rows(text: str, delimiter: str) -> list[list[str]]:
+    """Return the rows that are not empty, or none if the text cannot be split with this delimiter."""
+    try:
+        read = list(csv.reader(io.StringIO(text), delimiter=delimiter, skipinitialspace=True))
+    except csv.Error:
+        return []
+    rows = ([cell.strip() for cell in row] for row in read)
+    return [row for row in rows if any(row)]
+
+
+def _header_rank(table: list[list[str]], weight: Callable[[str], int]) -> tuple[int, bool, int]:
+    """Rank a table's first row as its header: by the expected columns, then by having several, then by coming first."""
+    cells = [cell for cell in table[0] if cell]
+    return sum(map(weight, cells)), len(cells) > 1, len(table)
 
 
 def as_csv(rows: Iterable[Iterable[str]], formulas: bool = False) -> str:
@@ -40,3 +75,20 @@ def as_csv(rows: Iterable[Iterable[str]], formulas: bool = False) -> str:
 def number(text: str) -> float | None:
     """Return the number in a cell, which may have a decimal comma, or None if there is none."""
     return float(text.replace(",", ".")) if re.fullmatch(r"\d+([.,]\d+)?", text) else None
+
+
+def restored_id(text: str) -> str:
+    """Return an ID without what spreadsheets and pandas add to numbers: 40102.0, 40,102 and ="40102" are 40102."""
+    if found := re.fullmatch(r"""(?:'|=")?(\d+)"?(?:[.,]00?)?""", text):
+        return found[1]
+    if found := re.fullmatch(r"(\d{1,3}(?:[,.'’\s]\d{3})+)(?:[.,]00?)?", text):
+        return re.sub(r"\D", "", found[1])
+    return text
+
+
+def restored_text(text: str) -> str:
+    """Return a text as it was before a spreadsheet mistook UTF-8 for Windows-1252: NÃºÃ±ez is Núñez."""
+    try:
+        return text.encode("cp1252").decode("utf-8")
+    except UnicodeError:
+        return text
