@@ -46,7 +46,9 @@ def run(options: argparse.Namespace) -> str:
     if not kept and (options.student is None or options.out):  # results between runs are next to the output
         kept = outputs[0].with_suffix(".results") if outputs[0].name else outputs[0] / "grades.results"
     files = [*filter(None, (options.out, options.failures, options.gradebook))]
-    named = [*files, *filter(None, (options.folder, options.roster, options.corrections))]
+    named = [*files, *filter(None, (options.roster, options.corrections))]
+    if options.folder.is_file():
+        named.append(options.folder)
     if len({file.resolve() for file in named}) < len(named):
         raise RaftLabError("two options name the same file, which would be overwritten")
     for file in files:
