@@ -180,8 +180,8 @@ def test_a_saved_run_becomes_a_page_beside_it(tmp_path: Path, capsys: pytest.Cap
 
 
 def test_no_result_replaces_the_file_that_it_was_made_from(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    run = tmp_path / "run.html"
-    Cluster(3).save(run)
+    Cluster(3).save(tmp_path / "run.json")
+    run = (tmp_path / "run.json").rename(tmp_path / "run.html")
     saved = run.read_bytes()
     assert cli.main(["export", str(run)]) == 1
     assert cli.main(["check-history", str(run), "--picture", str(run)]) == 2
