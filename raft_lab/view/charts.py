@@ -4,7 +4,7 @@ import tomllib
 from itertools import groupby, pairwise
 from operator import itemgetter
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 
 from raft_lab.sim import Cluster
 from raft_lab.view.picture import term_colour
@@ -17,11 +17,16 @@ _LOOK: dict[str, Any] = tomllib.loads(Path(__file__).with_suffix(".toml").read_t
 
 
 def on_any_page(figure: Any) -> "go.Figure":
-    """Make the figure's background transparent, because plotly does not follow the notebook's theme."""
+    """Return the figure with a transparent background, and with a text for pages that cannot draw it.
+
+    The background is transparent because plotly does not follow the notebook's theme.
+    """
+    from raft_lab.view.figure import Figure
+
     figure.update_layout(_LOOK["page"])
     figure.update_xaxes(_LOOK["axes"])
     figure.update_yaxes(_LOOK["axes"])
-    return cast("go.Figure", figure)
+    return Figure(figure)
 
 
 def timeline(cluster: Cluster) -> "go.Figure":

@@ -10,7 +10,9 @@ import anywidget
 import traitlets
 
 _PREVIEW = """<p><small>This is only a preview. To use it, run this cell in Jupyter. If the preview stays, install
-<code>anywidget</code> in the environment of Jupyter itself, reload the page, and run the cell again.</small></p>"""
+<code>anywidget</code> in the environment of Jupyter itself, or run
+<code>from raft_lab.view.extensions import copy_extensions; copy_extensions()</code>. Then reload the page, and run the
+cell again.</small></p>"""
 
 
 class Widget(anywidget.AnyWidget):

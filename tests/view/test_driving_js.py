@@ -449,6 +449,26 @@ def test_an_exported_page_plays_scrubs_and_compares_without_network_or_kernel(of
         assert offline.get_by_role("button", name=button, exact=True).get_attribute("aria-disabled") == "true"
 
 
+def test_at_the_end_of_an_exported_page_play_starts_the_run_again(offline: Any, tmp_path: Path) -> None:
+    cluster = elected()
+    offline.clock.install(time=0)
+    offline.goto(cluster.lab().save_html(tmp_path / "run.html").as_uri())
+    offline.locator(f'.raft-lab[data-step="{cluster.now.id}"]').wait_for()
+    offline.clock.pause_at(3600)
+
+    offline.get_by_role("button", name="Play", exact=True).click()
+    assert offline.locator(".raft-lab[data-step]").get_attribute("data-step") == "0"
+
+    offline.clock.resume()
+    offline.locator('.raft-lab[data-step]:not([data-step="0"])').wait_for()
+
+
+def test_an_exported_page_opens_with_the_parts_and_the_speed_of_its_lab(offline: Any, tmp_path: Path) -> None:
+    offline.goto(elected().lab(show="everything", speed=4).save_html(tmp_path / "run.html").as_uri())
+    assert offline.get_by_label("Speed").input_value() == "4"
+    assert offline.get_by_role("button", name="Start", exact=True).is_visible()
+
+
 def test_a_text_that_cannot_be_copied_is_selected(lab: LabPage) -> None:
     show(lab, elected())
     lab.page.get_by_text("Share", exact=True).click()

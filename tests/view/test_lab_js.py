@@ -348,7 +348,7 @@ def test_without_a_kernel_the_lab_says_so_quietly(lab_apart: LabPage) -> None:
     lab.show(sample_tapes.election())
     lab.button("Step").click()
     lab.page.clock.fast_forward(4500)
-    assert "If a cell is still running, your clicks will be carried out afterwards." in lab.text(".rl-silent")
+    assert "waiting for a running cell, or the connection to Jupyter is lost." in lab.text(".rl-silent")
     lab.button("Back").click()
     assert lab.step == 3
     lab.button("Step").click()
@@ -371,7 +371,7 @@ def test_after_a_lost_answer_the_lab_asks_what_happened_and_repeats_no_action(la
     assert lab.sent("step")[1:] == [{"do": "step", "at": 5, "count": 1}]
 
 
-RESTARTED = "The kernel was restarted. Run this cell again, or play the recorded steps."
+RESTARTED = "The kernel was restarted or disconnected. Run this cell again, or play the recorded steps."
 
 
 def test_after_a_restart_the_lab_plays_and_does_not_act(lab: LabPage) -> None:
@@ -382,7 +382,7 @@ def test_after_a_restart_the_lab_plays_and_does_not_act(lab: LabPage) -> None:
     sent = len(lab.sent())
     lab.button("Step").click()
     assert lab.text(".rl-silent") == RESTARTED
-    for name in ("Step", "Play", "Crash S1", "Partition…", "Members…", "Propose"):
+    for name in ("Step", "Crash S1", "Partition…", "Members…", "Propose"):
         assert lab.button(name).get_attribute("aria-disabled") == "true", name
     lab.button("Back").click()
     assert lab.step == 3

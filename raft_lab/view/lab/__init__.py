@@ -102,9 +102,21 @@ class Lab(Widget):
         self._question = question
 
     def save_html(self, path: str | PathLike[str]) -> Path:
-        """Write the whole run as one web page that plays offline, without Python, or raise a `TraceError`."""
+        """Write the whole run as one web page that plays offline, without Python.
+
+        The page opens at the current step, with the same parts and the same speed as this lab.
+
+        Args:
+            path: the file to write.
+
+        Returns:
+            The path of the page.
+
+        Raises:
+            TraceError: if the page cannot be written.
+        """
         with self.cluster.lock:
-            same = {name: self.options.get(name) for name in ("show", "names") if "recording" in self.options}
+            same = {name: self.options[name] for name in ("show", "speed", "names") if name in self.options}
             return page.save(path, self.cluster, title=self.title, account=self.account, **same)
 
     def save_svg(self, path: str | PathLike[str]) -> Path:

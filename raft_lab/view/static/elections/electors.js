@@ -22,7 +22,8 @@ const PLAY_MS = 500;
 /** How many milliseconds a request takes for each leg of its path: normally, and if the user follows it. */
 const [PASSING_MS, FOLLOWED_MS] = [240, 1000];
 const PATIENCE_MS = 4000;
-const UNANSWERED = "The kernel has not answered yet. If a cell is still running, it will answer afterwards.";
+const UNANSWERED =
+  "The kernel has not answered yet. Either a cell is still running, or the connection to Jupyter is lost.";
 const NO_KERNEL = "The kernel is gone. Run this cell again, or play what is recorded.";
 
 class Electors {

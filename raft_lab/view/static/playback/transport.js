@@ -48,7 +48,15 @@ export class Transport {
     const { live, playing } = this.session;
     if (live) this.session.request({ do: "live", paused: !live.paused });
     else if (playing) this.session.pause();
-    else this.session.play();
+    else {
+      if (this.#isAtTheEnd) this.session.go(this.session.tape.branch[0]);
+      this.session.play();
+    }
+  }
+
+  /** Is this the last step that there can be? Without a kernel, the run cannot continue, and Play starts it again. */
+  get #isAtTheEnd() {
+    return this.session.dead !== "" && this.session.atTip;
   }
 
   /** Find the nearest fork: the one after this step or, if there is none, the last one before it. @returns {number[]} its branches */
@@ -129,7 +137,7 @@ export class Transport {
     const { session } = this;
     const { atTip, live } = session;
     const isFirst = session.step.parent < 0;
-    const cannotRun = session.dead !== "" && atTip;
+    const cannotRun = this.#isAtTheEnd;
     const flows = live ? !live.paused : session.playing;
     /** @type {(name: string, key: string, isOff: boolean, sign?: string) => Content[]} */
     const button = (name, key, isOff, sign = key) =>
@@ -140,7 +148,7 @@ export class Transport {
     return markup`
       ${everything && button("Start", "Home", isFirst)}
       ${button("Back", "ArrowLeft", isFirst, "←")}
-      ${button(flows ? "Pause" : "Play", " ", cannotRun, "Space")}
+      ${button(flows ? "Pause" : "Play", " ", cannotRun && isFirst, "Space")}
       ${everything && button("Forward", "ArrowRight", atTip, "→")}
       ${everything && button("End", "End", atTip)}
       <button class="rl-button rl-primary rl-step" title="Let the next event happen (.)" aria-disabled=${cannotRun}

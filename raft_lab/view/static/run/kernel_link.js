@@ -5,8 +5,8 @@ import { listenTo } from "../common/model.js";
 const ANSWER_WITHIN_MS = 4000;
 export const PROBE_AFTER_MS = 2000;
 export const NO_KERNEL =
-  "The kernel has not answered yet. If a cell is still running, your clicks will be carried out afterwards. You can already play the recorded steps.";
-const RESTARTED = "The kernel was restarted. Run this cell again, or play the recorded steps.";
+  "The kernel has not answered yet. Either your clicks are waiting for a running cell, or the connection to Jupyter is lost. You can still play the recorded steps.";
+const RESTARTED = "The kernel was restarted or disconnected. Run this cell again, or play the recorded steps.";
 const RECORDED = document.body.dataset.recorded ?? "This is a recording. You can play it and look at every step.";
 const NEVER_RAN =
   "This lab has no kernel yet. To change something, run this cell. You can already play the recorded steps.";
