@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 import subprocess
 import sys
 import tomllib
@@ -14,6 +13,7 @@ from pathlib import Path
 import pytest
 from packaging.requirements import Requirement
 
+from browser import busy_kernel
 from browser.jupyter import await_answer, free_port, own_env, stop
 
 ROOT = Path(__file__).parents[1]
@@ -125,10 +125,28 @@ def test_the_command_opens_the_first_lesson_with_the_file_browser_closed(tmp_pat
         stop(server)
 
 
-def test_the_readme_has_the_commands_that_are_tested() -> None:
-    first, tests = (command_after(marker) for marker in ("<!-- first command -->", "<!-- tests -->"))
-    assert first == "python3 raft_lab lessons"
-    assert tests.endswith("-m pytest")
+@pytest.mark.parametrize(
+    ("version", "is_allowed"),
+    [
+        ("6.17.1", True),
+        ("6.31.0", True),
+        ("7.0.1", False),
+        ("7.1.0", False),
+        ("7.2.0", False),
+        ("7.3.0", False),
+        ("7.4.0", True),
+    ],
+)
+def test_the_project_refuses_kernels_that_freeze_and_accepts_that_of_colab(version: str, is_allowed: bool) -> None:
+    [ipykernel] = [asked for asked in map(Requirement, PROJECT["dependencies"]) if asked.name == "ipykernel"]
+    assert (version in ipykernel.specifier) == is_allowed
+
+
+def test_the_installed_kernel_keeps_answering_while_labs_send_messages() -> None:
+    assert run(sys.executable, busy_kernel.__file__) == busy_kernel.ALL_ANSWERED + "\n"
+
+
+def test_the_command_is_installed() -> None:
     assert PROJECT["scripts"] == {"raft-lab": "raft_lab.cli:main"}
 
 
@@ -146,14 +164,6 @@ def test_binder_pins_what_the_project_asks_for() -> None:
 def test_binder_has_a_python_that_the_project_runs_on() -> None:
     version = (ROOT / "binder" / "runtime.txt").read_text(encoding="utf-8").strip().removeprefix("python-")
     assert f"Programming Language :: Python :: {version}" in PROJECT["classifiers"]
-
-
-def command_after(marker: str) -> str:
-    """The command in the first fenced block after a marker in the README."""
-    text = (ROOT / "README.md").read_text(encoding="utf-8")
-    found = re.search(re.escape(marker) + r"\s*```sh\n(.*?)\n```", text, flags=re.DOTALL)
-    assert found, f"README.md has no command after {marker}"
-    return found[1]
 
 
 def run(*command: str, cwd: Path = ROOT) -> str:

@@ -12,8 +12,8 @@ ROOT = Path(__file__).parents[1]
 LESSONS = sorted(str(path.relative_to(ROOT)) for path in (ROOT / "lessons").glob("*.ipynb"))
 SCRIPTS = "raft_lab/view/static"
 TOOLS = {
-    "lint": ["ruff", "check", "raft_lab", "tests", "lessons"],
-    "format": ["ruff", "format", "--check", "raft_lab", "tests", "lessons"],
+    "lint": ["ruff", "check", "raft_lab", "tests", "lessons", "binder"],
+    "format": ["ruff", "format", "--check", "raft_lab", "tests", "lessons", "binder"],
     "types": ["mypy"],
     "format of the browser's scripts": ["deno", "fmt", "--check", "--config", f"{SCRIPTS}/deno.json"],
     "lint of the browser's scripts": ["deno", "lint", "--config", f"{SCRIPTS}/deno.json"],

@@ -18,5 +18,6 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: "3.13"
+      - uses: mamba-org/setup-micromamba@v2 # for Binder's Python and kubectl
       - run: sudo apt-get update
       - run: sudo -E env "PATH=$PATH" bash .ci/run all

@@ -49,7 +49,7 @@ class Jupyter:
 
 
 @contextlib.contextmanager
-def running_jupyter(home: Path) -> Iterator[Jupyter]:
+def running_jupyter(home: Path, python: Path = Path(sys.executable), *options: str) -> Iterator[Jupyter]:
     """Start a JupyterLab that keeps everything inside `home`, with a copy of the lessons, and stop it at the end."""
     root = home / "work"
     root.mkdir(parents=True)
@@ -59,18 +59,28 @@ def running_jupyter(home: Path) -> Iterator[Jupyter]:
         file = home / "settings" / f"{plugin}.jupyterlab-settings"
         file.parent.mkdir(parents=True)
         file.write_text(json.dumps(settings), encoding="utf-8")
+    with serving(python, root, own_env(home), home / "jupyterlab.log", *options) as jupyter:
+        yield jupyter
+
+
+@contextlib.contextmanager
+def serving(
+    python: Path, root: Path, env: dict[str, str], log: Path, *options: str, prefix: str = ""
+) -> Iterator[Jupyter]:
+    """Start the JupyterLab of this Python in the folder `root`, with a prefix such as "/user/abc" in its address."""
     port = free_port()
     command = [
-        *(sys.executable, "-m", "jupyterlab", "--no-browser", "--allow-root", "--ip=127.0.0.1", f"--port={port}"),
+        *(str(python), "-m", "jupyterlab", "--no-browser", "--allow-root", "--ip=127.0.0.1", f"--port={port}"),
         *("--ServerApp.port_retries=0", "--IdentityProvider.token=", "--ServerApp.disable_check_xsrf=True"),
-        *(f"--ServerApp.root_dir={root}", "--expose-app-in-browser", "--LabApp.news_url=None"),
-        "--JupyterNotebookApp.expose_app_in_browser=True",
-        "--LabApp.check_for_updates_class=jupyterlab.NeverCheckForUpdate",
+        *(f"--ServerApp.root_dir={root}", f"--ServerApp.base_url={prefix}/"),
+        *("--expose-app-in-browser", "--JupyterNotebookApp.expose_app_in_browser=True"),
+        *("--LabApp.news_url=None", "--LabApp.check_for_updates_class=jupyterlab.NeverCheckForUpdate"),
+        *options,
     ]
-    with (home / "jupyterlab.log").open("wb") as log:
-        server = subprocess.Popen(command, env=own_env(home), stdout=log, stderr=log, start_new_session=True)
+    with log.open("wb") as said:
+        server = subprocess.Popen(command, env=env, stdout=said, stderr=said, start_new_session=True)
         try:
-            yield await_answer(f"http://127.0.0.1:{port}", root, server, home / "jupyterlab.log")
+            yield await_answer(f"http://127.0.0.1:{port}{prefix}", root, server, log)
         finally:
             stop(server)
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import email
 import gzip
 import re
 import shutil
@@ -14,6 +15,7 @@ from pathlib import Path
 
 import pytest
 from axe_playwright_python.sync_playwright import Axe
+from packaging.requirements import Requirement
 from playwright.sync_api import expect
 
 from browser_tab.lessons import count_pythons, run_lesson, served
@@ -176,8 +178,9 @@ def test_the_wheel_needs_only_what_the_first_cell_needs(tmp_path):
         [metadata] = [wheel.read(name).decode() for name in names if name.endswith("/METADATA")]
     assert "raft_lab/raft/rules.toml" in names
     assert not any("__pycache__" in name for name in names)
-    needs = {line.split()[1].partition(">")[0] for line in metadata.splitlines() if line.startswith("Requires-Dist")}
-    assert needs == {"anywidget", "ipywidgets", "jupyterlab", "rpds-py"}
+    needs = [Requirement(line) for line in email.message_from_string(metadata).get_all("Requires-Dist")]
+    in_a_tab = {need.name for need in needs if not need.marker or need.marker.evaluate({"sys_platform": "emscripten"})}
+    assert in_a_tab == {"anywidget", "ipywidgets", "rpds-py"}
 
 
 def test_what_cannot_be_published_is_said_at_once(tmp_path):

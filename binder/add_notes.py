@@ -1,0 +1,46 @@
+"""Tell students in each lesson that Binder will not keep their work.
+
+`postBuild` runs this on the image's copies of the lessons, so that students who work elsewhere never see these notes.
+"""
+
+import sys
+from pathlib import Path
+
+import nbformat
+from nbformat import NotebookNode
+
+AT_THE_START = (
+    "**Binder does not keep your work.** It deletes your files after about ten minutes without activity. "
+    "Press **Download** in the toolbar before each break; it works even if the connection is lost. "
+    "To continue later, drag that file into the list of files."
+)
+AT_A_BREAK = "**If you stop here,** press **Download** in the toolbar. Binder does not keep your work."
+AT_THE_END = (
+    "**Before you leave,** press **Download** in the toolbar. Binder does not keep your work. "
+    "Then choose **Kernel → Shut Down Kernel**: each lesson's kernel keeps its memory, and Binder has little of it."
+)
+
+
+def note(text: str, id: str) -> NotebookNode:
+    """Return a cell that stands out from the lesson's own text."""
+    return nbformat.v4.new_markdown_cell(f"> ⚠ {text}", id=f"binder-{id}")
+
+
+def add_notes(lesson: Path) -> None:
+    """Put a note at the start of a lesson, after each cell that ends a sitting, and near the end."""
+    notebook = nbformat.read(lesson, as_version=4)
+    cells = [note(AT_THE_START, "start")]
+    for cell in notebook.cells:
+        if cell.id.startswith("binder-"):  # from an earlier run
+            continue
+        cells.append(cell)
+        if cell.id.endswith("-break"):
+            cells.append(note(AT_A_BREAK, f"{cell.id}-note"))
+    cells.insert(-1, note(AT_THE_END, "end"))  # students leave through a link in the last cell
+    notebook.cells = cells
+    nbformat.write(notebook, lesson)
+
+
+if __name__ == "__main__":
+    for name in sys.argv[1:]:
+        add_notes(Path(name))

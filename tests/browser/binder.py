@@ -1,0 +1,143 @@
+"""Build Binder's environment without Docker, and start its JupyterLab.
+
+Binder builds images with repo2docker. It creates a conda environment from a lock file, copies the repository into the
+home folder, installs `binder/requirements.txt` with pip, and runs `binder/postBuild`. We take the same steps, with
+these differences:
+
+- The lock's Python packages come from PyPI, in the locked versions. That is faster, and needs no conda.
+- If the machine has no micromamba, mamba or conda, we use this Python with its own lock, and kubectl is an empty file.
+- `binder/apt.txt` is not installed. The machine's own etcdctl takes its place.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import importlib.metadata
+import os
+import shutil
+import subprocess
+import sys
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from browser.jupyter import Jupyter, serving
+
+ROOT = Path(__file__).parents[2]
+MAMBA = shutil.which("micromamba") or shutil.which("mamba") or shutil.which("conda")
+KNOWN_FILES = {"add_notes.py", "apt.txt", "postBuild", "requirements.txt", "runtime.txt"}
+"""The files of binder/ that we account for. Others, such as environment.yml, would change what repo2docker does."""
+
+_REPOSITORY = ("binder", "lessons", "raft_lab", "LICENSE", "README.md", "pyproject.toml")
+_ON_PYPI = {
+    "brotli-python": "brotli",
+    "jupyterhub-base": "jupyterhub",
+    "nbconvert-core": "nbconvert",
+    "python-fastjsonschema": "fastjsonschema",
+}
+_EMPTY_MAMBA = """#!/bin/sh
+while [ "$1" != --prefix ]; do shift; done
+mkdir -p "$2/bin" && touch "$2/bin/kubectl"
+"""
+
+
+class NoDownloads(Exception):
+    """The packages of repo2docker's lock cannot be fetched. This says nothing about our own files."""
+
+
+@dataclass(frozen=True)
+class Image:
+    """The folders that Binder's image would have."""
+
+    folder: Path
+
+    @property
+    def home(self) -> Path:
+        """The user's home, which is also the copy of the repository."""
+        return self.folder / "home"
+
+    @property
+    def prefix(self) -> Path:
+        """The environment of both JupyterLab and the kernels."""
+        return self.folder / "notebook"
+
+    @property
+    def python(self) -> Path:
+        """The environment's Python."""
+        return self.prefix / "bin" / "python"
+
+    @property
+    def variables(self) -> dict[str, str]:
+        """The environment variables that repo2docker sets, and this machine's settings for downloads."""
+        foreign = ("JUPYTER", "IPYTHON", "PYTHON", "VIRTUAL_ENV", "XDG_", "KUBECONFIG")
+        return {name: value for name, value in os.environ.items() if not name.startswith(foreign)} | {
+            "PATH": f"{self.prefix / 'bin'}{os.pathsep}{os.environ['PATH']}",
+            "NB_PYTHON_PREFIX": str(self.prefix),
+            "MAMBA_EXE": MAMBA or str(self.folder / "mamba"),
+        }
+
+    def run(self, *command: str | Path) -> str:
+        """Run a command in the home folder, and return what it prints. Raise a `RuntimeError` if it fails."""
+        done = subprocess.run(command, cwd=self.home, env=self.variables, capture_output=True, text=True, check=False)
+        if done.returncode != 0:
+            raise RuntimeError(f"{Path(command[0]).name} failed:\n{done.stdout[-2000:]}{done.stderr[-2000:]}")
+        return done.stdout
+
+    @contextlib.contextmanager
+    def launch(self) -> Iterator[Jupyter]:
+        """Start JupyterLab behind a prefix, as Binder does."""
+        variables = self.variables | {"HOME": str(self.home)}
+        log = self.folder / "jupyterlab.log"
+        read_only = "--LabApp.extension_manager=readonly"  # otherwise, it asks PyPI for a list of extensions
+        with serving(self.python, self.home, variables, log, read_only, prefix="/user/abc") as jupyter:
+            yield jupyter
+
+
+def build(folder: Path) -> Image:
+    """Build the image in an empty folder. Raise `NoDownloads` if not even repo2docker's own part can be installed."""
+    image = Image(folder)
+    _copy_repository(image.home)
+    try:
+        _install_base(image)
+    except RuntimeError as error:
+        raise NoDownloads(str(error)) from error
+    image.run(image.prefix / "bin" / "pip", "install", "--no-compile", "-r", "binder/requirements.txt")
+    image.run(image.home / "binder" / "postBuild")
+    return image
+
+
+def _copy_repository(home: Path) -> None:
+    home.mkdir()
+    for name in _REPOSITORY:
+        if (ROOT / name).is_dir():
+            shutil.copytree(ROOT / name, home / name, ignore=shutil.ignore_patterns("__pycache__", ".*"))
+        else:
+            shutil.copy(ROOT / name, home / name)
+
+
+def _install_base(image: Image) -> None:
+    """Create the environment that repo2docker starts from."""
+    if MAMBA:
+        version = (ROOT / "binder" / "runtime.txt").read_text(encoding="utf-8").strip().removeprefix("python-")
+        channel = ("--override-channels", "--channel", "conda-forge")
+        image.run(MAMBA, "create", "--yes", "--quiet", "--prefix", image.prefix, *channel, f"python={version}")
+    else:
+        version = f"{sys.version_info.major}.{sys.version_info.minor}"
+        image.run(sys.executable, "-m", "venv", "--without-pip", image.prefix)
+        stand_in = Path(image.variables["MAMBA_EXE"])
+        stand_in.write_text(_EMPTY_MAMBA, encoding="utf-8")
+        stand_in.chmod(0o755)
+    locked = locked_packages(version)
+    image.run(sys.executable, "-m", "uv", "pip", "install", "--no-deps", "--python", image.python, *locked)
+
+
+def locked_packages(python_version: str) -> list[str]:
+    """Return the Python packages that repo2docker locks for a version of Python, such as "ipykernel==7.0.1"."""
+    lock = f"repo2docker/buildpacks/conda/environment.py-{python_version}-linux-64.lock"
+    text = importlib.metadata.distribution("jupyter-repo2docker").locate_file(lock).read_text(encoding="utf-8")
+    pins = []
+    for address in text.partition("@EXPLICIT")[2].split():
+        name, version, build = address.rpartition("/")[2].rsplit("-", 2)
+        if build.startswith("py") and name != "cpython":  # libraries in C and empty packages have other builds
+            pins.append(f"{_ON_PYPI.get(name, name)}=={version}")
+    return pins
