@@ -94,6 +94,8 @@ class Log:
     def entry(self, index: int) -> Entry:
         """Return the entry at `index`. If the log does not have it, raise an `IndexError`."""
         count = self._upto(index)
+        if index == 0:
+            raise IndexError("there is no entry 0; the first entry of a log has index 1")
         if self._entries is None or not count:
             raise IndexError(f"entry {index} is inside the snapshot; the log starts at {self.first_index}")
         return self._entries.shared[count - 1]

@@ -18,13 +18,13 @@ def test_a_leader_that_commits_backwards_is_told_the_rule():
     found = verdict("commit-rule", WRONG["commit-rule"]["may go back (26)"])
     assert found.layer == "small situations"
     assert "commitIndex should now be 2; with your code, it is 1." in str(found.difference)
+    assert "N > commitIndex" in found.difference.rule
 
 
-def test_an_answer_that_asks_for_a_missing_entry_is_told_its_own_line_and_the_rule():
-    found = verdict("commit-rule", "committed = n > self.commit_index and self.log.term(n + 9) == self.current_term")
-    assert "(line 10 of advance_commit_index" in found.difference.found
+def test_an_answer_that_asks_for_a_missing_entry_is_told_its_own_line():
+    found = verdict("commit-rule", "committed = self.log.entry(n).term == self.current_term and n > self.commit_index")
+    assert "there is no entry 0; the first entry of a log has index 1 (line 10 of advance_commit_index" in str(found)
     assert "_upto" not in str(found)
-    assert "it only commits if N > commitIndex" in found.difference.rule
 
 
 def test_a_configuration_that_is_never_left_comes_with_the_reason():
