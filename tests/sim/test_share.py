@@ -42,7 +42,7 @@ def test_a_share_string_can_be_read_by_people():
     cluster.step(12)
     cluster.propose("set x 1", "S2")
     start, end = cluster.share().split(";end=")
-    assert start == "raft-lab:1;3;seed=4;timeout:S2;deliver:S2>S1;step:12;propose:S2:set+x+1"
+    assert start == "raft-lab:2;3;seed=4;timeout:S2;deliver:S2>S1;step:12;propose:S2:set+x+1"
     assert len(end) == 6
 
 
@@ -108,8 +108,15 @@ def test_a_damaged_share_string_says_in_one_line_what_is_wrong(text, why):
     assert "\n" not in str(caught.value)
 
 
-def test_every_shortened_share_string_is_read_or_refused_and_never_fails_otherwise():
-    text = busy().share().split(";end=")[0]
+def test_every_cut_of_a_share_line_is_refused():
+    text = busy().share()
+    for length in range(len(text)):
+        with pytest.raises(TraceError, match=r"cut short|does not begin with"):
+            Cluster.from_share(text[:length])
+
+
+def test_every_shortened_line_of_version_1_is_read_or_refused_and_never_fails_otherwise():
+    text = busy().share().split(";end=")[0].replace("raft-lab:2", "raft-lab:1")
     read = 0
     for length in range(len(text)):
         try:

@@ -396,7 +396,8 @@ def test_the_line_to_share_leads_here_again(lab: LabPage) -> None:
     show(lab, cluster)
     lab.page.get_by_text("Share", exact=True).click()
     line = lab.text(".rl-share-text:not(:empty)")
-    assert cluster.share().startswith(line)
+    assert line.partition(";end=")[0] == cluster.share().partition(";end=")[0]
+    assert Cluster.from_share(line).differs == ""
     assert Cluster.from_share(line).world == cluster.world
 
 

@@ -1,6 +1,6 @@
 """Share lines: a run as one line of text that people can paste. It has the cluster's settings and the actions.
 
-    raft-lab:1;5;seed=7;step:23;crash:S1;step:40;propose:S3:set+x+1;deliver:S3>S2;end=5f1c9a
+    raft-lab:2;5;seed=7;step:23;crash:S1;step:40;propose:S3:set+x+1;deliver:S3>S2;end=5f1c9a
 
 `;` separates the parts, and `:` the fields of a part. Spaces are written as `+`, and characters with a meaning as in
 web addresses (`%3B`). A message is named by its two ends, and also by its number in the run (`S1>S2#12`) if several
@@ -50,7 +50,7 @@ def write(now: Step, with_clients: bool = False) -> str:
     """Return the steps up to this one, and how the cluster was created; see `Step.moves`."""
     if now.action is not None and now.action.verb == "record":
         raise TraceError("this run was read from logs; share those logs instead")
-    text = _within_limits([f"raft-lab:{1 + with_clients}", *_start(now.path()[0]), *_acts(now, with_clients)])
+    text = _within_limits([f"raft-lab:{VERSION}", *_start(now.path()[0]), *_acts(now, with_clients)])
     return text + _hash(text) if with_clients else text
 
 
@@ -79,9 +79,14 @@ def part(step: Step) -> str | None:
     if step.parent is not None:
         return None if isinstance(step.action, Instruct) else action_text(step)
     try:
-        return ";".join(["raft-lab:1", *_start(step)])
+        return ";".join([f"raft-lab:{VERSION}", *_start(step)])
     except TraceError:
         return ""
+
+
+def ending(step: Step) -> str:
+    """Return the last part of a line that ends at this step. The lab appends it to what `part` returned."""
+    return f"end={_short_end(step)}"
 
 
 def read(text: str, servers: Sequence[type[Server]]) -> tuple[dict[str, Any], list[Part], str]:

@@ -125,6 +125,7 @@ def encode_step(step: Step) -> Json:
         "section": sentence.section,
         "code": code,
         "share": share.part(step),
+        "shareEnd": share.ending(step),
         "marks": marks(step),
         **told(step),
         **state,

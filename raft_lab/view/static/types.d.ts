@@ -53,6 +53,7 @@ interface Step {
   ask?: { kind: "propose" | "read"; what: string; id?: string }; // what a client asked for at this step
   answers?: { kind: "accepted" | "rejected" | "applied" | "read"; index?: number; term?: number; what?: string; id?: string }[];
   share?: string; // its part of the line of text that describes the run
+  shareEnd?: string; // the last part of that line, if it ends at this step
   timed?: boolean;
   chosen?: string; // what the user chose to do at this step; "" if it happened because it was due
 }

@@ -33,7 +33,8 @@ function download(blob, name) {
 function shareLine({ tape, cursor }) {
   const shares = tape.path(cursor).map((id) => tape.step(id).share);
   const parts = shares.filter((share) => share !== null).map((share) => share ?? ""); // null: what clients are asked for
-  return parts[0] ? counted(parts, "", (count) => `step:${count}`).join(";") : "";
+  if (!parts[0]) return "";
+  return [...counted(parts, "", (count) => `step:${count}`), tape.step(cursor).shareEnd].join(";");
 }
 
 /** Replace consecutive repetitions of a text by one text with their number. @param {string[]} texts @param {string} same @param {(count: number) => string} told */
