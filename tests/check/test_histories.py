@@ -391,3 +391,9 @@ def test_slips_in_a_history_that_was_written_by_hand_are_explained():
     never_returned = History((Operation("alice", "write", "x", 1), Operation("bob", "read", "x", result=2)))
     with pytest.warns(UserWarning, match="No operation in this history has returned"):
         check_linearizable(never_returned)
+
+
+def test_a_verdict_is_true_only_if_the_history_is_linearizable():
+    write = Operation("alice", "write", "x", 1, called=0, returned=1)
+    assert check_linearizable(History((write, Operation("bob", "read", "x", None, 2, 3, result=1))))
+    assert not check_linearizable(History((write, Operation("bob", "read", "x", None, 2, 3, result=2))))

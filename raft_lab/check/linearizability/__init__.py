@@ -60,6 +60,10 @@ class Linearizability(Value):
     steps: int
     budget: int
 
+    def __bool__(self) -> bool:
+        """Return whether the history is known to be linearizable, so that `assert check_linearizable(…)` can fail."""
+        return self.linearizable is True
+
     def __str__(self) -> str:
         count = f"{_count(len(self.history.operations), 'operation')}, {_count(self.steps, 'step')} of the search"
         if self.linearizable:

@@ -20,7 +20,7 @@ _MEANINGS, _SIGNS = _LEGEND["meanings"], _LEGEND["signs"]
 
 def mimebundle(history: History, verdict: Linearizability | None = None) -> dict[str, Any]:
     """Return what a notebook shows for a history, or for the verdict on it."""
-    return {"text/plain": str(verdict or history), "text/html": html(history, verdict)}
+    return {"text/plain": str(history if verdict is None else verdict), "text/html": html(history, verdict)}
 
 
 def page(history: History, verdict: Linearizability | None = None) -> str:
@@ -61,14 +61,15 @@ def _names(layout: Layout) -> str:
 
 def svg(layout: Layout, history: History, verdict: Linearizability | None = None) -> str:
     """Draw the lanes without their names. The colours follow the text around the picture."""
-    impossible = verdict.impossible if verdict else None
+    impossible = verdict.impossible if verdict is not None else None
+    label = escaped(str(history if verdict is None else verdict))
     left, width = layout.left, layout.width - layout.left
     hatch = _hatch(layout)
     bars = (_draw_bar(bar, impossible, hatch) for bar in layout.bars)
     drawn = chain(_draw_lanes(layout), _draw_marks(layout), bars, _draw_order(layout), _draw_ticks(layout))
     return (
         f'<svg viewBox="{left:.0f} 0 {width:.0f} {layout.height:.0f}" width="{width:.0f}" '
-        f'height="{layout.height:.0f}" role="img" aria-label="{escaped(str(verdict or history))}">'
+        f'height="{layout.height:.0f}" role="img" aria-label="{label}">'
         f'<defs><pattern id="{hatch}" width="7" height="7" patternUnits="userSpaceOnUse" '
         f'patternTransform="rotate(45)"><path d="M0 0V7" class="rh-hatch"/></pattern></defs>{"".join(drawn)}</svg>'
     )
