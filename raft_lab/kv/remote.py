@@ -22,7 +22,7 @@ from raft_lab.sim.errors import ActionRefused
 try:
     import grpc
 except ImportError:
-    raise MissingLibrary("to reach a real etcd takes grpcio") from None
+    raise MissingLibrary("connecting to a real etcd requires grpcio") from None
 
 REFUSED = ("failed to connect", "rpc not supported for learner", "etcdserver: no leader")
 """The messages of members that have certainly not carried out a request. The first is gRPC's, if no server listens.

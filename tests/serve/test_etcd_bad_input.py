@@ -268,6 +268,7 @@ def test_where_a_library_is_missing_one_sentence_says_so(library):
     done = subprocess.run(
         [sys.executable, "-c", MISSING.format(library=library)], capture_output=True, text=True, timeout=LONG
     )
-    assert '-m pip install "raft_lab[serve]"' in done.stdout
+    assert "pip install" in done.stdout
+    assert '"grpcio>=' in done.stdout
     assert len(done.stdout.splitlines()) == 1
     assert done.stderr == ""

@@ -19,6 +19,7 @@ from raft_lab.kube.api.requests import Answer, Delete, Request
 from raft_lab.kv import KV, KVServer
 from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.serve.kubernetes_api.apiserver import Kubernetes
+from raft_lab.terminal import shell_command
 
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
 MAPS = "/api/v1/namespaces/default/configmaps"
@@ -521,7 +522,7 @@ def test_it_listens_at_any_loopback_address(host: str, recwarn: pytest.WarningsR
 
 def test_a_file_for_kubectl_where_one_wants_it(tmp_path: Path) -> None:
     with serve.kubernetes(Cluster(1, server=KVServer), kubeconfig=tmp_path / "config") as k8s:
-        command = f'kubectl --kubeconfig "{tmp_path / "config"}" get leases -w'
+        command = shell_command("kubectl", "--kubeconfig", tmp_path / "config", "get", "leases", "-w")
         assert k8s.kubeconfig == tmp_path / "config"
         assert str(k8s) == f"The Kubernetes API is at {k8s.url}. In a terminal, run:\n{command}"
 

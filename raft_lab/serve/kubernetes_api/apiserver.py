@@ -3,7 +3,7 @@
     with Kubernetes(cluster) as k8s:
         print(k8s)                           # kubectl --kubeconfig "..." get leases -w
 
-Needs aiohttp and protobuf: `pip install "raft_lab[serve]"`.
+Needs the extra `serve`. Without it, a `MissingLibrary` says what to install.
 """
 
 import asyncio
@@ -21,14 +21,15 @@ from raft_lab.kube.api.compaction import SECONDS, compact
 from raft_lab.kv.client import KV
 from raft_lab.kv.protocol.errors import MissingLibrary
 from raft_lab.serve.addresses import HERE, is_loopback, listen, names_of, reached_at, written
-from raft_lab.serve.http_log import LOG
 from raft_lab.serve.kubernetes_api.storage import EtcdStorage, Storage
 from raft_lab.serve.live import Live, living
 from raft_lab.sim.saved.files import write_whole
+from raft_lab.terminal import shell_command
 
 try:
     from aiohttp import web
 
+    from raft_lab.serve.http_log import LOG
     from raft_lab.serve.kubernetes_api.parsing import LARGEST
     from raft_lab.serve.kubernetes_api.rest import Rest
     from raft_lab.serve.kubernetes_api.watches import now_us
@@ -134,7 +135,7 @@ class Kubernetes:
     def __repr__(self) -> str:
         if not self.url:
             return "<Kubernetes API, not serving>"
-        command = f'kubectl --kubeconfig "{self.kubeconfig}" get leases -w'  # for every shell, also those of Windows
+        command = shell_command("kubectl", "--kubeconfig", self.kubeconfig, "get", "leases", "-w")
         return f"The Kubernetes API is at {self.url}. In a terminal, run:\n{command}"
 
 
