@@ -1,4 +1,4 @@
-"""The lessons of commit 97d94f2 still run, and the answers that were right then still earn their points."""
+"""The lessons of earlier commits still run, and the answers that were right then still earn their points."""
 
 from __future__ import annotations
 
@@ -21,8 +21,24 @@ def test_an_old_lesson_runs_and_its_answers_earn_their_points(path: Path, tmp_pa
         if cell.id in ANSWERS:
             cell.source = "\n".join(ANSWERS[cell.id][:-1])  # the last line checks what the next cell checks again
 
-    run(book, tmp_path)
+    run_and_count_points(book, tmp_path)
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("path", sorted(LESSONS.glob("*/*.ipynb")), ids=lambda path: f"{path.parent.name}-{path.stem}")
+def test_a_later_lesson_runs_and_its_solutions_earn_their_points(path: Path, tmp_path: Path) -> None:
+    run_and_count_points(nbformat.read(path, as_version=4), tmp_path)
+
+
+def run_and_count_points(book: nbformat.NotebookNode, folder: Path) -> None:
+    run(book, folder)
 
     graded = [cell for cell in book.cells if "points" in cell.metadata.get("nbgrader", {})]
-    earned = {cell.id: float(cell.outputs[0].data["text/plain"]) for cell in graded}
+    earned = {cell.id: value_of(cell) for cell in graded}
     assert earned == {cell.id: cell.metadata.nbgrader.points for cell in graded}
+
+
+def value_of(cell: nbformat.NotebookNode) -> float:
+    """Return the value of a cell's last line. A check may display other things before it."""
+    (result,) = (output for output in cell.outputs if output.output_type == "execute_result")
+    return float(result.data["text/plain"])

@@ -20,20 +20,54 @@ from raft_lab.serve.journal import Journal
 from raft_lab.sim.actions import ACTIONS
 
 SAVED = Path(__file__).parent / "saved"
-SHARED = json.loads((SAVED / "runs" / "shared.json").read_text(encoding="utf-8"))
 RUNS = sorted(path for path in (SAVED / "runs").glob("*.json") if path.stem != "shared")
+VERSIONS = [SAVED, SAVED.with_name("saved-96031e0"), SAVED.with_name("saved-fb2dd5f")]  # the oldest comes first
 
 
-@pytest.mark.parametrize("path", RUNS, ids=lambda path: path.stem)
-def test_a_run_has_the_same_steps_and_states(path: Path) -> None:
-    cluster = Cluster.load(path, Counting)
-    assert list(facts(cluster)) == path.with_suffix(".txt").read_text(encoding="utf-8").splitlines()
+def saved(version: Path, name: str) -> Path:
+    """Return a file that a version has saved. If an earlier version saved the same, only that one has it."""
+    candidates = (folder / name for folder in reversed(VERSIONS[: VERSIONS.index(version) + 1]))
+    return next(path for path in candidates if path.exists())
 
 
-@pytest.mark.parametrize("name", SHARED)
-def test_a_shared_line_leads_where_the_saved_run_stands(name: str) -> None:
-    cluster = Cluster.from_share(SHARED[name], Counting)
-    assert cluster.world == Cluster.load(SAVED / "runs" / f"{name}.json", Counting).world
+def each_version_with(pattern: str) -> pytest.MarkDecorator:
+    """Repeat a test for each version that has saved something else than those before it."""
+    versions = [version for version in VERSIONS if any(version.glob(pattern))]
+    return pytest.mark.parametrize("version", versions, ids=lambda version: version.name)
+
+
+def all_runs() -> list[tuple[Path, str]]:
+    files = (path for version in VERSIONS for path in sorted(version.glob("runs/*.json")))
+    return [(path.parents[1], path.stem) for path in files if path.stem != "shared"]
+
+
+def all_lines() -> list[tuple[Path, str]]:
+    """Return each different share line once, as its version and its name."""
+    first: dict[str, tuple[Path, str]] = {}
+    for version in VERSIONS:
+        for name, line in lines_of(version).items():
+            first.setdefault(line, (version, name))
+    return list(first.values())
+
+
+def lines_of(version: Path) -> dict[str, str]:
+    return json.loads(saved(version, "runs/shared.json").read_text(encoding="utf-8"))
+
+
+def short(value: Path | str) -> str:
+    return Path(value).name
+
+
+@pytest.mark.parametrize(("version", "name"), all_runs(), ids=short)
+def test_a_run_has_the_same_steps_and_states(version: Path, name: str) -> None:
+    cluster = Cluster.load(saved(version, f"runs/{name}.json"), Counting)
+    assert list(facts(cluster)) == saved(version, f"runs/{name}.txt").read_text(encoding="utf-8").splitlines()
+
+
+@pytest.mark.parametrize(("version", "name"), all_lines(), ids=short)
+def test_a_shared_line_leads_where_the_saved_run_stands(version: Path, name: str) -> None:
+    cluster = Cluster.from_share(lines_of(version)[name], Counting)
+    assert cluster.world == Cluster.load(saved(version, f"runs/{name}.json"), Counting).world
 
 
 def test_a_shared_run_across_regions_takes_the_same_time() -> None:
@@ -52,11 +86,11 @@ def test_the_saved_runs_hold_every_action_of_that_version() -> None:
     assert verbs <= {"swap", *(action.verb for action in ACTIONS)}
 
 
-def test_pods_open_with_everything_that_happened_to_them_and_go_on() -> None:
-    folder = SAVED / "pods"
-    line = (folder / "line.txt").read_text(encoding="utf-8")
-    for pods in (Electors.load(folder / "run.json"), Electors.from_share(line)):
-        events = (folder / "events.txt").read_text(encoding="utf-8").splitlines()
+@each_version_with("pods/*")
+def test_pods_open_with_everything_that_happened_to_them_and_go_on(version: Path) -> None:
+    line = saved(version, "pods/line.txt").read_text(encoding="utf-8")
+    for pods in (Electors.load(saved(version, "pods/run.json")), Electors.from_share(line)):
+        events = saved(version, "pods/events.txt").read_text(encoding="utf-8").splitlines()
         assert (pods.cluster.differs, list(map(str, pods.timeline.events))) == ("", events)
         pods.run(10)
         assert pods.workers == ("b",)
@@ -70,20 +104,22 @@ def test_a_data_folder_has_the_same_logs_and_members(tmp_path: Path) -> None:
     assert journal.peers == {"S1": ("http://127.0.0.1:2380",)}
 
 
+@each_version_with("history/*")
 @pytest.mark.parametrize(("name", "model", "count"), [("cluster", None, 4), ("store", etcd(), 2)])
-def test_a_history_is_still_judged(name: str, model: Model | None, count: int) -> None:
-    history = History.load(SAVED / "history" / f"{name}.json")
+def test_a_history_is_still_judged(version: Path, name: str, model: Model | None, count: int) -> None:
+    history = History.load(saved(version, f"history/{name}.json"))
     assert len(history.operations) == count
     assert check_linearizable(history, model).linearizable
 
 
-def test_grades_are_the_same_and_make_reports(tmp_path: Path) -> None:
-    results = Results(tuple(Result.load(SAVED / "grades" / "results" / f"{name}.json") for name in ("alice", "bob")))
-    assert results.csv() == (SAVED / "grades" / "grades.csv").read_text(encoding="utf-8")
+@each_version_with("grades/*")
+def test_grades_are_the_same_and_make_reports(version: Path, tmp_path: Path) -> None:
+    results = Results(tuple(Result.load(saved(version, f"grades/results/{name}.json")) for name in ("alice", "bob")))
+    assert results.csv() == saved(version, "grades/grades.csv").read_text(encoding="utf-8")
     for result in results.results:
-        text = (SAVED / "grades" / "results" / f"{result.student}.json").read_text(encoding="utf-8")
-        for mark, saved in zip(result.marks, json.loads(text)["marks"], strict=True):
-            assert json.loads(json.dumps(dataclasses.asdict(mark))).items() >= saved.items()
+        text = saved(version, f"grades/results/{result.student}.json").read_text(encoding="utf-8")
+        for mark, written in zip(result.marks, json.loads(text)["marks"], strict=True):
+            assert json.loads(json.dumps(dataclasses.asdict(mark))).items() >= written.items()
     assert "alice.html" in write_reports(results, tmp_path).read_text(encoding="utf-8")
 
 
