@@ -15,6 +15,7 @@ from packaging.requirements import Requirement
 
 from browser import busy_kernel
 from browser.jupyter import await_answer, free_port, own_env, stop
+from raft_lab.course.site.wheel import build_wheel
 
 ROOT = Path(__file__).parents[1]
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
@@ -50,6 +51,12 @@ def test_the_wheel_holds_everything_that_is_not_python(wheel: Path) -> None:
     assert browser <= inside
     assert {f"raft_lab/_lessons/{name}" for name in lessons} <= inside
     assert "raft_lab/py.typed" in inside
+
+
+def test_no_wheel_contains_the_exam_questions(wheel: Path, tmp_path: Path) -> None:
+    assert (ROOT / "raft_lab" / "course" / "exam-questions.md").is_file()
+    for built in (wheel, build_wheel(tmp_path / "for the site")):
+        assert not [name for name in zipfile.ZipFile(built).namelist() if "exam-questions" in name]
 
 
 def test_a_fresh_installation_runs_a_cluster_without_any_other_package(fresh_venv: Path, tmp_path: Path) -> None:

@@ -51,7 +51,7 @@ def test_a_lesson_fits_into_sittings_and_has_notes_for_the_lecture(path: Path) -
 
 
 def test_the_run_of_each_exam_question_proves_its_answer() -> None:
-    exam = (ROOT / "instructors" / "exam-questions.md").read_text(encoding="utf-8")
+    exam = (ROOT / "raft_lab" / "course" / "exam-questions.md").read_text(encoding="utf-8")
     runs = re.findall(r"(?s)```python\n(.*?)```", exam)
     assert len(runs) == exam.count("\n## ") == len(LESSONS)
     for code in runs:
@@ -61,7 +61,7 @@ def test_the_run_of_each_exam_question_proves_its_answer() -> None:
 
 def test_no_file_that_is_copied_to_students_has_an_answer_to_an_exam_question() -> None:
     """The students' copies, the site and the wheel are all made from these two folders."""
-    exam = (ROOT / "instructors" / "exam-questions.md").read_text(encoding="utf-8")
+    exam = (ROOT / "raft_lab" / "course" / "exam-questions.md").read_text(encoding="utf-8")
     answers = [answer[:60].encode() for answer in re.findall(r"</summary>\s+(.+)", exam)]
     assert len(answers) == len(LESSONS)
     for path in [*(ROOT / "lessons").rglob("*"), *(ROOT / "raft_lab").rglob("*")]:

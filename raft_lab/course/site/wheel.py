@@ -9,7 +9,7 @@ from pathlib import Path
 import raft_lab
 from raft_lab.browser import LOADED_LATER
 
-_LEFT_OUT = {"__pycache__", "_lessons"}
+_LEFT_OUT = {"__pycache__", "_lessons", "exam-questions.md"}
 
 
 def build_wheel(folder: Path) -> Path:
