@@ -56,6 +56,11 @@ class KV:
             cluster.world.server(member)
         self.connection = ClusterConnection(cluster, name, member)
 
+    @property
+    def line(self) -> Any:
+        """An older name of `connection`."""
+        return self.connection
+
     @warns_on_instances
     @classmethod
     def connect(

@@ -27,13 +27,11 @@ INTERNAL = (
 )
 """Beginnings of sentences about names that may go: no page has ever told users of them."""
 
-STILL_TO_RESTORE = ("raft_lab.kv.KV.line ", "raft_lab.course.grading.grade ", "raft_lab.course.site.CannotPublish ")
-
 
 @pytest.mark.parametrize("listing", LISTS, ids=lambda path: path.stem)
 def test_no_public_name_or_argument_has_gone(listing: Path) -> None:
     sentences = lost(listing.read_text(encoding="utf-8"))
-    assert [sentence for sentence in sentences if not sentence.startswith(INTERNAL + STILL_TO_RESTORE)] == []
+    assert [sentence for sentence in sentences if not sentence.startswith(INTERNAL)] == []
 
 
 @pytest.mark.parametrize(

@@ -18,20 +18,24 @@ from raft_lab.course.grading.marking import grade_answer, key_of, unreadable
 from raft_lab.course.grading.names import file_name
 from raft_lab.course.grading.register import GRADED, POINTS
 from raft_lab.course.grading.results import Mark, Result, Results
-from raft_lab.course.grading.submission import Submission, submissions
+from raft_lab.course.grading.submission import Submission, one, submissions
+from raft_lab.course.sandbox import SILENCE_S
 from raft_lab.raft import RaftLabError
 
 AHEAD = 64  # the number of tasks that are handed to an executor in advance
 
 
 def grade(
-    handed_in: str | PathLike[str] | list[Submission],
+    handed_in: str | PathLike[str] | list[Submission] | None = None,
     *,
     exercises: Collection[str] | None = None,
     seed: int = 0,
     executor: Executor | None = None,
     keep: str | PathLike[str] | None = None,
     progress: bool = True,
+    student: str | None = None,
+    silence_s: float = SILENCE_S,
+    folder: str | PathLike[str] | None = None,
 ) -> Results:
     """Grade all submissions, and return the results in the order of the students' names.
 
@@ -46,6 +50,9 @@ def grade(
         executor: runs the grading, or None for this process. Dask has one: `distributed.Client(…).get_executor()`.
         keep: a folder for the students' results. Results in it that are still valid are not graded again.
         progress: whether to show a progress bar.
+        student: if all files in the folder belong to one student, the name of that student.
+        silence_s: how many seconds to wait for a reply from an answer that may never end.
+        folder: an older name of `handed_in`.
 
     Raises:
         RaftLabError: there is nothing to grade, there is no exercise of that name, or this machine has a fault, such
@@ -54,7 +61,7 @@ def grade(
     from tqdm import tqdm
 
     names = known_names(exercises)
-    everyone = handed_in if isinstance(handed_in, list) else submissions(handed_in)
+    everyone = _submissions(folder if handed_in is None else handed_in, student)
     keys = {submission.student: key_of(submission, names, seed) for submission in everyone}
     files = {}
     if keep is not None:
@@ -66,7 +73,7 @@ def grade(
     seldom = 0.1 if sys.stderr.isatty() else 60.0  # in a log, each update is a line
     with tqdm(total=len(everyone) * len(names), disable=not progress, unit=" tasks", mininterval=seldom) as bar:
         bar.update(len(done) * len(names))
-        for submission, mark in _graded(tasks, seed, executor):
+        for submission, mark in _graded(tasks, seed, silence_s, executor):
             bar.update()
             student, own = submission.student, marks[submission.student]
             own[mark.exercise] = mark
@@ -76,6 +83,14 @@ def grade(
                 if keep is not None:
                     done[student].save(files[student])
     return Results(tuple(replace(done[one.student], remarks=one.remarks) for one in everyone))
+
+
+def _submissions(handed_in: str | PathLike[str] | list[Submission] | None, student: str | None) -> list[Submission]:
+    if handed_in is None:
+        raise TypeError("grade() needs the folder with the submissions")
+    if isinstance(handed_in, list):
+        return handed_in
+    return [one(handed_in, student)] if student else submissions(handed_in)
 
 
 def known_names(exercises: Collection[str] | None) -> tuple[str, ...]:
@@ -96,17 +111,17 @@ def _known(file: Path, key: str) -> Result | None:
 
 
 def _graded(
-    tasks: Iterator[tuple[Submission, str]], seed: int, executor: Executor | None
+    tasks: Iterator[tuple[Submission, str]], seed: int, silence_s: float, executor: Executor | None
 ) -> Iterator[tuple[Submission, Mark]]:
     """Yield each submission with its mark for an exercise as soon as that is available."""
     if executor is None:
-        yield from ((submission, grade_answer(submission, name, seed)) for submission, name in tasks)
+        yield from ((submission, grade_answer(submission, name, seed, silence_s)) for submission, name in tasks)
         return
     running: dict[Future[Mark], Submission] = {}
     try:
         while True:
             for submission, name in itertools.islice(tasks, AHEAD - len(running)):
-                running[executor.submit(grade_answer, submission, name, seed)] = submission
+                running[executor.submit(grade_answer, submission, name, seed, silence_s)] = submission
             if not running:
                 return
             for future in wait(running, return_when=FIRST_COMPLETED).done:

@@ -11,7 +11,7 @@ from types import SimpleNamespace
 from typing import Any
 
 from raft_lab.course.sandbox import protocol
-from raft_lab.course.sandbox.asking import NO_ANSWER, Asker, Ended
+from raft_lab.course.sandbox.asking import NO_ANSWER, SAMPLED as SAMPLED, Asker, Ended, Here as Here
 from raft_lab.course.sandbox.fork_server import JUDGES, PROCESSOR_S, give_back, take
 
 SILENCE_S = 60.0  # how long to wait for a reply; this is a safety net, since instructions are counted first

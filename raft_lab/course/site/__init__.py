@@ -33,10 +33,14 @@ _KERNEL = {"display_name": "Python (Pyodide)", "language": "python", "name": "py
 """JupyterLite's name for its kernel. With another one, a cell that runs early asks people to choose a kernel."""
 
 
+class CannotPublish(RaftLabError):
+    """The site cannot be made. The message says why."""
+
+
 def publish(
     lessons: Path, out: Path, wanted: Collection[str] = (), pyodide: Path | None = None, repository: str = ""
 ) -> list[Path]:
-    """Write the site into a new or empty folder, and return the notebooks in it, or raise a `RaftLabError`.
+    """Write the site into a new or empty folder, and return the notebooks in it, or raise `CannotPublish`.
 
     Args:
         lessons: the folder with the lessons, or with the students' copies that `raft-lab assign` makes.
@@ -46,17 +50,17 @@ def publish(
         repository: OWNER/REPO on GitHub, for links to Binder and the README, and for the picture in link previews.
     """
     if sys.version_info < (3, 12):
-        raise RaftLabError("raft-lab site needs Python 3.12 or later, because JupyterLite's packages do")
+        raise CannotPublish("raft-lab site needs Python 3.12 or later, because JupyterLite's packages do")
     if find_spec("jupyterlite_pyodide_kernel") is None:
-        raise RaftLabError(f"JupyterLite is missing: {pip_install('raft_lab[site]')}")
+        raise CannotPublish(f"JupyterLite is missing: {pip_install('raft_lab[site]')}")
     if not re.fullmatch(r"([\w-]+/[\w.-]+)?", repository):
-        raise RaftLabError(f"name the repository as OWNER/REPO, not {repository!r}")
+        raise CannotPublish(f"name the repository as OWNER/REPO, not {repository!r}")
     if out.exists() and not out.is_dir():
-        raise RaftLabError(f"{out} is a file; name a folder")
+        raise CannotPublish(f"{out} is a file; name a folder")
     if out.exists() and any(out.iterdir()):
-        raise RaftLabError(f"{out} is not empty; name another folder, or empty it")
+        raise CannotPublish(f"{out} is not empty; name another folder, or empty it")
     if pyodide is not None and not (pyodide / "pyodide-lock.json").is_file():
-        raise RaftLabError(f"{pyodide} has no pyodide-lock.json; name a folder with Pyodide")
+        raise CannotPublish(f"{pyodide} has no pyodide-lock.json; name a folder with Pyodide")
     refuse_unwritable(out, folder=True)
     notebooks = _chosen(lessons, wanted)
     with tempfile.TemporaryDirectory(prefix="raft-lab-site-") as folder:
@@ -72,7 +76,7 @@ def publish(
                 notebook = json.loads(LINK.sub("", path.read_text(encoding="utf-8-sig")))
                 notebook["metadata"]["kernelspec"] = _KERNEL
             except (ValueError, TypeError, KeyError):
-                raise RaftLabError(f"{path} is not a notebook") from None
+                raise CannotPublish(f"{path} is not a notebook") from None
             (files / path.name).write_text(json.dumps(notebook, indent=1, ensure_ascii=False), encoding="utf-8")
         packages = {
             "wheels": [str(build_wheel(work / "wheel"))],
@@ -96,10 +100,10 @@ def publish(
 def _chosen(lessons: Path, wanted: Collection[str]) -> list[Path]:
     found = sorted(lessons.glob("*.ipynb"))
     if not found:
-        raise RaftLabError(f"there are no notebooks in {lessons}")
+        raise CannotPublish(f"there are no notebooks in {lessons}")
     numbers = {path.name.partition("-")[0]: path for path in found}
     if unknown := [one for one in wanted if one not in numbers]:
-        raise RaftLabError(f"there is no lesson {unknown[0]!r}; there are {', '.join(numbers)}")
+        raise CannotPublish(f"there is no lesson {unknown[0]!r}; there are {', '.join(numbers)}")
     return [numbers[one] for one in sorted(wanted)] or found
 
 
@@ -148,7 +152,7 @@ def build_lite(work: Path, pyodide: Path | None, packages: dict[str, Any]) -> No
     )
     if done.returncode:
         last = [line for line in (done.stdout + done.stderr).splitlines() if line.strip()][-15:]
-        raise RaftLabError("JupyterLite could not build the site. It said:\n" + "\n".join(last))
+        raise CannotPublish("JupyterLite could not build the site. It said:\n" + "\n".join(last))
     if pyodide is not None:  # the lock file has the packages' paths on this machine
         made = work / "site" / "static" / "pyodide-lock" / "pyodide-lock.json"
         here = f"{pyodide.resolve().as_uri()}/"
