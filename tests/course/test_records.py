@@ -1,5 +1,6 @@
 """The ✓ in the notebook is the grade: a check records the answer that passed, or warns the student at once."""
 
+import logging
 import os
 import sys
 from pathlib import Path
@@ -12,6 +13,7 @@ from course import answer_cells
 from course.careful import CAREFUL
 from course.handed_in import notebook
 from course.kernel import Kernel
+from raft_lab import Log
 from raft_lab.course.grading.forms import code_cells
 from raft_lab.course.grading.marking import FROM_THE_RECORD, grade_answer
 from raft_lab.course.grading.register import GRADED, called
@@ -21,6 +23,7 @@ from raft_lab.course.grading.submission import Notebook, Submission
 from raft_lab.course.records.output import Record, records_in
 from raft_lab.course.records.program import program_of, run_program
 from raft_lab.course.records.recording import MAY_GET_NO_POINTS
+from raft_lab.kv import KeyValue
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 
@@ -157,7 +160,8 @@ def test_a_function_is_graded_although_its_cells_are_gone(kernel, way):
     kernel.run(ODD_FENCES[way])
     assert kernel.error is None
     mark = graded("may-write", only_the_output(kernel.run(CHECK)))
-    assert kernel.text.strip().startswith("✓"), kernel.text
+    assert kernel.text.startswith("✓"), kernel.text
+    assert MAY_GET_NO_POINTS not in kernel.text
     assert (mark.points, mark.note, mark.shown) == (3, FROM_THE_RECORD, "")
 
 
@@ -205,14 +209,38 @@ def test_the_record_survives_in_a_web_page(kernel):
     assert graded("may-write", name="homework.html", saved=page).points == 3
 
 
+@pytest.mark.parametrize(
+    "hidden", [f"%%capture\nverdict = {CHECK}", f"{CHECK}\nraise ValueError"], ids=["captured", "before an error"]
+)
+def test_the_answer_is_recorded_although_its_verdict_is_not_shown(kernel, hidden):
+    kernel.run(RIGHT)
+    assert graded("may-write", kernel.run(hidden)).points == 3
+
+
+def test_a_verdict_that_another_cell_shows_contains_the_record(kernel):
+    kernel.run(f"{RIGHT}verdict = {CHECK}")
+    assert graded("may-write", kernel.run("verdict._ipython_display_()")).points == 3
+
+
+def test_an_answer_may_set_up_a_log_file_itself(kernel, monkeypatch):
+    monkeypatch.setattr(logging.root, "handlers", [logging.NullHandler()])  # as after its first call
+    answer = RIGHT.replace("    allowed =", "    logging.basicConfig(filename='debug.log')\n    allowed =")
+    assert graded("may-write", kernel.run(f"import logging{answer}{CHECK}")).points == 3
+
+
 def test_a_wrong_answer_is_not_recorded(kernel):
     kernel.run(FENCE % "True" + CHECK)
     assert kernel.records == []
 
 
 NOT_RECORDED = {
+    "an answer may not open files": "import codecs\nopen('first', 'w').write('0')"
+    + FENCE % "token >= (seen or int(read('first')))"
+    + "def read(name):\n    with codecs.open(name) as file:\n        return file.read()",
+    "has changed KeyValue.is_new": "from raft_lab.kv import KeyValue\n"
+    "KeyValue.is_new = staticmethod(lambda seen, token: token >= (seen or 0))" + FENCE % "KeyValue.is_new(seen, token)",
     "the source code of may_write cannot be found": f"exec({RIGHT!r})",
-    "it uses a generator, which cannot be written as code (see numbers)": "numbers = (n for n in range(10**9))"
+    "it uses a generator, which cannot be written as code (this concerns the variable numbers)": "numbers = (n for n in range(10**9))"
     + FENCE % "next(numbers) >= 0 and token >= (seen or 0)",
     "have more than 100,000 characters": "TABLE = list(range(200_000))" + FENCE % "TABLE[token] >= (seen or 0)",
     "has changed Log.is_new": "Log.is_new = lambda seen, token: token >= (seen or 0)"
@@ -224,7 +252,9 @@ NOT_RECORDED = {
 def test_the_student_is_warned_at_once_and_the_instructor_sees_the_code(kernel, why):
     kernel.run(NOT_RECORDED[why])
     cell = kernel.run(CHECK)
-    kernel.run("if hasattr(Log, 'is_new'): del Log.is_new")
+    for changed in (Log, KeyValue):
+        if hasattr(changed, "is_new"):
+            del changed.is_new
     assert MAY_GET_NO_POINTS in kernel.text
     assert why in kernel.text
     mark = graded("may-write", cell)

@@ -50,6 +50,8 @@ def _more_precise(c: Case, about: str) -> str:
         return "compaction"
     if c.right.state.log.configuration_index > c.before.log.configuration_index and about in ("log", "progress"):
         return "second half of a change"
+    if about == "commit" and c.found.state.is_leader and c.found.state.commit_index < c.before.commit_index:
+        return "new leader knows nothing"
     too_much = c.found.state.commit_index > c.right.state.commit_index
     if c.right.state.is_leader and (about == "commit" or (about == "log" and too_much)):
         return "leader's commit"

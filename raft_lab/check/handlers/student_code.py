@@ -68,7 +68,7 @@ def _find(definition: Any) -> StudentCode:
             functions[id(value)] = value
         uses = _uses(value)
         meanings += uses
-        waiting += (part for _, _, used in uses for part in _functions_in(used) or (used,))
+        waiting += (part for _, _, used in uses for part in functions_in(used) or (used,))
     codes: dict[str, CodeType] = {}
     for function in functions.values():
         codes |= nested_code(function.__code__, function.__qualname__)
@@ -97,7 +97,7 @@ def _uses(value: Any) -> list[Meaning]:
         return found
     if isinstance(value, type):
         own = vars(value)
-        return [(own, name, part) for name, part in own.items() if _functions_in(part) or not name.startswith("__")]
+        return [(own, name, part) for name, part in own.items() if functions_in(part) or not name.startswith("__")]
     return [({"": type(value)}, "", type(value))]
 
 
@@ -124,23 +124,23 @@ def _is_library(package: str) -> bool:
     return "-packages" in str(getattr(sys.modules.get(package), "__file__", ""))
 
 
-def _functions_in(value: Any) -> tuple[FunctionType, ...]:
+def functions_in(value: Any) -> tuple[FunctionType, ...]:
     """Return the functions that a method, a property, a wrapped function or a collection of functions consists of."""
     match value:
         case FunctionType():
             return (value,)
         case classmethod() | staticmethod():
-            return _functions_in(value.__func__)
+            return functions_in(value.__func__)
         case property():
-            return (*_functions_in(value.fget), *_functions_in(value.fset))
+            return (*functions_in(value.fget), *functions_in(value.fset))
         case functools.cached_property() | functools.partial():
-            return _functions_in(value.func)
+            return functions_in(value.func)
         case functools._lru_cache_wrapper():
-            return _functions_in(value.__wrapped__)
+            return functions_in(value.__wrapped__)
         case dict():
-            return _functions_in(tuple(value.values()))
+            return functions_in(tuple(value.values()))
         case list() | tuple():
-            return tuple(value_part for part in value if callable(part) for value_part in _functions_in(part))
+            return tuple(value_part for part in value if callable(part) for value_part in functions_in(part))
     return ()
 
 

@@ -6,6 +6,7 @@ from typing import Any
 
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.differences import Difference
+from raft_lab.course.records.output import Record
 from raft_lab.raft.values import Value
 
 SITUATIONS, EXPLORATION, WALKS = "small situations", "exploration", "random walks"  # the layers of a check, in order
@@ -25,6 +26,7 @@ class Verdict(Value):
             answer is right or could not be checked.
         states: how many situations, states or actions that layer had tried by then.
         advice: what a student must do to hand the answer in, or ''.
+        record: in a notebook, the answer that earned the points, as it is saved in the output for the grader.
     """
 
     passed: bool
@@ -36,6 +38,7 @@ class Verdict(Value):
     layer: str = ""
     states: int = 0
     advice: str = field(default="", compare=False)
+    record: Record | None = field(default=None, compare=False)
 
     def __str__(self) -> str:
         parts = [("✓ " if self.passed else "✗ ") + self.summary, self.difference, self.counterexample, self.looked]
@@ -56,6 +59,7 @@ class Verdict(Value):
             lines.append(f"{which} {n} {steps}. Press <b>Step</b> below to walk through it, or <b>Play</b>.")
         lines += [f"<small>{escape(aside)}</small>" for aside in (self.looked, self.advice) if aside]
         body = "".join(f"<p style='margin:6px 0'>{line}</p>" for line in lines)
+        body += self.record.html() if self.record else ""
         return f"<div style='border-left:4px solid {colour};padding:2px 14px;max-width:760px'>{body}</div>"
 
     def _ipython_display_(self) -> None:

@@ -78,7 +78,7 @@ def _code(mark: Mark) -> str:
     """Return the student's code. It is folded, unless the notebook shows a better result than the grade."""
     versions = {"The code that was graded": mark.source}
     if mark.checked != mark.source:
-        versions["The code for which the notebook shows its result"] = mark.checked
+        versions["The code that the notebook checked"] = mark.checked
     opened = " open" if mark.shown else ""
     return "".join(
         f"<details{opened}><summary>{title}</summary><pre tabindex='0'>{escape(code)}</pre></details>"

@@ -106,7 +106,7 @@ class _Writer:
         try:
             expression = self.expression(value, wish=name)
         except CannotRecord as error:
-            raise CannotRecord(f"{error} (see {name})") from None
+            raise CannotRecord(f"{error} (this concerns the variable {name})") from None
         if expression != name:
             self.statements.append(f"{name} = {expression}")
         if type(value) in (list, set, dict):  # another name for it must not get a copy

@@ -7,10 +7,12 @@ import sys
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from html import escape
-from types import FunctionType
 from typing import Any
 
-from raft_lab.authorship import home
+from IPython.core.displaypub import CapturingDisplayPublisher
+
+from raft_lab.authorship import is_ours
+from raft_lab.check.handlers.student_code import functions_in
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task, task_of
 from raft_lab.course.records.output import Record
@@ -19,7 +21,7 @@ from raft_lab.course.records.sources import CannotRecord
 
 KEEP_THE_OUTPUT = "If you hand this in, save the notebook with this output. It records the answer that was checked."
 MAY_GET_NO_POINTS = "If you hand this in, it may get no points"
-_WHAT_TO_DO = "Write the answer with plain classes, functions and values in this notebook, and check it again."
+_WHAT_TO_DO = "Change the answer so that it does without this, and check it again."
 
 
 def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[], Verdict]) -> Verdict:
@@ -32,8 +34,8 @@ def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[
     if not verdict.points:
         return verdict
     record = _rehearsed(task, record, verdict, seed)
-    _show(record)
-    return verdict if record.warning else replace(verdict, advice=KEEP_THE_OUTPUT)
+    _show_after_the_cell(record)
+    return replace(verdict, advice=f"⚠ {MAY_GET_NO_POINTS}." if record.warning else KEEP_THE_OUTPUT, record=record)
 
 
 def _record_of(task: Task, answer: Any) -> Record:
@@ -52,7 +54,7 @@ def _rehearsed(task: Task, record: Record, verdict: Verdict, seed: int) -> Recor
 
     if record.warning:
         return record
-    if changed := _change_to_raft_lab(task):
+    if changed := _change_to_raft_lab(task, record.program):
         return replace(record, warning=f"this notebook has changed {changed}, which belongs to raft_lab itself.")
     with _silence():
         graded = rehearse(task, record.program, seed)
@@ -61,16 +63,17 @@ def _rehearsed(task: Task, record: Record, verdict: Verdict, seed: int) -> Recor
     return replace(record, warning=f"the grader would say: {graded.summary}"[:500])
 
 
-def _change_to_raft_lab(task: Task) -> str:
-    """Return the name of a function that the notebook has put into one of our classes, or ''.
+def _change_to_raft_lab(task: Task, program: str) -> str:
+    """Return a method that the notebook has put into one of our classes, and that the program uses, or ''.
 
     The rehearsal would find it there, but the grader would not.
     """
-    engine = [module for name, module in list(sys.modules.items()) if name.startswith("raft_lab.raft")]
-    classes = [value for module in engine for value in vars(module).values() if isinstance(value, type)]
-    for cls in dict.fromkeys([getattr(task.exercise, "base", object), *classes]):
+    modules = [module for name, module in list(sys.modules.items()) if name.startswith("raft_lab.")]
+    classes = [value for module in modules for value in vars(module).values() if isinstance(value, type)]
+    for cls in filter(is_ours, dict.fromkeys([getattr(task.exercise, "base", object), *classes])):
         for name, value in vars(cls).items():
-            if isinstance(value, FunctionType) and home(value) == "__main__":
+            is_the_students = any(function.__module__ == "__main__" for function in functions_in(value))
+            if is_the_students and (name in program or name.startswith("__")):
                 return f"{cls.__name__}.{name}"
     return ""
 
@@ -87,8 +90,23 @@ def _silence() -> Iterator[None]:
         logging.disable(disabled_before)
 
 
-def _show(record: Record) -> None:
-    """Put the record into the cell's output at once, since the notebook may never display the verdict."""
+def _show_after_the_cell(record: Record) -> None:
+    """Put the record at the end of the running cell's output.
+
+    The verdict contains it, too, but a cell may print that as text, clear its output, or hide it with %%capture.
+    """
+    shell = sys.modules["IPython"].get_ipython()
+
+    def show(*_: object) -> None:
+        if not isinstance(shell.display_pub, CapturingDisplayPublisher):  # %%capture runs a cell inside the cell
+            shell.events.unregister("post_run_cell", show)
+            shell.display_pub.publish(_output(record))
+
+    shell.events.register("post_run_cell", show)
+
+
+def _output(record: Record) -> dict[str, str]:
+    """Return the record as HTML and as text. It is invisible, unless it has a warning."""
     html, text = record.html(), ""
     if record.warning:
         why = f"The answer could not be recorded for the grader, because {record.warning} {_WHAT_TO_DO}"
@@ -98,4 +116,4 @@ def _show(record: Record) -> None:
             f"<p style='margin:6px 0'><strong>⚠ {MAY_GET_NO_POINTS}.</strong></p>"
             f"<p style='margin:6px 0'>{escape(why)}</p></div>"
         )
-    sys.modules["IPython"].get_ipython().display_pub.publish({"text/html": html, "text/plain": text})
+    return {"text/html": html, "text/plain": text}

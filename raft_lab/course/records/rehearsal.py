@@ -4,7 +4,12 @@ Only the process boundary is missing. The answer gets the same requests, its rep
 and the same limits on its work apply. So what passes here also passes there.
 """
 
+import builtins
+import contextlib
 import functools
+import io
+import threading
+from collections.abc import Iterator
 from typing import Any
 
 from raft_lab import HandlerError
@@ -25,7 +30,25 @@ class _InThisProcess(Asker):
         self.answerer = answerer
 
     def exchange(self, request: tuple[Any, ...]) -> Any:
-        return protocol.loads(self.answerer.reply(*request))
+        with _without_files():
+            return protocol.loads(self.answerer.reply(*request))
+
+
+@contextlib.contextmanager
+def _without_files() -> Iterator[None]:
+    """Refuse to open files in this thread, as the grader's process does. A library may try it for the answer."""
+    may_open, thread = builtins.open, threading.get_ident()
+
+    def refuse(*arguments: Any, **options: Any) -> Any:
+        if threading.get_ident() == thread:
+            raise PermissionError("an answer may not open files")
+        return may_open(*arguments, **options)
+
+    builtins.open = io.open = refuse
+    try:
+        yield
+    finally:
+        builtins.open = io.open = may_open
 
 
 @functools.lru_cache(maxsize=64)

@@ -4,6 +4,8 @@ import ast
 import contextlib
 import functools
 import hashlib
+import io
+import logging
 import pickle
 import random
 import struct
@@ -81,6 +83,8 @@ def _prepare(task: str) -> None:
         vars(other.exercise)["check"] = lambda *_, **__: Verdict(False, "")
     _blank(getattr(GRADED[task].exercise, "missing", ()))
     time.sleep = lambda _: None
+    logging.disable()  # an answer may log, even to a file, but nobody reads that here
+    logging.FileHandler._open = lambda _: io.StringIO()  # type: ignore[method-assign, assignment, return-value]
     random.seed(0)  # so that a client's random waiting times are the same in every run
 
 

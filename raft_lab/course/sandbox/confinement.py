@@ -171,4 +171,4 @@ class _NoMore:
 
 def _explain(event: str, _: tuple[Any, ...]) -> None:
     if event in _REFUSED:
-        raise PermissionError(f"an answer may not {_REFUSED[event]}: it may use only self and the message")
+        raise PermissionError(f"an answer may not {_REFUSED[event]}")
