@@ -22,6 +22,8 @@ INTERNAL = (
     *(f"raft_lab.course.sandbox.Sandbox.{name} " for name in ("begun", "calls", "foresee", "own", "says", "told")),
     # How the two demo pages tell their server what to serve
     *("raft_lab.view.demo.PAGE", "raft_lab.view.site.PAGE"),
+    # Its first argument has had two names. Both work, by position and as keywords; see course/test_grade.py
+    "raft_lab.course.grading.grade takes folder at another place",
     # How parts of the package found each other, and a helper of `State`
     *("raft_lab.Cluster.faces", "raft_lab.History.faces", "raft_lab.raft.state.stored_up_to"),
 )

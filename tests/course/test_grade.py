@@ -457,3 +457,9 @@ def test_when_all_is_done_no_process_is_left(tmp_path):
     assert servers
     fork_server.close_fork_servers()
     assert all(server.process.poll() is not None for server in servers)
+
+
+def test_grade_takes_the_arguments_of_earlier_versions(tmp_path):
+    hand_in(tmp_path, "any folder", {"increment": RIGHT["increment"]})
+    [result] = grade(folder=tmp_path, student="ada", exercises=["increment"], silence_s=90, progress=False).results
+    assert (result.student, result.points) == ("ada", 5)

@@ -66,7 +66,8 @@ def test_no_file_that_is_copied_to_students_has_an_answer_to_an_exam_question() 
     assert len(answers) == len(LESSONS)
     for path in [*(ROOT / "lessons").rglob("*"), *(ROOT / "raft_lab").rglob("*")]:
         content = path.read_bytes() if path.is_file() else b""
-        assert [answer for answer in answers if answer in content] == [], path
+        is_left_out = path.name == "exam-questions.md"  # of both wheels; see test_packaging.py
+        assert is_left_out or [answer for answer in answers if answer in content] == [], path
 
 
 def test_the_first_page_leads_to_it() -> None:

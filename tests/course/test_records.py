@@ -240,7 +240,7 @@ NOT_RECORDED = {
     "has changed KeyValue.is_new": "from raft_lab.kv import KeyValue\n"
     "KeyValue.is_new = staticmethod(lambda seen, token: token >= (seen or 0))" + FENCE % "KeyValue.is_new(seen, token)",
     "the source code of may_write cannot be found": f"exec({RIGHT!r})",
-    "it uses a generator, which cannot be written as code (this concerns the variable numbers)": "numbers = (n for n in range(10**9))"
+    "it uses a generator, which cannot be written as code (in numbers)": "numbers = (n for n in range(10**9))"
     + FENCE % "next(numbers) >= 0 and token >= (seen or 0)",
     "have more than 100,000 characters": "TABLE = list(range(200_000))" + FENCE % "TABLE[token] >= (seen or 0)",
     "has changed Log.is_new": "Log.is_new = lambda seen, token: token >= (seen or 0)"

@@ -106,7 +106,9 @@ class _Writer:
         try:
             expression = self.expression(value, wish=name)
         except CannotRecord as error:
-            raise CannotRecord(f"{error} (this concerns the variable {name})") from None
+            if name in str(error).split():
+                raise
+            raise CannotRecord(f"{error} (in {name})") from None
         if expression != name:
             self.statements.append(f"{name} = {expression}")
         if type(value) in (list, set, dict):  # another name for it must not get a copy

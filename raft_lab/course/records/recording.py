@@ -21,6 +21,7 @@ from raft_lab.course.records.sources import CannotRecord
 
 KEEP_THE_OUTPUT = "If you hand this in, save the notebook with this output. It records the answer that was checked."
 MAY_GET_NO_POINTS = "If you hand this in, it may get no points"
+_NOT_RECORDED = "⚠ The grader may not be able to run this answer."
 _WHAT_TO_DO = "Change the answer so that it does without this, and check it again."
 
 
@@ -35,7 +36,7 @@ def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[
         return verdict
     record = _rehearsed(task, record, verdict, seed)
     _show_after_the_cell(record)
-    return replace(verdict, advice=f"⚠ {MAY_GET_NO_POINTS}." if record.warning else KEEP_THE_OUTPUT, record=record)
+    return replace(verdict, advice=_NOT_RECORDED if record.warning else KEEP_THE_OUTPUT, record=record)
 
 
 def _record_of(task: Task, answer: Any) -> Record:
