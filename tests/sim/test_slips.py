@@ -29,7 +29,7 @@ def cluster():
 # What was clearly meant
 
 
-@pytest.mark.parametrize("servers", ["3", " 3 ", "S1,S2,S3", "S1, S2, S3", np.int64(3), {"S3", "S1", "S2"}], ids=repr)
+@pytest.mark.parametrize("servers", ["3", " 3 ", "S1,S2,S3", "S1, S2, S3", np.int64(3), {"S3", "S1", "S2"}])
 def test_three_servers_can_be_asked_for_in_many_ways(servers):
     assert Cluster(servers).servers == ("S1", "S2", "S3")
 
