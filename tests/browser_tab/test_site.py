@@ -25,11 +25,16 @@ from raft_lab.course.site import publish, story
 from raft_lab.course.site.wheel import build_wheel
 
 LESSONS = Path(__file__).parents[2] / "lessons"
-WRITE_A_NOTE = """() => {
+ADD_A_CELL = """(source) => {
   const { content, context } = jupyterapp.shell.currentWidget;
-  content.model.sharedModel.addCell({ cell_type: "code", source: "'my note'" });
+  content.model.sharedModel.addCell({ cell_type: "code", source });
   return context.save();
 }"""
+MY_ANSWER = """\
+from raft_lab.course import MAY_WRITE
+
+record = MAY_WRITE.check(lambda seen, token: (token >= (seen or 0), max(seen or 0, token))).record
+assert record.program and not record.warning, record"""
 pytestmark = pytest.mark.xdist_group("browser tab")
 needs_jupyterlite = pytest.mark.skipif(
     sys.version_info < (3, 12) or shutil.which("npm") is None, reason="JupyterLite needs Python 3.12, and Pyodide npm"
@@ -161,13 +166,13 @@ def test_two_lessons_run_with_one_python_at_a_time_and_then_offline(site, browse
             page.goto(address)
             page.evaluate("navigator.serviceWorker.ready.then(() => true)")
             cells = run_lesson(page, address, "00-start-here")
-            page.frames[1].evaluate(WRITE_A_NOTE)
+            page.frames[1].evaluate(ADD_A_CELL, MY_ANSWER)
             cells += run_lesson(page, address, "06-etcd")
         page.goto(f"{address}glossary.html")  # the server is gone, and this page was never opened
         assert page.inner_text("h1") == "Glossary"
         cells += run_lesson(page, address, "00-start-here")
     assert len(cells) > 20
-    assert cells[-1]["source"] == "'my note'"
+    assert cells[-1]["source"] == MY_ANSWER
     assert [cell for cell in cells if cell["error"] or not cell["ran"]] == []
     assert pythons == [1, 1, 1]
 

@@ -11,11 +11,10 @@ from functools import partial
 from pathlib import Path
 from typing import Any, TypeVar, get_origin
 
-import raft_lab
 from raft_lab.authorship import is_ours
 from raft_lab.check.handlers.numpy_values import without_numpy
 from raft_lab.check.handlers.student_code import student_code
-from raft_lab.check.handlers.work_limit import limited
+from raft_lab.check.handlers.work_limit import is_students_file, limited
 from raft_lab.raft import Entry, HandlerError, Log, Machine, Server
 from raft_lab.raft.core import Core
 from raft_lab.raft.messages import MESSAGE_TYPES
@@ -76,9 +75,6 @@ def check_results(server: Core, name_before: str) -> None:
                 raise HandlerError(f"{name} sent {what}; it must be {_PART_TYPES[part.type]}")
         freeze(message)
     freeze(server.role)
-
-
-_PACKAGE = str(Path(raft_lab.__file__).parent)
 
 
 def check_declaration(cls: type[Core]) -> None:
@@ -163,7 +159,7 @@ def where_it_failed(error: BaseException) -> str:
     frames = [f for f in traceback.extract_tb(error.__traceback__) if f.filename != "<string>"]
     if not frames:
         return said
-    theirs = [f for f in frames if not f.filename.startswith(_PACKAGE)]
+    theirs = [f for f in frames if is_students_file(f.filename)]
     last = (theirs or frames)[-1]
     line = f": {last.line}" if last.line else ""
     return f"{said} (line {last.lineno} of {last.name}{line})"

@@ -106,14 +106,14 @@ def _count_package(package: str) -> None:
     file = str(getattr(sys.modules.get(package), "__file__", None) or "")
     if "-packages" in file and str(Path(file).parent) not in _installed:
         _installed.add(str(Path(file).parent))
-        _counts.cache_clear()
+        is_students_file.cache_clear()
         if sys.version_info >= (3, 12):
             sys.monitoring.restart_events()
 
 
 @functools.lru_cache(maxsize=8192)
-def _counts(file: str) -> bool:
-    """Return whether the work of this file's code is counted."""
+def is_students_file(file: str) -> bool:
+    """Return whether a file belongs to no library, so that the work of its code is counted."""
     if "-packages" in file:
         return str(Path(file).parent) in _installed
     return not file.startswith(_OURS)
@@ -131,7 +131,7 @@ if sys.version_info >= (3, 12):
             _charge(code, offset)
 
     def _on_start(code: CodeType, offset: int) -> Any:
-        if not _counts(code.co_filename):
+        if not is_students_file(code.co_filename):
             return sys.monitoring.DISABLE
         if _budget.left is not None:
             tool = _tool()
@@ -177,7 +177,7 @@ else:
 
     def _on_call(frame: FrameType, *_: Any) -> Any:
         code = frame.f_code
-        if not _counts(code.co_filename):
+        if not is_students_file(code.co_filename):
             return None
         local = None
         if _has_loop(code):

@@ -17,6 +17,7 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task, task_of
 from raft_lab.course.records.output import Record
 from raft_lab.course.records.program import program_of
+from raft_lab.course.records.rehearsal import rehearse
 from raft_lab.course.records.sources import CannotRecord
 
 KEEP_THE_OUTPUT = "If you hand this in, save the notebook with this output. It records the answer that was checked."
@@ -51,8 +52,6 @@ def _record_of(task: Task, answer: Any) -> Record:
 
 def _rehearsed(task: Task, record: Record, verdict: Verdict, seed: int) -> Record:
     """Return the record, with a warning if the grader would give it fewer points than the notebook shows."""
-    from raft_lab.course.records.rehearsal import rehearse  # it loads all lessons
-
     if record.warning:
         return record
     if changed := _change_to_raft_lab(task, record.program):

@@ -56,8 +56,8 @@ def rehearse(task: Task, program: str, seed: int) -> Verdict:
     """Return the grader's verdict on a program that `program_of` has written."""
     try:
         answerer = Answerer(run_program(program))
-        asker = _InThisProcess(answerer)
-        return verdict_on(task, asker.ask("describe", task.name), asker, seed)
+        about = protocol.loads(protocol.dumps(answerer.describe(task.exercise)))
+        return verdict_on(task, about, _InThisProcess(answerer), seed)
     except (HandlerError, Ended) as error:
         return Verdict(False, str(error))
     except Exception as error:

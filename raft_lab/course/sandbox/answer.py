@@ -15,7 +15,6 @@ from raft_lab.check.handlers.step import FIELDS, where_it_failed
 from raft_lab.check.handlers.student_code import student_code
 from raft_lab.check.situations.situation import Situation
 from raft_lab.course.exercises.allowed import not_allowed
-from raft_lab.course.grading.register import GRADED
 from raft_lab.course.sandbox import protocol
 from raft_lab.sim.saved import outcomes
 
@@ -39,9 +38,8 @@ class Answerer:
 
     # Beginning
 
-    def do_describe(self, task: str) -> dict[str, Any]:
+    def describe(self, exercise: Any) -> dict[str, Any]:
         """Return what the grader needs to make a proxy of the answer, and why the answer is refused, if it is."""
-        exercise: Any = GRADED[task].exercise
         about = self._about(getattr(exercise, "base", Server))
         refusal = getattr(exercise, "refusal", not_allowed) if about.get("fits") else not_allowed
         if callable(self.answer):

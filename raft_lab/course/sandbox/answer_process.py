@@ -74,7 +74,7 @@ class AnswerProcess(Answerer):
             return {"refused": f"Not allowed: {error}."}
         except (Exception, SystemExit, GeneratorExit) as error:
             return {"failed": told(error)}
-        return self.do_describe(task) if judges else {}
+        return self.describe(GRADED[task].exercise) if judges else {}
 
 
 def _prepare(task: str) -> None:
