@@ -145,6 +145,14 @@ class Fence:
         return token >= (seen or 0), max(seen or 0, token)
 may_write = Fence()
 """,
+    "a pattern and a generic class": """
+import re
+from typing import Generic, TypeVar
+NUMBER = re.compile(r"\\d+")
+class Box(Generic[TypeVar("T")]):
+    first = 0
+"""
+    + FENCE % "bool(NUMBER.match(str(token))) and token >= (seen or Box.first)",
     "an array": "import numpy as np\nSIGNS = np.array([-1, 1])\n" + FENCE % "SIGNS @ [seen or 0, token] >= 0",
     "a table that is printed": "import pandas as pd\n"
     + FENCE % "(token < 40 or bool(str(pd.DataFrame([{'a': token}]).to_dict()))) and token >= (seen or 0)",
@@ -195,17 +203,18 @@ def test_an_answer_may_come_from_a_file_that_is_not_handed_in(kernel):
 
 
 @pytest.mark.parametrize(
-    "last", ["LEFT_BEHIND_RUN.check(LEFT_BEHIND.check(cluster).way)", "LEFT_BEHIND.check(cluster)"]
+    "last", ["LEFT_BEHIND_RUN.check(LEFT_BEHIND.check(cluster).way)", "LEFT_BEHIND.check(cluster).points"]
 )
 def test_a_solved_puzzle_counts_although_its_line_was_never_pasted(kernel, last):
     kernel.run(f"{GRADED['left-behind'].solution}\ncluster = LEFT_BEHIND.begin()\ncluster.follow_way(my_run)")
     assert graded("left-behind", kernel.run(last)).points == 3
 
 
-def test_the_record_survives_in_a_web_page(kernel):
+@pytest.mark.parametrize("without_code", [False, True])
+def test_the_record_survives_in_a_web_page(kernel, without_code):
     kernel.run(RIGHT)
     cells = [kernel.run("'<pre>'", "before"), only_the_output(kernel.run(f"display('first'); {CHECK}"))]
-    page, _ = HTMLExporter().from_notebook_node(nbformat.reads(notebook(cells), 4))
+    page, _ = HTMLExporter(exclude_input=without_code).from_notebook_node(nbformat.reads(notebook(cells), 4))
     assert graded("may-write", name="homework.html", saved=page).points == 3
 
 
@@ -234,13 +243,16 @@ def test_a_wrong_answer_is_not_recorded(kernel):
 
 
 NOT_RECORDED = {
+    "uses concurrent, but the grader lets": "from concurrent.futures import ThreadPoolExecutor"
+    + FENCE % "ThreadPoolExecutor(1).submit(max, seen or 0, token).result() == token",
+    "has changed Log.is_new, which": "Log.is_new = 0" + FENCE % "token >= (seen or Log.is_new)",
     "an answer may not open files": "import codecs\nopen('first', 'w').write('0')"
     + FENCE % "token >= (seen or int(read('first')))"
     + "def read(name):\n    with codecs.open(name) as file:\n        return file.read()",
     "has changed KeyValue.is_new": "from raft_lab.kv import KeyValue\n"
     "KeyValue.is_new = staticmethod(lambda seen, token: token >= (seen or 0))" + FENCE % "KeyValue.is_new(seen, token)",
     "the source code of may_write cannot be found": f"exec({RIGHT!r})",
-    "it uses a generator, which cannot be written as code (in numbers)": "numbers = (n for n in range(10**9))"
+    "a generator, which cannot be written as code (in the variable numbers)": "numbers = (n for n in range(10**9))"
     + FENCE % "next(numbers) >= 0 and token >= (seen or 0)",
     "have more than 100,000 characters": "TABLE = list(range(200_000))" + FENCE % "TABLE[token] >= (seen or 0)",
     "has changed Log.is_new": "Log.is_new = lambda seen, token: token >= (seen or 0)"
@@ -268,7 +280,7 @@ def test_the_notebook_warns_of_a_result_that_cannot_reach_the_grader(kernel):
         "def may_write(seen, token):\n    top = max(seen() if seen else 0, token)\n    return token == top, lambda: top"
     )
     kernel.run(CHECK)
-    assert "the grader would say" in kernel.text
+    assert "a trial of the grader ended with" in kernel.text
 
 
 def test_a_forged_record_earns_nothing_and_is_listed_with_its_code():
@@ -289,6 +301,12 @@ def test_a_record_has_no_more_rights_than_a_cell(tmp_path):
     mark = graded("may-write", {"cell_type": "code", "source": "", "outputs": [{"data": {"text/html": forged.html()}}]})
     assert mark.points == 0
     assert not (tmp_path / "x").exists()
+
+
+def test_a_record_cannot_stop_the_grading_by_claiming_to_have_several_answers():
+    claims = "from raft_lab.course.sandbox.answer import Answerer\nAnswerer.describe = lambda *_: {'answers': 2}\n1"
+    output = {"data": {"text/html": Record("may-write", claims).html()}}
+    assert graded("may-write", {"cell_type": "code", "source": "", "outputs": [output]}).points == 0
 
 
 def test_a_record_that_was_cut_short_is_left_out():

@@ -97,6 +97,7 @@ def test_whoever_comes_after_such_an_answer_has_their_grade():
 
 REFUSED = {
     "a fork bomb": ("while True: __import__('os').fork()", "an answer may not start processes"),
+    "a lower limit": ("__import__('resource').setrlimit(0, (1, 1))", "an answer may not change its limits"),
     "a thread": ("__import__('threading').Thread(target=print).start()", "start"),
     "a program": ("__import__('subprocess').run(['ls'])", "an answer may not"),
     "reading a file": ("open('FOLDER/exam').read()", "uses open()"),

@@ -29,7 +29,7 @@ def checks_an_answer(check: Check) -> Check:
                 return check(exercise, *arguments, **options)
 
         answers = [*arguments, *(value for name, value in options.items() if name != "seed")]
-        if not (answers and _may_record.get() and _is_in_a_notebook()):
+        if not (answers and is_recording()):
             return judge()
         from raft_lab.course.records.recording import judge_and_record
 
@@ -48,6 +48,7 @@ def without_records() -> Iterator[None]:
         _may_record.reset(token)
 
 
-def _is_in_a_notebook() -> bool:
+def is_recording() -> bool:
+    """Return whether a check should record its answer: in a notebook, if a student's cell has called it."""
     ipython = sys.modules.get("IPython")
-    return ipython is not None and ipython.get_ipython() is not None
+    return _may_record.get() and ipython is not None and ipython.get_ipython() is not None

@@ -5,7 +5,7 @@ from html import escape
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from raft_lab import Cluster, RaftLabError
-from raft_lab.course.exercises.checking import checks_an_answer
+from raft_lab.course.exercises.checking import checks_an_answer, is_recording
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.records.output import Record
@@ -57,6 +57,11 @@ class Standing(Value):
 
     __repr__ = __str__
 
+    def _record(self) -> Record | None:
+        """Return a record of a run that earns points. With it, the run counts even if its line is never pasted."""
+        task = task_of(self.puzzle)
+        return Record(task.name, repr(self.way)) if task and self.way else None
+
     def _repr_html_(self) -> str:
         colour = "#009E73" if self.solved else "#0072B2"
         rows = "".join(
@@ -65,8 +70,8 @@ class Standing(Value):
         )
         line = f"<code style='overflow-wrap:anywhere;user-select:all'>{escape(self.way)}</code>"
         to_hand_in = f"<details><summary>To hand it in, in a course</summary>{line}</details>" if self.way else ""
-        if self.way and (task := task_of(self.puzzle)):  # so it counts, even if the student forgets to paste the line
-            to_hand_in += Record(task.name, repr(self.way)).html()
+        if record := self._record():
+            to_hand_in += record.html()
         return (
             f"<div style='border-left:4px solid {colour};padding:2px 14px;margin:8px 0;max-width:760px'>"
             f"<p style='margin:6px 0'><strong>{'✓ ' if self.solved else ''}{escape(self.summary)}</strong></p>"
@@ -92,7 +97,7 @@ class Puzzle(Value):
 
     def progress(self, cluster: Cluster) -> "Progress":
         """Return how much is solved, for the lab."""
-        now = self.check(cluster)
+        now = self._standing(cluster)
         reached = now.reached or (False,) * len(self.milestones)
         milestones = tuple(zip(self.milestones, reached, strict=True))
         from raft_lab.view.questions import Progress
@@ -101,6 +106,14 @@ class Puzzle(Value):
 
     def check(self, cluster: Cluster) -> Standing:
         """Return how much of the puzzle is solved by the run that leads to the current step of `cluster`."""
+        standing = self._standing(cluster)
+        if is_recording() and (record := standing._record()):
+            from raft_lab.course.records.recording import show_after_the_cell
+
+            show_after_the_cell(record)
+        return standing
+
+    def _standing(self, cluster: Cluster) -> Standing:
         if not isinstance(cluster, Cluster) or cluster.tape.start.world != self.begin().world:
             return Standing(self, False, "This run does not begin where the puzzle does. Use a cluster from begin().")
         run = cluster.history

@@ -74,6 +74,8 @@ def _of_script(text: str) -> Iterator[Cell]:
 
 def _of_page(text: str) -> Iterator[Cell]:
     """Yield the cells of a page that nbconvert has made. In other pages, take all preformatted text."""
+    if not _BEFORE_CODE.search(text) and records_in(text):  # it was exported without its code
+        yield Cell((), "", result_shown("", text), records_in(text))
     parts = _BEFORE_CODE.split(text) if _BEFORE_CODE.search(text) else text.split("<pre>")
     for before, part in pairwise(parts):
         inside, _, output = part.partition("</pre>")

@@ -38,7 +38,8 @@ TOO_MANY = f"There are more answers than the {MOST_ANSWERS} that were graded, so
 IN_FILES = "The exercise is in more than one file; the best answer counts."
 THE_LATEST = "The exercise was handed in more than once; the latest answer on time counts."
 FROM_THE_RECORD = "This is the code that the notebook's check recorded. The cells do not define the same answer now."
-_START_AGAIN = "Repair this, and start again: finished results are kept, and no grade depends on this fault"
+_OR_THE_ANSWER = "If this always happens at the same answer, move that file away and grade it by hand"
+_START_AGAIN = "Finished results are kept, and the same command continues from there"
 RECHECKED = 500  # how many steps are repeated in a new process, in which sets have another order
 _ADDRESS = re.compile(" at 0x[0-9a-f]+")  # an object's address in memory, which differs each time
 ENDLESS = "Comes to an End"  # the property that an answer breaks if it never ends or stops replying
@@ -158,7 +159,7 @@ def _marks_of_records(task: Task, notebooks: Sequence[Notebook], seed: int, sile
             if record.program:
                 programs.setdefault(record.program, notebook)
     for program, notebook in itertools.islice(programs.items(), MOST_ANSWERS):
-        [mark] = _Marking(task, notebook, seed, silence_s, {}, recorded=program).marks()
+        mark = next(_Marking(task, notebook, seed, silence_s, {}, recorded=program).marks())
         yield replace(mark, note=FROM_THE_RECORD)
         if mark.passed:
             return
@@ -181,7 +182,7 @@ def _compared_with_output(mark: Mark, task: Task, notebooks: Sequence[Notebook])
     else:
         return mark
     if records and records[0].warning:
-        remark += f" The student was warned that it could not be recorded, because {records[0].warning}"
+        remark += f" The student was warned that the grader may not be able to run it, because {records[0].warning}"
     if records and _is_newer(records[0].python):
         remark += f" The student used Python {records[0].python}, which is newer than the grader's."
     checked = next((record.program for record in records if record.program), better[0].cell.source if better else "")
@@ -228,7 +229,7 @@ class _Marking:
             if mark.summary == LOST or mark.summary.startswith(SILENT):  # the machine may have been busy or asleep
                 mark = self.mark()
             if mark.summary == LOST:
-                raise MachineFault(LOST)
+                raise MachineFault(f"{LOST}. {_OR_THE_ANSWER}")
             if not mark.passed and any(words in one for words in _ENDLESS for one in (mark.summary, mark.found)):
                 mark = replace(mark, property=ENDLESS)
             summary, found = (_ADDRESS.sub("", one) for one in (mark.summary, mark.found))

@@ -5,7 +5,7 @@ import enum
 from collections import namedtuple
 from collections.abc import Callable
 from types import FunctionType, GetSetDescriptorType, MemberDescriptorType
-from typing import Any
+from typing import Any, Generic
 
 from raft_lab.check.handlers.student_code import package_of
 from raft_lab.raft.values import Value
@@ -17,7 +17,7 @@ _BOOKKEEPING = {"_abc_impl", "_is_protocol", "_fields", "_field_defaults"}
 
 def heading(cls: type, name: str, write: Write) -> list[str]:
     """Return the lines that begin a class: its decorator, its `class` line, and its fields or members."""
-    bases = ", ".join(write(base) for base in cls.__bases__ if base is not object)
+    bases = ", ".join(write(base) for base in cls.__bases__ if base not in (object, Generic))
     if _is_named_tuple(cls):
         fields, defaults = write(vars(cls)["_fields"]), write(list(vars(cls)["_field_defaults"].values()))
         bases = f"{write(namedtuple)}({name!r}, {fields}, defaults={defaults})"

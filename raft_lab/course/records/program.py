@@ -17,6 +17,7 @@ these functions use. It does not matter which cells have made them, or whether t
 
 import ast
 import builtins
+import copyreg
 import enum
 import functools
 import itertools
@@ -28,6 +29,7 @@ from textwrap import indent
 from types import FunctionType, ModuleType
 from typing import Any
 
+from raft_lab.check.handlers.numpy_values import without_numpy
 from raft_lab.check.handlers.student_code import enclosing_variables, global_names
 from raft_lab.course.exercises.allowed import LIBRARIES, RECORDED
 from raft_lab.course.records import classes
@@ -47,7 +49,7 @@ def program_of(answer: Any) -> str:
         CannotRecord: the answer uses something that no program could make again, such as an open file.
     """
     try:
-        program = _Writer().program(answer)
+        program = _Writer().program(without_numpy(answer))
     except RecursionError:
         raise CannotRecord("it uses a value that contains itself") from None
     if len(program) > MOST_CHARACTERS:
@@ -108,7 +110,7 @@ class _Writer:
         except CannotRecord as error:
             if name in str(error).split():
                 raise
-            raise CannotRecord(f"{error} (in {name})") from None
+            raise CannotRecord(f"{error} (in the variable {name})") from None
         if expression != name:
             self.statements.append(f"{name} = {expression}")
         if type(value) in (list, set, dict):  # another name for it must not get a copy
@@ -277,7 +279,8 @@ def _as_global(name: str) -> str:
 
 
 def _reduced(value: Any) -> tuple[Any, ...]:
-    parts = value.__reduce_ex__(4)
+    reduce = copyreg.dispatch_table.get(type(value))  # for example, of a compiled regular expression
+    parts = reduce(value) if reduce else value.__reduce_ex__(4)
     if isinstance(parts, str):
         raise TypeError("it is known only by its name")
     return tuple(parts)

@@ -2,7 +2,9 @@
 
 import contextlib
 import io
+import linecache
 import logging
+import re
 import sys
 from collections.abc import Callable, Iterator
 from dataclasses import replace
@@ -22,8 +24,9 @@ from raft_lab.course.records.sources import CannotRecord
 
 KEEP_THE_OUTPUT = "If you hand this in, save the notebook with this output. It records the answer that was checked."
 MAY_GET_NO_POINTS = "If you hand this in, it may get no points"
-_NOT_RECORDED = "⚠ The grader may not be able to run this answer."
-_WHAT_TO_DO = "Change the answer so that it does without this, and check it again."
+_NOT_RECORDED = "⚠ This answer could not be recorded for the grader."
+_WHAT_TO_DO = "Please change that, and check the answer again."
+_NEED_RIGHTS = {"concurrent", "multiprocessing", "_thread", "zoneinfo", "sqlite3", "dbm", "shelve"}
 
 
 def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[], Verdict]) -> Verdict:
@@ -36,7 +39,7 @@ def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[
     if not verdict.points:
         return verdict
     record = _rehearsed(task, record, verdict, seed)
-    _show_after_the_cell(record)
+    show_after_the_cell(record)
     return replace(verdict, advice=_NOT_RECORDED if record.warning else KEEP_THE_OUTPUT, record=record)
 
 
@@ -56,15 +59,23 @@ def _rehearsed(task: Task, record: Record, verdict: Verdict, seed: int) -> Recor
         return record
     if changed := _change_to_raft_lab(task, record.program):
         return replace(record, warning=f"this notebook has changed {changed}, which belongs to raft_lab itself.")
+    if module := _needs_rights(record.program):
+        return replace(record, warning=f"it uses {module}, but the grader lets no answer use files or threads.")
     with _silence():
         graded = rehearse(task, record.program, seed)
     if graded.points >= verdict.points:
         return record
-    return replace(record, warning=f"the grader would say: {graded.summary}"[:500])
+    return replace(record, warning=f"a trial of the grader ended with this message: “{graded.summary[:400]}”")
+
+
+def _needs_rights(program: str) -> str:
+    """Return a module that the program imports, and that works in a kernel but not in the grader's process, or ''."""
+    imported = re.findall(r"^\s*(?:from|import) (\w+)", program, re.MULTILINE)
+    return next((module for module in imported if module in _NEED_RIGHTS), "")
 
 
 def _change_to_raft_lab(task: Task, program: str) -> str:
-    """Return a method that the notebook has put into one of our classes, and that the program uses, or ''.
+    """Return an attribute that the notebook has put into one of our classes, and that the program uses, or ''.
 
     The rehearsal would find it there, but the grader would not.
     """
@@ -72,10 +83,20 @@ def _change_to_raft_lab(task: Task, program: str) -> str:
     classes = [value for module in modules for value in vars(module).values() if isinstance(value, type)]
     for cls in filter(is_ours, dict.fromkeys([getattr(task.exercise, "base", object), *classes])):
         for name, value in vars(cls).items():
-            is_the_students = any(function.__module__ == "__main__" for function in functions_in(value))
-            if is_the_students and (name in program or name.startswith("__")):
+            if (name in program or name.startswith("__")) and _is_the_students(cls, name, value):
                 return f"{cls.__name__}.{name}"
     return ""
+
+
+def _is_the_students(cls: type, name: str, value: Any) -> bool:
+    """Return whether an attribute of one of our classes is a notebook's function, or a value that our code lacks."""
+    if functions := functions_in(value):
+        return any(function.__module__ == "__main__" for function in functions)
+    if type(value) not in (bool, int, float, str, tuple, list, set, frozenset, dict) or name.startswith("_"):
+        return False
+    files = (getattr(sys.modules.get(base.__module__), "__file__", None) for base in cls.__mro__)
+    source = "".join(line for file in filter(None, files) for line in linecache.getlines(file))
+    return bool(source) and name not in source
 
 
 @contextlib.contextmanager
@@ -90,7 +111,7 @@ def _silence() -> Iterator[None]:
         logging.disable(disabled_before)
 
 
-def _show_after_the_cell(record: Record) -> None:
+def show_after_the_cell(record: Record) -> None:
     """Put the record at the end of the running cell's output.
 
     The verdict contains it, too, but a cell may print that as text, clear its output, or hide it with %%capture.
@@ -109,7 +130,7 @@ def _output(record: Record) -> dict[str, str]:
     """Return the record as HTML and as text. It is invisible, unless it has a warning."""
     html, text = record.html(), ""
     if record.warning:
-        why = f"The answer could not be recorded for the grader, because {record.warning} {_WHAT_TO_DO}"
+        why = f"The grader may not be able to run this answer, because {record.warning} {_WHAT_TO_DO}"
         text = f"⚠ {MAY_GET_NO_POINTS}. {why}"
         html += (
             "<div role='alert' style='border-left:4px solid #E69F00;padding:2px 14px;max-width:760px'>"

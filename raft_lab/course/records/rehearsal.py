@@ -1,7 +1,7 @@
 """Let the grader's own code judge a recorded program, inside the student's kernel.
 
 Only the process boundary is missing. The answer gets the same requests, its replies take the same way through JSON,
-and the same limits on its work apply. So what passes here also passes there.
+and the same limits on its work apply. The kernel's rights and its version of Python stay as they are.
 """
 
 import builtins

@@ -156,6 +156,7 @@ _EVENTS = {
     "send signals": "os.kill os.killpg",
     "use the network": "socket.__new__ socket.connect socket.bind socket.getaddrinfo",
     "start threads": "_thread.start_new_thread",
+    "change its limits": "resource.setrlimit resource.prlimit",
     "load libraries": "ctypes.dlopen",
 }
 _REFUSED = {event: words for words, events in _EVENTS.items() for event in events.split()}
