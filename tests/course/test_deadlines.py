@@ -177,3 +177,39 @@ def test_the_command_names_the_students_whose_time_is_not_known(
 def test_the_instructor_is_told_that_canvas_decides_what_is_late(tmp_path: Path) -> None:
     (remark,) = unchecked([handed_in(tmp_path, CANVAS)], DUE, None)
     assert remark.endswith("check that Canvas has the same due date.")
+
+
+OWN_NAMES = [
+    "stone_20231234_07_kubernetes",
+    "kubernetes_2026_10_07",
+    "hw_7_2_final",
+    "stone_late_2023_07_k",
+    "bob_12_34_k",
+]
+
+
+def class_list(folder: Path, text: str) -> Roster:
+    (folder / "class.csv").write_text(text, encoding="utf-8")
+    return Roster(folder / "class.csv")
+
+
+@pytest.mark.parametrize("own_name", [*OWN_NAMES, "bob_LATE_12_34_k", "HW_bob_attempt_2026-10-01-09-30-00_k"])
+@pytest.mark.parametrize(("day", "too_late"), [(4, False), (7, True)])
+def test_moodles_worksheet_decides_however_the_student_named_the_file(
+    tmp_path: Path, own_name: str, day: int, too_late: bool
+) -> None:
+    worksheet = f"Identifier,Full name,Last modified (submission)\nParticipant 13,Bob Stone,{day} October 2026 09:30\n"
+    submission = handed_in(tmp_path / "work", f"Bob Stone_13_assignsubmission_file/{own_name}.ipynb")
+    assert submission.notebooks[0].handed_in == ""
+    assert in_time(submission, DUE, class_list(tmp_path, worksheet)).notebooks[0].too_late == too_late
+
+
+@pytest.mark.parametrize("own_name", OWN_NAMES)
+def test_a_students_own_name_for_a_file_tells_no_time(tmp_path: Path, own_name: str) -> None:
+    submission = in_time(handed_in(tmp_path, f"bob/{own_name}.ipynb"), DUE, None)
+    assert submission.remarks == (f"Counted, although the time is not known: {own_name}.ipynb.",)
+
+
+@pytest.mark.parametrize("name", [LATE, BLACKBOARD.format("06-09-10-00")])
+def test_a_late_file_stays_late_if_it_is_sorted_into_a_folder(tmp_path: Path, name: str) -> None:
+    assert in_time(handed_in(tmp_path, f"ada/{name}"), DUE, None).notebooks[0].too_late

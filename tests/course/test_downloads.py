@@ -119,3 +119,9 @@ def test_a_download_that_is_too_large_is_refused(tmp_path: Path, monkeypatch: py
     monkeypatch.setattr(downloads, limit, 1)
     with pytest.raises(RaftLabError, match="Unpack it, and grade the folder"):
         submissions(download(tmp_path, {ALAN: WORK, ADA: WORK}))
+
+
+def test_dated_files_in_a_students_own_zip_file_are_not_a_class(tmp_path: Path) -> None:
+    own = download(tmp_path, {"lesson_01_2026_10_05.ipynb": WORK, "lesson_07_2026_10_05.ipynb": WORK}, "own.zip")
+    assert len(handed_in(download(tmp_path, {"leeada_12_56_hw.zip": own.read_bytes()}))["leeada_12"]) == 2
+    assert len(one(own, "ada").notebooks) == 2

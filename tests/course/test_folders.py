@@ -138,3 +138,26 @@ def test_equal_names_in_two_sections_are_pointed_out(tmp_path: Path) -> None:
 def test_a_few_copies_are_one_students_but_pointed_out(tmp_path: Path) -> None:
     found = Folders(hand_in(tmp_path, *(f"ada/{folder}{LAST}" for folder in ("", "mine/", "bobs/"))), LESSONS)
     assert [*found.students] == [*found.unclear] == ["ada"]
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        "lesson_0{}_2026_10_05",
+        "hw_{}_2_final",
+        "raft-lab_{}_2026_10_05",
+        "notes_{}_10_2026",
+        "notes_2026100{}_0930_final",
+        "stone_2023123{}_07_kubernetes",
+    ],
+)
+def test_dates_and_numbers_in_a_students_own_names_are_no_ids(tmp_path: Path, name: str) -> None:
+    files = [f"{student}/{name.format(number)}.ipynb" for student in ("ada", "bob") for number in (1, 7)]
+    assert sorted(Folders(hand_in(tmp_path, *files), LESSONS).students) == ["ada", "bob"]
+
+
+def test_files_that_were_named_by_hand_keep_the_students_number(tmp_path: Path) -> None:
+    (tmp_path / "class.csv").write_text("Name,ID\nBob Stone,20231234\nAda Lee,20231235\n")
+    files = ["CS101/stone_20231234_07_kubernetes.ipynb", "CS101/lee_20231235_07_kubernetes.ipynb"]
+    found = Folders(hand_in(tmp_path / "class", *files), LESSONS, Roster(tmp_path / "class.csv"))
+    assert sorted(found.students) == ["lee_20231235", "stone_20231234"]

@@ -27,7 +27,7 @@ def local_time(text: str, deadline: bool = False) -> str:
         return f"{when:%Y-%m-%d %H:%M}"
     if when is not None:
         return f"{when:%Y-%m-%d} 23:59"
-    if deadline and text.casefold().strip("-–/ ") not in _NO_DEADLINE:
+    if deadline and _is_filled(text):
         raise RaftLabError(f"the deadline {text!r} is not clear: write it like 2026-10-05T23:59, or 5 Oct 2026 23:59")
     return ""
 
@@ -47,11 +47,12 @@ def in_time(submission: Submission, due: str, roster: Roster | None, latest: boo
     extended = _extension(submission.student, roster) if due else ""
     notebooks, remarks = [], defaultdict(list)
     for notebook in submission.notebooks:
-        time = _known_time(_told_time(notebook, submission.student, roster), extended or due)
-        late = time > (extended or due) if time and due else notebook.handed_in == LATE and not extended
+        told_time = _told_time(notebook, submission.student, roster)
+        time = _known_time(told_time, extended or due)
+        late = time > (extended or due) if time and due else told_time == LATE and not extended
         if late:
             remarks[_late_remark(time, counted=not due)].append(notebook.name)
-        elif (due or latest) and not time and notebook.handed_in != ON_TIME and (notebook.cells or notebook.files):
+        elif (due or latest) and not time and told_time != ON_TIME and (notebook.cells or notebook.files):
             remarks[_UNKNOWN].append(notebook.name)
         notebooks.append(replace(notebook, handed_in=time, too_late=bool(late and due)))
     told = tuple(f"{why}: {', '.join(names)}." for why, names in remarks.items())
@@ -70,7 +71,7 @@ def unchecked(submissions: Sequence[Submission], due: str, roster: Roster | None
         if any(remark.startswith(_UNKNOWN) for remark in in_time(submission, due, roster).remarks):
             students.append(roster.listed_as(submission.student) if roster else submission.student)
             texts = (_told_time(notebook, submission.student, roster) for notebook in submission.notebooks)
-            unread += [text for text in texts if text not in ("", "-", LATE, ON_TIME) and not local_time(text)]
+            unread += [text for text in texts if text not in ("", LATE, ON_TIME) and not local_time(text)]
     if students:
         names = ", ".join(dict.fromkeys(students))
         yield f"The time of these students' work is not known, so it counts even if it was late: {names}."
@@ -90,10 +91,19 @@ def _extension(student: str, roster: Roster | None) -> str:
 
 
 def _told_time(notebook: Notebook, student: str, roster: Roster | None) -> str:
-    """Return when a file came, in the words of its name or of Moodle's worksheet."""
-    if notebook.handed_in or not roster:
-        return notebook.handed_in
-    return max(roster.cells(student, _MOODLES_COLUMN), key=local_time, default="")
+    """Return when a file came, in the words of Moodle's worksheet, or else of its name."""
+    return _time_on_worksheet(student, roster) or notebook.handed_in
+
+
+def _time_on_worksheet(student: str, roster: Roster | None) -> str:
+    """Return when a student handed in, in the words of Moodle's worksheet, or ''."""
+    cells = roster.cells(student, _MOODLES_COLUMN) if roster else []
+    return max(filter(_is_filled, cells), key=local_time, default="")
+
+
+def _is_filled(cell: str) -> bool:
+    """Return whether a cell for a date has more than a placeholder."""
+    return cell.casefold().strip("-–/ ") not in _NO_DEADLINE
 
 
 def _known_time(text: str, due: str) -> str:

@@ -10,12 +10,12 @@ from unicodedata import normalize
 
 from raft_lab.course.grading.downloads import Zipped, entries
 from raft_lab.course.grading.forms import READ, stem_of
-from raft_lab.course.grading.names import is_from_blackboard, is_person, student_of, time_in
+from raft_lab.course.grading.names import is_from_blackboard, is_person, numbered_by_hand, student_of, time_of
 from raft_lab.course.grading.register import GRADED
 from raft_lab.course.grading.roster import Roster
 from raft_lab.raft import RaftLabError
 
-File = tuple[str, Path | Zipped, str]  # its path within the submission, where it is, and when it came; see `time_in`
+File = tuple[str, Path | Zipped, str]  # its path within the submission, where it is, and when it came; see `time_of`
 Parts = tuple[str, ...]  # the names of the folders on the way to a file, and its own, which is '' in an empty folder
 _NOBODY = (
     "{} does not name a student: put each student's notebooks into a separate folder, or rename it like "
@@ -55,7 +55,7 @@ class Folders:
             if is_other or not student:  # a platform's list, or the instructor's own document
                 self.others["/".join(parts[: place + 1])] = "" if student else _NOBODY.format(name)
                 continue
-            time = next(filter(None, (time_in(stem_of(part)) for part in (name, *inner))), "")
+            time = time_of([stem_of(part) for part in (name, *inner)])
             self.students[student] += [("/".join(inner) or name, path, time)] if parts[-1] else []
             homes[student].add("" if self._who(name)[1] else parts[:place])
         if not self.students:
@@ -106,6 +106,8 @@ class Folders:
         stem = stem_of(name)
         if student_of(stem, ()) != stem or (self._roster and self._roster.students_called(stem)):
             return student_of(stem, ()), True
+        if (student := numbered_by_hand(stem)) and self._count_listed([student]):
+            return student, True
         student = student_of(stem, self._lessons)
         return student if is_person(student) else "", False
 

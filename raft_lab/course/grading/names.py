@@ -3,10 +3,16 @@
 import hashlib
 import re
 import unicodedata
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Sequence
 
 LATE, ON_TIME = "late", "on time"  # what Canvas tells
-_CANVAS_REST = r"_(?P<late>LATE_)?(?P<id>\d+)_(?:\d+_.+|text|link)"
+_OWN_NUMBERS = (  # where Canvas puts the IDs of the student and of the file, people put dates and lessons
+    r"0\d_"  # 07_2026_10_05
+    r"|\d+_0\d_|\d{4,}_\d\d?_"  # 20231234_07_, 2026_10_05
+    r"|\d\d?_(?:\d\d?_20\d\d(?!\d)|20\d\d_\d\d_\d\d(?!\d))"  # 5_10_2026, 7_2026_10_05
+    r"|20\d\d[01]\d[0-3]\d_\d{4}(?:\d\d)?_"  # 20261005_0930_
+)
+_CANVAS_REST = rf"_(?P<late>LATE_)?(?!{_OWN_NUMBERS})(?P<id>\d+)_(?:\d+_.+|text|link)"
 # Canvas keeps underscores in names. To tell such names from an instructor's own, such as ada_lee_2026_10_05_raft,
 # ask for lower case and for numbers that look like Canvas's.
 _CANVAS_NUMBERS = r"(?=_LATE_|_(?!20\d\d_\d\d_\d\d(?!\d))[1-9]\d+_(?:[1-9]\d+_|text$|link$))"
@@ -48,6 +54,8 @@ def student_of(stem: str, lessons: Collection[str]) -> str:
     """
     if found := _by_platform(stem):
         return "_".join(filter(None, found.group("name", "id")))
+    if lessons and (student := numbered_by_hand(stem)):
+        return student
     for lesson in lessons:
         if found := re.search(f"(?!(?<=[a-z])[a-z]){re.escape(lesson)}", stem, re.IGNORECASE):  # Kraft is no raft
             if before := re.sub("^copy of ", "", stem[: found.start()], flags=re.IGNORECASE).strip("_- "):
@@ -58,7 +66,17 @@ def student_of(stem: str, lessons: Collection[str]) -> str:
 
 
 def _by_platform(stem: str) -> re.Match[str] | None:
-    return next(filter(None, (re.fullmatch(platform, stem, re.IGNORECASE) for platform in _PLATFORMS)), None)
+    for platform in _PLATFORMS:
+        found = re.fullmatch(platform, stem, re.IGNORECASE)
+        if found and ("late" not in found.groupdict() or is_person(found["name"])):  # hw_7_2_final is not Canvas's
+            return found
+    return None
+
+
+def numbered_by_hand(stem: str) -> str:
+    """Return the name and the first number of a file such as stone_20231234_07_kubernetes, or ''."""
+    found = re.fullmatch(r"([^_\s]+)_(\d+)_\d+_.+", stem)
+    return f"{found[1]}_{found[2]}" if found and is_person(found[1]) else ""
 
 
 def students_named_in(names: Iterable[str]) -> set[str]:
@@ -69,6 +87,22 @@ def students_named_in(names: Iterable[str]) -> set[str]:
 def is_from_blackboard(name: str) -> bool:
     """Return whether Blackboard has named this file."""
     return re.search(r"_attempt_\d{4}-", name) is not None
+
+
+def time_of(stems: Sequence[str]) -> str:
+    """Return when a file was handed in, as `time_in` does, given the names from its student's folder down to its own.
+
+    Students choose the names inside a platform's folder, so these tell nothing. Into a plain folder, an instructor may
+    have sorted a platform's files. There, a name that merely looks like Canvas's does not prove that it came in time.
+    """
+    outer, *inner = stems
+    if _by_platform(outer):
+        return time_in(outer)
+    for stem in inner:
+        time = time_in(stem)
+        if time not in ("", LATE, ON_TIME) or (time == LATE and "LATE_" in stem):
+            return time
+    return ""
 
 
 def time_in(stem: str) -> str:
