@@ -9,8 +9,10 @@ import pytest
 from course.handed_in import cell, notebook
 from raft_lab import RaftLabError
 from raft_lab.cli import main
-from raft_lab.course.grading.deadlines import in_time, local_time, unchecked
+from raft_lab.course.grading.command import summary
+from raft_lab.course.grading.deadlines import extensions, in_time, local_time, missing_from_download, unchecked
 from raft_lab.course.grading.marking import IN_FILES, THE_LATEST, grade_answer
+from raft_lab.course.grading.results import Mark, Result, Results
 from raft_lab.course.grading.roster import Roster
 from raft_lab.course.grading.submission import Submission, submissions
 
@@ -53,6 +55,10 @@ def handed_in(folder: Path, *names: str) -> Submission:
         ("10/10/2026", "2026-10-10 23:59"),
         ("10/5/2026 23:59", ""),  # in October or in May
         ("10-05-2026", ""),
+        ("2026-10-05T23:59-05", ""),  # a time zone, or seconds
+        ("2026-10-05+02:00", ""),
+        ("2026-10-05-05:00", ""),
+        ("2026-10-05T23:59-05:00", local_time("2026-10-06T04:59Z")),
         ("25/10/26", ""),  # in 2025 or in 2026
         ("31 September 2026", ""),
         ("5 Oct 2026 13:00 AM", ""),
@@ -213,3 +219,45 @@ def test_a_students_own_name_for_a_file_tells_no_time(tmp_path: Path, own_name: 
 @pytest.mark.parametrize("name", [LATE, BLACKBOARD.format("06-09-10-00")])
 def test_a_late_file_stays_late_if_it_is_sorted_into_a_folder(tmp_path: Path, name: str) -> None:
     assert in_time(handed_in(tmp_path, f"ada/{name}"), DUE, None).notebooks[0].too_late
+
+
+@pytest.mark.parametrize(
+    ("listed", "name", "too_late"),
+    [
+        (["2026-09-20"], BLACKBOARD.format("04-09-30-00"), False),
+        (["2026-09-20"], LATE, True),
+        ([DUE], LATE, True),
+        (["2026-10-09"], LATE, False),
+        (["2026-10-09", "-"], BLACKBOARD.format("07-09-30-00"), False),
+    ],
+)
+def test_only_a_later_date_is_an_extension_and_a_second_row_keeps_it(
+    tmp_path: Path, listed: list[str], name: str, too_late: bool
+) -> None:
+    roster = class_list(tmp_path, "Name,Username,Deadline\n" + "".join(f"Ada Lee,ada,{day}\n" for day in listed))
+    assert in_time(handed_in(tmp_path / "work", name), DUE, roster).notebooks[0].too_late == too_late
+
+
+def test_the_instructor_is_told_which_dates_on_the_list_have_an_effect(tmp_path: Path) -> None:
+    roster = class_list(tmp_path, "Name,Deadline,Extension\nAda Lee,2026-10-09,\nBo Li,2026-09-20,\nCy Wu,-,2 days\n")
+    assert [*extensions("", roster)] == [
+        "The column Deadline of the class list has no effect without --deadline, so all late work counts."
+    ]
+    assert [*extensions(DUE, roster)] == [
+        "The column Extension of the class list has no effect. If it has extensions, rename it to Deadline.",
+        "These students have an extension: Ada Lee (2026-10-09 23:59).",
+        "These dates on the class list are before the deadline, so they have no effect: Bo Li (2026-09-20 23:59).",
+    ]
+
+
+def test_the_summary_names_late_versions_and_files_that_are_missing_from_the_download(tmp_path: Path) -> None:
+    roster = class_list(tmp_path, "Name,Last modified (submission)\nAda,-\nBo,5 October 2026 09:30\nCy,-\n")
+    ada = handed_in(tmp_path / "work", BLACKBOARD.format("04-09-30-00"), BLACKBOARD.format("07-09-30-00"))
+    marks = (Mark("may-write", 0, 3, False, "It is wrong."),)
+    results = roster.applied(Results((Result("ada", "key", marks, remarks=in_time(ada, DUE, roster).remarks),)))
+    assert summary(results, lost=missing_from_download(results, roster)).splitlines()[1:4] == [
+        "These students have late files that were not graded, and may be better: Ada.",
+        "Moodle's worksheet has a time for these students, but no file matches them: Bo. "
+        "Look at their submissions in Moodle.",
+        "These students handed in nothing: Cy.",
+    ]

@@ -125,3 +125,10 @@ def test_dated_files_in_a_students_own_zip_file_are_not_a_class(tmp_path: Path) 
     own = download(tmp_path, {"lesson_01_2026_10_05.ipynb": WORK, "lesson_07_2026_10_05.ipynb": WORK}, "own.zip")
     assert len(handed_in(download(tmp_path, {"leeada_12_56_hw.zip": own.read_bytes()}))["leeada_12"]) == 2
     assert len(one(own, "ada").notebooks) == 2
+
+
+def test_a_class_inside_another_zip_file_stops_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    inner = download(tmp_path, {ALAN: WORK, ADA: WORK})
+    outer = download(tmp_path, {inner.name: inner.read_bytes()}, "outer.zip")
+    assert main(["grade", str(outer), "--out", str(tmp_path / "grades.csv")]) == 1
+    assert "contains the work of several students. Unpack it" in capsys.readouterr().err

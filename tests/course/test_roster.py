@@ -216,6 +216,67 @@ def test_a_namesake_who_is_not_on_the_list_gets_nobodys_row(tmp_path: Path) -> N
     assert roster.students_called("Lee Kim_99") == ["Lee Kim"]  # a number of Moodle's
 
 
+@pytest.mark.parametrize(
+    ("listed", "points"),
+    [
+        ("40204", {"Grace Lee": 1, "leegrace_50999": 4}),
+        ("77", {"Grace Lee": 0, "leegrace_40204": 1, "leegrace_50999": 4}),
+    ],
+)
+def test_of_two_namesakes_only_the_one_with_the_listed_id_counts(
+    tmp_path: Path, listed: str, points: dict[str, int]
+) -> None:
+    people = roster(tmp_path, f"Name,ID\nGrace Lee,{listed}\n")
+    names = ["leegrace_40204", "leegrace_50999"]
+    results = people.applied(Results((graded(names[0], 1), graded(names[1], 4))))
+    assert {result.student: result.points for result in results.results} == points
+    assert [remark.partition(" counts for nobody")[0] for remark in people.among(names).doubts(names)] == [*points][1:]
+
+
+def test_numbered_versions_are_not_namesakes(tmp_path: Path) -> None:
+    results = roster(tmp_path, "Name\nAda\n").applied(Results((graded("ada_1", 1), graded("ada_2", 4))))
+    assert [(result.student, result.points) for result in results.results] == [("Ada", 4)]
+
+
+@pytest.mark.parametrize(
+    ("name", "owners"),
+    [("stonebob_4", []), ("Bob Stone_gl@uni.edu", []), ("Bob Stone_4", ["Bob Stone"])],  # the last number is Moodle's
+)
+def test_an_id_gives_nobody_the_work_that_has_another_students_name(
+    tmp_path: Path, name: str, owners: list[str]
+) -> None:
+    people = roster(tmp_path, 'Student,ID,Email,Section\n"Lee, Grace",4,gl@uni.edu,A\n"Stone, Bob",6,bs@uni.edu,A\n')
+    assert people.students_called(name) == owners
+    assert people.matched_by_id([name]) == {}
+    (remark,) = people.doubts([name])
+    assert remark.startswith(f"{name} has the name of Bob Stone, but the ID of Grace Lee. It counts for ")
+
+
+@pytest.mark.parametrize(("column", "other"), [("Advisor Email", "z@uni.edu"), ("Coach Email", "lee@uni.edu")])
+def test_another_persons_address_is_not_the_students(tmp_path: Path, column: str, other: str) -> None:
+    people = roster(tmp_path, f"Name,Email,{column}\nAda King,n/a,lee@uni.edu\nBo Li,n/a,{other}\n")
+    assert people.students_called("lee") == []
+
+
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        ("Name,ID\nAda Lee,11\nBo Li,11\n", "Ada Lee and Bo Li both have 11 in the column ID"),
+        ('Name,ID\n"Ada Lee,11\nBo Li,12\n', "a quote in the line '\"Ada Lee,11' is not closed"),
+        ('Name,ID\n"Lee, Ada,11\n"Li, Bo",12\n', "a quote in the line '\"Lee, Ada,11' is not closed"),
+        (b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" + bytes(500), "is not a table: save it as CSV"),  # .xls
+    ],
+    ids=["same ID", "open quote", "open quote before another", "xls"],
+)
+def test_a_broken_list_is_refused_with_the_cause(tmp_path: Path, text: str | bytes, message: str) -> None:
+    with pytest.raises(RaftLabError, match=message):
+        roster(tmp_path, text)
+
+
+def test_a_quoted_cell_may_have_several_lines(tmp_path: Path) -> None:
+    assert [*roster(tmp_path, 'Name,Notes\nAda Lee,"ill,\nsee ""mail"""\nBo Li,\n').rows] == ["Ada Lee", "Bo Li"]
+
+
 # --- Lists that a spreadsheet has saved ---
 
 FROM_EXCEL = """\

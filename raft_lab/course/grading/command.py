@@ -6,14 +6,21 @@ import os
 import signal
 import sys
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from concurrent.futures import Executor, ProcessPoolExecutor
 from multiprocessing import Process, active_children, get_context, parent_process
 from pathlib import Path
 
 from raft_lab.course.grading import grade, known_names
 from raft_lab.course.grading.assign import chosen
-from raft_lab.course.grading.deadlines import in_time, local_time, unchecked
+from raft_lab.course.grading.deadlines import (
+    extensions,
+    has_uncounted_files,
+    in_time,
+    local_time,
+    missing_from_download,
+    unchecked,
+)
 from raft_lab.course.grading.folders import Folders
 from raft_lab.course.grading.programs import unprotected_programs
 from raft_lab.course.grading.register import GRADED, LEVEL_OF
@@ -21,7 +28,7 @@ from raft_lab.course.grading.reports import student_page, write_gradescope, writ
 from raft_lab.course.grading.results import TOO_LATE, Results
 from raft_lab.course.grading.roster import Roster, corrected
 from raft_lab.course.grading.similar import BY_CHANCE, equal_to_published
-from raft_lab.course.grading.submission import one, submissions
+from raft_lab.course.grading.submission import one, refuse_packed_class, submissions
 from raft_lab.course.sandbox import unprotected
 from raft_lab.course.sandbox.fork_server import NOT_HERE
 from raft_lab.raft import RaftLabError
@@ -74,6 +81,11 @@ def run(options: argparse.Namespace) -> str:
         found = Folders(options.folder, work, roster)
         remarks += found.remarks()
         handed_in = submissions(found, programs=options.program)
+        refuse_packed_class(options.folder, handed_in)
+    if roster:
+        roster = roster.among(submission.student for submission in handed_in)
+        remarks += roster.doubts(submission.student for submission in handed_in)
+    remarks += extensions(due, roster)
     remarks += unchecked(handed_in, due, roster)
     if roster and (by_id := roster.matched_by_id(submission.student for submission in handed_in)):
         pairs = ", ".join(f"{name} is {student}" for name, student in by_id.items())
@@ -100,7 +112,8 @@ def run(options: argparse.Namespace) -> str:
             remarks.append(f"These names match no student on the class list, or several: {strangers}. {way_out}")
     if options.corrections:
         results = corrected(results, options.corrections, roster)
-    return "\n".join([*_written(options, results, roster), *remarks, summary(results, unmatched=bool(strangers))])
+    lost = [] if options.student else missing_from_download(results, roster)
+    return "\n".join([*_written(options, results, roster), *remarks, summary(results, bool(strangers), lost)])
 
 
 def _exercises(options: argparse.Namespace) -> list[str] | None:
@@ -192,10 +205,11 @@ def _write_feedback(results: Results, roster: Roster, folder: Path) -> None:
             write_whole(own / "report.html", student_page(result))
 
 
-def summary(results: Results, unmatched: bool = False) -> str:
+def summary(results: Results, unmatched: bool = False, lost: Collection[str] = ()) -> str:
     """Return a summary for the terminal: how many of the students who handed in work passed each exercise.
 
     If some submissions are `unmatched` on the class list, students without one may have handed in all the same.
+    The students in `lost` have no submission, although Moodle's worksheet says that they handed in.
     """
     counted = results.handed_in()
     marks = [mark for result in counted.results for mark in result.marks if result.key or mark.corrected]
@@ -205,7 +219,16 @@ def summary(results: Results, unmatched: bool = False) -> str:
         lines.append(f"Ask these students to hand in again, because a notebook could not be read: {', '.join(unread)}.")
     if late := [one.student for one in results.results if any(mark.summary == TOO_LATE for mark in one.marks)]:
         lines.append(f"These students handed in work too late to count: {', '.join(late)}.")
-    absent = ", ".join(result.student for result in results.results if not result.key)
+    if partly := [
+        one.student for one in results.results if one.student not in late and has_uncounted_files(one.remarks)
+    ]:
+        lines.append(f"These students have late files that were not graded, and may be better: {', '.join(partly)}.")
+    if lost:
+        lines.append(
+            f"Moodle's worksheet has a time for these students, but no file matches them: {', '.join(lost)}. "
+            "Look at their submissions in Moodle."
+        )
+    absent = ", ".join(one.student for one in results.results if not one.key and one.student not in lost)
     if absent and unmatched:
         lines.append(f"No submission matches these students, but one of those named above may be theirs: {absent}.")
     elif absent:

@@ -1,19 +1,25 @@
 """Decide which files came in time. Times are texts such as 2026-10-05 23:59, in the time zone of this computer."""
 
+import re
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
 
 from raft_lab.course.grading.dates import read_date
 from raft_lab.course.grading.names import LATE, ON_TIME
+from raft_lab.course.grading.results import Results
 from raft_lab.course.grading.roster import Roster
 from raft_lab.course.grading.submission import Notebook, Submission
 from raft_lab.raft import RaftLabError
 
 _UNKNOWN = "Counted, although the time is not known"
 _NO_DEADLINE = ("", "-", "–", "na", "n/a", "n.a.", "#n/a", "nan", "none", "null")  # in a class list: no extension
+_LATE, _NOT_COUNTED = "Handed in late", "and not counted"
 _MOODLES_COLUMN = "last modified (submission)"
+_LIKE_DEADLINE = re.compile(r"deadline|extension|\bdue\b")  # in the title of a column
+# The end of 2026-10-05T23:59-05 may be a time zone or seconds, and that of 2026-10-05-05:00 a time zone or a time.
+_UNCLEAR_ZONE = re.compile(r".*\d:\d\d-\d\d|\d{4}-?\d\d-?\d\d ?(\+[\d:]+|-\d\d(:?\d\d)?)")
 
 
 def local_time(text: str, deadline: bool = False) -> str:
@@ -22,7 +28,7 @@ def local_time(text: str, deadline: bool = False) -> str:
     Raises:
         RaftLabError: the text is a `deadline` that cannot be read, or that can mean two days.
     """
-    when = read_date(text)
+    when = None if _UNCLEAR_ZONE.fullmatch(text.strip()) else read_date(text)
     if isinstance(when, datetime):
         return f"{when:%Y-%m-%d %H:%M}"
     if when is not None:
@@ -44,7 +50,7 @@ def in_time(submission: Submission, due: str, roster: Roster | None, latest: boo
     Raises:
         RaftLabError: the student's extension on the class list is not clear.
     """
-    extended = _extension(submission.student, roster) if due else ""
+    extended = _extension(submission.student, due, roster)
     notebooks, remarks = [], defaultdict(list)
     for notebook in submission.notebooks:
         told_time = _told_time(notebook, submission.student, roster)
@@ -81,7 +87,49 @@ def unchecked(submissions: Sequence[Submission], due: str, roster: Roster | None
         yield "Canvas's file names have no times. Its mark LATE decides, so check that Canvas has the same due date."
 
 
-def _extension(student: str, roster: Roster | None) -> str:
+def extensions(due: str, roster: Roster | None) -> Iterator[str]:
+    """Yield remarks for the instructor about who has an extension, and about dates on the list that have no effect.
+
+    Raises:
+        RaftLabError: there is a deadline, and an extension on the class list is not clear.
+    """
+    if not roster:
+        return
+    for title, head in zip(roster.titles, roster.header, strict=True):
+        cells = (cell for student in roster.rows for cell in roster.cells(student, title))
+        if not _LIKE_DEADLINE.search(title) or not any(map(_is_filled, cells)):
+            continue
+        if title == "deadline" and not due:
+            yield f"The column {head} of the class list has no effect without --deadline, so all late work counts."
+        elif title != "deadline" and due:
+            yield f"The column {head} of the class list has no effect. If it has extensions, rename it to Deadline."
+    if not due:
+        return
+    own = {student: _listed_deadline(student, roster) for student in roster.rows}
+    if later := [f"{student} ({time})" for student, time in own.items() if time > due]:
+        yield f"These students have an extension: {', '.join(later)}."
+    if earlier := [f"{student} ({time})" for student, time in own.items() if time and time < due]:
+        yield f"These dates on the class list are before the deadline, so they have no effect: {', '.join(earlier)}."
+
+
+def has_uncounted_files(remarks: Iterable[str]) -> bool:
+    """Return whether the remarks of `in_time` name a file that came too late to count."""
+    return any(re.match(rf"{_LATE}( \(.*?\))? {_NOT_COUNTED}:", remark) for remark in remarks)
+
+
+def missing_from_download(results: Results, roster: Roster | None) -> list[str]:
+    """Return the students without a submission who did hand in, according to Moodle's worksheet."""
+    absent = [result.student for result in results.results if not result.key]
+    return [student for student in absent if _time_on_worksheet(student, roster)]
+
+
+def _extension(student: str, due: str, roster: Roster | None) -> str:
+    """Return the student's own deadline if it is later than that of the class, or ''."""
+    own = _listed_deadline(student, roster) if due else ""
+    return own if own > due else ""
+
+
+def _listed_deadline(student: str, roster: Roster | None) -> str:
     """Return the student's own deadline on the class list, or ''. A group has the latest one of its members."""
     try:
         cells = roster.cells(student, "deadline") if roster else []
@@ -116,5 +164,5 @@ def _known_time(text: str, due: str) -> str:
 
 
 def _late_remark(time: str, counted: bool) -> str:
-    remark = f"Handed in late ({time})" if time else "Handed in late"
-    return remark if counted else f"{remark} and not counted"
+    remark = f"{_LATE} ({time})" if time else _LATE
+    return remark if counted else f"{remark} {_NOT_COUNTED}"

@@ -4,9 +4,10 @@ The class list says which submission is whose and who handed in nothing. It also
 that a platform imports. Corrections are in a file of their own, so they still apply when grading runs again.
 """
 
+import copy
 import re
 from collections import Counter, defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
@@ -23,14 +24,24 @@ _NAMES = re.compile(f"student|(({_KINDS})[ _-]?)?name|(pré)?nom( de.*)?|nombre|
 _FULL_NAME = re.compile("student.*|full.*|voll.*", re.IGNORECASE)
 _GIVEN_NAME = re.compile("first|given|vor|prénom", re.IGNORECASE)
 _FAMILY_NAME = re.compile("last|family|sur|nach|apellido|nom$", re.IGNORECASE)
+_OTHER_PEOPLE = (  # whose IDs and addresses may be in a student's row
+    r"advis[eo]r|supervisor|instructor|teacher|professor|lecturer|tutor|mentor|grader|marker|assistant|\bta[\W_]"
+    r"|parent|guardian|partner|emergency"
+)
 _IDS = re.compile(
-    r"(?!.*(group|course|section|assignment|@))"
+    rf"(?!.*(group|course|section|assignment|@|{_OTHER_PEOPLE}))"
     r".*((^|[\W_]|s|student|user|net)id([\W_]|$)|identifier|login|user[ _]?name|e-?mail).*",
     re.IGNORECASE,
 )
+_OWN_IDS = re.compile(  # columns in which two students cannot have the same value
+    r"(?:(?:sis|student|user|net|canvas|login)[ _-]?)*(?:id(?:[ _]number)?|identifier|login|name|e-?mail(?:.address)?)",
+    re.IGNORECASE,
+)
+_WITH_ID = re.compile(r"(.+?)_(\d+|\S+@\S+)")  # leekim_1237
 _GROUPS = "(group|team)s?([ _]name)?|gruppen?|groupes?|grupos?"
 _GROUP_NAME = r"(project|lab)?[ _]?(group|team|gruppe)[ _]?(\d+|[a-z])"
 _NO_GROUP = ("", "na", "nan", "none", "null")  # as `plain` writes them
+_NO_ID = (*_NO_GROUP, "0", "tbd", "unknown")
 _NOBODY = ("", "Points Possible", "Test Student")  # rows of Canvas that are not students
 _NOTHING = "Nothing was handed in for this exercise."
 _CANVAS_IDS = ("id", "sis user id", "sis login id", "integration id", "root account")  # as its import expects them
@@ -48,7 +59,8 @@ class Roster:
         platform: "Canvas" or "Moodle" if that platform exported the list, or ''.
 
     Raises:
-        RaftLabError: the file is no table, lists no students, has damaged numbers, or has two indistinguishable rows.
+        RaftLabError: the file is no table, lists no students, has damaged numbers, has two indistinguishable rows,
+            or gives two students the same ID.
     """
 
     def __init__(self, path: Path) -> None:
@@ -62,31 +74,58 @@ class Roster:
         elif "identifier" in self.titles:
             self.platform = "Moodle"
 
-        people: dict[_Person, list[str]] = {}
-        for written in rows:
-            row = [restored_id(cell) if at in self._id_columns else cell for at, cell in enumerate(written)]
+        rows = [[restored_id(cell) if at in self._id_columns else cell for at, cell in enumerate(row)] for row in rows]
+        rows = [row for row in rows if self._is_student(row)]
+        self._id_columns = [at for at in self._id_columns if self._tells_students_apart(path, at, rows)]
+        people: defaultdict[_Person, list[list[str]]] = defaultdict(list)  # a student may be listed more than once
+        for row in rows:
             person = self._person_in(row)
-            if person.name in _NOBODY or _is_footer(row) or not plain("".join(row)):
-                continue
             self._refuse_damaged_numbers(path, person.name, row)
             if not person.ids and person in people:
                 raise RaftLabError(
                     f"{path} lists two students called {person.name}: add a column with their IDs or emails"
                 )
-            people[person] = row
+            people[person].append(row)
         if not people:
             raise RaftLabError(f"{path} lists no students: it needs a column called Name, ID or Email")
 
         namesakes = Counter(person.name for person in people)
         self._people = {person.label(namesakes[person.name] > 1): person for person in people}
         self._called = {student: may_be_called(one.name, *one.ids) for student, one in self._people.items()}
-        self.rows = {student: people[person] for student, person in self._people.items()}
+        self._all_rows = {student: people[person] for student, person in self._people.items()}
+        self._namesakes: dict[str, str] = {}  # submissions that must not count for the student whom they resemble
+        self.rows = {student: own[-1] for student, own in self._all_rows.items()}
         self.groups: defaultdict[str, list[str]] = defaultdict(list)
         for at in (at for at, head in enumerate(self.header) if re.fullmatch(_GROUPS, head, re.IGNORECASE)):
             for student, row in self.rows.items():
                 for group in restored_id(normalize("NFKC", row[at])).split(","):
                     if plain(group) not in _NO_GROUP:
                         self.groups[group.strip().casefold()].append(student)
+
+    def _is_student(self, row: list[str]) -> bool:
+        return bool(plain("".join(row))) and self._person_in(row).name not in _NOBODY and not _is_footer(row)
+
+    def _tells_students_apart(self, path: Path, column: int, rows: list[list[str]]) -> bool:
+        """Return whether no two students share a value in a column, as they do in "School ID".
+
+        Raises:
+            RaftLabError: two students share a value, although the column is for their own IDs or addresses.
+        """
+        owners: dict[str, str] = {}
+        for row in rows:
+            if plain(row[column]) in _NO_ID or re.search(r"\dE\+\d", row[column]):  # missing, or rounded
+                continue
+            name = self._person_in(row).name
+            first = owners.setdefault(_comparable(row[column]), name)
+            if plain(first) == plain(name):
+                continue
+            if _OWN_IDS.fullmatch(self.header[column]):
+                raise RaftLabError(
+                    f"{path}: {first} and {name} both have {row[column]} in the column {self.header[column]}. "
+                    "Correct one of them"
+                )
+            return False
+        return True
 
     def _person_in(self, row: list[str]) -> "_Person":
         ids = tuple(row[at] for at in self._id_columns if row[at])
@@ -106,31 +145,85 @@ class Roster:
         """Return the students who match a name, an ID, an email address or the name of a submission.
 
         A submission such as leekim_1237 has a name and a number. It matches a student who has both. Otherwise, the
-        number decides if it is one of the list's IDs. The name alone decides last.
+        number decides if it is one of the list's IDs. The name alone decides last. A number never gives
+        one student the work that has exactly the name of another.
         """
         if name in self.rows:
             return [name]
         called = student_of(name, ())
+        if called in self._namesakes:
+            return []
         if found := self._exactly(called):
             return found
-        with_id = re.fullmatch(r"(.+?)_(\d+|\S+@\S+)", called)
+        with_id = _WITH_ID.fullmatch(called)
         if not with_id:
             return self._with_id(called) or self._despite_damage(called)
         own_name, own_id = with_id.groups()
         if self._members(called) or re.fullmatch(_GROUP_NAME, own_name, re.IGNORECASE):
             return []  # the number is that of the member who handed in
-        platform = "Canvas" if called == called.lower() and " " not in called else "Moodle"  # leekim_99, or Lee Kim_99
-        if platform == self.platform and own_id.isdigit():
-            # On the same platform, another number means another student with that name.
-            column = self.titles.index(_NUMBER_COLUMNS[platform])
-            return [student for student, row in self.rows.items() if re.sub(r"^\D+", "", row[column]) == own_id]
-        by_id = self._with_id(own_id)
-        if by_id and "@" in own_id and " " in own_name:  # Gradescope's "Kate Lee_kl@uni.edu", but not kate_kl@uni.edu
-            return by_id
+        by_id = self._with_id_in(called)
+        # On the same platform, another number means another student with that name.
+        is_certain = _platform_of(called) == self.platform and own_id.isdigit()
+        is_gradescopes = "@" in own_id and " " in own_name  # "Kate Lee_kl@uni.edu", but not kate_kl@uni.edu
+        if is_certain or (by_id and is_gradescopes):
+            return [] if self._contradiction(called) else by_id
         # The number may be from another system and equal an ID by chance, so the name must not contradict it.
         if by_name := self._exactly(own_name) or self._despite_damage(own_name):
             return [student for student in by_name if student in by_id] or by_name
         return [student for student in by_id if resembles(self._people[student].name, own_name)]
+
+    def _with_id_in(self, called: str) -> list[str]:
+        """Return the students who have the ID in the name of a submission, such as leekim_1237."""
+        with_id = _WITH_ID.fullmatch(called)
+        if not with_id:
+            return []
+        if _platform_of(called) == self.platform and with_id[2].isdigit():
+            column = self.titles.index(_NUMBER_COLUMNS[self.platform])
+            return [student for student, row in self.rows.items() if re.sub(r"^\D+", "", row[column]) == with_id[2]]
+        return self._with_id(with_id[2])
+
+    def _contradiction(self, called: str) -> str:
+        """Return a sentence if a submission has the name of one student on the list and the ID of another, or ''."""
+        with_id = _WITH_ID.fullmatch(called)
+        if not with_id:
+            return ""
+        by_name, by_id = self._exactly(with_id[1]), self._with_id_in(called)
+        if not by_name or not by_id or set(by_name) & set(by_id):
+            return ""
+        return f"{called} has the name of {' and '.join(by_name)}, but the ID of {' and '.join(by_id)}."
+
+    def among(self, names: Iterable[str]) -> "Roster":
+        """Return the class list for these submissions, on which no student gets the work of a namesake.
+
+        If several IDs of one platform match a student, only the one that is on the list still matches.
+        """
+        candidates = defaultdict(set)
+        for name in names:
+            called, students = student_of(name, ()), self.students_called(name)
+            with_id = _WITH_ID.fullmatch(called)
+            if with_id and len(students) == 1 and not re.fullmatch(r"0?\d", with_id[2]):  # ada_2 is a second version
+                candidates[students[0], _platform_of(called)].add(called)
+        namesakes = dict(self._namesakes)
+        for (student, _), own in candidates.items():
+            if len({called.rpartition("_")[2] for called in own}) > 1:
+                listed = {called for called in own if student in self._with_id_in(called) + self._exactly(called)}
+                namesakes |= dict.fromkeys(sorted(own - listed), student)
+        roster = copy.copy(self)
+        roster._namesakes = namesakes
+        return roster
+
+    def doubts(self, names: Iterable[str]) -> Iterator[str]:
+        """Yield remarks about submissions whose name and ID do not agree with the list, and say who gets the points."""
+        for name in names:
+            called = student_of(name, ())
+            if student := self._namesakes.get(called):
+                yield (
+                    f"{name} counts for nobody: submissions with different IDs have the name of {student}, "
+                    "and this ID is not in that student's row."
+                )
+            elif contradiction := self._contradiction(called):
+                owners = " and ".join(self._owners(name)) or "nobody"
+                yield f"{contradiction} It counts for {owners}. Check the IDs on the class list."
 
     def _exactly(self, text: str) -> list[str]:
         """Return the students who have this name or ID, apart from accents, punctuation and the order of words."""
@@ -166,7 +259,7 @@ class Roster:
         """Return what a column says about the student of a submission, or about each member of its group."""
         if column not in self.titles:
             return []
-        return [self.rows[student][self.titles.index(column)] for student in self._owners(name)]
+        return [row[self.titles.index(column)] for student in self._owners(name) for row in self._all_rows[student]]
 
     def _members(self, name: str) -> list[str]:
         """Return the members of the group after which a submission is named, or an empty list."""
@@ -189,12 +282,13 @@ class Roster:
 
         In group work, all members of a group get the best result of the group.
         """
+        roster = self.among(result.student for result in results.results)
         first = results.results[0].marks
         blank = tuple(Mark(mark.exercise, 0.0, mark.max_points, False, _NOTHING, started=False) for mark in first)
         best = {student: Result(student, "", blank) for student in self.rows}
         for result in results.results:
-            for student in self._owners(result.student, group_work) or [result.student]:
-                shared = student in self.rows and self.students_called(result.student) != [student]
+            for student in roster._owners(result.student, group_work) or [result.student]:
+                shared = student in self.rows and roster.students_called(result.student) != [student]
                 told = *result.remarks, *[f"This includes the work that {result.student} handed in."] * shared
                 other = best.get(student, Result(student, "", blank))
                 pairs = zip(result.marks, other.marks, strict=True)
@@ -250,6 +344,11 @@ class _Person(NamedTuple):
         if self.ids and not plain(self.name):
             return f"{self.name} ({self.ids[0]})"
         return self.name
+
+
+def _platform_of(called: str) -> str:
+    """Return the platform that writes names like this one: leekim_99 is Canvas's, and Lee Kim_99 is Moodle's."""
+    return "Canvas" if called == called.lower() and " " not in called else "Moodle"
 
 
 def _weight(cell: str) -> int:

@@ -28,6 +28,7 @@ LARGEST_NOTEBOOK = 64 * 2**20  # Larger files are not graded. In bytes.
 MOST_BESIDE = 16 * 2**20  # the most bytes of the files beside a program; the smallest ones are taken
 _ARCHIVE = re.compile(r"\.(zip|tar|tgz|tar\.\w+)$", re.IGNORECASE)
 _BESIDE = re.compile(r"\.(py|html?|json)$", re.IGNORECASE)
+_WHOLE_CLASS = "it contains the homework of {} students; unpack it"
 T = TypeVar("T", bound=tuple[Any, ...])  # a file: its name, and what else is known
 
 
@@ -85,6 +86,15 @@ def submissions(
     return [_read_all(student, files, programs) for student, files in sorted(found.students.items())]
 
 
+def refuse_packed_class(folder: Path, handed_in: Sequence[Submission]) -> None:
+    """Raise a `RaftLabError` if all that was found in a folder or zip file are archives of whole classes."""
+    files = [file for submission in handed_in for file in submission.notebooks]
+    if files and all(re.fullmatch(_WHOLE_CLASS.format(r"\d+"), file.trouble) for file in files):
+        raise RaftLabError(
+            f"{files[0].name} in {folder} contains the work of several students. Unpack it, and grade that folder"
+        )
+
+
 def one(
     folder: str | PathLike[str], student: str, programs: Sequence[str] = (), roster: Roster | None = None
 ) -> Submission:
@@ -105,6 +115,7 @@ def one(
     every = [(parts, path) for parts, path in visible(root) if parts[-1]]
     if len(students_named_in(stem_of(part) for parts, _ in every for part in parts)) > 1:
         found = Folders(root, roster=roster).students
+        roster = roster.among(found) if roster else None
         chosen = [name for name in found if _is_same_student(name, student, roster)]
         if len(chosen) == 1:
             return _read_all(student, found[chosen[0]], programs)
@@ -192,7 +203,7 @@ def _read(name: str, path: Path | Zipped) -> Iterator[Notebook]:
             files = _homework(list(unpacked(*files[0]))) or files
         parts = {part for inner, _ in files for part in inner.split("/")[1:]}
         if len(owners := students_named_in(parts)) > 1:
-            raise Unreadable(f"it contains the homework of {len(owners)} students; unpack it")
+            raise Unreadable(_WHOLE_CLASS.format(len(owners)))
     except (Unreadable, OSError) as wrong:
         yield Notebook(name, trouble=getattr(wrong, "strerror", None) or str(wrong))
         return

@@ -10,6 +10,7 @@ from raft_lab.raft import RaftLabError
 from raft_lab.sim.saved.files import Unreadable, read_whole
 
 _DELIMITERS = ",;\t|"
+_WORKBOOKS = (b"PK\3\4", b"\xd0\xcf\x11\xe0")  # how .xlsx and .ods files begin, and .xls files
 _MOST_TITLE_ROWS = 20  # how far down the header may be
 
 
@@ -23,22 +24,23 @@ def read_table(path: Path, weight: Callable[[str], int]) -> list[list[str]]:
         weight: says how strongly a cell suggests that its row is the header; 0 if it is no expected column's name.
 
     Raises:
-        RaftLabError: the file is no table, or a row has more cells than the header.
+        RaftLabError: the file is no table, a quote is not closed, or a row has more cells than the header.
     """
     try:
         text = read_whole(path)
     except Unreadable:  # older versions of Excel do not write UTF-8
         text = path.read_text("cp1252", "replace")
-    if text.startswith("PK\3\4") or not text.strip():
+    if text.startswith(tuple(start.decode("cp1252") for start in _WORKBOOKS)) or not text.strip():
         raise RaftLabError(f"{path} is not a table: save it as CSV")
     text = re.sub(r"^sep=.\s*\n", "", text)  # Excel's
     tables = []
     for delimiter in _DELIMITERS:
         rows = _rows(text, delimiter)
-        tables += [rows[start:] for start in range(min(len(rows), _MOST_TITLE_ROWS + 1))]
+        tables += [(delimiter, rows[start:]) for start in range(min(len(rows), _MOST_TITLE_ROWS + 1))]
     if not tables:
         raise RaftLabError(f"{path} is not a table: save it as CSV")
-    header, *rows = max(tables, key=lambda table: _header_rank(table, weight))
+    delimiter, (header, *rows) = max(tables, key=lambda table: _header_rank(table[1], weight))
+    _refuse_open_quote(path, text, delimiter)
     if long := next((row for row in rows if any(row[len(header) :])), None):
         raise RaftLabError(
             f"{path}: the line {', '.join(long)!r} has more cells than the first; put texts with commas in quotes"
@@ -55,6 +57,22 @@ def _rows(text: str, delimiter: str) -> list[list[str]]:
         return []
     rows = ([cell.strip() for cell in row] for row in read)
     return [row for row in rows if any(row)]
+
+
+def _refuse_open_quote(path: Path, text: str, delimiter: str) -> None:
+    """Check that each cell with several lines is quoted properly. An open quote would swallow the rows after it."""
+    lines = io.StringIO(text).readlines()
+    reader = csv.reader(lines, delimiter=delimiter, skipinitialspace=True)
+    start = 0
+    for row in reader:
+        if any("\n" in cell for cell in row):
+            try:
+                list(
+                    csv.reader(lines[start : reader.line_num], delimiter=delimiter, skipinitialspace=True, strict=True)
+                )
+            except csv.Error:
+                raise RaftLabError(f"{path}: a quote in the line {lines[start].strip()!r} is not closed") from None
+        start = reader.line_num
 
 
 def _header_rank(table: list[list[str]], weight: Callable[[str], int]) -> tuple[int, bool, int]:
