@@ -5,7 +5,7 @@ import logging
 from contextlib import redirect_stdout
 
 from raft_lab.course import MAY_WRITE, REQUEST_VOTE
-from raft_lab.course.exercises.printing import SHOWN, FirstLines
+from raft_lab.course.exercises.printing import SHOWN, FirstLines, prints_little
 
 
 class Prints(REQUEST_VOTE.base):
@@ -42,3 +42,10 @@ def test_an_answer_may_log_and_only_its_first_records_are_written(caplog, capsys
     assert "Only the first 10 log records" in capsys.readouterr().err
     logging.getLogger("fence").debug("afterwards")
     assert caplog.messages[-1] == "afterwards"
+
+
+def test_what_the_kernel_logs_during_a_check_is_not_taken_for_the_answer_s(capsys):
+    with prints_little():
+        for _ in range(2 * SHOWN):
+            logging.getLogger().makeRecord("kernel", logging.DEBUG, logging.__file__, 1, "a message", (), None)
+    assert capsys.readouterr().err == ""

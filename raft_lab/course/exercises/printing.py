@@ -8,6 +8,8 @@ import threading
 from collections.abc import Iterator
 from typing import Any, TextIO
 
+from raft_lab.check.handlers.work_limit import is_students_file
+
 SHOWN = 10  # the number of lines, and of log records, that are shown
 AND_SO_ON = "… and so on. A check calls your code thousands of times.\n"
 
@@ -59,16 +61,18 @@ def _first_lines_of(name: str) -> Iterator[None]:
 
 @contextlib.contextmanager
 def _few_log_records() -> Iterator[None]:
-    """Turn logging off after the first records. Its handlers keep their own streams and files."""
+    """Turn logging off after the answer's first records. Its handlers keep their own streams and files."""
     make_record, disabled_before = logging.getLogRecordFactory(), logging.root.manager.disable
     out, count = sys.stderr, 0
 
     def counted(*arguments: Any, **options: Any) -> logging.LogRecord:
         nonlocal count
-        count += 1
+        record = make_record(*arguments, **options)
+        if is_students_file(record.pathname):  # the kernel logs, too, whenever a lab sends it a message
+            count += 1
         if count == SHOWN:
             logging.disable()
-        return make_record(*arguments, **options)
+        return record
 
     logging.setLogRecordFactory(counted)
     try:
