@@ -126,8 +126,10 @@ def hand_in(course: Path, student: str, lesson: str, release: Path, solved: list
 def test_nothing_is_written_over_and_what_is_no_lesson_is_told(tmp_path: Path) -> None:
     assign(LESSONS, tmp_path, ["01"])
     assert sorted(path.name for path in (tmp_path / "source").iterdir()) == ["01-leader-election"]
-    with pytest.raises(RaftLabError, match="already exists"):
-        assign(LESSONS, tmp_path, ["01-leader-election"])
+    edited = tmp_path / "source" / "01-leader-election" / "01-leader-election.ipynb"
+    edited.write_text("my own version", encoding="utf-8")
+    assign(LESSONS, tmp_path, ["01-leader-election"])
+    assert edited.read_text(encoding="utf-8") == "my own version"
     with pytest.raises(RaftLabError, match="no lesson '09' with exercises; choose from 01, 02"):
         assign(LESSONS, tmp_path / "more", ["09"])
     assert not (tmp_path / "more").exists()
