@@ -533,6 +533,7 @@ CHECKS = {
     "partition_none": lambda s, f: not any(quorum_side(s, side.split("}")[0]) for side in f["sides"].split("{")[1:]),
     "asks_to_run": lambda s, f: s.action.client == f["client"] and str(s.action.how.by_place[0]) == f["request"],
     "starts_program": lambda s, f: s.action.client == f["client"] and callable(s.action.how.by_place[0]),
+    "asks_to_advance": lambda s, f: (s.action.client, s.action.what) == (f["client"], "advance"),
     "asks_to_stop": lambda s, f: (s.action.client, s.action.what) == (f["client"], "stop"),
     "asks_to_watch": lambda s, f: s.action.what == "watch" and str(s.action.how.by_place[0]) == f["request"],
     "asks_to_elect": lambda s, f: s.action.what == "elect",
