@@ -74,6 +74,8 @@ class Member:
     def pause(self, paused=True):
         """It stands still and says nothing, or goes on."""
         self.process.send_signal(signal.SIGSTOP if paused else signal.SIGCONT)
+        if paused:  # on a busy machine, its threads may answer one more request before the signal takes effect
+            os.waitpid(self.process.pid, os.WUNTRACED)
 
 
 def local_url():
