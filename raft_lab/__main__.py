@@ -67,7 +67,7 @@ def main() -> int:
 
 if __package__:
     check_python()
-    from raft_lab.cli import main
+    from raft_lab.cli.dispatch import main
 
 if __name__ == "__main__":
     sys.exit(main())

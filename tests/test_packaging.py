@@ -15,7 +15,7 @@ from packaging.requirements import Requirement
 
 from browser import busy_kernel
 from browser.jupyter import await_answer, free_port, own_env, stop
-from raft_lab.course.site.wheel import build_wheel
+from raft_lab.website.wheel import build_wheel
 
 ROOT = Path(__file__).parents[1]
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]

@@ -9,23 +9,46 @@ import pytest
 
 HOUSE = Path(__file__).parents[1] / "raft_lab"
 FLOORS = {
-    "authorship": -1,
-    "late": -1,
-    "terminal": -1,
-    "raft": 0,
-    "browser": 1,
-    "sim": 1,
-    "check": 2,
-    "kv": 3,
-    "kube": 4,
-    "recordings": 4,
-    "programs": 5,
-    "view": 6,
-    "course": 6,
-    "serve": 7,
-    "cli": 8,
-    "__main__": 9,
+    room: floor
+    for floor, room in enumerate(
+        [
+            "_moved",
+            "base",
+            "raft",
+            "sim",
+            "histories",
+            "search",
+            "compare",
+            "check",
+            "kv",
+            "kube",
+            "recordings",
+            "programs",
+            "view",
+            "course",
+            "grading",
+            "website",
+            "serve",
+            "cli",
+            "__main__",
+        ]
+    )
 }
+UPWARDS = {
+    # Things that can show themselves
+    "raft_lab.sim.cluster.cluster": {"view", "histories"},
+    "raft_lab.histories.history": {"view"},
+    "raft_lab.histories.linearizability": {"view"},
+    "raft_lab.kube.pods.electors": {"view"},
+    # A saved run names the classes that it needs
+    "raft_lab.sim.saved.our_classes": {"kv", "kube", "programs", "course"},
+    "raft_lab.kv.clients.clients": {"kube"},
+    # A check in a notebook tries whether the grader will agree
+    "raft_lab.course.exercises.checking": {"grading"},
+    "raft_lab.course.exercises.puzzle": {"grading"},
+    "raft_lab.check.fuzz.runs": {"programs"},
+}
+"""The only modules that call rooms above their own. They import them inside the function that needs them."""
 MODULES = sorted(HOUSE.rglob("*.py"))
 
 
@@ -66,28 +89,30 @@ BY_NAME = {name_of(path): path for path in MODULES}
 
 @pytest.mark.parametrize("path", MODULES, ids=name_of)
 def test_a_room_imports_only_from_rooms_below_it(path):
-    """When it is first used, a room may also call on another of its own floor; never on one above."""
     mine = room_of(name_of(path))
     at_once = imports(path, only_at_import_time=True)
     for imported in imports(path):
         if imported.split(".")[0] != "raft_lab" or not mine or imported == "raft_lab":
             continue
         theirs = room_of(imported)
-        below = FLOORS[theirs] < FLOORS[mine] or (imported not in at_once and FLOORS[theirs] == FLOORS[mine])
-        assert theirs == mine or below, f"{name_of(path)} imports {imported}"
+        is_excused = imported not in at_once and theirs in UPWARDS.get(name_of(path), ())
+        assert FLOORS[theirs] <= FLOORS[mine] or is_excused, f"{name_of(path)} imports {imported}"
 
 
-@pytest.mark.parametrize("path", [p for p in MODULES if room_of(name_of(p)) in ("raft", "sim", "check")], ids=name_of)
+@pytest.mark.parametrize(
+    "path", [p for p in MODULES if FLOORS.get(room_of(name_of(p)), 0) <= FLOORS["check"]], ids=name_of
+)
 def test_the_lower_rooms_need_nothing_but_the_standard_library_and_a_progress_bar_when_it_is_shown(path):
     for imported in imports(path):
         first = imported.split(".")[0]
         progress_bar = first == "tqdm" and imported not in imports(path, only_at_import_time=True)
-        assert first == "raft_lab" or first in sys.stdlib_module_names or progress_bar, (
-            f"{name_of(path)} imports {imported}"
-        )
+        in_a_browser_tab = path.name == "browser.py" and first in ("pyodide_js", "IPython")
+        assert (
+            first in ("raft_lab", "lazy_loader") or in_a_browser_tab or first in sys.stdlib_module_names or progress_bar
+        ), f"{name_of(path)} imports {imported}"
 
 
-@pytest.mark.parametrize("path", [p for p in MODULES if room_of(name_of(p)) == "raft"], ids=name_of)
+@pytest.mark.parametrize("path", [p for p in MODULES if p.parent == HOUSE / "raft"], ids=name_of)
 def test_the_engine_has_no_clock_no_chance_and_no_outside(path):
     assert not imports(path) & {
         "time",

@@ -1,1 +1,1 @@
-"""Check Raft, and students' versions of it: is it right, and if not, what is the shortest proof?"""
+"""Find runs that break a promise of Raft: `explore` tries every short run, and `fuzz` many long ones."""

@@ -4,7 +4,8 @@ import contextlib
 from html import escape
 from typing import Any
 
-from raft_lab.raft import HandlerError, Value
+from raft_lab.base.errors import HandlerError
+from raft_lab.base.values import Value
 from raft_lab.sim import Action, Cluster, Timing, Violation, World
 
 

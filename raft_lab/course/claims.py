@@ -3,10 +3,11 @@
 from collections.abc import Callable
 from typing import Any
 
+from raft_lab.base.values import FrozenMap, Value
 from raft_lab.course.questions import question
-from raft_lab.late import higher
-from raft_lab.raft import Command, FrozenMap, State, Value
+from raft_lab.raft import Command, State
 from raft_lab.sim import Cluster, Timing, World, scenarios
+from raft_lab.view.questions import Progress
 
 _OUTSIDE = ("wipe", "swap", "reconfigure")  # actions that no claim covers
 _TASK = "Can you break this claim? Disks keep their data, and the members and the rules stay as they are."
@@ -20,7 +21,7 @@ class Claim(Value):
     is_broken: Callable[[World], bool]
     forbidden: tuple[str, ...] = _OUTSIDE
 
-    def progress(self, cluster: Cluster) -> Any:
+    def progress(self, cluster: Cluster) -> Progress:
         """Return whether the run up to the present step refutes the claim."""
         said, is_refuted = "The claim still stands.", False
         for step in reversed(cluster.history):  # the earliest step that matters decides
@@ -28,7 +29,7 @@ class Claim(Value):
                 said, is_refuted = f"Go back: the claim does not cover step {step.id}.", False
             elif self.is_broken(step.world):
                 said, is_refuted = f"Refuted at step {step.id}.", True
-        return higher("view.questions:Progress")(_TASK, said, is_refuted, ((self.harm, is_refuted),), is_claim=True)
+        return Progress(_TASK, said, is_refuted, ((self.harm, is_refuted),), is_claim=True)
 
 
 def review(name: str) -> Any:

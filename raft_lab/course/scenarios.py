@@ -6,7 +6,7 @@ Each function gets the cluster at the step at which the question was asked. `pre
 from dataclasses import replace
 
 from raft_lab import Cluster, Server, without
-from raft_lab.raft import FrozenMap
+from raft_lab.base.values import FrozenMap
 from raft_lab.sim.scenarios import Director
 
 

@@ -8,7 +8,7 @@ from itertools import cycle
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from raft_lab import ActionRefused, Cluster, Timing, UnknownName
-from raft_lab.raft.values import Value
+from raft_lab.base.values import Value
 
 if TYPE_CHECKING:
     import pandas as pd

@@ -7,8 +7,8 @@ from html import escape
 from pathlib import Path
 from typing import Any, TypeAlias
 
+from raft_lab.base.values import Value
 from raft_lab.kube.records import ANNOTATION, BadRecord, LeaderElectionRecord, of_annotation, of_spec
-from raft_lab.raft.values import Value
 
 Row: TypeAlias = tuple[str, str, str]
 _Json: TypeAlias = Mapping[str, Any]

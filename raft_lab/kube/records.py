@@ -4,9 +4,10 @@ import json
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import Value
 from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.api.fields import parse_time, print_micro_time, print_time
-from raft_lab.raft import RaftLabError, Value
 
 ANNOTATION = "control-plane.alpha.kubernetes.io/leader"
 """The annotation of an Endpoints or ConfigMap object that contains the record (`LeaderElectionRecordAnnotationKey`)."""

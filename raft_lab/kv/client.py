@@ -13,6 +13,9 @@ from functools import cached_property, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.slips import warns_on_instances
+from raft_lab.base.values import Value
 from raft_lab.kv.clients import concurrency
 from raft_lab.kv.clients.process import Program, one_request
 from raft_lab.kv.clients.watch import BaseWatch
@@ -21,8 +24,7 @@ from raft_lab.kv.lock import Lock, warn_of_forgotten
 from raft_lab.kv.protocol import requests as etcd
 from raft_lab.kv.server import KVServer
 from raft_lab.kv.store.transactions import check_request
-from raft_lab.raft import RaftLabError, Value, base
-from raft_lab.raft.slips import warns_on_instances
+from raft_lab.raft import base
 from raft_lab.sim import ActionRefused, Cluster
 
 if TYPE_CHECKING:

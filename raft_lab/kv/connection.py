@@ -3,11 +3,11 @@
 from collections.abc import Callable
 from typing import Any
 
-from raft_lab.kv.clients import clients_of
+from raft_lab.kv.clients.clients import clients_of
 from raft_lab.kv.clients.process import Process, Program
 from raft_lab.kv.clients.watch import BaseWatch
 from raft_lab.kv.protocol.requests import WatchCreate
-from raft_lab.sim.cluster import Cluster
+from raft_lab.sim.cluster.cluster import Cluster
 
 
 class ClusterConnection:

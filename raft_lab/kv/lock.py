@@ -5,8 +5,8 @@ from contextlib import AbstractContextManager, ContextDecorator
 from types import TracebackType
 from typing import Any, NoReturn, TypeVar
 
+from raft_lab.base.slips import warn
 from raft_lab.kv.clients.concurrency import Turn
-from raft_lab.raft.slips import warn
 
 Holding = AbstractContextManager[Turn]
 F = TypeVar("F", bound=Callable[..., Any])

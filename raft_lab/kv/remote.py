@@ -10,13 +10,13 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from raft_lab.kv.clients import Pause, Program
+from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.clients.call import Unknown
+from raft_lab.kv.clients.clients import Pause, Program
 from raft_lab.kv.clients.watch import BaseWatch
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import EtcdError, MissingLibrary
 from raft_lab.kv.protocol.requests import LeaseKeepAlive, Request, WatchCreate, only_reads
-from raft_lab.raft.errors import RaftLabError
 from raft_lab.sim.errors import ActionRefused
 
 try:

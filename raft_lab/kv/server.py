@@ -7,8 +7,9 @@ from typing import Any, ClassVar, get_args
 from raft_lab.kv.protocol import errors, requests as etcd
 from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.kv.protocol.etcdctl import parse_request
-from raft_lab.kv.store import Contents, Store, compact, leases, store_of
+from raft_lab.kv.store import leases
 from raft_lab.kv.store.encoding import request_size
+from raft_lab.kv.store.store import Contents, Store, compact, store_of
 from raft_lab.kv.store.transactions import carry_out, check
 from raft_lab.raft import Command, Entry, Leader, Server
 from raft_lab.sim.saved import values

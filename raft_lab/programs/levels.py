@@ -5,15 +5,15 @@
 
 from dataclasses import replace
 
+from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
-from raft_lab.check.fuzz import fuzz
 from raft_lab.check.fuzz.liveness import ANSWERS, ELECTION, GOALS, PROGRESS, Recovery
 from raft_lab.check.fuzz.mixes import Mix
+from raft_lab.check.fuzz.runs import fuzz
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.programs.lives import NotRepeatable
 from raft_lab.programs.machine import refuse_full_disk
 from raft_lab.programs.server import Program
-from raft_lab.raft import Value
 
 RUNS = 50  # how many runs a level has
 ACTIONS = (0, 30, 60, 120, 200)  # the lengths of the runs; the last one repeats. Short ones are quick to shorten.

@@ -13,10 +13,11 @@ from itertools import zip_longest
 from typing import Any
 from weakref import WeakValueDictionary
 
+from raft_lab.base.errors import HandlerError, RaftLabError
+from raft_lab.base.values import Value
+from raft_lab.base.words import printable
 from raft_lab.programs.machine import refuse_full_disk, refuse_shortage
 from raft_lab.programs.process import Disk, Failed, Process, Start
-from raft_lab.raft import HandlerError, RaftLabError, Value
-from raft_lab.recordings.json_lines import printable
 from raft_lab.sim.saved.values import register, register_as
 
 MOST_PROCESSES = 30  # how many processes wait for their next line, of all programs together

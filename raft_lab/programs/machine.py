@@ -5,7 +5,7 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from raft_lab.raft import RaftLabError
+from raft_lab.base.errors import RaftLabError
 
 LEAST_FREE = 32 * 2**20  # the bytes that must be free in the folder for temporary files while programs run
 SHORTAGES = {  # errors by which the system says that it has run out of something

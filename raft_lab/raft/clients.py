@@ -3,12 +3,12 @@
 from dataclasses import replace
 from typing import Any, ClassVar
 
+from raft_lab.base.values import FrozenMap
 from raft_lab.raft.log import Command, Entry
 from raft_lab.raft.machine import Machine, Session
 from raft_lab.raft.messages import ReadIndex
 from raft_lab.raft.reconfiguration import Reconfiguration
 from raft_lab.raft.state import Accepted, ClientRequest, Leader, PendingRead, ReadDone, ReadRequest, Rejected
-from raft_lab.raft.values import FrozenMap
 
 EXPIRED = "session expired"  # the reply to a command whose session has expired, or was never opened
 ANSWERED = "answered before"  # the reply to a repeat of an older command, because only the latest reply is stored

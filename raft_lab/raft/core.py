@@ -8,11 +8,11 @@ clock, no randomness and no I/O here. The environment says when a timer runs out
 from collections.abc import Callable, Collection, Mapping
 from typing import Any, ClassVar
 
+from raft_lab.base.values import FrozenMap, freeze
 from raft_lab.raft.log import Command, Log
 from raft_lab.raft.membership import Configuration
 from raft_lab.raft.messages import AppendEntriesReply, InstallSnapshotReply, Message, RequestVote, RequestVoteReply
 from raft_lab.raft.state import Answer, Disk, Event, Follower, Outcome, State
-from raft_lab.raft.values import FrozenMap, freeze
 
 
 class Core:

@@ -1,10 +1,10 @@
 """Leader election (sections 5.1, 5.2 and 5.4.1)."""
 
+from raft_lab.base.values import FrozenMap
 from raft_lab.raft.core import Core
 from raft_lab.raft.log import Entry, Noop
 from raft_lab.raft.messages import Message, RequestVote, RequestVoteReply
 from raft_lab.raft.state import Candidate, Follower, Leader, Progress
-from raft_lab.raft.values import FrozenMap
 
 
 class Election(Core):

@@ -6,9 +6,9 @@ from bisect import bisect_right
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from raft_lab.base.values import Chain, Value, extend
 from raft_lab.raft.machine import Machine
 from raft_lab.raft.membership import Configuration
-from raft_lab.raft.values import Chain, Value, extend
 
 
 class Noop(Value):

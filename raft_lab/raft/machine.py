@@ -3,7 +3,7 @@
 from dataclasses import field
 from typing import Any
 
-from raft_lab.raft.values import FrozenMap, Value, freeze
+from raft_lab.base.values import FrozenMap, Value, freeze
 
 
 class Session(Value):

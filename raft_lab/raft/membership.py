@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable
 
-from raft_lab.raft.values import Value
+from raft_lab.base.values import Value
 
 
 class Configuration(Value):

@@ -3,8 +3,8 @@
 from dataclasses import field
 from typing import TypeAlias, get_args
 
+from raft_lab.base.values import NEVER, Value
 from raft_lab.raft.log import Entry, Snapshot
-from raft_lab.raft.values import NEVER, Value
 
 
 class Envelope(Value):

@@ -2,12 +2,12 @@
 
 from dataclasses import replace
 
+from raft_lab.base.values import FrozenMap
 from raft_lab.raft.leadership import Leadership
 from raft_lab.raft.log import Entry
 from raft_lab.raft.membership import Configuration
 from raft_lab.raft.messages import TimeoutNow
 from raft_lab.raft.state import Accepted, ChangeConfiguration, Follower, Leader, Progress, Rejected
-from raft_lab.raft.values import FrozenMap
 
 
 class Reconfiguration(Leadership):

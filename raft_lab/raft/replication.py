@@ -12,11 +12,11 @@ When a follower answers, the leader runs these methods, in this order. Later fil
 from dataclasses import replace
 from typing import ClassVar
 
+from raft_lab.base.values import NEVER
 from raft_lab.raft.election import Election
 from raft_lab.raft.log import Command, Entry
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, InstallSnapshot, InstallSnapshotReply, Message
 from raft_lab.raft.state import Applied, Follower, Leader, Progress, ReadDone
-from raft_lab.raft.values import NEVER
 
 
 class Replication(Election):

@@ -9,11 +9,11 @@ from dataclasses import replace
 from pkgutil import get_data
 from typing import Any
 
-from raft_lab.raft.errors import RaftLabError
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import Value
 from raft_lab.raft.membership import Configuration
 from raft_lab.raft.server import Server
 from raft_lab.raft.state import State
-from raft_lab.raft.values import Value
 
 
 class Rule(Value):
@@ -21,7 +21,7 @@ class Rule(Value):
 
     name: str
     section: str  # "§5.2", "Figure 2" or "dissertation 9.6"; for rules that only etcd has, the closest section
-    protects: str  # the invariant in check/invariants.py that can break without it, or '' if there is none
+    protects: str  # the invariant in sim/invariants.py that can break without it, or '' if there is none
     statement: str  # the rule in one or two sentences
     methods: dict[str, Any]  # the methods that replace a server's own when the rule is switched
     optional: bool = False  # whether it is off by default

@@ -3,12 +3,13 @@
 import functools
 import re
 from collections.abc import Coroutine, Generator
-from typing import Any, ClassVar, cast
+from typing import Any, ClassVar
 
-from raft_lab.authorship import is_all_ours, is_ours, sign
-from raft_lab.late import higher
+from raft_lab.base.authorship import is_all_ours, is_ours, sign
+from raft_lab.base.errors import HandlerError
 from raft_lab.raft.clients import Clients
-from raft_lab.raft.errors import HandlerError
+from raft_lab.raft.guard.overrides import refuse_suspended
+from raft_lab.raft.guard.step import check_declaration, step as guarded_step
 from raft_lab.raft.messages import Message
 from raft_lab.raft.state import Event, Follower, Leader, Outcome, Receive, State
 
@@ -69,8 +70,8 @@ class Server(Clients):
         """Raise a `HandlerError` if a student's class declares something that cannot work, such as an `__init__`."""
         sign(cls, depth=2)  # records which module defines the class, so that `is_ours` can tell
         if not is_ours(cls):
-            higher("check.handlers.step:check_declaration")(cls)
-            higher("check.handlers.overrides:refuse_suspended")(cls)
+            check_declaration(cls)
+            refuse_suspended(cls)
         super().__init_subclass__()
 
     @classmethod
@@ -82,7 +83,7 @@ class Server(Clients):
         """
         if is_all_ours(cls):  # type: ignore[arg-type]
             return super().step(state, event, now)
-        return cast(Outcome, higher("check.handlers.step:step")(cls, state, event, now))
+        return guarded_step(cls, state, event, now)
 
 
 @functools.cache

@@ -3,12 +3,12 @@
 from dataclasses import field, replace
 from typing import Any, Self, TypeAlias
 
+from raft_lab.base.slips import warn_if_compared
+from raft_lab.base.values import NEVER, FrozenMap, Value
 from raft_lab.raft.log import Command, Log
 from raft_lab.raft.machine import Machine
 from raft_lab.raft.membership import Configuration
 from raft_lab.raft.messages import Message
-from raft_lab.raft.slips import warn_if_compared
-from raft_lab.raft.values import NEVER, FrozenMap, Value
 
 
 class Follower(Value):

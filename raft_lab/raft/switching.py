@@ -8,7 +8,7 @@ import functools
 from collections.abc import Collection
 from typing import Any
 
-from raft_lab.raft.errors import RaftLabError
+from raft_lab.base.errors import RaftLabError
 from raft_lab.raft.rules import rule
 from raft_lab.raft.server import Server
 

@@ -7,7 +7,7 @@ from os import PathLike
 from pathlib import Path
 
 from raft_lab.recordings.seen import ReplayError
-from raft_lab.sim.cluster import Cluster
+from raft_lab.sim.cluster.cluster import Cluster
 
 _WRITE_TEXT = 'Write the text to a file first: Path("run.log").write_text(text), and then replay("run.log").'
 _WRITE_JSON = (

@@ -5,13 +5,12 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
+from raft_lab.base.words import names, printable
 from raft_lab.recordings.etcd_reigns import Reign, reigns_of
 from raft_lab.recordings.findings import findings_in
-from raft_lab.recordings.json_lines import printable
 from raft_lab.recordings.members import names_of
 from raft_lab.recordings.seen import Seen
 from raft_lab.recordings.signs import IS_ID, TABLE, Sign, signs_of
-from raft_lab.sim.wording import names
 
 _HAS_NAME = re.compile(rf"{IS_ID.pattern}|\S+:\d+")  # an id in etcd, or an address in Consul; not the name of a file
 _MOST_PLACES = 5

@@ -5,6 +5,7 @@ import tomllib
 from pathlib import Path
 from typing import Any
 
+from raft_lab.base.words import printable
 from raft_lab.raft import Command, Entry, Noop
 from raft_lab.recordings.seen import Seen
 
@@ -92,11 +93,6 @@ def server_name(value: Any) -> str | None:
     if value is None or isinstance(value, bool | dict | list) or str(value).strip().lower() in _NOBODY:
         return None
     return f"S{value}" if isinstance(value, int) else printable(str(value).strip())
-
-
-def printable(text: str) -> str:
-    """Replace control characters, and characters that cannot be printed."""
-    return "".join(char if char.isprintable() else "\ufffd" for char in text)
 
 
 _LATEST: dict[str, tuple[list[Any], list[Entry]]] = {}

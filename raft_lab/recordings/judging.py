@@ -5,13 +5,14 @@ from collections import deque
 from collections.abc import Sequence
 from itertools import takewhile
 
-from raft_lab.check.violations import broken_by
-from raft_lab.raft import Candidate, Value
+from raft_lab.base.values import Value
+from raft_lab.base.words import names
+from raft_lab.raft import Candidate
 from raft_lab.recordings.seen import Seen
 from raft_lab.recordings.states import next_state
 from raft_lab.sim import Cluster, Step, Violation, World
 from raft_lab.sim.recording import COMMIT_RULE, MAJORITY, Arrive, Record, Recorded, recorded
-from raft_lab.sim.wording import names
+from raft_lab.sim.violations import broken_by
 
 _MOMENT_US = 10_000  # lines of different servers that are this close may be in the wrong order
 _SECOND_US = 1_000_000

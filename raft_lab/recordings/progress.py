@@ -9,9 +9,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import islice
 
+from raft_lab.base.words import names
 from raft_lab.recordings.seen import Seen
 from raft_lab.recordings.tests_in_one_file import line_number
-from raft_lab.sim.wording import names
 
 _LONG_US = 5_000_000
 _GAP_US = 60_000_000  # candidates of etcd and Consul write more often; if they do not, lines are missing

@@ -3,7 +3,8 @@
 from collections import deque
 from itertools import groupby
 
-from raft_lab.raft import Configuration, FrozenMap, Log, Snapshot, State
+from raft_lab.base.values import FrozenMap
+from raft_lab.raft import Configuration, Log, Snapshot, State
 from raft_lab.recordings.judging import Judge, behaviour_of
 from raft_lab.recordings.seen import ReplayError, Seen
 from raft_lab.recordings.states import check_log, next_state, words_for

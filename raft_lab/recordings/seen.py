@@ -3,7 +3,7 @@
 from dataclasses import dataclass, field
 from typing import Any
 
-from raft_lab.raft import RaftLabError
+from raft_lab.base.errors import RaftLabError
 
 
 class ReplayError(RaftLabError):

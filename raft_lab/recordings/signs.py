@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from raft_lab.raft.values import Value
+from raft_lab.base.values import Value
 from raft_lab.recordings.json_lines import fields_of, read_fields
 from raft_lab.recordings.progress import ERROR
 from raft_lab.recordings.seen import LogLine, Seen

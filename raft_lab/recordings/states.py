@@ -2,12 +2,13 @@
 
 from dataclasses import replace
 
+from raft_lab.base.words import names
 from raft_lab.raft import Configuration, Entry, Log, Noop, Snapshot
 from raft_lab.raft.state import Candidate, Follower, Leader, State
 from raft_lab.recordings.seen import ReplayError, Seen
 from raft_lab.sim import World
 from raft_lab.sim.recording import RecordedMessage
-from raft_lab.sim.wording import Entries, names
+from raft_lab.sim.wording import Entries
 
 
 def next_state(old: State, one: Seen, world: World) -> tuple[State, bool]:

@@ -5,7 +5,7 @@ import ipaddress
 import socket
 from urllib.parse import urlsplit
 
-from raft_lab.raft import RaftLabError
+from raft_lab.base.errors import RaftLabError
 
 HERE = "127.0.0.1"
 _EVERYWHERE = {"0.0.0.0": HERE, "::": "::1"}  # noqa: S104  nothing listens there because of this

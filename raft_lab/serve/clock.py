@@ -3,7 +3,7 @@
 import time
 from collections.abc import Callable
 
-from raft_lab.kv.clients import Clients
+from raft_lab.kv.clients.clients import Clients
 from raft_lab.sim import Cluster
 
 MOST_AT_ONCE_US = 50_000  # the longest step. If the thread has to wait longer, time slows down instead of jumping.

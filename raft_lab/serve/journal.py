@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from raft_lab import Cluster, Entry, Log, RaftLabError, Snapshot
-from raft_lab.raft import FrozenMap
+from raft_lab.base.values import FrozenMap
 from raft_lab.raft.state import Disk, State
 from raft_lab.sim.saved.values import decode, encode
 from raft_lab.sim.world import Ghosts, World

@@ -19,7 +19,7 @@ from typing import Any, TypeVar
 
 from raft_lab import Cluster, Leader, RaftLabError
 from raft_lab.kv import KVServer, Watch
-from raft_lab.kv.clients import clients_of
+from raft_lab.kv.clients.clients import clients_of
 from raft_lab.kv.clients.forwarding import ForwardingCaller
 from raft_lab.kv.clients.process import Process, Program
 from raft_lab.kv.protocol.requests import LeaseExtend, WatchCreate, WatchResponse

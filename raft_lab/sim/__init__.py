@@ -3,16 +3,6 @@
 Higher folders import the names below from here.
 """
 
-from typing import TYPE_CHECKING
+import lazy_loader
 
-from raft_lab.late import exports
-
-if TYPE_CHECKING:
-    from raft_lab.sim.actions import Action as Action
-    from raft_lab.sim.cluster import Cluster as Cluster
-    from raft_lab.sim.errors import ActionRefused as ActionRefused, UnknownName as UnknownName
-    from raft_lab.sim.schedule import Timing as Timing
-    from raft_lab.sim.tape import Step as Step, Violation as Violation
-    from raft_lab.sim.world import Transition as Transition, World as World
-
-__getattr__, __dir__, __all__ = exports(__name__)
+__getattr__, __dir__, __all__ = lazy_loader.attach_stub(__name__, __file__)

@@ -6,12 +6,15 @@ from itertools import combinations
 from numbers import Integral, Real
 from typing import Any
 
-from raft_lab.authorship import is_all_ours
-from raft_lab.late import SERVERS, higher
-from raft_lab.raft import Command, Configuration, Entry, FrozenMap, Log, Machine, Noop, Server, Snapshot, base
-from raft_lab.raft.slips import warn
+from raft_lab.base.authorship import is_all_ours
+from raft_lab.base.slips import warn
+from raft_lab.base.values import FrozenMap
+from raft_lab.raft import Command, Configuration, Entry, Log, Machine, Noop, Server, Snapshot, base
+from raft_lab.raft.guard.overrides import check_overrides
 from raft_lab.sim.actions.requests import MOST_SERVERS, can_be_written, misnamed
 from raft_lab.sim.errors import ActionRefused, UnknownName
+from raft_lab.sim.external import is_program
+from raft_lab.sim.saved.our_classes import SERVERS
 from raft_lab.sim.schedule import Schedule, Timing
 from raft_lab.sim.world import Behaviour, Ghosts, World, behaviour_name
 
@@ -126,9 +129,9 @@ def server_names(servers: int | Iterable[str]) -> tuple[str, ...]:
 
 
 def check_handlers(server: type[Server]) -> None:
-    """Check that the methods of a user's class really replace Raft's; see `check/handlers/overrides.py`."""
+    """Check that the methods of a user's class really replace Raft's; see `raft/guard/overrides.py`."""
     if not is_all_ours(server):  # type: ignore[arg-type]
-        higher("check.handlers.overrides:check_overrides")(server)
+        check_overrides(server)
 
 
 def check_timing(timing: Timing, names: Sequence[str]) -> None:
@@ -151,7 +154,7 @@ def check_command(op: Any, server: Any) -> None:
 
     Other texts are fine: lessons use words such as "first" to tell entries apart.
     """
-    if not isinstance(op, str) or getattr(server, "apply", None) is not Server.apply or hasattr(server, "runner"):
+    if not isinstance(op, str) or getattr(server, "apply", None) is not Server.apply or is_program(server):
         return
     match op.split(maxsplit=2):
         case ["set" | "add", _, _] | ["get", _]:

@@ -1,6 +1,6 @@
 """The errors that users of a cluster see, besides those of the engine."""
 
-from raft_lab.raft.errors import RaftLabError
+from raft_lab.base.errors import RaftLabError
 
 
 class ActionRefused(RaftLabError):
@@ -9,7 +9,3 @@ class ActionRefused(RaftLabError):
 
 class UnknownName(RaftLabError):
     """There is no server or step with this name or number."""
-
-
-class TraceError(RaftLabError):
-    """A file or share line cannot be read or written."""

@@ -5,7 +5,7 @@ from collections.abc import Callable, Coroutine, Iterator
 from functools import partial
 from typing import Any, TypeVar
 
-from raft_lab.raft.errors import RaftLabError
+from raft_lab.base.errors import RaftLabError
 from raft_lab.sim.arguments import shown
 
 T = TypeVar("T")

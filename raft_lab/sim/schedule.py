@@ -10,8 +10,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import field, fields, replace
 from typing import Any
 
+from raft_lab.base.values import FrozenMap, Value
 from raft_lab.raft.messages import ANSWERS, Message
-from raft_lab.raft.values import FrozenMap, Value
 from raft_lab.sim import actions as act
 from raft_lab.sim.regions import REGIONS, one_way_us
 from raft_lab.sim.saved.values import LATER

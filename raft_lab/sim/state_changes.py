@@ -7,6 +7,7 @@ from raft_lab.raft import Candidate, Configuration, Leader, Noop, ReadDone, Stat
 from raft_lab.raft.state import Follower, PreCandidate
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
+from raft_lab.sim.external import is_program
 from raft_lab.sim.wording import Entries, Fact
 from raft_lab.sim.world import Transition, World
 
@@ -17,7 +18,7 @@ class Changes:
     def __init__(self, before: World, action: Action, done: Transition) -> None:
         self.before, self.action, self.done = before, action, done
         self.name = action.actor
-        self.is_program = hasattr(before.behaviour, "runner")  # then we know less about what it remembers
+        self.is_program = is_program(before.behaviour)  # then we know less about what it remembers
         self.message = action.message if isinstance(action, actions.Deliver) else None
         # The states of this server. They are None if the action concerns no server, but then they are not used.
         self.old: State = before.servers.get(self.name)  # type: ignore[assignment]

@@ -3,7 +3,7 @@
 from collections.abc import Collection
 from typing import Any
 
-from raft_lab.authorship import is_all_ours
+from raft_lab.base.authorship import is_all_ours
 from raft_lab.raft import Candidate, Configuration, Leader, State, messages as rpc
 from raft_lab.sim.tape import Step
 
@@ -52,7 +52,7 @@ def why_waiting(step: Step, leader: State) -> str:
 
 def _missing(step: Step, configuration: Configuration, reached: Collection[str], leader: str = "") -> str:
     """Name the servers that a majority needs besides `reached`, and say what keeps them away."""
-    from raft_lab.sim.wording import names  # most runs need no words
+    from raft_lab.base.words import names  # most runs need no words
 
     halves = [half for half in (configuration.old, configuration.voters) if half]
     half = next(half for half in halves if len(half.intersection(reached)) <= len(half) // 2)

@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from raft_lab.base.values import Value
 from raft_lab.raft.switching import modified
-from raft_lab.raft.values import Value
 from raft_lab.sim.actions import Action, Instruct, Propose, Read, Swap, Wait
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.world import Ghosts, Transition, World

@@ -10,7 +10,9 @@ from dataclasses import field
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from raft_lab.raft import Value, messages as rpc
+from raft_lab.base.values import Value
+from raft_lab.base.words import names
+from raft_lab.raft import messages as rpc
 
 
 class Entries(NamedTuple):
@@ -78,11 +80,6 @@ def tell(facts: Sequence[Fact]) -> Sentence:
     rules = ((rule, place) for kind, (_, rule, place) in WORDS.items() if rule and kind in kinds)
     rule, section = next(rules, ("", ""))
     return Sentence(" ".join(sentences), rule, section, tuple(facts))
-
-
-def names(servers: Sequence[str]) -> str:
-    """Join names: `S1`, `S1 and S2`, `S1, S2 and S3`."""
-    return " and ".join([", ".join(servers[:-1]), servers[-1]] if len(servers) > 1 else servers)
 
 
 def entries_text(count: int) -> str:

@@ -11,10 +11,10 @@ from collections.abc import Iterable
 from dataclasses import field, replace
 from typing import Any, Protocol
 
-from raft_lab.raft import Command, Entry, Log, Machine, Message, Server, Snapshot, Value
+from raft_lab.base.values import Chain, FrozenMap, T, Value, extend
+from raft_lab.raft import Command, Entry, Log, Machine, Message, Server, Snapshot
 from raft_lab.raft.messages import ReadIndex
 from raft_lab.raft.state import Accepted, Answer, Event, Outcome, Rejected, State
-from raft_lab.raft.values import Chain, FrozenMap, T, extend
 from raft_lab.sim.errors import UnknownName
 from raft_lab.sim.saved.values import LATER
 

@@ -7,11 +7,12 @@ answer with its own name. An application needs no more than that to have a leade
 import json
 from typing import Any
 
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import Value
 from raft_lab.kube.api.objects import kind_of
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.pod import RUNNING, Pod, PodView, view
 from raft_lab.kube.pods.timeline import PAUSED
-from raft_lab.raft import RaftLabError, Value
 from raft_lab.view.assets import STATIC, packed
 from raft_lab.view.elections.frames import explained, stored_record
 from raft_lab.view.elections.requests import perform

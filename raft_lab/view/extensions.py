@@ -11,7 +11,7 @@ from pathlib import Path
 
 from jupyter_core.paths import jupyter_data_dir, jupyter_path
 
-from raft_lab.raft import RaftLabError
+from raft_lab.base.errors import RaftLabError
 
 _PACKAGES = {
     "@jupyter-widgets/jupyterlab-manager": "jupyterlab_widgets",

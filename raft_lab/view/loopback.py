@@ -10,7 +10,7 @@ from typing import Any
 
 import traitlets
 
-from raft_lab.browser import refuse_in_browser
+from raft_lab.base.browser import refuse_in_browser
 from raft_lab.view.assets import STATIC, bundle
 from raft_lab.view.widget import Widget
 

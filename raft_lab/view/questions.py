@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from typing import Any
 
-from raft_lab.raft.values import Value
+from raft_lab.base.values import Value
 from raft_lab.sim import Cluster
 
 

@@ -4,7 +4,7 @@ from typing import Any
 
 import traitlets
 
-from raft_lab.raft import RaftLabError
+from raft_lab.base.errors import RaftLabError
 from raft_lab.sim import Cluster
 from raft_lab.view.assets import STATIC, packed
 from raft_lab.view.questions import Question

@@ -1,7 +1,7 @@
 """Time until the first cell has run on the lessons' site, and until `print(1)` has on an empty JupyterLite site.
 
 `python -m benchmarks.browser_tab FOLDER`, with Python 3.12 or later and raft_lab[site,test]. FOLDER has a Pyodide for
-both sites; `python -m browser_tab.pyodide FOLDER` makes one. They are served on loopback and opened in turn.
+both sites; `python -m website.pyodide FOLDER` makes one. They are served on loopback and opened in turn.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from pathlib import Path
 from playwright.sync_api import sync_playwright
 
 from browser.chromium import ARGUMENTS, find_chromium
-from raft_lab.course.site import build_lite, publish
+from raft_lab.website.publishing import build_lite, publish
 
 ROUNDS = 5
 EMPTY = {

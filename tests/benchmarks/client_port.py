@@ -17,7 +17,7 @@ SERVER = """
 import time
 from raft_lab import Cluster, serve
 from raft_lab.kv.server import KVServer
-from raft_lab.serve.command import AS_ETCD
+from raft_lab.cli.serve import AS_ETCD
 
 cluster = Cluster(3, server=KVServer, timing=AS_ETCD)
 with serve.etcd(cluster) as endpoints:

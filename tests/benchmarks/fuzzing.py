@@ -15,9 +15,9 @@ from collections.abc import Callable
 from concurrent.futures import ProcessPoolExecutor
 
 from raft_lab import Server, fuzz
-from raft_lab.check.fuzz.command import prepare_worker
 from raft_lab.check.fuzz.mixes import MIXES
 from raft_lab.check.fuzz.random_run import RandomRun
+from raft_lab.cli.fuzz import prepare_worker
 
 ACTIONS = 400
 RUNS = 25

@@ -22,10 +22,10 @@ from pathlib import Path
 from course import answer_cells
 from course.right import RIGHT
 from course.wrong import WRONG
-from raft_lab import cli
-from raft_lab.course.grading import grade
-from raft_lab.course.grading.register import GRADED
-from raft_lab.course.sandbox.fork_server import close_fork_servers
+from raft_lab.cli import dispatch as cli
+from raft_lab.grading.grader import grade
+from raft_lab.grading.register import GRADED
+from raft_lab.grading.sandbox.fork_server import close_fork_servers
 
 SOLUTIONS = {name: graded.solution for name, graded in GRADED.items()}
 

@@ -18,7 +18,7 @@ from collections.abc import Callable, Iterator
 
 from raft_lab.kv.protocol.requests import Compaction, Compare, DeleteRange, Put, Range, Txn
 from raft_lab.kv.server import KVServer, apply
-from raft_lab.kv.store import Store
+from raft_lab.kv.store.store import Store
 from raft_lab.raft.log import Log, Snapshot
 from raft_lab.raft.machine import Machine
 from raft_lab.raft.membership import Configuration

@@ -28,8 +28,8 @@ from types import SimpleNamespace
 from typing import Any, NamedTuple
 
 from benchmarks import tlc
-from raft_lab.check.explore.search import Search
-from raft_lab.check.explore.system import Bag, Interned, Memoized, Move, Part, Renaming, Vector
+from raft_lab.search.search import Search
+from raft_lab.search.system import Bag, Interned, Memoized, Move, Part, Renaming, Vector
 
 FOLLOWER, CANDIDATE, LEADER = "Follower", "Candidate", "Leader"
 NIL = -1

@@ -6,7 +6,7 @@ import os
 import pytest
 from playwright.sync_api import expect
 
-from raft_lab.course.grading import grade
+from raft_lab.grading.grader import grade
 
 pytestmark = [
     pytest.mark.xdist_group("jupyterlab"),

@@ -7,7 +7,7 @@ from playwright.sync_api import Page, expect
 
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
-from raft_lab.course.grading.register import GRADED
+from raft_lab.grading.register import GRADED
 
 pytestmark = pytest.mark.xdist_group("jupyterlab")
 

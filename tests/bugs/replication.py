@@ -20,7 +20,7 @@ from bugs.scenarios import (
     with_logs,
 )
 from raft_lab import AppendEntries, AppendEntriesReply, Follower, Leader, Progress, Server, with_rules
-from raft_lab.raft.values import FrozenMap
+from raft_lab.base.values import FrozenMap
 
 
 class BareHeartbeats(Server):

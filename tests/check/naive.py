@@ -8,10 +8,10 @@ from itertools import combinations
 from typing import Any
 
 from raft_lab import Bounds, Cluster
-from raft_lab.check.violations import broken_by
 from raft_lab.raft.log import Command
 from raft_lab.raft.state import Rejected
 from raft_lab.sim import actions as act
+from raft_lab.sim.violations import broken_by
 from raft_lab.sim.world import World
 
 BUDGETS = (

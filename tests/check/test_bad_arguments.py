@@ -14,7 +14,7 @@ from raft_lab import (
     history_of,
     shrink,
 )
-from raft_lab.check.fuzz.command import load_server
+from raft_lab.cli.fuzz import load_server
 
 
 def small(**arguments):

@@ -7,9 +7,9 @@ import pytest
 from bugs.membership import ConfigurationWhenCommitted as ForgetsConfigurations
 from check import correct
 from raft_lab import Cluster, Server, explore, fuzz
-from raft_lab.check.differences import difference, differences, single_step_difference
-from raft_lab.check.differences.designs import alike
-from raft_lab.check.situations.situation import Crash, Situation, make_state
+from raft_lab.compare.designs import alike
+from raft_lab.compare.differences import difference, differences, single_step_difference
+from raft_lab.compare.situations.situation import Crash, Situation, make_state
 
 CORRECT = [cls for _, cls in inspect.getmembers(correct, inspect.isclass) if cls.__module__ == correct.__name__]
 

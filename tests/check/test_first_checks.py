@@ -1,7 +1,7 @@
 """`fuzz` and `explore` begin with the cheapest check: single steps, then short runs, then random ones."""
 
 from raft_lab import Candidate, Cluster, Follower, Server, explore, fuzz, without
-from raft_lab.check.differences import differences
+from raft_lab.compare.differences import differences
 from raft_lab.raft.state import PreCandidate
 from raft_lab.sim.scenarios import led
 

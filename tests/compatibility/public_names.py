@@ -29,7 +29,7 @@ from types import ModuleType
 from typing import Any
 
 import raft_lab
-from raft_lab import cli
+from raft_lab.cli import dispatch
 
 ROOT = Path(raft_lab.__file__).parents[1]
 COMMANDS = "Commands"
@@ -159,7 +159,7 @@ class Default(str):
 
 def commands(parser: argparse.ArgumentParser | None = None) -> dict[str, str]:
     """Each command of `raft-lab` with its arguments, and each choice that one of its flags offers."""
-    parser = parser or cli._parser()
+    parser = parser or dispatch.build_parser()
     found, parameters, choices = {}, [], {}
     for action in parser._actions:
         if isinstance(action, argparse._SubParsersAction):

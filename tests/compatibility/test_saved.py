@@ -12,8 +12,8 @@ from playwright.sync_api import Browser
 
 from compatibility.facts import Counting, facts, stored
 from raft_lab import Cluster, History, Model, check_linearizable
-from raft_lab.course.grading.reports import write_reports
-from raft_lab.course.grading.results import Result, Results
+from raft_lab.grading.reports import write_reports
+from raft_lab.grading.results import Result, Results
 from raft_lab.kube import Electors
 from raft_lab.kv import KVServer, etcd
 from raft_lab.serve.journal import Journal

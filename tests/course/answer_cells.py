@@ -9,8 +9,8 @@ from typing import Any
 
 import nbformat
 
-from raft_lab.course.grading.assign import BEGIN, split
 from raft_lab.course.lessons.declaration import Task
+from raft_lab.grading.assign import BEGIN, split
 
 LESSONS = Path(__file__).parents[2] / "lessons"
 

@@ -8,7 +8,7 @@ from course import answer_cells
 from course.right import RIGHT
 from course.wrong import WRONG
 from course.wrong_second import MISSED_AT_FIRST, WRONG_TOO
-from raft_lab.course.grading.register import GRADED
+from raft_lab.grading.register import GRADED
 
 ALL_WRONG = {name: WRONG[name] | WRONG_TOO.get(name, {}) for name in WRONG}
 PARTLY = {"invariant"}

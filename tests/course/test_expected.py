@@ -7,14 +7,14 @@ from textwrap import dedent, indent
 
 import pytest
 
-from course.handed_in import RIGHT, submission
+from grading.handed_in import RIGHT, submission
 from raft_lab import Server
 from raft_lab.course import REQUEST_VOTE
-from raft_lab.course.grading.marking import grade_answer, mark_of
-from raft_lab.course.grading.register import GRADED
-from raft_lab.course.sandbox import Sandbox
-from raft_lab.course.sandbox.answer import _is_plain
-from raft_lab.course.sandbox.proxy import expected_steps
+from raft_lab.grading.marking import grade_answer, mark_of
+from raft_lab.grading.register import GRADED
+from raft_lab.grading.sandbox.answer import _is_plain
+from raft_lab.grading.sandbox.proxy import expected_steps
+from raft_lab.grading.sandbox.sandbox import Sandbox
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 

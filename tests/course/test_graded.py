@@ -7,12 +7,12 @@ from pathlib import Path
 import pytest
 
 from course import answer_cells, answers
-from course.handed_in import RIGHT
+from grading.handed_in import RIGHT
 from raft_lab import RequestVoteReply
 from raft_lab.course import APPEND_ENTRIES, INCREMENT, REQUEST_VOTE
-from raft_lab.course.exercises import Exercise
+from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS
-from raft_lab.course.grading.register import GRADED
+from raft_lab.grading.register import GRADED
 
 LESSONS = Path(__file__).parents[2] / "lessons"
 

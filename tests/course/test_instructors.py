@@ -11,7 +11,7 @@ from course.right import RIGHT
 from course.wrong import WRONG
 from course.wrong_second import WRONG_TOO
 from lessons.sittings import LESSONS, sittings
-from raft_lab.course.grading.register import GRADED
+from raft_lab.grading.register import GRADED
 
 ROOT = Path(__file__).parents[2]
 PAGES = (ROOT / "lessons" / "for-instructors.md", ROOT / "README.md")

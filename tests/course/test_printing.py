@@ -5,7 +5,7 @@ import logging
 from contextlib import redirect_stdout
 
 from raft_lab.course import MAY_WRITE, REQUEST_VOTE
-from raft_lab.course.exercises.printing import SHOWN, FirstLines, prints_little
+from raft_lab.raft.guard.printing import SHOWN, FirstLines, prints_little
 
 
 class Prints(REQUEST_VOTE.base):

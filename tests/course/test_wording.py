@@ -2,7 +2,7 @@
 
 from course import answer_cells
 from course.wrong import WRONG
-from raft_lab.course.grading.register import GRADED
+from raft_lab.grading.register import GRADED
 
 
 def verdict(name: str, written: str):

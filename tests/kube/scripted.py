@@ -6,13 +6,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from raft_lab.base.errors import RaftLabError
 from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.election.context import Ask, Context, Sleep
 from raft_lab.kube.election.elector import LeaderCallbacks, LeaderElectionConfig, LeaderElector
 from raft_lab.kube.election.locks import new_lock
 from raft_lab.kube.records import ANNOTATION, LeaderElectionRecord, annotation_of, spec_of
-from raft_lab.kv.clients import Program
-from raft_lab.raft.errors import RaftLabError
+from raft_lab.kv.clients.clients import Program
 
 SECOND = 1_000_000
 BEGIN = 1_700_000_000 * SECOND

@@ -3,7 +3,7 @@
 import pytest
 
 from raft_lab.kube import ApiError, perform
-from raft_lab.kube.api import bootstrap
+from raft_lab.kube.api.dispatch import bootstrap
 from raft_lab.kv import KV
 
 NOW_US = 1_795_852_800_000_000  # 2026-11-28T08:00:00Z

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from raft_lab.base.errors import HandlerError
 from raft_lab.kube import can_two_work
 from raft_lab.kube.election.elector import BadConfig
 from raft_lab.kube.pods.timeline import CUT, PAUSED
-from raft_lab.raft import HandlerError
 
 SHORT = (5, 4, 3)  # client-go accepts a lease that ends before its leader gives up
 

@@ -8,7 +8,7 @@ from raft_lab.kube.api.requests import Delete
 from raft_lab.kube.pods.guarded import Guarded
 from raft_lab.kv.protocol.requests import Put
 from raft_lab.kv.server import apply
-from raft_lab.kv.store import Store
+from raft_lab.kv.store.store import Store
 
 LEASE = ("leases", "default", "demo")
 

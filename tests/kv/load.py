@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from raft_lab import Cluster
-from raft_lab.kv.clients import Clients, Pause, Program
 from raft_lab.kv.clients.call import Patience, Unknown
+from raft_lab.kv.clients.clients import Clients, Pause, Program
 from raft_lab.kv.clients.watch import Watch
 from raft_lab.kv.protocol.conditions import mod_revision
 from raft_lab.kv.protocol.errors import EtcdError
@@ -26,7 +26,7 @@ from raft_lab.kv.protocol.requests import (
     prefix_end,
 )
 from raft_lab.kv.server import KVServer
-from raft_lab.kv.store import Store
+from raft_lab.kv.store.store import Store
 from raft_lab.sim import actions as act
 from raft_lab.sim.actions import Action
 from raft_lab.sim.schedule import Timing, draw

@@ -33,8 +33,9 @@ from raft_lab.kv.protocol.requests import (
 )
 from raft_lab.kv.protocol.wire import to_message
 from raft_lab.kv.server import LARGEST_REQUEST, apply
-from raft_lab.kv.store import Store, watch_stream
+from raft_lab.kv.store import watch_stream
 from raft_lab.kv.store.encoding import hash_kv, request_size
+from raft_lab.kv.store.store import Store
 
 pytestmark = pytest.mark.xdist_group("etcd")
 

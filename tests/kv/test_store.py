@@ -15,7 +15,7 @@ from raft_lab.kv.protocol.requests import (
     prefix_end,
 )
 from raft_lab.kv.server import apply
-from raft_lab.kv.store import Store
+from raft_lab.kv.store.store import Store
 
 
 def after(*requests, store=None):
@@ -94,7 +94,7 @@ def test_what_is_refused_changes_nothing():
 
 
 def test_a_store_that_was_written_down_is_the_same_store():
-    from raft_lab.kv.store import store_of
+    from raft_lab.kv.store.store import store_of
 
     store = after(Put("a"), Put("b"), Compaction(3), Put("a", "2"), DeleteRange("b"))
     assert store_of(store.contents()) == store

@@ -3,7 +3,7 @@
 import pytest
 
 from raft_lab import ActionRefused, Cluster, HandlerError, RaftLabError, check_linearizable, explore, program
-from raft_lab.check.linearizability.models import machine
+from raft_lab.histories.models import machine
 from raft_lab.programs.lives import NotRepeatable
 
 

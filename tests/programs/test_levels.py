@@ -11,7 +11,7 @@ import pytest
 
 from programs.mistakes import MISTAKES
 from raft_lab import fuzz, program
-from raft_lab.cli import main
+from raft_lab.cli.dispatch import main
 from raft_lab.programs.levels import LEVELS, RUNS, attempt
 
 SKELETONS = Path(__file__).parents[2] / "lessons" / "skeletons"

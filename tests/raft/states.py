@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import fields, replace
 
 from raft_lab import Candidate, Command, Configuration, Entry, Follower, Leader, Log, Message, Progress, Server, State
+from raft_lab.base.values import FrozenMap
 from raft_lab.raft.log import Snapshot
 from raft_lab.raft.machine import Machine
 from raft_lab.raft.state import ClientRequest, ElectionTimeout, HeartbeatTimeout, Outcome, Receive
-from raft_lab.raft.values import FrozenMap
 
 THREE = Configuration({"S1", "S2", "S3"})
 FIVE = Configuration({"S1", "S2", "S3", "S4", "S5"})

@@ -26,6 +26,7 @@ from raft_lab import (
     State,
     with_rules,
 )
+from raft_lab.base.values import FrozenMap
 from raft_lab.raft.clients import ANSWERED
 from raft_lab.raft.state import (
     NEVER,
@@ -40,7 +41,6 @@ from raft_lab.raft.state import (
     Rejected,
     TransferLeadership,
 )
-from raft_lab.raft.values import FrozenMap
 
 ALONE = Configuration({"S1"})
 STICKY = with_rules(Server, "leader stickiness")

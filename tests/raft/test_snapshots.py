@@ -18,9 +18,9 @@ from raft_lab import (
     Snapshot,
     State,
 )
+from raft_lab.base.values import FrozenMap
 from raft_lab.raft.machine import Session
 from raft_lab.raft.state import Compact
-from raft_lab.raft.values import FrozenMap
 
 MACHINE = Machine(FrozenMap({"x": "1"}), FrozenMap({"alice": Session(2, "1", 5)}), 7)
 

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from raft_lab import replay
-from raft_lab.recordings import Replay
 from raft_lab.recordings.hashicorp_log import HashicorpLog, parse
+from raft_lab.recordings.replaying import Replay
 from raft_lab.recordings.seen import LogLine
 from raft_lab.recordings.times import time_of
 

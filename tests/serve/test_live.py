@@ -8,8 +8,8 @@ import threading
 import pytest
 
 from raft_lab import ActionRefused, Cluster, RaftLabError, Timing, check_linearizable, serve
-from raft_lab.kv.clients import Pause, Process, clients_of
 from raft_lab.kv.clients.call import Unknown
+from raft_lab.kv.clients.clients import Pause, Process, clients_of
 from raft_lab.kv.clients.forwarding import ForwardingCaller
 from raft_lab.kv.clients.model import etcd
 from raft_lab.kv.clients.process import one_request

@@ -14,12 +14,12 @@ from urllib.parse import urlsplit
 import pytest
 
 from raft_lab import Cluster, RaftLabError, serve
+from raft_lab.base.terminal import shell_command
 from raft_lab.kube.api.errors import timeout
 from raft_lab.kube.api.requests import Answer, Delete, Request
 from raft_lab.kv import KV, KVServer
 from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.serve.kubernetes_api.apiserver import Kubernetes
-from raft_lab.terminal import shell_command
 
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
 MAPS = "/api/v1/namespaces/default/configmaps"

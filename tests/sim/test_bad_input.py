@@ -18,8 +18,8 @@ from raft_lab import (
     TraceError,
     UnknownName,
 )
+from raft_lab.base.files import LARGEST
 from raft_lab.sim.actions import Crash, Deliver, Partition, SetLatency, Timeout
-from raft_lab.sim.saved.files import LARGEST
 from raft_lab.sim.saved.trace import WITH_CLIENTS
 
 # --- Calls ------------------------------------------------------------------------------------------
@@ -510,7 +510,7 @@ def test_an_old_run_of_actions_opens_as_far_as_it_can_be_repeated(monkeypatch):
 def test_what_could_not_be_read_again_is_not_written(tmp_path, monkeypatch):
     cluster = Cluster(3)
     cluster.step(10)
-    monkeypatch.setattr("raft_lab.sim.saved.files.LARGEST", 1000)
+    monkeypatch.setattr("raft_lab.base.files.LARGEST", 1000)
     with pytest.raises(TraceError, match="would be larger"):
         cluster.save(tmp_path / "run.json")
     monkeypatch.setattr("raft_lab.sim.saved.share.MOST_STEPS", 9)

@@ -13,10 +13,10 @@ from pathlib import Path
 import pytest
 
 from raft_lab import Cluster
+from raft_lab.base.errors import TraceError
+from raft_lab.base.files import write_whole
 from raft_lab.kv import KVServer
-from raft_lab.late import SERVERS, higher
-from raft_lab.sim.errors import TraceError
-from raft_lab.sim.saved.files import write_whole
+from raft_lab.sim.saved.our_classes import SERVERS, our_server
 
 
 def saved(folder: Path) -> Path:
@@ -73,8 +73,8 @@ def test_a_file_is_replaced_once_no_other_program_has_it_open(monkeypatch, tmp_p
 
 @pytest.mark.parametrize("name", SERVERS)
 def test_a_run_of_our_own_server_classes_opens_by_itself(name, tmp_path):
-    cluster = Cluster(3, server=higher(SERVERS[name]), rules=["pre-vote"])
-    cluster.swap(higher(SERVERS[name]), without=["durable vote"])
+    cluster = Cluster(3, server=our_server(name), rules=["pre-vote"])
+    cluster.swap(our_server(name), without=["durable vote"])
     cluster.save(tmp_path / "run.json")
     for again in (Cluster.load(tmp_path / "run.json"), Cluster.from_share(cluster.share())):
         assert again.world == cluster.world

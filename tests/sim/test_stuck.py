@@ -8,7 +8,7 @@ import re
 import pytest
 
 from raft_lab import Cluster, Server, without
-from raft_lab.raft.errors import RaftLabError
+from raft_lab.base.errors import RaftLabError
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.stuck import why_stuck
 

@@ -10,7 +10,7 @@ import sys
 import pytest
 
 from raft_lab import Cluster, History, HistoryError, TraceError
-from raft_lab.cli import main
+from raft_lab.cli.dispatch import main
 
 EVENTS = b"{:type :invoke, :f :write, :value 1, :process 0}\n{:type :ok, :f :write, :value 1, :process 0}\n"
 OTHERS = {

@@ -7,11 +7,11 @@ from dataclasses import replace
 
 import pytest
 
-from check.concurrent_clients import concurrent_history, spoiled
+from histories.concurrent_clients import concurrent_history, spoiled
 from raft_lab import Cluster, History, Operation, Server, check_linearizable, without
 from raft_lab.sim import scenarios
-from raft_lab.view.histories import html, mimebundle, page, svg
 from raft_lab.view.histories.lanes import AROUND, Layout, arrange
+from raft_lab.view.histories.picture import html, mimebundle, page, svg
 
 
 @pytest.fixture(scope="module")

@@ -13,7 +13,7 @@ import pytest
 
 from raft_lab import Cluster, Server, check_linearizable
 from raft_lab.view import picture
-from raft_lab.view.histories import page
+from raft_lab.view.histories.picture import page
 
 MARKUP = "<img src=x onerror='window.ran=1'>"
 SCRIPT = "set x </script><script>window.ran=1</script><!--"

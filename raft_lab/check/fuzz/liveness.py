@@ -11,6 +11,7 @@ from raft_lab.raft import Accepted, Candidate, Configuration, Leader, State
 from raft_lab.raft.messages import AppendEntries, InstallSnapshot
 from raft_lab.sim import Violation, World
 from raft_lab.sim.actions import Action, Crash, Heal, Heartbeat, Partition, Propose, Restart, Stall, Timeout
+from raft_lab.sim.external import is_program
 from raft_lab.sim.schedule import Schedule, Timing, draw
 
 PROGRESS = "Progress"  # the violation if servers that could make progress elect no leader, or commit nothing new
@@ -110,7 +111,7 @@ class Recovery:
         """Let time pass while a client asks for `op`, unless that is ''."""
         self.asked, world = None, self.run.world
         longest = max(state.log.last_index for state in world.servers.values())
-        timers = TIMERS + 3 * longest if hasattr(world.behaviour, "runner") else STEPS
+        timers = TIMERS + 3 * longest if is_program(world.behaviour) else STEPS
         for number in range(STEPS):
             due = self.schedule.next(self.run.world)
             if due is None or not timers:

@@ -10,8 +10,8 @@ from dataclasses import field
 from pathlib import Path
 from typing import Any
 
+from raft_lab.base.values import FrozenMap, Value
 from raft_lab.raft.rules import RULES
-from raft_lab.raft.values import FrozenMap, Value
 from raft_lab.sim.schedule import Timing, draw
 
 _TABLES = tomllib.loads(Path(__file__).with_name("mixes.toml").read_text(encoding="utf-8"))

@@ -5,15 +5,16 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import Any
 
+from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
-from raft_lab.check.differences import OPTIONAL
 from raft_lab.check.explore import Bounds, Report, explore
 from raft_lab.check.fuzz.mixes import COSTS, SCENARIOS
 from raft_lab.check.fuzz.random_run import scenario
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
-from raft_lab.check.invariants import INVARIANTS
-from raft_lab.raft import Server, Value, with_rules
+from raft_lab.compare.differences import OPTIONAL
+from raft_lab.raft import Server, with_rules
 from raft_lab.sim import Cluster, Violation, actions as act
+from raft_lab.sim.invariants import INVARIANTS
 
 STATES = 1_000  # the limit for each starting point
 SHORTER_STATES = 15_000  # the limit for finding a shorter counterexample

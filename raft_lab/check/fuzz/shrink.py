@@ -15,6 +15,7 @@ from raft_lab.check.fuzz.stepper import LINEARIZABILITY, Stepper
 from raft_lab.sim import World, actions as act
 from raft_lab.sim.actions import Action, OnMessage
 from raft_lab.sim.arguments import first_world
+from raft_lab.sim.external import is_program
 
 BUDGET = 3000  # how many candidates to replay by default
 PLAIN = "x"  # the command that replaces others, where it does not matter what a client asks for
@@ -123,7 +124,7 @@ def _without_server(world: World, name: str) -> World | None:
     """Return the same first world with one server fewer, or None if it is not the beginning of a run."""
     names = tuple(world.servers)
     behaviour: Any = world.behaviour
-    fewest = 3 if hasattr(behaviour, "runner") else 1  # no level asks programs to work with fewer
+    fewest = 3 if is_program(behaviour) else 1  # no level asks programs to work with fewer
     if len(names) <= fewest or world != first_world(names, behaviour, {}):
         return None
     return first_world(tuple(other for other in names if other != name), behaviour, {})

@@ -3,13 +3,13 @@
 from dataclasses import fields, replace
 from typing import Any
 
-from raft_lab.check.linearizability import check_linearizable
-from raft_lab.check.linearizability.models import machine
-from raft_lab.check.linearizability.recorder import Recorder
-from raft_lab.check.violations import broken_by
-from raft_lab.raft.errors import HandlerError
+from raft_lab.base.errors import HandlerError
+from raft_lab.histories.linearizability import check_linearizable
+from raft_lab.histories.models import machine
+from raft_lab.histories.recorder import Recorder
 from raft_lab.sim import Timing, Transition, UnknownName, Violation, World, actions as act
 from raft_lab.sim.actions import Action, OnMessage
+from raft_lab.sim.violations import broken_by
 
 NO_HANDLER_FAILS = "No Handler Fails"  # the violation if a handler raises an error or leaves something that is no value
 LINEARIZABILITY = "Linearizability"  # the violation if no order of the clients' operations explains their answers

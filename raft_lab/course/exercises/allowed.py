@@ -3,8 +3,8 @@
 import sys
 from typing import Any
 
-from raft_lab.check.handlers.purity import OUTSIDE
-from raft_lab.check.handlers.student_code import global_names, imports_in, outside_values, package_of, student_code
+from raft_lab.compare.purity import OUTSIDE
+from raft_lab.raft.guard.student_code import global_names, imports_in, outside_values, package_of, student_code
 
 NOT_ALLOWED = "an answer may use raft_lab, numpy, pandas and Python's standard library, but not {}"
 LIBRARIES = frozenset({"raft_lab", "numpy", "pandas", "IPython", *sys.stdlib_module_names})

@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterator
 from contextvars import ContextVar
 from typing import Any, TypeVar, cast
 
-from raft_lab.course.exercises.printing import prints_little
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.raft.guard.printing import prints_little
 
 Check = TypeVar("Check", bound=Callable[..., Verdict])
 
@@ -31,7 +31,7 @@ def checks_an_answer(check: Check) -> Check:
         answers = [*arguments, *(value for name, value in options.items() if name != "seed")]
         if not (answers and is_recording()):
             return judge()
-        from raft_lab.course.records.recording import judge_and_record
+        from raft_lab.grading.records.recording import judge_and_record
 
         return judge_and_record(exercise, answers[0], options.get("seed", 0), judge)
 

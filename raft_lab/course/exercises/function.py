@@ -6,13 +6,13 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from raft_lab.check.handlers.numpy_values import without_numpy
-from raft_lab.check.handlers.step import where_it_failed
-from raft_lab.check.handlers.work_limit import limited
+from raft_lab.base.errors import HandlerError
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
-from raft_lab.raft import HandlerError
+from raft_lab.raft.guard.numpy_values import without_numpy
+from raft_lab.raft.guard.step import where_it_failed
+from raft_lab.raft.guard.work_limit import limited
 
 Case = Callable[[Callable[..., Any]], str]
 """Calls the student's function, and returns what is wrong with the result, or ''. A second line has the details."""

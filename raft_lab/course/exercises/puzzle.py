@@ -5,11 +5,11 @@ from html import escape
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from raft_lab import Cluster, RaftLabError
+from raft_lab.base.values import Value
 from raft_lab.course.exercises.checking import checks_an_answer, is_recording
+from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import task_of
-from raft_lab.course.records.output import Record
-from raft_lab.raft.values import Value
 from raft_lab.sim import Step, World
 from raft_lab.sim.actions import Swap, Wait
 from raft_lab.sim.saved import share
@@ -108,7 +108,7 @@ class Puzzle(Value):
         """Return how much of the puzzle is solved by the run that leads to the current step of `cluster`."""
         standing = self._standing(cluster)
         if is_recording() and (record := standing._record()):
-            from raft_lab.course.records.recording import show_after_the_cell
+            from raft_lab.grading.records.recording import show_after_the_cell
 
             show_after_the_cell(record)
         return standing

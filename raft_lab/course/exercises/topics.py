@@ -9,7 +9,7 @@ from dataclasses import replace
 from enum import Enum
 
 from raft_lab.check.fuzz.mixes import Mix
-from raft_lab.check.situations.situation import Situation
+from raft_lab.compare.situations.situation import Situation
 from raft_lab.raft import Command, Configuration, Entry, messages as rpc, state as raft
 
 

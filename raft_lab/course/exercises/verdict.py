@@ -4,10 +4,10 @@ from dataclasses import field
 from html import escape
 from typing import Any
 
+from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
-from raft_lab.check.differences import Difference
-from raft_lab.course.records.output import Record
-from raft_lab.raft.values import Value
+from raft_lab.compare.differences import Difference
+from raft_lab.course.exercises.record import Record
 
 SITUATIONS, EXPLORATION, WALKS = "small situations", "exploration", "random walks"  # the layers of a check, in order
 

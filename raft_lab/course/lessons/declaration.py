@@ -4,8 +4,8 @@ import tomllib
 from pathlib import Path
 from typing import Any, Protocol
 
+from raft_lab.base.values import Value
 from raft_lab.course.exercises.verdict import Verdict
-from raft_lab.raft.values import Value
 
 
 class Checks(Protocol):

@@ -1,7 +1,7 @@
 """Lesson 01: leader election."""
 
 from raft_lab import Bounds, Cluster, RequestVote
-from raft_lab.course.exercises import Exercise, opened_by_raft
+from raft_lab.course.exercises.exercise import Exercise, opened_by_raft
 from raft_lab.course.exercises.puzzle import Puzzle, ever, leaders
 from raft_lab.course.exercises.topics import Topic
 from raft_lab.course.lessons.declaration import Lesson

@@ -1,8 +1,8 @@
 """Lesson 02: log replication."""
 
 from raft_lab import AppendEntries, AppendEntriesReply, Bounds, Cluster, Server, with_rules
-from raft_lab.course.exercises import Exercise, opened_by_raft
 from raft_lab.course.exercises.checking import checks_an_answer
+from raft_lab.course.exercises.exercise import Exercise, opened_by_raft
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
 from raft_lab.course.exercises.topics import Topic
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict

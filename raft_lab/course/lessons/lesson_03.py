@@ -5,12 +5,12 @@ from dataclasses import replace
 from typing import Any
 
 from raft_lab import Bounds, Cluster, HandlerError, InstallSnapshot, Log, Server, Snapshot, State
-from raft_lab.check.handlers.step import FIELD_TYPES, explained
-from raft_lab.check.handlers.work_limit import limited
-from raft_lab.course.exercises import SAFETY, Exercise, opened_by_raft
+from raft_lab.course.exercises.exercise import SAFETY, Exercise, opened_by_raft
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever
 from raft_lab.course.exercises.topics import Topic
 from raft_lab.course.lessons.declaration import Lesson
+from raft_lab.raft.guard.step import FIELD_TYPES, explained
+from raft_lab.raft.guard.work_limit import limited
 from raft_lab.sim import scenarios
 from raft_lab.sim.actions import Deliver
 from raft_lab.sim.scenarios import Director

@@ -4,13 +4,13 @@ from collections.abc import Iterator
 from itertools import combinations
 
 from raft_lab import Bounds, Cluster, Command, Configuration, Server
-from raft_lab.check.differences import Difference
-from raft_lab.check.handlers.step import explained
-from raft_lab.check.situations.situation import FIVE, FOUR, JOINT, THREE, WITH_LEARNER, make_state
-from raft_lab.course.exercises import Exercise, Goal, opened_by_raft
+from raft_lab.compare.differences import Difference
+from raft_lab.compare.situations.situation import FIVE, FOUR, JOINT, THREE, WITH_LEARNER, make_state
+from raft_lab.course.exercises.exercise import Exercise, Goal, opened_by_raft
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever
 from raft_lab.course.exercises.topics import Topic
 from raft_lab.course.lessons.declaration import Lesson
+from raft_lab.raft.guard.step import explained
 from raft_lab.sim import World, scenarios
 from raft_lab.sim.scenarios import Director
 

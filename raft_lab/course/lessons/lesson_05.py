@@ -4,7 +4,7 @@ from statistics import median, median_low
 from typing import TYPE_CHECKING
 
 from raft_lab import Bounds, Cluster, Server
-from raft_lab.course.exercises import Exercise, opened_by_raft
+from raft_lab.course.exercises.exercise import Exercise, opened_by_raft
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.raft import Applied, ReadDone

@@ -6,15 +6,15 @@ from collections.abc import Callable, Generator, Iterator
 from typing import Any
 
 from raft_lab import ActionRefused, Cluster
-from raft_lab.check.handlers.step import where_it_failed
+from raft_lab.base.errors import HandlerError
 from raft_lab.course.exercises.function import Case, FunctionExercise
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Lesson
-from raft_lab.kv.clients import Clients, Pause, Program
+from raft_lab.kv.clients.clients import Clients, Pause, Program
 from raft_lab.kv.protocol.requests import DeleteRange, KeyValue, Put, Range, RangeResponse, Txn, TxnResponse
 from raft_lab.kv.server import KVServer, apply
-from raft_lab.kv.store import Store
-from raft_lab.raft import HandlerError
+from raft_lab.kv.store.store import Store
+from raft_lab.raft.guard.step import where_it_failed
 from raft_lab.sim.schedule import draw
 
 LESSON = Lesson("06-etcd")

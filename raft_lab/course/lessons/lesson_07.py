@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from raft_lab.course.exercises.function import Case, FunctionExercise, is_truth_value
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.kube import scenarios
-from raft_lab.kube.election.elector import LeaderElector
+from raft_lab.kube.election.elector import MayTakeOver, elector_with as elector_with
 from raft_lab.kube.records import LeaderElectionRecord
 from raft_lab.sim.schedule import draw
 
@@ -90,20 +90,8 @@ LESSON.exercise("may-write", "Keep out who was replaced", MAY_WRITE, cell="l7-fe
 
 # --- When an elector may take over -------------------------------------------------------------------
 
-MayTakeOver = Callable[[LeaderElectionRecord, int, int], Any]
 """Decides whether to take over another pod's lease. It gets the record, the time at which the pod last saw it
 change, and the time now, both by the pod's own clock."""
-
-
-def elector_with(may_take_over: MayTakeOver) -> type[LeaderElector]:
-    """Return client-go's elector, but `may_take_over` decides when it takes the lease of another pod."""
-
-    class Mine(LeaderElector):
-        def may_take(self, record: LeaderElectionRecord, now_us: int) -> bool:
-            day_us = self.clock.wall_us() - self.clock.now_us()  # the record contains times of day
-            return self.is_leader or bool(may_take_over(record, self.observed_time_us + day_us, now_us + day_us))
-
-    return Mine
 
 
 def in_a_run(seed: int, may_take_over: MayTakeOver) -> str:

@@ -5,8 +5,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import Value
 from raft_lab.kube.api.kinds import Kind
-from raft_lab.raft import RaftLabError, Value
 
 
 @dataclass

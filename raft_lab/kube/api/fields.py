@@ -11,8 +11,8 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
+from raft_lab.base.values import Value
 from raft_lab.kube.api.errors import bad_request
-from raft_lab.raft.values import Value
 
 
 class Field(Value):

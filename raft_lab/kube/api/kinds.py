@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from raft_lab.raft.values import Value
+from raft_lab.base.values import Value
 
 
 class Kind(Value):

@@ -11,13 +11,13 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any, TypeAlias
 
+from raft_lab.base.values import Value
 from raft_lab.kube.api.errors import ApiError, bad_request
 from raft_lab.kube.api.fields import canonical, print_time
 from raft_lab.kube.api.kinds import Kind
 from raft_lab.kube.api.patches import MERGE_KEYS, merged, patched
 from raft_lab.kube.api.requests import Object
 from raft_lab.kube.api.validation import annotations_are_too_long
-from raft_lab.raft.values import Value
 
 Path: TypeAlias = tuple[str, ...]
 """The path of a value: `f:name` for a field, `k:{…}` for the list item with that key, `v:…` for an item of a set."""

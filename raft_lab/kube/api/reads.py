@@ -9,7 +9,7 @@ from raft_lab.kube.api import errors
 from raft_lab.kube.api.objects import from_store, kind_of
 from raft_lab.kube.api.requests import Get, List, Object, Watch
 from raft_lab.kube.api.selectors import selector
-from raft_lab.kv.clients import Pause, Program
+from raft_lab.kv.clients.clients import Pause, Program
 from raft_lab.kv.protocol.errors import COMPACTED, FUTURE_REVISION, EtcdError
 from raft_lab.kv.protocol.requests import Range, RangeResponse, prefix_end
 

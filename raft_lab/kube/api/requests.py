@@ -5,7 +5,7 @@ Objects are dicts, as in Kubernetes' JSON. Do not change an object that you got 
 
 from typing import Any, TypeAlias
 
-from raft_lab.raft.values import Value
+from raft_lab.base.values import Value
 
 Object: TypeAlias = dict[str, Any]  # an object of the API with its apiVersion, kind, metadata and other fields
 

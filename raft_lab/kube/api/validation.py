@@ -10,10 +10,10 @@ from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
+from raft_lab.base.values import Value
 from raft_lab.kube.api.errors import Cause, forbidden, invalid, invalid_value, required, unsupported
 from raft_lab.kube.api.kinds import Kind
 from raft_lab.kube.api.requests import Object
-from raft_lab.raft.values import Value
 
 
 class Syntax(Value):

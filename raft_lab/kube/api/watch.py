@@ -7,14 +7,14 @@ while True:
         changes = events(request, response)
 """
 
+from raft_lab.base.values import Value
 from raft_lab.kube.api.errors import ApiError, expired, store_failed
 from raft_lab.kube.api.objects import from_store, kind_of
 from raft_lab.kube.api.reads import key_range, parse_resource_version, read
 from raft_lab.kube.api.requests import Object, Watch
 from raft_lab.kube.api.selectors import Test, selector
-from raft_lab.kv.clients import Program
+from raft_lab.kv.clients.clients import Program
 from raft_lab.kv.protocol.requests import Event, Range, WatchCreate, WatchResponse
-from raft_lab.raft.values import Value
 
 
 class WatchStart(Value):

@@ -14,7 +14,7 @@ from raft_lab.kube.api.objects import from_store, kind_of, read_object, to_store
 from raft_lab.kube.api.patches import patched
 from raft_lab.kube.api.requests import Answer, Create, Delete, Object, Patch, Update
 from raft_lab.kube.api.validation import validate, with_defaults
-from raft_lab.kv.clients import Program
+from raft_lab.kv.clients.clients import Program
 from raft_lab.kv.protocol import requests as etcd
 
 Clock: TypeAlias = Callable[[], int]  # the API server's clock: microseconds since 1970

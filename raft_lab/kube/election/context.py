@@ -10,7 +10,8 @@ result. So the same code runs in a cluster's simulated time, and step by step in
 
 from typing import Any, Protocol, TypeAlias
 
-from raft_lab.raft import RaftLabError, Value
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import Value
 
 DEADLINE_EXCEEDED = "context deadline exceeded"
 

@@ -13,13 +13,15 @@ All durations are microseconds. Names, order and conditions are client-go's.
 
 from collections.abc import Callable
 from dataclasses import replace
+from typing import Any
 
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import Value
 from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.election.context import Clock, Context, NoAnswer, Sleep
 from raft_lab.kube.election.locks import Lock, LockError, reason_of
 from raft_lab.kube.records import BadRecord, LeaderElectionRecord
-from raft_lab.kv.clients import Program
-from raft_lab.raft import RaftLabError, Value
+from raft_lab.kv.clients.clients import Program
 
 SECOND = 1_000_000
 JITTER_FACTOR = 1.2
@@ -241,3 +243,18 @@ class LeaderElector:
         if self.observed_record.holder_identity != self.reported_leader:
             self.reported_leader = self.observed_record.holder_identity
             self.config.callbacks.on_new_leader(self.reported_leader)
+
+
+MayTakeOver = Callable[[LeaderElectionRecord, int, int], Any]
+"""Decides from the record, the time at which it was last seen to change, and the present time."""
+
+
+def elector_with(may_take_over: MayTakeOver) -> type[LeaderElector]:
+    """Return client-go's elector, but `may_take_over` decides when it takes the lease of another pod."""
+
+    class Mine(LeaderElector):
+        def may_take(self, record: LeaderElectionRecord, now_us: int) -> bool:
+            day_us = self.clock.wall_us() - self.clock.now_us()  # the record contains times of day
+            return self.is_leader or bool(may_take_over(record, self.observed_time_us + day_us, now_us + day_us))
+
+    return Mine

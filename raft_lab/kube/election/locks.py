@@ -8,13 +8,13 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import Any, TypeAlias
 
+from raft_lab.base.errors import RaftLabError
 from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.api.kinds import KINDS
 from raft_lab.kube.api.requests import Create, Get, Update
 from raft_lab.kube.election.context import Ask, Context
 from raft_lab.kube.records import ANNOTATION, LeaderElectionRecord, annotation_of, of_annotation, of_spec, spec_of
-from raft_lab.kv.clients import Program
-from raft_lab.raft import RaftLabError
+from raft_lab.kv.clients.clients import Program
 
 
 class LockError(RaftLabError):

@@ -4,11 +4,11 @@ from collections.abc import Callable
 from dataclasses import fields, replace
 from typing import Any
 
+from raft_lab.base.values import Value
 from raft_lab.kube.election.context import Clock, Context
 from raft_lab.kube.election.elector import SECOND, LeaderCallbacks, LeaderElectionConfig, LeaderElector
 from raft_lab.kube.election.locks import LOCK_TYPES, ObjectLock, new_lock
 from raft_lab.kube.election.sidecar import Sidecar
-from raft_lab.raft.values import Value
 
 CLIENT_GO, SIDECAR = "client-go", "sidecar"
 LONGEST_S = 1e9  # about thirty years

@@ -25,7 +25,8 @@ from contextlib import suppress
 from functools import wraps
 from typing import Any, TypeVar, cast
 
-from raft_lab.kube.api import perform
+from raft_lab.base.values import FrozenMap
+from raft_lab.kube.api.dispatch import perform
 from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.api.kinds import SYSTEM_NAMESPACES
 from raft_lab.kube.api.requests import Create, Delete, Get, List, Patch, Update
@@ -37,9 +38,7 @@ from raft_lab.kube.pods.observer import Lease
 from raft_lab.kube.pods.pod import CRASHED, DELETED, Pod, PodView
 from raft_lab.kube.pods.timeline import PAUSED, WORKS, Overlap
 from raft_lab.kube.records import LeaderElectionRecord
-from raft_lab.kv.clients import Clients, Process, clients_of
-from raft_lab.late import higher
-from raft_lab.raft import FrozenMap
+from raft_lab.kv.clients.clients import Clients, Process, clients_of
 from raft_lab.sim import ActionRefused, Cluster, UnknownName
 from raft_lab.sim.actions import Arguments
 from raft_lab.sim.questions import condition_of
@@ -267,10 +266,14 @@ class Electors(PodHistory):
 
     def lab(self, **options: Any) -> Any:
         """Show pods, API server, etcd and Raft on one time axis, live; see `raft_lab.view.elections`."""
-        return higher("view.elections:ElectorsLab")(self, **options)
+        from raft_lab.view.elections.widget import ElectorsLab
+
+        return ElectorsLab(self, **options)
 
     def _repr_mimebundle_(self, **_: Any) -> Any:
-        return higher("view.elections.still:mimebundle")(self)
+        from raft_lab.view.elections.still import mimebundle
+
+        return mimebundle(self)
 
     def on_change(self, listener: Callable[[], None]) -> Callable[[], None]:
         """Call `listener()` when time has passed or a pod has changed. Return a function that ends this."""

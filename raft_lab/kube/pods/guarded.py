@@ -7,11 +7,11 @@ writes with an older token than it has seen (Martin Kleppmann, "How to do distri
 from contextlib import suppress
 from typing import Any
 
+from raft_lab.base.values import Value
 from raft_lab.kube.election.context import Ask, Context, NoAnswer, Sleep
 from raft_lab.kv import EtcdError, Unknown
-from raft_lab.kv.clients import Program
+from raft_lab.kv.clients.clients import Program
 from raft_lab.kv.protocol.requests import Compare, CompareResult, CompareTarget, Put, Range, Txn, TxnResponse
-from raft_lab.raft import Value
 
 NONE, RESOURCE_VERSION, TRANSITIONS = "none", "resourceVersion", "leaseTransitions"
 FENCING = (NONE, RESOURCE_VERSION, TRANSITIONS)

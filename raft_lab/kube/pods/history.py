@@ -3,16 +3,16 @@
 from os import PathLike
 from typing import Self
 
+from raft_lab.base.errors import TraceError
+from raft_lab.base.slips import warns_on_instances
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.election.settings import to_us
 from raft_lab.kube.pods.lifecycle import PodLifecycle
-from raft_lab.kv.clients import clients_of
+from raft_lab.kv.clients.clients import clients_of
 from raft_lab.raft import Server
-from raft_lab.raft.slips import warns_on_instances
 from raft_lab.sim import ActionRefused, Cluster, Step
 from raft_lab.sim.actions import Instruct, Wait
-from raft_lab.sim.cluster import step_code
-from raft_lab.sim.errors import TraceError
+from raft_lab.sim.cluster.history import step_code
 
 
 class PodHistory(PodLifecycle):

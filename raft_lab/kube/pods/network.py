@@ -4,16 +4,16 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
-from raft_lab.kube.api import perform
+from raft_lab.base.values import Value
+from raft_lab.kube.api.dispatch import perform
 from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.api.requests import Request
 from raft_lab.kube.election.context import NoAnswer
 from raft_lab.kube.pods.pod import EPOCH_US, FOREVER_US, Call, Pod
-from raft_lab.kv.clients import Clients, Pause, Process, Program
 from raft_lab.kv.clients.call import Caller, Unknown
+from raft_lab.kv.clients.clients import Clients, Pause, Process, Program
 from raft_lab.kv.clients.process import NOBODY, Until, one_request
 from raft_lab.kv.protocol.errors import EtcdError
-from raft_lab.raft import Value
 from raft_lab.sim.schedule import DRAWS, Draws
 
 API_FAILED = ApiError(500, "InternalError", "Internal error occurred: the API server fails")

@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from itertools import islice
 from typing import Any
 
+from raft_lab.base.values import Value
 from raft_lab.kube.api.objects import from_store, kind_of
 from raft_lab.kube.api.requests import Create, Patch, Update
 from raft_lab.kube.election.elector import SECOND
@@ -13,10 +14,9 @@ from raft_lab.kube.pods.guarded import Guarded
 from raft_lab.kube.pods.pod import Call
 from raft_lab.kube.pods.timeline import MAY, Timeline
 from raft_lab.kube.records import ANNOTATION, BadRecord, LeaderElectionRecord, of_annotation, of_spec
-from raft_lab.kv.clients import Clients, Process, Program
+from raft_lab.kv.clients.clients import Clients, Process, Program
 from raft_lab.kv.clients.process import NOBODY
 from raft_lab.kv.protocol.requests import Event, WatchCreate, as_bytes, only_reads
-from raft_lab.raft import Value
 
 LATEST_CALLS = 100  # among how many calls to look for the one that wrote a revision
 

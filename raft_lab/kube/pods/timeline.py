@@ -2,7 +2,7 @@
 
 from itertools import combinations
 
-from raft_lab.raft import Value
+from raft_lab.base.values import Value
 
 BELIEVES = "believes"  # the process runs and says that it leads
 MAY = "may"  # the pod holds the lease in the API, and it has not expired

@@ -6,10 +6,10 @@ from contextlib import redirect_stdout
 from math import gcd
 from typing import Any
 
+from raft_lab.base.errors import HandlerError
+from raft_lab.base.values import Value
 from raft_lab.check.counterexample import in_lines
-from raft_lab.check.handlers.step import explained
-from raft_lab.check.handlers.work_limit import limited
-from raft_lab.kube.election.elector import SECOND, LeaderCallbacks, LeaderElectionConfig, LeaderElector
+from raft_lab.kube.election.elector import SECOND, LeaderCallbacks, LeaderElectionConfig, LeaderElector, elector_with
 from raft_lab.kube.election.locks import new_lock
 from raft_lab.kube.election.settings import to_us
 from raft_lab.kube.pods.electors import Electors
@@ -19,8 +19,9 @@ from raft_lab.kube.search.elector import Rules
 from raft_lab.kube.search.pod import FAULTS
 from raft_lab.kube.search.replay import AHEAD_S, PODS, replay, sentences
 from raft_lab.kube.search.search import FIRST_TOKEN, Fence, Question, Search
-from raft_lab.late import higher
-from raft_lab.raft import HandlerError, Value
+from raft_lab.raft.guard.printing import FirstLines
+from raft_lab.raft.guard.step import explained
+from raft_lab.raft.guard.work_limit import limited
 
 MOST_UNITS = 1000  # how many units of time a lease lasts at most
 _YES = """\
@@ -112,7 +113,7 @@ def can_two_work(
     elector, accepts, decide = LeaderElector, None, None
     if may_take_over is not None:
         decide = _checked(may_take_over, bool, "True or False")
-        elector = higher("course:elector_with")(decide)
+        elector = elector_with(decide)
         limits.append("your function was asked about 12 records; it may decide otherwise about others")
     if callable(fence):
         accepts = _checked(fence, tuple, "True or False, and what to remember")
@@ -167,7 +168,7 @@ def _answer(
 def _checked(function: Callable[..., Any], kind: type, expected: str) -> Callable[..., Any]:
     """Return a student's function. Now it explains its mistakes, and prints only a few lines."""
     name = getattr(function, "__name__", "your function")
-    out = higher("course.exercises.printing:FirstLines")(sys.stdout)
+    out = FirstLines(sys.stdout)
 
     def ask(*arguments: Any) -> Any:
         with redirect_stdout(out):

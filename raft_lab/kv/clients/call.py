@@ -7,10 +7,12 @@ answers (`hear`). It has no clock and no thread, so thousands of callers can be 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import Value
 from raft_lab.kv.protocol.errors import NO_LEADER, TIMED_OUT, EtcdError
 from raft_lab.kv.protocol.requests import Range, RegisterClient, Request, Response, only_reads
 from raft_lab.kv.server import apply
-from raft_lab.raft import Command, RaftLabError, Value
+from raft_lab.raft import Command
 from raft_lab.raft.clients import EXPIRED
 from raft_lab.raft.state import Accepted, Answer, Applied, ReadDone, Rejected
 from raft_lab.sim.actions import Action, Crash, Propose, Read

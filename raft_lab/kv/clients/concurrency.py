@@ -8,11 +8,12 @@ Each function is a program (see `raft_lab.kv.clients.process`).
 
 import contextlib
 
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import Value
 from raft_lab.kv.clients.call import Unknown
 from raft_lab.kv.clients.process import Pause, Program
 from raft_lab.kv.protocol import requests as etcd
 from raft_lab.kv.protocol.errors import EtcdError
-from raft_lab.raft import RaftLabError, Value
 
 
 class SessionExpired(RaftLabError):

@@ -3,7 +3,7 @@
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 
-from raft_lab.check.linearizability.histories import History, Operation
+from raft_lab.histories.history import History, Operation
 from raft_lab.kv.clients.call import Unknown
 from raft_lab.kv.clients.process import TimedCall
 from raft_lab.kv.protocol.errors import NO_LEADER, TIMED_OUT

@@ -2,12 +2,12 @@
 
 from typing import Any
 
-from raft_lab.check.linearizability.histories import Operation
-from raft_lab.check.linearizability.models import Model
+from raft_lab.histories.history import Operation
+from raft_lab.histories.models import Model
 from raft_lab.kv.clients.history import LEASES_END, REQUEST
 from raft_lab.kv.protocol import requests as api
 from raft_lab.kv.server import apply
-from raft_lab.kv.store import Store
+from raft_lab.kv.store.store import Store
 
 
 def etcd() -> Model:

@@ -22,10 +22,10 @@ from itertools import islice
 from types import FunctionType
 from typing import Any, TypeAlias
 
+from raft_lab.base.values import Value
 from raft_lab.kv.clients.call import Call, Caller
 from raft_lab.kv.clients.watch import Watch
 from raft_lab.kv.protocol.requests import Request, WatchCreate
-from raft_lab.raft import Value
 from raft_lab.sim import Action, ActionRefused, Step
 
 

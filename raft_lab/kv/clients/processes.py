@@ -4,12 +4,12 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
+from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.clients.call import Unknown
 from raft_lab.kv.clients.process import NOBODY, Instruction, Pause, Process, TimedCall, Until, call_at
 from raft_lab.kv.clients.watch import Watch
 from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.kv.protocol.requests import WatchCreate
-from raft_lab.raft.errors import RaftLabError
 from raft_lab.sim import ActionRefused, Step
 from raft_lab.sim.actions import Action, Crash, Propose, Read
 

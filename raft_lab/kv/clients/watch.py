@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from raft_lab.kv.protocol.requests import Event, WatchCreate, WatchResponse, span
-from raft_lab.kv.store import Store
+from raft_lab.kv.store.store import Store
 from raft_lab.kv.store.watch_stream import WatchStream, create, poll
 from raft_lab.sim.world import World
 

@@ -4,8 +4,8 @@ import functools
 from dataclasses import Field, fields
 from typing import Any, ClassVar
 
-from raft_lab.check.handlers.numpy_values import without_numpy
-from raft_lab.raft.values import Value
+from raft_lab.base.values import Value
+from raft_lab.raft.guard.numpy_values import without_numpy
 
 LARGEST = 2**63 - 1  # the largest number in etcd's protocol, which uses 64 bits
 

@@ -4,8 +4,8 @@ from dataclasses import dataclass
 from functools import partialmethod
 from typing import Any
 
-from raft_lab.check.handlers.numpy_values import without_numpy
 from raft_lab.kv.protocol.requests import Compare, CompareResult, CompareTarget, as_bytes, prefix_end
+from raft_lab.raft.guard.numpy_values import without_numpy
 
 
 @dataclass(frozen=True, slots=True, eq=False)

@@ -2,9 +2,9 @@
 
 from dataclasses import dataclass
 
-from raft_lab.browser import refuse_in_browser
-from raft_lab.raft.errors import RaftLabError
-from raft_lab.terminal import pip_install
+from raft_lab.base.browser import refuse_in_browser
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.terminal import pip_install
 
 
 class MissingLibrary(RaftLabError):

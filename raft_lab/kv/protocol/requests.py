@@ -10,8 +10,8 @@ from dataclasses import fields
 from enum import IntEnum
 from typing import NoReturn, TypeAlias
 
+from raft_lab.base.slips import is_called_by_user, warn, warn_if_compared
 from raft_lab.kv.protocol.arguments import Checked, Message, as_bytes as as_bytes
-from raft_lab.raft.slips import is_called_by_user, warn, warn_if_compared
 
 FROM_KEY = b"\0"  # as `range_end`: all keys from `key` on
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 
 from raft_lab.kv.protocol import errors
 from raft_lab.kv.protocol.requests import Compare, DeleteRange, Event, HashKVResponse, KeyValue, Operation, Put, Txn
-from raft_lab.kv.store import Store
+from raft_lab.kv.store.store import Store
 
 Record = tuple[bytes, bytes]  # a key and a value in etcd's database
 

@@ -4,7 +4,7 @@ from dataclasses import replace
 from itertools import count
 
 from raft_lab.kv.protocol import errors, requests as etcd
-from raft_lab.kv.store import Lease, Store, Writing
+from raft_lab.kv.store.store import Lease, Store, Writing
 
 SHORTEST_TTL = 2  # in seconds. As in etcd, shorter requests get 1.5 times its default election timeout, rounded up.
 LONGEST_TTL = 9_000_000_000  # in seconds

@@ -6,8 +6,8 @@ from dataclasses import replace
 from typing import Any
 
 from raft_lab.kv.protocol import errors, requests as etcd
-from raft_lab.kv.store import Store, Writing
 from raft_lab.kv.store.keyspace import KeySpace
+from raft_lab.kv.store.store import Store, Writing
 
 MOST_OPERATIONS = 128  # the limit on compares, and on operations in one branch. Nested transactions share it.
 

@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 from itertools import count
 
+from raft_lab.base.values import Value
 from raft_lab.kv.protocol.requests import FROM_KEY, NODELETE, NOPUT, Event, WatchCreate, WatchResponse, span
-from raft_lab.kv.store import Store
 from raft_lab.kv.store.encoding import event_size
-from raft_lab.raft.values import Value
+from raft_lab.kv.store.store import Store
 
 CATCH_UP = 1000  # a watcher that begins in the past receives up to this many relevant revisions in one response
 LARGEST_MESSAGE = 2 * 2**20

@@ -15,7 +15,7 @@ from raft_lab.kv.clients.process import Program, one_request
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import NO_LEADER, TIMED_OUT, EtcdError, server_error
 from raft_lab.kv.protocol.requests import Range, Request
-from raft_lab.kv.store import Store
+from raft_lab.kv.store.store import Store
 from raft_lab.serve.live import Live, Stopped
 
 VERSION = "3.4.31"  # of the etcd that the services imitate. Patroni and others split it into three numbers

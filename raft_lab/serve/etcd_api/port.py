@@ -11,8 +11,8 @@ from typing import Any
 import grpc
 from aiohttp import web
 
+from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.store.watch_stream import LARGEST_MESSAGE
-from raft_lab.raft import RaftLabError
 from raft_lab.serve.addresses import HERE, listen, names_of, written
 from raft_lab.serve.etcd_api.auth import Auth
 from raft_lab.serve.etcd_api.grpc_api import Methods

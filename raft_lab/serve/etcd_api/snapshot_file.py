@@ -9,8 +9,8 @@ import hashlib
 import struct
 from collections.abc import Sequence
 
-from raft_lab.kv.store import Store
 from raft_lab.kv.store.encoding import records, varint
+from raft_lab.kv.store.store import Store
 from raft_lab.raft import State
 
 PAGE = 4096

@@ -16,15 +16,15 @@ from pathlib import Path
 from typing import Any
 
 from raft_lab import Cluster, RaftLabError
-from raft_lab.kube.api import bootstrap
+from raft_lab.base.files import write_whole
+from raft_lab.base.terminal import shell_command
 from raft_lab.kube.api.compaction import SECONDS, compact
+from raft_lab.kube.api.dispatch import bootstrap
 from raft_lab.kv.client import KV
 from raft_lab.kv.protocol.errors import MissingLibrary
 from raft_lab.serve.addresses import HERE, is_loopback, listen, names_of, reached_at, written
 from raft_lab.serve.kubernetes_api.storage import EtcdStorage, Storage
 from raft_lab.serve.live import Live, living
-from raft_lab.sim.saved.files import write_whole
-from raft_lab.terminal import shell_command
 
 try:
     from aiohttp import web

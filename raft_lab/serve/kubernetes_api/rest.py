@@ -10,13 +10,13 @@ from urllib.parse import unquote
 
 from aiohttp import web
 
-from raft_lab.kube.api import answer
+from raft_lab.base.errors import RaftLabError
+from raft_lab.kube.api.dispatch import answer
 from raft_lab.kube.api.errors import ApiError, timeout
 from raft_lab.kube.api.kinds import KINDS, Kind
 from raft_lab.kube.api.requests import Answer, Create, Delete, Get, List, Patch, Request, Update, Watch
 from raft_lab.kv.clients.process import Program, one_request
 from raft_lab.kv.protocol.requests import Range
-from raft_lab.raft import RaftLabError
 from raft_lab.serve.addresses import is_from_other_site
 from raft_lab.serve.kubernetes_api import discovery, parsing
 from raft_lab.serve.kubernetes_api.formats import ResponseFormat, negotiate

@@ -4,11 +4,11 @@ import asyncio
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any, TypeAlias
 
+from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.client import KV
-from raft_lab.kv.clients import Program
+from raft_lab.kv.clients.clients import Program
 from raft_lab.kv.clients.watch import BaseWatch
 from raft_lab.kv.protocol.requests import WatchCreate, WatchResponse
-from raft_lab.raft import RaftLabError
 from raft_lab.serve.event_loop import LoopThread
 from raft_lab.serve.live import Live, Tell
 

@@ -3,7 +3,8 @@
 from dataclasses import replace
 from typing import Any, ClassVar
 
-from raft_lab.raft import Configuration, Event, FrozenMap, Log, Machine, Server, Snapshot, State, base, state as events
+from raft_lab.base.values import FrozenMap
+from raft_lab.raft import Configuration, Event, Log, Machine, Server, Snapshot, State, base, state as events
 from raft_lab.sim.actions.action import Action, Braces, OnServer
 from raft_lab.sim.world import Behaviour, Transition, World, behaviour_name
 

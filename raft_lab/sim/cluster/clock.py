@@ -4,7 +4,8 @@ import contextlib
 from collections.abc import Callable
 from typing import Any, Self
 
-from raft_lab.raft import AppendEntries, Command, Log, RaftLabError
+from raft_lab.base.errors import RaftLabError
+from raft_lab.raft import AppendEntries, Command, Log
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import microseconds, shown, step_count
 from raft_lab.sim.cluster.simulation import Simulation

@@ -4,16 +4,17 @@ from collections.abc import Sequence
 from os import PathLike
 from typing import Any, Self
 
-from raft_lab.late import higher
-from raft_lab.raft import HandlerError, RaftLabError, Server, base
-from raft_lab.raft.slips import warn, warns_on_instances
+from raft_lab.base.errors import HandlerError, RaftLabError, TraceError
+from raft_lab.base.file_kinds import SHARE_LINE, kind_of
+from raft_lab.base.files import Unreadable, file_named, read_whole
+from raft_lab.base.slips import warn, warns_on_instances
+from raft_lab.raft import Server, base
 from raft_lab.sim.arguments import servers_by_name
 from raft_lab.sim.cluster.clock import Clock
 from raft_lab.sim.cluster.history import History
-from raft_lab.sim.errors import ActionRefused, TraceError, UnknownName
+from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.saved import share, trace
-from raft_lab.sim.saved.contents import SHARE_LINE, kind_of
-from raft_lab.sim.saved.files import Unreadable, file_named, read_whole
+from raft_lab.sim.saved.our_classes import attach_clients
 from raft_lab.sim.saved.recorded import Reader, perform
 from raft_lab.sim.saved.values import decode
 from raft_lab.sim.tape import Step
@@ -68,7 +69,7 @@ class Saving(Clock, History):
             cluster.differs = cluster.differs or trace.difference(cluster.world, decode(content["outcome"], str))
             if content["version"] == trace.WITH_CLIENTS:
                 cluster.was_live = True  # nobody knows
-                higher("kv.clients:clients_of")(cluster)
+                attach_clients(cluster)
         return cluster
 
     def _repeat(self, recorded: trace.Recorded, read: Reader) -> None:

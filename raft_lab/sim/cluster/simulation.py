@@ -5,14 +5,15 @@ import threading
 from collections.abc import Callable, Iterator
 from typing import Protocol, Self
 
-from raft_lab.late import higher
 from raft_lab.raft import Message, State
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.recording import Arrive, Record
+from raft_lab.sim.saved.our_classes import attach_clients
 from raft_lab.sim.schedule import Schedule, Timing
 from raft_lab.sim.tape import Step, Tape, Violation
+from raft_lab.sim.violations import broken_by
 from raft_lab.sim.world import Transition, World
 
 
@@ -179,7 +180,7 @@ class Simulation:
         """Do `action` at `now_us`. If it was done from here before, go to that step instead of adding another one."""
         with self.lock:
             if isinstance(action, actions.Instruct) and self.clients is None:
-                higher("kv.clients:clients_of")(self)
+                attach_clients(self)
             if refusal := self._refusal(action):
                 raise ActionRefused(refusal)
             known = self.tape.visited(self.now, action, timed)
@@ -222,7 +223,7 @@ class Simulation:
 
 def broken_after(before: Step, action: Action, done: Transition) -> tuple[Violation, ...]:
     """Return the invariants that `action` broke."""
-    found = higher("check.violations:broken_by")(before.world, action, done)
+    found = broken_by(before.world, action, done)
     if found and isinstance(action, actions.Read) and action.how == "lease" and any(map(_was_early, before.path())):
         return ()  # a lease is safe only as long as no timer runs out early
     return tuple(found)

@@ -9,7 +9,8 @@ from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any, get_origin
 
-from raft_lab.raft import AppendEntries, Command, Entry, FrozenMap, Machine, Outcome, State
+from raft_lab.base.values import FrozenMap
+from raft_lab.raft import AppendEntries, Command, Entry, Machine, Outcome, State
 from raft_lab.sim.actions import Action, Swap
 from raft_lab.sim.saved.outcomes import pack_outcome, unpack_outcome
 from raft_lab.sim.saved.values import decode, encode, encode_any

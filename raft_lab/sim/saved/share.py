@@ -19,13 +19,14 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any, cast
 from urllib.parse import quote_plus, unquote_plus
 
-from raft_lab.late import SERVERS, higher
-from raft_lab.raft import FrozenMap, RaftLabError, Server, base, switched
+from raft_lab.base.errors import RaftLabError, TraceError
+from raft_lab.base.files import Unreadable
+from raft_lab.base.values import FrozenMap
+from raft_lab.raft import Server, base, switched
 from raft_lab.raft.messages import Envelope, Message
 from raft_lab.sim.actions import ACTIONS, Action, Instruct, Swap
 from raft_lab.sim.arguments import first_world, saved_name, servers_and_logs, servers_by_name
-from raft_lab.sim.errors import TraceError
-from raft_lab.sim.saved.files import Unreadable
+from raft_lab.sim.saved.our_classes import SERVERS, absent_program, our_server, register_instructions
 from raft_lab.sim.saved.pasted import line_in
 from raft_lab.sim.saved.values import decode, encode, fingerprint
 from raft_lab.sim.schedule import Timing
@@ -258,9 +259,9 @@ def _read_handlers(settings: dict[str, str], known: dict[str, type[Server]]) -> 
 def server_named(name: str, known: dict[str, type[Server]]) -> type[Server]:
     """Return the class of this name: one that the user gave, or one of ours."""
     if name not in known and name in SERVERS:
-        known[name] = cast("type[Server]", higher(SERVERS[name]))
+        known[name] = our_server(name)
     if name not in known and name.startswith("program("):  # never run a command that a file names
-        known[name] = higher("programs.server:Program").of(None, name)
+        known[name] = absent_program(name)
     if name not in known:
         given = name.split()[-1]
         calls = f"Cluster.load(path, {given}) or Cluster.from_share(text, {given})"
@@ -319,7 +320,7 @@ def read_action(part: str, known: dict[str, type[Server]]) -> Any:
     if (kind := BY_VERB.get(verb)) is None:
         raise Unreadable(f"there is no action {part!r}"[:100])
     if kind is Instruct:
-        higher("kube.pods.electors:Electors")  # it knows how to read what pods are asked for
+        register_instructions()
     if kind is Swap:
         if not all("~" in text for text in texts):
             raise Unreadable(f"{part!r} should say which rules are switched, as in swap:without~durable+vote"[:200])

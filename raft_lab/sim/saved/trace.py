@@ -14,13 +14,14 @@ from dataclasses import replace
 from os import PathLike
 from typing import Any
 
-from raft_lab.raft import RaftLabError, Server, Value, switched
+from raft_lab.base.errors import RaftLabError, TraceError
+from raft_lab.base.file_kinds import RUN, kind_of
+from raft_lab.base.files import Unreadable, write_whole
+from raft_lab.base.values import Value
+from raft_lab.raft import Server, switched
 from raft_lab.sim.actions import Action, Instruct, Swap
 from raft_lab.sim.arguments import saved_name
-from raft_lab.sim.errors import TraceError
 from raft_lab.sim.saved import share
-from raft_lab.sim.saved.contents import RUN, kind_of
-from raft_lab.sim.saved.files import Unreadable, write_whole
 from raft_lab.sim.saved.recorded import Writer, pack
 from raft_lab.sim.saved.values import decode, encode, fingerprint
 from raft_lab.sim.schedule import Schedule, Timing

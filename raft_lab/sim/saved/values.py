@@ -9,10 +9,10 @@ import typing
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from raft_lab.late import higher
+from raft_lab.base.errors import TraceError
+from raft_lab.base.values import Chain, FrozenMap, extend
 from raft_lab.raft import AppendEntries, Entry, Log, Snapshot, State
-from raft_lab.raft.values import Chain, FrozenMap, extend
-from raft_lab.sim.errors import TraceError
+from raft_lab.sim.saved.our_classes import message_of_a_program
 
 LATER = {"later": True}
 """Metadata for a field that is added to a saved dataclass. Files leave it out while it is empty, as older files do."""
@@ -121,7 +121,7 @@ def decode(data: Any, hint: Any) -> Any:
 def _choose(data: Any, kinds: Sequence[Any]) -> Any:
     """Return the one of these types that `data` claims to have."""
     if isinstance(data, dict) and "line" in data and AppendEntries in kinds:  # a message of a program
-        return higher("programs.protocol:KINDS")[data["is"]]
+        return message_of_a_program(data["is"])
     for kind in kinds:
         if kind in (type(None), int, str, bool) and type(data) is kind:
             return kind

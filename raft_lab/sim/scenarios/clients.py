@@ -1,7 +1,8 @@
 """Reads that may be stale, and commands that are sent twice."""
 
-from raft_lab.raft import FrozenMap, Server, with_rules
-from raft_lab.sim.cluster import Cluster
+from raft_lab.base.values import FrozenMap
+from raft_lab.raft import Server, with_rules
+from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, committed, led_by_s1, starting_point
 from raft_lab.sim.scenarios.elections import led
 from raft_lab.sim.schedule import Timing

@@ -1,7 +1,7 @@
 """Why a cluster needs a leader: a price on one server, on three servers without a leader, and on three with one."""
 
 from raft_lab.raft.server import Server
-from raft_lab.sim.cluster import Cluster
+from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.copies import Copy
 
 

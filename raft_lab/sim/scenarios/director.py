@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import ParamSpec, Self
 
 from raft_lab.raft import Message, Server
-from raft_lab.sim.cluster import Cluster
+from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.errors import ActionRefused
 
 _P = ParamSpec("_P")

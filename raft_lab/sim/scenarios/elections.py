@@ -1,7 +1,7 @@
 """Votes, terms, and who can become leader."""
 
 from raft_lab.raft import Server, with_rules
-from raft_lab.sim.cluster import Cluster
+from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, committed, continued_by, led_by_s1, starting_point
 
 

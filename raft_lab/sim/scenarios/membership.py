@@ -1,7 +1,7 @@
 """Changes of the configuration, by joint consensus and one server at a time."""
 
 from raft_lab.raft import Configuration, Server
-from raft_lab.sim.cluster import Cluster
+from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, committed, continued_by, led_by_s1, starting_point
 from raft_lab.sim.scenarios.elections import led
 

@@ -1,8 +1,9 @@
 """Logs that differ and how a leader repairs them, and what a commit waits for."""
 
-from raft_lab.raft import FrozenMap, Server, with_rules
+from raft_lab.base.values import FrozenMap
+from raft_lab.raft import Server, with_rules
 from raft_lab.raft.messages import RequestVote
-from raft_lab.sim.cluster import Cluster
+from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, starting_point
 from raft_lab.sim.schedule import Timing
 

@@ -1,7 +1,7 @@
 """Log compaction, and followers that need a snapshot."""
 
 from raft_lab.raft import Server, with_rules
-from raft_lab.sim.cluster import Cluster
+from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, led_by_s1, starting_point
 
 

@@ -17,7 +17,7 @@ from raft_lab.kube.pods.history import is_chosen
 from raft_lab.kube.pods.timeline import CUT, DOWN, PAUSED, WORKS, Interval
 from raft_lab.kube.records import BadRecord, LeaderElectionRecord
 from raft_lab.kv import EtcdError, KeyValue
-from raft_lab.kv.store import Store
+from raft_lab.kv.store.store import Store
 from raft_lab.sim import Step
 from raft_lab.sim.actions import Instruct
 from raft_lab.view.elections.marks import Marks, mark, writer_of

@@ -3,10 +3,10 @@
 from contextlib import suppress
 from typing import Any
 
+from raft_lab.base.errors import RaftLabError
 from raft_lab.kube import Electors, lease_trial
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.pod import RUNNING
-from raft_lab.raft import RaftLabError
 from raft_lab.sim import ActionRefused
 from raft_lab.view.elections.marks import is_attempt
 

@@ -6,10 +6,10 @@ Events are drawn in order, as far apart as their texts need. Only the labels at 
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from raft_lab.check.linearizability import Linearizability
-from raft_lab.check.linearizability.histories import History, Mark, Operation, value_text
-from raft_lab.check.linearizability.recorder import EARLIER
-from raft_lab.raft.values import Value
+from raft_lab.base.values import Value
+from raft_lab.histories.history import History, Mark, Operation, value_text
+from raft_lab.histories.linearizability import Linearizability
+from raft_lab.histories.recorder import EARLIER
 from raft_lab.view.picture import clip
 
 MOST, AROUND = 40, 16  # up to 40 operations are drawn in full; of more, the last 16 up to the error

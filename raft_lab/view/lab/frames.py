@@ -12,13 +12,14 @@ import zlib
 from collections.abc import Sequence
 from typing import Any
 
-from raft_lab.check.invariants import INVARIANTS
+from raft_lab.base.values import NEVER
 from raft_lab.raft import Configuration, Entry, Log, Noop, messages as rpc, state as raft
 from raft_lab.raft.rules import RULES
-from raft_lab.raft.values import NEVER
 from raft_lab.sim import World, actions
-from raft_lab.sim.cluster import Cluster, step_code
+from raft_lab.sim.cluster.cluster import Cluster
+from raft_lab.sim.cluster.history import step_code
 from raft_lab.sim.copies import Copy
+from raft_lab.sim.invariants import INVARIANTS
 from raft_lab.sim.saved import share
 from raft_lab.sim.schedule import TIMERS, Flight, Schedule
 from raft_lab.sim.tape import Step, Tape

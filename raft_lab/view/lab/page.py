@@ -7,8 +7,8 @@ from pathlib import Path
 from string import Template
 from typing import Any
 
+from raft_lab.base.files import write_whole
 from raft_lab.sim import Cluster
-from raft_lab.sim.saved.files import write_whole
 from raft_lab.view import picture
 from raft_lab.view.assets import STATIC, bundle, styles
 from raft_lab.view.lab import frames

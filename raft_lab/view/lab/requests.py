@@ -5,7 +5,8 @@ from contextlib import suppress
 from dataclasses import fields
 from typing import Any
 
-from raft_lab.raft import Candidate, Message, RaftLabError, Server
+from raft_lab.base.errors import RaftLabError
+from raft_lab.raft import Candidate, Message, Server
 from raft_lab.raft.switching import turned
 from raft_lab.sim import ActionRefused, Cluster, Step, UnknownName, actions
 from raft_lab.sim.saved.values import decode

@@ -9,7 +9,7 @@ from raft_lab.view.lab.answers import Json
 
 if TYPE_CHECKING:
     from raft_lab.kv.clients.watch import Watch
-    from raft_lab.kv.store import Store
+    from raft_lab.kv.store.store import Store
 
 MOST_KEYS = 40  # how many keys are shown; the rest are only counted
 MOST_EVENTS = 3
@@ -23,7 +23,7 @@ def holds_store(world: World) -> bool:
 
 def picture(cluster: Cluster, world: World) -> Json:
     """Return the store of the running member that has applied the most entries; if several have, that of the leader."""
-    from raft_lab.kv.clients import clients_of
+    from raft_lab.kv.clients.clients import clients_of
 
     watches = clients_of(cluster).watches
     up = [state for state in world.servers.values() if state.id not in world.crashed] or list(world.servers.values())

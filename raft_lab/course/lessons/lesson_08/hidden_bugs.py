@@ -3,13 +3,13 @@
 from typing import Any
 
 from raft_lab import ActionRefused, Bounds, Cluster, HandlerError, Server
-from raft_lab.check.differences import departure, differences
-from raft_lab.check.handlers.purity import refuse_impure
-from raft_lab.check.handlers.student_code import student_code
-from raft_lab.course.exercises import Exercise, StartingPoint
+from raft_lab.compare.differences import departure, differences
+from raft_lab.compare.purity import refuse_impure
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
+from raft_lab.course.exercises.exercise import Exercise, StartingPoint
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.raft.guard.student_code import student_code
 from raft_lab.sim import scenarios
 
 _STARTING_POINTS: tuple[StartingPoint, ...] = (

@@ -8,9 +8,9 @@ from raft_lab import Bounds, Cluster, Counterexample, RaftLabError, RequestVote,
 from raft_lab.check.fuzz.mixes import Mix
 from raft_lab.check.fuzz.random_run import RandomRun
 from raft_lab.check.fuzz.short_search import explore_from
-from raft_lab.course.exercises import Opening, StartingPoint
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
+from raft_lab.course.exercises.exercise import Opening, StartingPoint
 from raft_lab.course.exercises.function import is_truth_value
 from raft_lab.course.exercises.verdict import EXPLORATION, Verdict
 from raft_lab.course.lessons.lesson_02 import figure_8

@@ -1,0 +1,37 @@
+"""Run in a browser tab, where Python is Pyodide: load the rest while people read, and say what a browser cannot do."""
+
+import asyncio
+import sys
+from typing import Any
+
+from raft_lab.base.errors import RaftLabError
+
+IN_BROWSER = sys.platform == "emscripten"
+LOADED_LATER = ("nbformat", "pandas", "plotly", "tqdm")  # packages that no lesson needs in its first cell
+
+
+class NotInBrowser(RaftLabError):
+    """A browser tab cannot do this."""
+
+
+def refuse_in_browser(what: str, instead: str) -> None:
+    """In a browser tab, raise a `NotInBrowser` that says what does not work there, and what does."""
+    if IN_BROWSER:
+        raise NotInBrowser(f"a browser tab cannot {what}. {instead}")
+
+
+def load_the_rest() -> None:
+    """Begin to load the packages that the first cell does not need. The next cell waits for them."""
+    import pyodide_js  # type: ignore[import-not-found]
+    from IPython.core.getipython import get_ipython
+
+    known = pyodide_js.lockfile.packages
+    loading = asyncio.ensure_future(pyodide_js.loadPackage([name for name in LOADED_LATER if hasattr(known, name)]))
+
+    async def wait(lines: list[str]) -> list[str]:
+        await loading
+        return lines
+
+    kernel: Any = getattr(get_ipython(), "kernel", None)
+    if hasattr(kernel, "lite_transform_manager"):
+        kernel.lite_transform_manager.cleanup_transforms.append(wait)

@@ -1,0 +1,182 @@
+"""Reading files with clear errors, and writing them atomically."""
+
+import codecs
+import contextlib
+import glob
+import io
+import os
+import stat
+import sys
+import time
+from os import PathLike
+from pathlib import Path
+
+from raft_lab.base.errors import TraceError
+from raft_lab.base.file_kinds import SHARE_LINE, kind_of, why_not_text
+
+LARGEST = 512 * 2**20  # Larger files are neither read nor written. In bytes.
+
+_DRAFT_S = 24 * 3600  # Older drafts were abandoned. In seconds.
+_RANDOM = 8  # How many random letters the name of a draft has.
+
+
+class Unreadable(Exception):
+    """Why a file cannot be read, in words."""
+
+
+def file_named(path: object) -> Path:
+    """Return the file that a user has named. `~` stands for the home folder, as in a shell.
+
+    Raises:
+        TraceError: `path` is not the name of a file. It may be an open file, or what a file would contain.
+    """
+    if not isinstance(path, str | PathLike):
+        name = getattr(path, "name", None)
+        if isinstance(path, io.IOBase) and isinstance(name, str):
+            raise TraceError(f"give the name of the file, {name!r}, instead of an open file")
+        raise TraceError(f"give the name of a file, such as 'run.json', not {path!r:.100}")
+    name = os.fsdecode(path)
+    kind, advice = kind_of(name)
+    if kind == SHARE_LINE:
+        raise TraceError(f"{name[:40]!r} begins a share line, not the name of a file. {advice}")
+    if "\n" in name or kind:
+        raise TraceError(f"give the name of a file, such as 'run.json', instead of its content: {name[:40]!r}…")
+    return Path(os.path.expanduser(name))  # noqa: PTH111  unlike Path's, it accepts names such as "~draft.json"
+
+
+def read_whole(path: str | PathLike[str]) -> str:
+    """Return the text in a file."""
+    return as_text(read_bytes(path))
+
+
+def read_bytes(path: str | PathLike[str], pipes: bool = False) -> bytes:
+    """Return the content of a file. With `pipes`, it may also be a pipe, or "-" for the standard input.
+
+    Raises:
+        FileNotFoundError: there is no such file.
+        Unreadable: it cannot be read, is too large, or is an archive or another known format that is not text.
+    """
+    file = Path(path)
+    try:
+        if pipes and str(path) == "-":
+            data = sys.stdin.buffer.read(LARGEST + 1)
+        elif pipes and stat.S_ISFIFO(file.stat().st_mode):
+            data = _read_pipe(file)
+        else:
+            data = _read_file(file)
+    except FileNotFoundError:
+        raise
+    except OSError as error:
+        raise Unreadable(error.strerror or str(error)) from None
+    except ValueError as error:
+        raise Unreadable(str(error)) from None
+    _refuse_large(len(data))
+    if why := why_not_text(data):
+        raise Unreadable(why)
+    return data
+
+
+def _read_file(file: Path) -> bytes:
+    size = file.stat().st_size
+    if file.is_dir():
+        raise Unreadable("it is a folder")
+    if not file.is_file():
+        raise Unreadable("it is not an ordinary file")  # reading from a pipe or a device may never end
+    _refuse_large(size)
+    return file.read_bytes()
+
+
+def _read_pipe(file: Path) -> bytes:
+    """Read until the program at the other end has finished. Do not wait for a program that has not started."""
+    if os.name != "posix":
+        return file.read_bytes()
+    with os.fdopen(os.open(file, os.O_RDONLY | os.O_NONBLOCK), "rb") as pipe:
+        os.set_blocking(pipe.fileno(), True)
+        data = pipe.read(LARGEST + 1)
+    if not data:
+        raise Unreadable("it is not an ordinary file but a pipe, and no program wrote to it")
+    return data
+
+
+def _refuse_large(size: int) -> None:
+    if size > LARGEST:
+        raise Unreadable(f"it is larger than {LARGEST // 2**20} MiB")
+
+
+def as_text(data: bytes, encoding: str = "") -> str:
+    """Return a file's content as text, with Unix line ends. By default, it must be UTF-8, or UTF-16 with a mark."""
+    if not encoding:
+        is_utf_16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))  # PowerShell's > writes it
+        encoding = "utf-16" if is_utf_16 else "utf-8-sig"
+    try:
+        return io.TextIOWrapper(io.BytesIO(data), encoding).read()
+    except UnicodeDecodeError:
+        raise Unreadable("it is not text in UTF-8") from None
+
+
+def write_whole(path: str | PathLike[str], text: str) -> Path:
+    """Write `text` to `path` and return the path. If that fails, an earlier file stays as it was.
+
+    A symbolic link stays, and the file that it points to is written. An earlier file keeps its permissions.
+    """
+    path = file_named(path)
+    target = Path(os.path.realpath(path))
+    draft = None
+    try:
+        data = text.encode(errors="backslashreplace")  # half a character, as in names of files in another encoding
+        if len(data) > LARGEST:
+            raise TraceError(f"{path} cannot be written: it would be larger than {LARGEST // 2**20} MiB")
+        if target.is_dir():
+            raise TraceError(f"{path} cannot be written: it is a folder; name a file in it")
+        if target.exists() and not (target.is_file() and os.access(target, os.W_OK)):
+            taken = "something is there that must not be replaced"
+            raise TraceError(f"{path} cannot be written: {taken}; name another file")
+        mode = target.stat().st_mode & 0o777 if target.exists() else None
+        prefix = f".{target.name[:40]}."
+        _remove_old_drafts(target.parent, prefix)
+        draft = target.with_name(prefix + os.urandom(_RANDOM // 2).hex())
+        with draft.open("xb") as file:
+            if mode is not None:
+                draft.chmod(mode)
+            file.write(data)
+            file.flush()
+            os.fsync(file.fileno())
+        _replace(draft, target)
+    except (OSError, UnicodeEncodeError) as error:
+        why = getattr(error, "strerror", None) or error
+        raise TraceError(f"{path} cannot be written: {why} ({target.parent})"[:600]) from None
+    finally:
+        if draft is not None:
+            with contextlib.suppress(OSError):
+                draft.unlink()
+    return path
+
+
+def _replace(draft: Path, target: Path) -> None:
+    """Try for about a second: on Windows, no file can be replaced while a virus scanner or Excel has it open."""
+    for _ in range(20):
+        with contextlib.suppress(PermissionError):
+            draft.replace(target)
+            return
+        time.sleep(0.05)
+    draft.replace(target)
+
+
+def _remove_old_drafts(folder: Path, prefix: str) -> None:
+    """Remove drafts that a process left behind when it was killed while writing the same file."""
+    with contextlib.suppress(OSError):
+        for draft in folder.glob(glob.escape(prefix) + "?" * _RANDOM):
+            if time.time() - draft.stat().st_mtime > _DRAFT_S:
+                draft.unlink()
+
+
+def refuse_unwritable(path: str | PathLike[str], folder: bool = False) -> None:
+    """Check that a file, or a folder with its files, can be written. Call this before hours of work."""
+    target = Path(os.path.realpath(path))
+    if target.is_dir() and not folder:
+        raise TraceError(f"{path} cannot be written: it is a folder; name a file in it")
+    there = next(place for place in (target, *target.parents) if place.exists())
+    if not there.is_dir() and (folder or there != target):
+        raise TraceError(f"{path} cannot be written: {there} is a file; name another place")
+    if not os.access(there, os.W_OK):
+        raise TraceError(f"{path} cannot be written: you may not write to {there}; name another place")

@@ -1,0 +1,89 @@
+"""Commands to paste into a terminal. They work in bash, zsh and fish, and on Windows in PowerShell and cmd.exe."""
+
+import os
+import re
+import shlex
+import shutil
+import sys
+from importlib.util import find_spec
+from pathlib import Path
+
+_PLAIN = re.compile(r"[\w:./+-][\w=:./+-]*", re.ASCII)
+_SPECIAL = re.compile(r'[$`"\\!%]')  # some Unix shells replace these even in double quotes
+_PLAIN_ON_WINDOWS = re.compile(r"[\w:./\\][\w:./\\~+-]*")  # the path of a program that needs no quotes there
+_SPECIAL_IN_POWERSHELL = re.compile(r"[$`]")  # it replaces these even in double quotes
+
+
+def shell_command(*words: object) -> str:
+    """Return a command with quotes where they are needed. Only double quotes work in all shells.
+
+    On Windows, no single line may suit both shells: PowerShell takes a quoted first word for a string, and replaces
+    `$` in double quotes. In these cases, a second line has the command for PowerShell.
+    """
+    program, *arguments = map(str, words)
+    if os.name != "nt":
+        return " ".join(map(_quoted, [program, *arguments]))
+    is_plain = _PLAIN_ON_WINDOWS.fullmatch(program)
+    line = " ".join([program if is_plain else _quoted(program), *map(_quoted, arguments)])
+    if is_plain and not _SPECIAL_IN_POWERSHELL.search(line):
+        return line
+    return f"{line}\nIn PowerShell: & {' '.join(map(_for_powershell, [program, *arguments]))}"
+
+
+def _for_powershell(word: str) -> str:
+    if _PLAIN.fullmatch(word):
+        return word
+    return "'" + word.replace("'", "''") + "'"
+
+
+def _quoted(word: str) -> str:
+    if _PLAIN.fullmatch(word):
+        return word
+    if os.name == "nt" or not _SPECIAL.search(word):
+        return f'"{word}"'
+    if "\\" in word and not re.search("[`!]", word):  # in single quotes, fish reads two backslashes as one
+        return '"' + re.sub(r'([\\"$])', r"\\\1", word) + '"'
+    return shlex.quote(word)
+
+
+def own_command(*words: object) -> str:
+    """Return a command of ours. Its short name works only where its environment is activated."""
+    name = ["raft-lab"] if shutil.which("raft-lab") else [sys.executable, "-m", "raft_lab"]
+    return shell_command(*name, *words)
+
+
+def pip_install(what: str) -> str:
+    """Return the command that adds something to the environment of this Python.
+
+    Args:
+        what: a package, or one of our extras, as in "raft_lab[serve]". The command names the packages of the extra,
+            because raft_lab itself is not on PyPI.
+    """
+    python = sys.executable or "python"
+    extra = re.fullmatch(r"raft_lab\[(\w+)\]", what)
+    packages = _packages_of(extra[1]) if extra else [what]
+    if find_spec("pip") is not None:
+        return shell_command(python, "-m", "pip", "install", *packages)
+    if shutil.which("uv") or _was_made_by_uv():
+        return shell_command("uv", "pip", "install", "--python", python, *packages)
+    get_pip = shell_command(python, "-m", "ensurepip")
+    return f"{get_pip}\nAnd then: {shell_command(python, '-m', 'pip', 'install', *packages)}"
+
+
+def _packages_of(extra: str) -> list[str]:
+    """Return the requirements of an extra, without their conditions. A checkout need not be installed."""
+    import tomllib
+    from importlib import metadata
+
+    try:
+        known = metadata.requires("raft_lab") or []
+        wanted = [line for line in known if re.search(f"extra == ['\"]{extra}['\"]", line)]
+    except metadata.PackageNotFoundError:
+        project = tomllib.loads((Path(__file__).parents[2] / "pyproject.toml").read_text(encoding="utf-8"))
+        wanted = project["project"]["optional-dependencies"][extra]
+    return [line.partition(";")[0].strip() for line in wanted]
+
+
+def _was_made_by_uv() -> bool:
+    settings = Path(sys.prefix, "pyvenv.cfg")
+    return settings.is_file() and b"\nuv = " in settings.read_bytes()

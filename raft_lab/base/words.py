@@ -1,0 +1,13 @@
+"""Small pieces of English that messages in all folders need."""
+
+from collections.abc import Sequence
+
+
+def names(servers: Sequence[str]) -> str:
+    """Join names: `S1`, `S1 and S2`, `S1, S2 and S3`."""
+    return " and ".join([", ".join(servers[:-1]), servers[-1]] if len(servers) > 1 else servers)
+
+
+def printable(text: str) -> str:
+    """Replace control characters, and characters that cannot be printed."""
+    return "".join(char if char.isprintable() else "\ufffd" for char in text)

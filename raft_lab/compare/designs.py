@@ -1,0 +1,47 @@
+"""Make the Raft with which a class is compared: where Raft leaves a choice to the whole class, it chooses the same."""
+
+import functools
+from dataclasses import replace
+
+from raft_lab.compare.situations.situation import JOINT, THREE, entries, make_state
+from raft_lab.raft import Configuration, Entry, Log, Server, Snapshot, State, with_rules
+
+
+class _CountsWhenCommitted(Server):
+    """A configuration takes effect once it is committed, as in etcd. A crash must therefore not erase commitIndex."""
+
+    @property
+    def configuration(self) -> Configuration:
+        return self.log.configuration_at(self.commit_index)
+
+    @classmethod
+    def crashed(cls, state: State) -> State:
+        left = super().crashed(state)
+        return replace(left, commit_index=max(left.commit_index, state.commit_index))
+
+    def on_restart(self) -> None:
+        super().on_restart()
+        self.apply_committed()
+
+    def after_commit(self) -> None:
+        self.adopt_configuration()
+        super().after_commit()
+
+
+def uses_committed_configuration(server: type[Server]) -> bool:
+    """Return whether a class uses a configuration only once it is committed."""
+    log = Log(Snapshot(THREE), [*entries((1,)), Entry(1, JOINT)])
+    return server.configuration is not Server.configuration and server(make_state(1, log=log)).configuration == THREE
+
+
+def alike(server: type[Server]) -> type[Server]:
+    """Return Raft with the choices of `server`."""
+    plain = _CountsWhenCommitted if uses_committed_configuration(server) else Server
+    return plain_raft(server.rules_on, server.compact_above, plain)
+
+
+@functools.cache
+def plain_raft(rules: tuple[str, ...], above: int | None, plain: type[Server] = Server) -> type[Server]:
+    """Return Raft with these optional rules."""
+    raft = with_rules(plain, *rules)
+    return raft if above is None else type("Raft", (raft,), {"compact_above": above})

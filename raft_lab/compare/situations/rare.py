@@ -1,0 +1,116 @@
+"""Make the small situations that Raft's own servers get into late or never, but other correct servers may."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from raft_lab.base.values import FrozenMap
+from raft_lab.compare.situations.situation import FIVE, FOUR, JOINT, THREE, Situation, entries, make_leader, make_state
+from raft_lab.raft import Command, Configuration, Entry, Log, Snapshot, messages as rpc, state as raft
+from raft_lab.raft.machine import Machine, Session
+from raft_lab.raft.state import Follower, Leader, PendingRead, Progress, State
+
+
+def rare_situations() -> Iterator[Situation]:
+    """Yield all of them."""
+    for state, message in (*_votes(), *_to_followers(), *_replies()):
+        yield Situation(state, raft.Receive(message))
+    yield from _requests()
+
+
+def _votes() -> Iterator[tuple[State, rpc.Message]]:
+    # The candidate was told to start an election, but its log is behind.
+    for term in (1, 2):
+        yield make_state(1, (1,), role=Follower("S3")), rpc.RequestVote("S2", "S1", term, 0, 0, True)
+    # Text would sort terms of one and two digits the wrong way round.
+    yield make_state(9, (9,)), rpc.RequestVote("S2", "S1", 11, 1, 10)
+    # The voter's log is only a snapshot.
+    yield make_state(1, (1,), commit=1, snapshot=1), rpc.RequestVote("S2", "S1", 2, 0, 0)
+    # The candidate is a new member, which the voter does not know yet.
+    yield make_state(1), rpc.RequestVote("S4", "S1", 2, 2, 1)
+    # The vote completes a majority of five, or only one half of a joint majority.
+    for configuration in (FIVE, JOINT):
+        role = raft.Candidate(frozenset({"S1", "S3"}))
+        state = make_state(1, voted_for="S1", role=role, configuration=configuration)
+        yield state, rpc.RequestVoteReply("S2", "S1", 1, True)
+    # The leader tells the server to start an election.
+    for state in (make_state(1, (1,), role=Follower("S2")), make_state(2, (1,)), make_leader(1, (1,), {"S2": 0})):
+        yield from ((state, rpc.TimeoutNow("S2", "S1", term)) for term in (1, 2) if term == 2 or not state.is_leader)
+    # A follower hears from its leader, and learns of a higher term from a late reply to its own campaign.
+    yield make_state(1, (1,), role=Follower("S3", in_touch=True)), rpc.RequestVoteReply("S2", "S1", 2, False)
+
+
+_SESSION = (Entry(1, Command("hello", "alice")), Entry(1, Command("add x 1", "alice", 1)))
+_CHANGED = (*_SESSION, Entry(1, Configuration(frozenset({"S1", "S2"}))))
+
+
+def _with_log(*log: Entry, commit: int = 0, snapshot: int = 0) -> State:
+    return make_state(1, log=Log(Snapshot(THREE), log), commit=commit, snapshot=snapshot)
+
+
+def _to_followers() -> Iterator[tuple[State, rpc.Message]]:
+    # A bare heartbeat shows that the follower lacks an entry. Our own leaders would send entries, too.
+    yield make_state(1), rpc.AppendEntries("S2", "S1", 1, 1, 1, (), 0, 1)
+    # A client repeats its question, because the reply, None, was lost. By now, the answer would be another.
+    question = Entry(1, Command("get y", "alice", 2))
+    state = _with_log(*_SESSION, question, Entry(1, Command("set y 1")), question)
+    yield state, rpc.AppendEntries("S2", "S1", 1, 5, 1, (), 5)
+    # A command is applied after a later one of the same client.
+    machine = Machine(FrozenMap({"x": "ab"}), FrozenMap({"alice": Session(2, "ab")}))
+    state = replace(_with_log(*entries((1,)), _SESSION[1], commit=1), machine=machine)
+    yield state, rpc.AppendEntries("S2", "S1", 1, 2, 1, (), 2)
+    # A snapshot has a session or another configuration. Some followers have more than the snapshot.
+    for length, commit, end in ((0, 0, 2), (0, 0, 3), (1, 0, 1), (2, 0, 1), (2, 2, 1)):
+        snapshot = _with_log(*_CHANGED, commit=end, snapshot=end).log.snapshot
+        yield _with_log(*_CHANGED[:length], commit=commit), rpc.InstallSnapshot("S2", "S1", 1, snapshot)
+
+
+def _replies() -> Iterator[tuple[State, rpc.Message]]:
+    # The reply is to the same leader, but in an earlier term.
+    yield make_leader(2, (2,), {"S2": 0, "S3": 0}), rpc.AppendEntriesReply("S2", "S1", 1, True, 1)
+    # Two of four servers store an entry, which is one too few.
+    state = make_leader(1, (1,), {"S2": 0, "S3": 0, "S4": 0}, configuration=FOUR)
+    yield state, rpc.AppendEntriesReply("S2", "S1", 1, True, 1)
+    # A leader has committed more than its matchIndexes show now. Its commitIndex must not go back (Figure 2).
+    yield make_leader(1, (1, 1), {"S2": 0, "S3": 0}, commit=2), rpc.AppendEntriesReply("S2", "S1", 1, True, 1)
+    # A new leader knows less about the others than its snapshot shows.
+    state = make_leader(2, (1, 2), {"S2": 0, "S3": 0}, commit=1, snapshot=1)
+    yield state, rpc.AppendEntriesReply("S2", "S1", 2, True)
+    # S3 needs an entry that the leader has compacted.
+    role = Leader(FrozenMap({"S2": Progress(2, 1), "S3": Progress(2)}))
+    state = make_state(1, (1,), voted_for="S1", role=role, commit=1, snapshot=1)
+    yield state, rpc.AppendEntriesReply("S3", "S1", 1, False, 0, 1, 1)
+    # A read is confirmed while a later entry is not committed yet.
+    reading = Leader(round=1, reads=(PendingRead("r", 1, 1),))
+    state = make_leader(1, (1, 1), {"S2": 1, "S3": 0}, commit=1, more=reading)
+    yield state, rpc.AppendEntriesReply("S2", "S1", 1, True, 1, round=1)
+    # A read is confirmed by a majority of the new members, but not of the old ones.
+    known = dict.fromkeys(("S2", "S3", "S5"), Progress(4, 3)) | {"S4": Progress(4, 3, acked_round=1)}
+    role = Leader(FrozenMap(known), round=1, reads=(PendingRead("r", 1, 3),))
+    state = make_state(1, (1, 1, 1), voted_for="S1", role=role, commit=3, configuration=JOINT)
+    yield state, rpc.AppendEntriesReply("S5", "S1", 1, True, 3, round=1)
+    # A joint configuration with a learner is committed.
+    change = Configuration(frozenset({"S1", "S2"}), THREE.voters, frozenset({"S4"}))
+    log = Log(Snapshot(THREE), [*entries((1,)), Entry(1, change)])
+    state = make_leader(1, (), {"S2": 1, "S3": 0, "S4": 0}, commit=1, log=log)
+    yield state, rpc.AppendEntriesReply("S2", "S1", 1, True, 2)
+    # A removed leader learns that the change is committed, or only an entry before it.
+    for before in ((1,), (1, 1)):
+        log = Log(Snapshot(THREE), [*entries(before), Entry(1, Configuration(frozenset({"S2", "S3"})))])
+        state = make_leader(1, (), {"S2": 1, "S3": 2}, commit=1, log=log)
+        yield state, rpc.AppendEntriesReply("S2", "S1", 1, True, 2)
+
+
+def _requests() -> Iterator[Situation]:
+    # Nothing is applied yet, so there is nothing to compact.
+    yield Situation(make_state(2, (1,)), raft.Compact())
+    # The log has a session, or a configuration that is not applied yet.
+    yield Situation(_with_log(*_SESSION, commit=2), raft.Compact())
+    yield Situation(_with_log(*_CHANGED, commit=1), raft.Compact())
+    # The successor did not take over in time, but may still do so.
+    state = make_leader(1, (1,), {"S2": 1, "S3": 1}, commit=1, more=Leader(transferee="S2", asked_over=True))
+    yield Situation(state, raft.QuorumTimeout())
+    # An administrator asks to replace one voter with another in a single step.
+    members = Configuration(THREE.voters, learners=frozenset({"S4"}))
+    role = Leader(FrozenMap(dict.fromkeys(("S2", "S3", "S4"), Progress(2, 1, rounds=1))))
+    state = make_state(1, (1,), voted_for="S1", role=role, commit=1, configuration=members)
+    yield Situation(state, raft.ChangeConfiguration(frozenset({"S1", "S3", "S4"}), single=True))

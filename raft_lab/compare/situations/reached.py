@@ -1,0 +1,135 @@
+"""Find the situations that servers get into: search briefly from many starting points, and note what happens there."""
+
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import replace
+from typing import Any
+
+from raft_lab.base.errors import HandlerError
+from raft_lab.compare.situations.situation import Crash, Situation
+from raft_lab.raft import AppendEntries, Server, state as raft, with_rules
+from raft_lab.search.moves import Bounds
+from raft_lab.search.raft_system import RaftSystem
+from raft_lab.search.search import Search
+from raft_lab.sim import ActionRefused, Cluster, scenarios
+from raft_lab.sim.scenarios import Director
+
+STATES = 250  # how many states of the cluster to search from each starting point
+
+
+def _new(servers: int, *rules: str) -> Callable[[type[Server]], Cluster]:
+    """Return a function that starts a new cluster, with these optional rules on."""
+    return lambda server: Cluster(servers, server=with_rules(server, *rules))
+
+
+def _led(*rules: str) -> Callable[[type[Server]], Cluster]:
+    """Return a function that starts three servers of which S1 leads the others."""
+    return lambda server: scenarios.led(3, with_rules(server, *rules))
+
+
+def _just_led(server: type[Server]) -> Cluster:
+    """S3 has elected S1, and a client has sent it a command. No server knows its entries yet."""
+    return Director(Cluster(3, server=server)).elect("S1", "S3").attempt("propose", "set x 1", "S1").cluster
+
+
+def _led_twice(server: type[Server]) -> Cluster:
+    """S1 leads term 1 with S3's vote, but S3 has elected S2 since."""
+    return Director(Cluster(3, server=server)).elect("S1", "S3").elect("S2", "S3").cluster
+
+
+def _changing(server: type[Server]) -> Cluster:
+    """S1 is changing the voters to S1, S4 and S5, and S4's answer is on its way."""
+    cluster = scenarios.ready_to_grow(server)
+    cluster.reconfigure(voters={"S1", "S4", "S5"}, server="S1")
+    return Director(cluster).deliver("S1", "S4").cluster
+
+
+def _campaigning_in_a_change(server: type[Server]) -> Cluster:
+    """S1 asks for votes in the middle of a change of the members. An earlier leader began it."""
+    cluster = scenarios.half_joint(server)
+    cluster.heal()
+    cluster.timeout("S1")
+    return Director(cluster).deliver("S1", "S2").deliver("S1", "S4").cluster
+
+
+def _led_in_a_change(server: type[Server]) -> Cluster:
+    """S1 has won that election, and S2 has caught up."""
+    director = Director(_campaigning_in_a_change(server)).deliver("S2", "S1").deliver("S4", "S1")
+    return director.ask("S1", "S2", "AppendEntries", times=2).cluster
+
+
+_STARTS: tuple[tuple[Callable[[type[Server]], Cluster], dict[str, int]], ...] = (
+    (_new(1), {"commands": 1}),
+    (_new(3), {"heartbeats": 1}),
+    (_new(3), {"crashes": 1}),
+    (_new(5), {}),
+    (_new(3, "pre-vote", "leader stickiness"), {}),
+    (_new(3, "slow disk"), {}),
+    (_led(), {"reads": 1, "heartbeats": 1, "commands": 1, "crashes": 1}),
+    (_led(), {"reconfigurations": 1, "single_changes": 1}),
+    (_led("pre-vote", "leader stickiness", "check-quorum"), {"heartbeats": 1}),
+    (_just_led, {}),
+    (_led_twice, {"heartbeats": 1}),
+    (scenarios.voting_criteria, {"crashes": 1}),
+    (scenarios.two_candidates, {"heartbeats": 1}),
+    (scenarios.committed_without_s3, {"heartbeats": 1}),
+    (scenarios.longer_but_older, {"heartbeats": 1}),
+    (scenarios.log_conflict_start, {"crashes": 1}),
+    (scenarios.figure_8_of_three, {"crashes": 1}),
+    (scenarios.just_elected, {"heartbeats": 1, "reads": 1}),
+    (scenarios.with_a_session, {"heartbeats": 1, "commands": 1, "compactions": 1, "retries": 1}),
+    (scenarios.needs_snapshot, {"heartbeats": 1}),
+    (scenarios.snapshot_of_the_talk_start, {"compactions": 1, "heartbeats": 1}),
+    (scenarios.stray_tail_start, {"commands": 1}),
+    (_changing, {}),
+    (_campaigning_in_a_change, {}),
+    (_led_in_a_change, {}),
+)
+"""Where servers start, and what may happen there besides messages, elections and restarts."""
+
+
+def reached(server: type[Server]) -> Iterator[Situation]:
+    """Yield the situations that servers of this class get into. They are always the same, the nearest ones first."""
+
+    class Remembers(RaftSystem):
+        """Messages can be delayed and duplicated, so each one may arrive at any time after it was sent."""
+
+        def after(self, bag: Any, taken: Any, sent: Any) -> Any:
+            return tuple(sorted({*bag, *sent}))
+
+    for start, limits in _STARTS:
+        with suppress(ActionRefused, HandlerError):
+            world = start(server).world
+            states = world.servers.values()
+            term = max(state.current_term for state in states) + (1 if world.ghosts.votes else 2)
+            log = max(state.log.last_index for state in states) + 2
+            system = Remembers(world, Bounds(term=term, log=log, **limits), ())
+            with suppress(HandlerError):
+                if Search(system).run(states=STATES).stopped == "interrupted":
+                    raise KeyboardInterrupt  # callers remember these situations, so they must be complete
+            for state, event in system.behaviour.known:
+                if state.disk is not None and event != raft.DiskWritten():
+                    continue  # what waits for a slow disk is compared when it is written
+                yield Situation(state, event)
+                if isinstance(event, raft.Receive) and isinstance(event.message, AppendEntries):
+                    # Other correct leaders might send a bare heartbeat instead.
+                    yield Situation(state, raft.Receive(replace(event.message, entries=())))
+            for state in {one.state: None for one in system.locals.seen if not getattr(one, "crashed", True)}:
+                if state.disk is None:
+                    yield from (Situation(state, event) for event in _requests(state))
+
+
+def _requests(state: raft.State) -> Iterator[raft.Event | Crash]:
+    """Yield what clients and administrators may ask of a server in this state, and what its own timers may do."""
+    voters, learners = state.configuration.voters, state.configuration.learners
+    others = sorted(voters - {state.id})
+    yield from (Crash(), raft.ClientRequest("add x 1"), raft.ReadRequest("r"))
+    if state.last_applied > state.log.snapshot.last_included_index:
+        yield raft.Compact()
+    yield raft.TransferLeadership(others[0] if others else state.id)
+    if state.is_leader:
+        yield from (raft.HeartbeatTimeout(), raft.QuorumTimeout(), raft.ClientRequest("add x 1", "alice", 1))
+        yield from (raft.ReadRequest("r", "lease"), raft.ReadRequest("r", "local"))
+        yield from (raft.ChangeConfiguration(voters - {one}, single=True) for one in (state.id, *others[:1]))
+        yield raft.ChangeConfiguration(voters - frozenset(others[1:2]), learners)
+        yield raft.ChangeConfiguration(frozenset({state.id}) | learners)

@@ -1,0 +1,54 @@
+"""List all small situations: a state that a server can be in, and one event that can happen to it.
+
+Handlers may rely on what is true in every run of Raft, so most situations come from runs of Raft itself (`reached.py`).
+A few are made by hand (`rare.py`).
+"""
+
+import functools
+from collections.abc import Callable, Iterable
+
+from raft_lab.compare.situations.rare import rare_situations
+from raft_lab.compare.situations.reached import reached
+from raft_lab.compare.situations.situation import Situation, kind_of, size
+from raft_lab.raft.server import Server
+from raft_lab.raft.state import Receive
+from raft_lab.search.renaming import renamer
+
+KINDS = (  # the kinds of events that can happen to a server
+    *("RequestVote", "RequestVoteReply", "PreVote", "PreVoteReply", "AppendEntries", "AppendEntries over a snapshot"),
+    *("AppendEntriesReply", "InstallSnapshot", "InstallSnapshotReply", "TimeoutNow", "ElectionTimeout"),
+    *("HeartbeatTimeout", "ClientRequest", "ReadRequest", "ChangeConfiguration", "TransferLeadership", "Compact"),
+    *("Silence", "QuorumTimeout", "DiskWritten", "Restart", "Crash"),
+)
+
+
+@functools.cache
+def small_situations(*kinds: str) -> tuple[Situation, ...]:
+    """Return all small situations of these kinds, the smallest first."""
+    return tuple(situation for situation in all_small_situations() if kind_of(situation) in kinds)
+
+
+@functools.cache
+def all_small_situations() -> Iterable[Situation]:
+    """Return the small situations of all kinds, the smallest first."""
+    return sorted(dict.fromkeys([*situations_of(Server), *rare_situations()]), key=size)
+
+
+def situations_of(server: type[Server]) -> Iterable[Situation]:
+    """Return the situations that servers of a class get into, each of them once and always told of S1."""
+    return dict.fromkeys(map(_told_of_s1, reached(server)))
+
+
+def _told_of_s1(situation: Situation) -> Situation:
+    """Return the same situation with other names: it happens to S1, and messages come from S2."""
+    server = situation.state.id
+    sender = situation.event.message.src if isinstance(situation.event, Receive) else ""
+    if server == "S1" and sender in ("", "S2"):
+        return situation
+    return _renamer(server, sender, situation.state.configuration.members)(situation)
+
+
+@functools.cache
+def _renamer(server: str, sender: str, members: tuple[str, ...]) -> Callable[[Situation], Situation]:
+    names = filter(None, dict.fromkeys((server, sender, *members)))
+    return renamer({name: f"S{number}" for number, name in enumerate(names, start=1)})

@@ -1,0 +1,56 @@
+from .claims import review as review
+from .exercises.exercise import Exercise as Exercise
+from .exercises.puzzle import Puzzle as Puzzle, Standing as Standing
+from .exercises.verdict import Verdict as Verdict
+from .lessons.lesson_01 import (
+    LOG_IS_UP_TO_DATE as LOG_IS_UP_TO_DATE,
+    REQUEST_VOTE as REQUEST_VOTE,
+    TALLY as TALLY,
+    TWO_LEADERS as TWO_LEADERS,
+)
+from .lessons.lesson_02 import (
+    ADVANCE_COMMIT_INDEX as ADVANCE_COMMIT_INDEX,
+    APPEND_ENTRIES as APPEND_ENTRIES,
+    BACK_UP as BACK_UP,
+    COMMIT_WITH_TWO_DOWN as COMMIT_WITH_TWO_DOWN,
+    FIGURE_8 as FIGURE_8,
+    FIGURE_8_RUN as FIGURE_8_RUN,
+)
+from .lessons.lesson_03 import (
+    COMPACT as COMPACT,
+    INSTALL_SNAPSHOT as INSTALL_SNAPSHOT,
+    LEFT_BEHIND as LEFT_BEHIND,
+    LEFT_BEHIND_RUN as LEFT_BEHIND_RUN,
+    PERSIST as PERSIST,
+)
+from .lessons.lesson_04 import (
+    HAS_QUORUM as HAS_QUORUM,
+    LEAVE_JOINT as LEAVE_JOINT,
+    MOVE_HOUSE as MOVE_HOUSE,
+    MOVE_HOUSE_RUN as MOVE_HOUSE_RUN,
+)
+from .lessons.lesson_05 import (
+    ANSWER_READS as ANSWER_READS,
+    APPLY_IN_SESSION as APPLY_IN_SESSION,
+    STALE_READ as STALE_READ,
+    STALE_READ_RUN as STALE_READ_RUN,
+    reads_compared as reads_compared,
+)
+from .lessons.lesson_06 import CHANGE as CHANGE, INCREMENT as INCREMENT
+from .lessons.lesson_07 import (
+    MAY_TAKE_OVER as MAY_TAKE_OVER,
+    MAY_WRITE as MAY_WRITE,
+    elector_with as elector_with,
+    overlap_by_clock as overlap_by_clock,
+)
+from .lessons.lesson_08 import AGREE as AGREE, FIND_THE_STEP as FIND_THE_STEP, HIDE_A_BUG as HIDE_A_BUG
+from .majorities import two_majorities_picture as two_majorities_picture
+from .questions import ask as ask, question as question
+from .sweeps import (
+    Sweep as Sweep,
+    elections_by_spread as elections_by_spread,
+    sweep as sweep,
+    until_committed as until_committed,
+    until_led as until_led,
+    until_led_again as until_led_again,
+)

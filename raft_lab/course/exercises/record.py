@@ -1,0 +1,54 @@
+"""Put a record into a cell's output, and find it in a saved file.
+
+The record is an attribute of an invisible HTML element. Every editor saves HTML output, and it also survives when a
+notebook is exported as a web page. Base64 protects it from the different ways in which they escape text.
+"""
+
+import base64
+import json
+import re
+
+from raft_lab.base.values import Value
+
+MOST_CHARACTERS = 100_000  # the length of the longest program that is recorded; an answer usually has under 2,000
+_ATTRIBUTE = "data-raft-lab-record-1"  # the number is the version of the format
+_RECORD = re.compile(rf"{_ATTRIBUTE}=\W{{1,2}}([\w=-]+)")
+
+
+class Record(Value):
+    """What a check has noted about an answer that earned points.
+
+    Attributes:
+        task: the name of the exercise, such as "request-vote".
+        program: Python code whose last line is an expression for the answer; '' if it could not be written.
+        python: the version of Python in the notebook, such as "3.13".
+        warning: why the grader may not be able to run the answer, as the student was told; otherwise ''.
+    """
+
+    task: str
+    program: str
+    python: str = ""
+    warning: str = ""
+
+    def html(self) -> str:
+        """Return an invisible element that contains this record."""
+        content = json.dumps([self.task, self.program, self.python, self.warning])
+        return f'<span hidden {_ATTRIBUTE}="{base64.urlsafe_b64encode(content.encode()).decode()}"></span>'
+
+
+def records_in(output: str) -> tuple[Record, ...]:
+    """Return the different records in a cell's output, as HTML or as JSON. Leave out those that are damaged."""
+    records = (_decoded(text) for text in dict.fromkeys(_RECORD.findall(output)))
+    return tuple(record for record in records if record is not None)
+
+
+def _decoded(text: str) -> Record | None:
+    try:
+        content = json.loads(base64.urlsafe_b64decode(text))
+        json.dumps(content, ensure_ascii=False).encode()  # half of a surrogate pair could not be saved in a result
+    except (ValueError, RecursionError):
+        return None
+    match content:
+        case [str(task), str(program), str(python), str(warning)] if len(program) <= MOST_CHARACTERS:
+            return Record(task, program, python[:10], warning[:500])
+    return None

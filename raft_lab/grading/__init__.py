@@ -1,0 +1,5 @@
+"""Grade the notebooks and programs of a class, and hand out copies of the lessons."""
+
+import lazy_loader
+
+__getattr__, __dir__, __all__ = lazy_loader.attach_stub(__name__, __file__)

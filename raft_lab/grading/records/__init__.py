@@ -1,0 +1,12 @@
+"""Make the ✓ in a notebook the grade: a check records the code that passed, and the grader runs that code.
+
+A notebook's cells are not the program that its kernel ran. Cells get deleted, edited, and run in any order, and code
+may come from other files. So `check` starts from the answer itself:
+
+    program.py      writes the answer, and everything that it uses, as one small program
+    rehearsal.py    lets the grader's own code judge that program, inside the kernel
+    recording.py    does all this around each check, and warns the student at once if it fails
+
+`course/exercises/record.py` puts the program into the cell's output, and finds it there again.
+A record contains code, never a verdict. The grader runs it with as few rights as any other code of a student.
+"""

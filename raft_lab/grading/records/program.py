@@ -1,0 +1,299 @@
+"""Write an answer that exists in the kernel as a program of its own, and run such a program.
+
+The program contains the source of each function that the answer can reach, and the present value of each variable that
+these functions use. It does not matter which cells have made them, or whether those cells still exist:
+
+    from raft_lab.course import LOG_IS_UP_TO_DATE
+    from logging import getLogger
+
+    class UpToDate(LOG_IS_UP_TO_DATE.base):
+        def log_is_up_to_date(self, last_log_index, last_log_term):
+            logger.debug('comparing')
+            return (last_log_term, last_log_index) >= (self.log.last_term, self.log.last_index)
+
+    logger = getLogger('homework')
+    UpToDate
+"""
+
+import ast
+import builtins
+import copyreg
+import enum
+import functools
+import itertools
+import linecache
+import math
+import sys
+from collections import deque
+from textwrap import indent
+from types import FunctionType, ModuleType
+from typing import Any
+
+from raft_lab.course.exercises.allowed import LIBRARIES, RECORDED
+from raft_lab.course.exercises.record import MOST_CHARACTERS
+from raft_lab.grading.records import classes
+from raft_lab.grading.records.libraries import import_of
+from raft_lab.grading.records.sources import CannotRecord, Definition, definition_of, rename, spell_out_super
+from raft_lab.raft.guard.numpy_values import without_numpy
+from raft_lab.raft.guard.student_code import enclosing_variables, global_names
+
+_FILE = "<recorded answer>"
+_LITERALS = (type(None), bool, int, str, bytes)
+_TOO_LARGE = f"the code and the variables that it uses have more than {MOST_CHARACTERS:,} characters"
+
+
+def program_of(answer: Any) -> str:
+    """Return a program whose last line is an expression for `answer`: a class, a function or a plain value.
+
+    Raises:
+        CannotRecord: the answer uses something that no program could make again, such as an open file.
+    """
+    try:
+        program = _Writer().program(without_numpy(answer))
+    except RecursionError:
+        raise CannotRecord("it uses a value that contains itself") from None
+    if len(program) > MOST_CHARACTERS:
+        raise CannotRecord(_TOO_LARGE)
+    return program
+
+
+def run_program(program: str) -> Any:
+    """Run a program that `program_of` has written, and return the answer.
+
+    This runs a student's code. Only that student's own kernel and the grader's confined process may call it.
+    """
+    linecache.cache[_FILE] = (len(program), None, program.splitlines(keepends=True), _FILE)  # for error messages
+    module = sys.modules[RECORDED] = ModuleType(RECORDED)  # dataclasses and pickle look for a class's module there
+    *statements, last = ast.parse(program, _FILE).body
+    if not isinstance(last, ast.Expr):
+        raise SyntaxError("the last line of a recorded answer must be an expression")
+    exec(compile(ast.Module(statements, []), _FILE, "exec"), vars(module))  # noqa: S102
+    return eval(compile(ast.Expression(last.value), _FILE, "eval"), vars(module))  # noqa: S307
+
+
+class _Writer:
+    """Writes one program.
+
+    All variables become global variables of that program. If two of them have the same name, one gets a number.
+    """
+
+    def __init__(self) -> None:
+        self.imports: list[str] = []
+        self.statements: list[str] = []
+        self.values = {name: value for name, value in vars(builtins).items() if _is_built_in(value)}  # by variable
+        self.variables = {id(value): name for name, value in self.values.items()}  # those that are already defined
+        self.needed_later: deque[tuple[str, Any]] = deque()  # what functions use only when they are called
+        self.count = 0  # how many values have been written
+
+    def program(self, answer: Any) -> str:
+        last = self.expression(answer)
+        while self.needed_later:
+            self.assign(*self.needed_later.popleft())
+        return "\n\n".join(filter(None, ["\n".join(self.imports), *self.statements, last])) + "\n"
+
+    # Variables
+
+    def variable(self, wish: str, value: Any) -> str:
+        """Return the name of a variable for this value. It is defined later, unless the caller does that now."""
+        wish = wish if wish.isidentifier() else "value"
+        names = itertools.chain([wish], (f"{wish}_{number}" for number in itertools.count(2)))
+        name = next(name for name in names if self.values.get(name, value) is value)
+        if name not in self.values:
+            self.values[name] = value
+            self.needed_later.append((name, value))
+        return name
+
+    def assign(self, name: str, value: Any) -> None:
+        """Define a variable, unless that has happened in the meantime."""
+        try:
+            expression = self.expression(value, wish=name)
+        except CannotRecord as error:
+            if name in str(error).split():
+                raise
+            raise CannotRecord(f"{error} (in the variable {name})") from None
+        if expression != name:
+            self.statements.append(f"{name} = {expression}")
+        if type(value) in (list, set, dict):  # another name for it must not get a copy
+            self.variables.setdefault(id(value), name)
+
+    def define(self, value: Any, name: str, statement: str) -> str:
+        """Add the statement that defines a variable, and return its name."""
+        self.statements.append(statement)
+        self.variables[id(value)] = name
+        return name
+
+    # Values
+
+    def expression(self, value: Any, wish: str = "") -> str:
+        """Return an expression for a value, and add the statements that must come before it."""
+        self.count += 1
+        if self.count > MOST_CHARACTERS:
+            raise CannotRecord(_TOO_LARGE)
+        if type(value) in _LITERALS:
+            return repr(value)
+        if type(value) is float:
+            return repr(value) if math.isfinite(value) else f"float('{value}')"
+        if id(value) in self.variables:
+            return self.variables[id(value)]
+        if type(value) in (tuple, list, set, frozenset, dict):
+            return self.collection(value)
+        if isinstance(value, ModuleType):
+            return self.module(value, wish)
+        if place := import_of(value):
+            return self.imported(*place)
+        if isinstance(value, FunctionType):
+            return self.function(value)
+        if isinstance(value, type):
+            return self.class_statement(value)
+        return self.wrapper(value) or self.instance(value, wish)
+
+    def listed(self, values: Any) -> str:
+        return ", ".join(self.expression(value) for value in values)
+
+    def collection(self, value: Any) -> str:
+        if isinstance(value, dict):
+            pairs = (f"{self.expression(key)}: {self.expression(item)}" for key, item in value.items())
+            return "{" + ", ".join(pairs) + "}"
+        if isinstance(value, list):
+            return f"[{self.listed(value)}]"
+        if isinstance(value, tuple):
+            return f"({self.listed(value)},)" if len(value) == 1 else f"({self.listed(value)})"
+        return f"{type(value).__name__}([{', '.join(sorted(map(self.expression, value)))}])"
+
+    def module(self, module: ModuleType, wish: str) -> str:
+        if module.__name__.partition(".")[0] not in LIBRARIES:
+            raise CannotRecord(f"it uses the module {module.__name__}, which the grader does not have")
+        name = self.variable(wish or module.__name__, module)
+        self.imports.append(f"import {name}" if name == module.__name__ else f"import {module.__name__} as {name}")
+        self.variables[id(module)] = name
+        return name
+
+    def imported(self, module: str, dotted_name: str) -> str:
+        first, dot, rest = dotted_name.partition(".")
+        value = getattr(sys.modules[module], first)
+        if id(value) not in self.variables:
+            name = self.variables[id(value)] = self.variable(first, value)
+            self.imports.append(f"from {module} import {first}" + ("" if name == first else f" as {name}"))
+        return self.variables[id(value)] + dot + rest
+
+    def wrapper(self, value: Any) -> str:
+        """Return an expression for one of the values that pickle cannot take apart, or ''."""
+        match value:
+            case staticmethod() | classmethod():
+                return f"{type(value).__name__}({self.expression(value.__func__)})"
+            case property():
+                return f"property({self.listed([value.fget, value.fset, value.fdel])})"
+            case functools.cached_property():
+                return f"{self.expression(functools.cached_property)}({self.expression(value.func)})"
+            case functools._lru_cache_wrapper():
+                return f"{self.expression(functools.cache)}({self.expression(value.__wrapped__)})"
+            case enum.Enum() if value.name in type(value).__members__:
+                return f"{self.expression(type(value))}[{value.name!r}]"
+        if type(value).__module__ == "numpy" and hasattr(value, "dtype"):  # its pickles differ between versions
+            array = f"{self.expression(sys.modules['numpy'].array)}({self.listed([value.tolist(), str(value.dtype)])})"
+            return array if value.shape else f"{array}[()]"
+        return ""
+
+    def instance(self, value: Any, wish: str) -> str:
+        """Make any other object in the way that `copy` and `pickle` would; see `object.__reduce__`."""
+        try:
+            make, arguments, state, items, pairs = (*_reduced(value), None, None, None)[:5]
+        except Exception:
+            raise CannotRecord(f"it uses a {type(value).__name__}, which cannot be written as code") from None
+        name = self.variable(wish or type(value).__name__.lower(), value)
+        self.define(value, name, f"{name} = {self.expression(make)}({self.listed(arguments)})")
+        if state is not None and hasattr(value, "__setstate__"):
+            self.statements.append(f"{name}.__setstate__({self.expression(state)})")
+        elif state is not None:
+            in_dict, in_slots = state if isinstance(state, tuple) else (state, {})
+            for key, part in {**(in_dict or {}), **in_slots}.items():
+                self.statements.append(f"object.__setattr__({name}, {key!r}, {self.expression(part)})")
+        if items is not None:
+            self.statements.append(f"{name}.extend({self.expression(list(items))})")
+        if pairs is not None:
+            self.statements.append(f"{name}.update({self.expression(dict(pairs))})")
+        return name
+
+    # Functions and classes
+
+    def function(self, function: FunctionType) -> str:
+        name = self.variable(_as_global(function.__code__.co_name), function)
+        self.define(function, name, self.definition(function, name))
+        for key, value in vars(function).items():
+            self.statements.append(f"{name}.{key} = {self.expression(value)}")
+        return name
+
+    def definition(self, function: FunctionType, name: str, inside: type | None = None) -> str:
+        """Return the statement that defines a function under this name, at the top level or `inside` a class."""
+        node = definition_of(function)
+        outside = {**vars(builtins), **function.__globals__}
+        used = {key: outside[key] for key in global_names(function.__code__) if key in outside}
+        used |= enclosing_variables(function)
+        own_class = _class_of_super(function)
+        if own_class is not None and own_class is not inside:
+            spell_out_super(node)
+            used["__class__"] = own_class
+        in_source = {part.id for part in ast.walk(node) if isinstance(part, ast.Name)}
+        rename(node, {key: self.variable(_as_global(key), value) for key, value in used.items() if key in in_source})
+        self.set_defaults(node, function)
+        if isinstance(node, ast.Lambda):
+            return f"{name} = {ast.unparse(node)}"
+        node.name = name
+        return ast.unparse(node)
+
+    def set_defaults(self, node: Definition, function: FunctionType) -> None:
+        """Give the arguments the default values that the function has now."""
+
+        def tree(value: Any) -> ast.expr:
+            return ast.parse(self.expression(value), mode="eval").body
+
+        by_keyword = function.__kwdefaults__ or {}
+        node.args.defaults = [tree(value) for value in function.__defaults__ or ()]
+        node.args.kw_defaults = [tree(by_keyword[a.arg]) if a.arg in by_keyword else None for a in node.args.kwonlyargs]
+
+    def class_statement(self, cls: type) -> str:
+        name = self.variable(cls.__name__, cls)
+        lines = classes.heading(cls, name, self.expression)
+        assigned = []
+        for key, value in classes.own_attributes(cls).items():
+            if _is_plain_method(value, cls):
+                lines.append(indent(self.definition(value, key, inside=cls), "    "))
+            elif hasattr(value, "__set_name__") or key in ("durable", "volatile"):  # Python uses these at once
+                lines.append(f"    {key} = {self.expression(value)}")
+            else:
+                assigned.append((key, value))
+        self.define(cls, name, "\n".join([*lines, "    pass"] if lines[-1].endswith(":") else lines))
+        for key, value in assigned:  # after the class, since they may be its instances
+            self.statements.append(f"{name}.{key} = {self.expression(value)}")
+        return name
+
+
+def _is_built_in(value: Any) -> bool:
+    """Return whether this value of `builtins` is Python's own. IPython adds others, such as `display`."""
+    return callable(value) and getattr(value, "__module__", None) in ("builtins", "io", "_io")
+
+
+def _as_global(name: str) -> str:
+    """Return a name that is safe for a global variable. Python gives those with two underscores a meaning."""
+    return name.strip("_") + "_" if name.startswith("__") else name
+
+
+def _reduced(value: Any) -> tuple[Any, ...]:
+    reduce = copyreg.dispatch_table.get(type(value))  # for example, of a compiled regular expression
+    parts = reduce(value) if reduce else value.__reduce_ex__(4)
+    if isinstance(parts, str):
+        raise TypeError("it is known only by its name")
+    return tuple(parts)
+
+
+def _class_of_super(function: FunctionType) -> type | None:
+    """Return the class in whose statement a function was written, if the function calls `super()`."""
+    cells = dict(zip(function.__code__.co_freevars, function.__closure__ or (), strict=True))
+    return cells["__class__"].cell_contents if "__class__" in cells else None
+
+
+def _is_plain_method(value: Any, cls: type) -> bool:
+    """Return whether a class's attribute is a function that can simply be written inside the class."""
+    if not isinstance(value, FunctionType) or vars(value) or import_of(value):
+        return False
+    return _class_of_super(value) in (None, cls)

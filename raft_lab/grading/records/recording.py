@@ -1,0 +1,140 @@
+"""Record an answer that earns points in a notebook, or warn the student at once that it cannot be recorded."""
+
+import contextlib
+import io
+import linecache
+import logging
+import re
+import sys
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from html import escape
+from typing import Any
+
+from IPython.core.displaypub import CapturingDisplayPublisher
+
+from raft_lab.base.authorship import is_ours
+from raft_lab.course.exercises.record import Record
+from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Task, task_of
+from raft_lab.grading.records.program import program_of
+from raft_lab.grading.records.rehearsal import rehearse
+from raft_lab.grading.records.sources import CannotRecord
+from raft_lab.raft.guard.student_code import functions_in
+
+KEEP_THE_OUTPUT = "If you hand this in, save the notebook with this output. It records the answer that was checked."
+MAY_GET_NO_POINTS = "If you hand this in, it may get no points"
+_NOT_RECORDED = "⚠ This answer could not be recorded for the grader."
+_WHAT_TO_DO = "Please change that, and check the answer again."
+_NEED_RIGHTS = {"concurrent", "multiprocessing", "_thread", "zoneinfo", "sqlite3", "dbm", "shelve"}
+
+
+def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[], Verdict]) -> Verdict:
+    """Return the verdict of `judge` on an answer. If it earns points in a graded task, record it in the output."""
+    task = task_of(exercise)
+    if task is None:
+        return judge()
+    record = _record_of(task, answer)  # first, since the check may change the answer's variables
+    verdict = judge()
+    if not verdict.points:
+        return verdict
+    record = _rehearsed(task, record, verdict, seed)
+    show_after_the_cell(record)
+    return replace(verdict, advice=_NOT_RECORDED if record.warning else KEEP_THE_OUTPUT, record=record)
+
+
+def _record_of(task: Task, answer: Any) -> Record:
+    python = "{}.{}".format(*sys.version_info)
+    try:
+        return Record(task.name, program_of(answer), python)
+    except CannotRecord as error:
+        return Record(task.name, "", python, warning=f"{error}.")
+    except Exception as error:  # no object of a student, however odd, may keep the check from running
+        return Record(task.name, "", python, warning=f"it cannot be written as code ({type(error).__name__}: {error}).")
+
+
+def _rehearsed(task: Task, record: Record, verdict: Verdict, seed: int) -> Record:
+    """Return the record, with a warning if the grader would give it fewer points than the notebook shows."""
+    if record.warning:
+        return record
+    if changed := _change_to_raft_lab(task, record.program):
+        return replace(record, warning=f"this notebook has changed {changed}, which belongs to raft_lab itself.")
+    if module := _needs_rights(record.program):
+        return replace(record, warning=f"it uses {module}, but the grader lets no answer use files or threads.")
+    with _silence():
+        graded = rehearse(task, record.program, seed)
+    if graded.points >= verdict.points:
+        return record
+    return replace(record, warning=f"a trial of the grader ended with this message: “{graded.summary[:400]}”")
+
+
+def _needs_rights(program: str) -> str:
+    """Return a module that the program imports, and that works in a kernel but not in the grader's process, or ''."""
+    imported = re.findall(r"^\s*(?:from|import) (\w+)", program, re.MULTILINE)
+    return next((module for module in imported if module in _NEED_RIGHTS), "")
+
+
+def _change_to_raft_lab(task: Task, program: str) -> str:
+    """Return an attribute that the notebook has put into one of our classes, and that the program uses, or ''.
+
+    The rehearsal would find it there, but the grader would not.
+    """
+    modules = [module for name, module in list(sys.modules.items()) if name.startswith("raft_lab.")]
+    classes = [value for module in modules for value in vars(module).values() if isinstance(value, type)]
+    for cls in filter(is_ours, dict.fromkeys([getattr(task.exercise, "base", object), *classes])):
+        for name, value in vars(cls).items():
+            if (name in program or name.startswith("__")) and _is_the_students(cls, name, value):
+                return f"{cls.__name__}.{name}"
+    return ""
+
+
+def _is_the_students(cls: type, name: str, value: Any) -> bool:
+    """Return whether an attribute of one of our classes is a notebook's function, or a value that our code lacks."""
+    if functions := functions_in(value):
+        return any(function.__module__ == "__main__" for function in functions)
+    if type(value) not in (bool, int, float, str, tuple, list, set, frozenset, dict) or name.startswith("_"):
+        return False
+    files = (getattr(sys.modules.get(base.__module__), "__file__", None) for base in cls.__mro__)
+    source = "".join(line for file in filter(None, files) for line in linecache.getlines(file))
+    return bool(source) and name not in source
+
+
+@contextlib.contextmanager
+def _silence() -> Iterator[None]:
+    """Hide what an answer prints and logs. The student has seen it already."""
+    disabled_before = logging.root.manager.disable
+    logging.disable()
+    try:
+        with contextlib.redirect_stdout(io.StringIO()), contextlib.redirect_stderr(io.StringIO()):
+            yield
+    finally:
+        logging.disable(disabled_before)
+
+
+def show_after_the_cell(record: Record) -> None:
+    """Put the record at the end of the running cell's output.
+
+    The verdict contains it, too, but a cell may print that as text, clear its output, or hide it with %%capture.
+    """
+    shell = sys.modules["IPython"].get_ipython()
+
+    def show(*_: object) -> None:
+        if not isinstance(shell.display_pub, CapturingDisplayPublisher):  # %%capture runs a cell inside the cell
+            shell.events.unregister("post_run_cell", show)
+            shell.display_pub.publish(_output(record))
+
+    shell.events.register("post_run_cell", show)
+
+
+def _output(record: Record) -> dict[str, str]:
+    """Return the record as HTML and as text. It is invisible, unless it has a warning."""
+    html, text = record.html(), ""
+    if record.warning:
+        why = f"The grader may not be able to run this answer, because {record.warning} {_WHAT_TO_DO}"
+        text = f"⚠ {MAY_GET_NO_POINTS}. {why}"
+        html += (
+            "<div role='alert' style='border-left:4px solid #E69F00;padding:2px 14px;max-width:760px'>"
+            f"<p style='margin:6px 0'><strong>⚠ {MAY_GET_NO_POINTS}.</strong></p>"
+            f"<p style='margin:6px 0'>{escape(why)}</p></div>"
+        )
+    return {"text/html": html, "text/plain": text}

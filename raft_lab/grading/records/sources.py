@@ -1,0 +1,130 @@
+"""Find the source code of a function that exists in the kernel, and prepare it for a program of its own.
+
+`inspect.getsource` is not enough: it cannot tell lambdas on one line apart, and knows no cells that begin with %%time.
+"""
+
+import ast
+import linecache
+import sys
+from collections.abc import Iterator, Mapping
+from types import CodeType, FunctionType
+
+from raft_lab.raft.guard.student_code import nested_code
+
+Definition = ast.FunctionDef | ast.Lambda
+
+
+class CannotRecord(Exception):
+    """An answer cannot be written as a program. The message says why, and continues a sentence."""
+
+
+def definition_of(function: FunctionType) -> Definition:
+    """Return the syntax tree of a function, without its decorators and annotations.
+
+    Raises:
+        CannotRecord: the source is not known, for example because `exec` has made the function from a string.
+    """
+    code = function.__code__
+    for source in _sources(code):
+        try:
+            tree = ast.parse(source)
+        except (SyntaxError, ValueError):
+            continue
+        found = [node for node in ast.walk(tree) if isinstance(node, Definition) and _is_source_of(node, code)]
+        if found:
+            definition = found[-1]  # of lambdas inside each other, the innermost one comes last
+            if isinstance(definition, ast.FunctionDef):
+                definition.decorator_list = []
+            _Portable().visit(definition)
+            _spell_out_private_names(definition, code)
+            return definition
+    raise CannotRecord(f"the source code of {code.co_name} cannot be found")
+
+
+def _sources(code: CodeType) -> Iterator[str]:
+    """Yield texts that may contain this code, the most likely one first."""
+    linecache.checkcache(code.co_filename)
+    yield "".join(linecache.getlines(code.co_filename))
+    if code.co_filename.startswith("<timed"):  # IPython keeps such code only in its history, after the line %%time
+        history: list[str] = sys.modules["IPython"].get_ipython().history_manager.input_hist_raw
+        for cell in reversed(history):
+            if cell.lstrip().startswith("%%time"):
+                yield cell.lstrip().partition("\n")[2].lstrip("\n")
+
+
+def _is_source_of(node: Definition, code: CodeType) -> bool:
+    if isinstance(node, ast.FunctionDef):
+        first_line = min([node.lineno, *(decorator.lineno for decorator in node.decorator_list)])
+        return (node.name, first_line) == (code.co_name, code.co_firstlineno)
+    if (code.co_name, code.co_firstlineno) != ("<lambda>", node.lineno):
+        return False
+    body = node.body
+    begin, end = (body.lineno, body.col_offset), (body.end_lineno or 0, body.end_col_offset or 0)
+    starts = [(line or 0, column or 0) for line, _, column, end_column in code.co_positions() if end_column]
+    return any(begin <= start < end for start in starts) and all(start < end for start in starts)
+
+
+def _spell_out_private_names(definition: Definition, code: CodeType) -> None:
+    """Write `self.__limit` as `self._Mine__limit`, as Python does inside a class. The method may leave its class."""
+    for node in ast.walk(definition):
+        if isinstance(node, ast.Attribute) and node.attr.startswith("__") and not node.attr.endswith("__"):
+            names = (name for inner in nested_code(code, "").values() for name in inner.co_names)
+            node.attr = next((name for name in names if name.endswith(node.attr)), node.attr)
+
+
+class _Portable(ast.NodeTransformer):
+    """Removes annotations, and rewrites f-strings that only Python 3.12 can read: the grader may have 3.11."""
+
+    def visit_arg(self, node: ast.arg) -> ast.AST:
+        node.annotation = None
+        return node
+
+    def visit_FunctionDef(self, node: ast.FunctionDef) -> ast.AST:
+        node.returns = None
+        vars(node)["type_params"] = []
+        return self.generic_visit(node)
+
+    def visit_JoinedStr(self, node: ast.JoinedStr) -> ast.AST:
+        """Write `f"{names["S1"]}"` as `"{}".format(names["S1"])`."""
+        arguments: list[ast.expr] = []
+        template = _template(node, arguments)
+        parts = (part for argument in arguments for part in ast.walk(argument))
+        if not any(isinstance(part, ast.Constant) and isinstance(part.value, str | bytes) for part in parts):
+            return node
+        method = ast.Attribute(ast.Constant(template), "format", ast.Load())
+        return ast.Call(method, [self.visit(argument) for argument in arguments], [])
+
+
+def _template(node: ast.JoinedStr, arguments: list[ast.expr]) -> str:
+    """Return an f-string as a template for `str.format`, and add its expressions to `arguments`."""
+    template = ""
+    for part in node.values:
+        if isinstance(part, ast.FormattedValue):
+            arguments.append(part.value)
+            conversion = f"!{chr(part.conversion)}" if part.conversion > 0 else ""
+            spec = f":{_template(part.format_spec, arguments)}" if isinstance(part.format_spec, ast.JoinedStr) else ""
+            template += "{" + conversion + spec + "}"
+        elif isinstance(part, ast.Constant):
+            template += str(part.value).replace("{", "{{").replace("}", "}}")
+    return template
+
+
+def rename(definition: Definition, new_names: Mapping[str, str]) -> None:
+    """Let a function use these global variables in place of the variables around it."""
+    for node in ast.walk(definition):
+        if isinstance(node, ast.Name):
+            node.id = new_names.get(node.id, node.id)
+        elif isinstance(node, ast.arg):  # an inner function may hide one of the names, and must go on hiding it
+            node.arg = new_names.get(node.arg, node.arg)
+        elif isinstance(node, ast.Global | ast.Nonlocal) and not new_names.keys().isdisjoint(node.names):
+            node.__class__ = ast.Global
+            node.names = [new_names.get(name, name) for name in node.names]
+
+
+def spell_out_super(definition: Definition) -> None:
+    """Write `super()` as `super(__class__, self)`, for a method that is defined outside of its class."""
+    arguments = (*definition.args.posonlyargs, *definition.args.args)
+    for node in ast.walk(definition):
+        match node:
+            case ast.Call(ast.Name("super"), []) if arguments:
+                node.args = [ast.Name("__class__", ast.Load()), ast.Name(arguments[0].arg, ast.Load())]

@@ -1,0 +1,112 @@
+"""Read and write CSV tables, as instructors exchange them with spreadsheets and learning platforms."""
+
+import csv
+import io
+import re
+from collections.abc import Callable, Iterable
+from pathlib import Path
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.files import Unreadable, read_whole
+
+_DELIMITERS = ",;\t|"
+_WORKBOOKS = (b"PK\3\4", b"\xd0\xcf\x11\xe0")  # how .xlsx and .ods files begin, and .xls files
+_MOST_TITLE_ROWS = 20  # how far down the header may be
+
+
+def read_table(path: Path, weight: Callable[[str], int]) -> list[list[str]]:
+    """Return the rows of a table with any delimiter, the header first. All rows have the same length.
+
+    Title rows above the header, empty rows and repetitions of the header are left out.
+
+    Args:
+        path: a CSV file.
+        weight: says how strongly a cell suggests that its row is the header; 0 if it is no expected column's name.
+
+    Raises:
+        RaftLabError: the file is no table, a quote is not closed, or a row has more cells than the header.
+    """
+    try:
+        text = read_whole(path)
+    except Unreadable:  # older versions of Excel do not write UTF-8
+        text = path.read_text("cp1252", "replace")
+    if text.startswith(tuple(start.decode("cp1252") for start in _WORKBOOKS)) or not text.strip():
+        raise RaftLabError(f"{path} is not a table: save it as CSV")
+    text = re.sub(r"^sep=.\s*\n", "", text)  # Excel's
+    tables = []
+    for delimiter in _DELIMITERS:
+        rows = _rows(text, delimiter)
+        tables += [(delimiter, rows[start:]) for start in range(min(len(rows), _MOST_TITLE_ROWS + 1))]
+    if not tables:
+        raise RaftLabError(f"{path} is not a table: save it as CSV")
+    delimiter, (header, *rows) = max(tables, key=lambda table: _header_rank(table[1], weight))
+    _refuse_open_quote(path, text, delimiter)
+    if long := next((row for row in rows if any(row[len(header) :])), None):
+        raise RaftLabError(
+            f"{path}: the line {', '.join(long)!r} has more cells than the first; put texts with commas in quotes"
+        )
+    filled = [[*row, *[""] * len(header)][: len(header)] for row in rows]
+    return [header, *(row for row in filled if row != header)]
+
+
+def _rows(text: str, delimiter: str) -> list[list[str]]:
+    """Return the rows that are not empty, or none if the text cannot be split with this delimiter."""
+    try:
+        read = list(csv.reader(io.StringIO(text), delimiter=delimiter, skipinitialspace=True))
+    except csv.Error:
+        return []
+    rows = ([cell.strip() for cell in row] for row in read)
+    return [row for row in rows if any(row)]
+
+
+def _refuse_open_quote(path: Path, text: str, delimiter: str) -> None:
+    """Check that each cell with several lines is quoted properly. An open quote would swallow the rows after it."""
+    lines = io.StringIO(text).readlines()
+    reader = csv.reader(lines, delimiter=delimiter, skipinitialspace=True)
+    start = 0
+    for row in reader:
+        if any("\n" in cell for cell in row):
+            try:
+                list(
+                    csv.reader(lines[start : reader.line_num], delimiter=delimiter, skipinitialspace=True, strict=True)
+                )
+            except csv.Error:
+                raise RaftLabError(f"{path}: a quote in the line {lines[start].strip()!r} is not closed") from None
+        start = reader.line_num
+
+
+def _header_rank(table: list[list[str]], weight: Callable[[str], int]) -> tuple[int, bool, int]:
+    """Rank a table's first row as its header: by the expected columns, then by having several, then by coming first."""
+    cells = [cell for cell in table[0] if cell]
+    return sum(map(weight, cells)), len(cells) > 1, len(table)
+
+
+def as_csv(rows: Iterable[Iterable[str]], formulas: bool = False) -> str:
+    """Return a table as CSV. Texts that look like a formula are quoted, unless `formulas` are allowed."""
+    begins = () if formulas else ("=", "+", "-", "@", "\t", "\r")
+    quoted = ([f"'{cell}" if cell.startswith(begins) else cell for cell in row] for row in rows)
+    out = io.StringIO()
+    csv.writer(out, lineterminator="\n").writerows(quoted)
+    return out.getvalue()
+
+
+def number(text: str) -> float | None:
+    """Return the number in a cell, which may have a decimal comma, or None if there is none."""
+    return float(text.replace(",", ".")) if re.fullmatch(r"\d+([.,]\d+)?", text) else None
+
+
+def restored_id(text: str) -> str:
+    """Return an ID without what spreadsheets and pandas add to numbers: 40102.0, 40,102 and ="40102" are 40102."""
+    if found := re.fullmatch(r"""(?:'|=")?(\d+)"?(?:[.,]00?)?""", text):
+        return found[1]
+    if found := re.fullmatch(r"(\d{1,3}(?:[,.'’\s]\d{3})+)(?:[.,]00?)?", text):
+        return re.sub(r"\D", "", found[1])
+    return text
+
+
+def restored_text(text: str) -> str:
+    """Return a text as it was before a spreadsheet mistook UTF-8 for Windows-1252: NÃºÃ±ez is Núñez."""
+    try:
+        return text.encode("cp1252").decode("utf-8")
+    except UnicodeError:
+        return text

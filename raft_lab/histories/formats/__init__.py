@@ -1,0 +1,1 @@
+"""The files in which we and other tools save histories."""

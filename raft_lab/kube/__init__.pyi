@@ -1,0 +1,16 @@
+from .api.dispatch import perform as perform
+from .api.errors import ApiError as ApiError
+from .api.requests import (
+    Create as Create,
+    Delete as Delete,
+    Get as Get,
+    List as List,
+    Patch as Patch,
+    Update as Update,
+    Watch as Watch,
+)
+from .api.watch import events as events
+from .explain import explain as explain
+from .pods.electors import Electors as Electors
+from .search.answer import can_two_work as can_two_work
+from .trials import lease_trial as lease_trial

@@ -1,0 +1,1 @@
+from .dispatch import answer as answer, bootstrap as bootstrap, perform as perform

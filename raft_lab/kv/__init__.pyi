@@ -1,0 +1,25 @@
+from .client import KV as KV, Election as Election, Lease as Lease
+from .clients.call import Unknown as Unknown
+from .clients.clients import Clients as Clients, Pause as Pause
+from .clients.model import etcd as etcd
+from .clients.watch import Watch as Watch
+from .protocol.conditions import (
+    create_revision as create_revision,
+    lease as lease,
+    mod_revision as mod_revision,
+    value as value,
+    version as version,
+)
+from .protocol.errors import EtcdError as EtcdError
+from .protocol.requests import (
+    NODELETE as NODELETE,
+    NOPUT as NOPUT,
+    DeleteRange as DeleteRange,
+    Event as Event,
+    KeyValue as KeyValue,
+    Put as Put,
+    Range as Range,
+    Txn as Txn,
+    WatchCreate as WatchCreate,
+)
+from .server import KVServer as KVServer

@@ -1,0 +1,1 @@
+from .starting import command_of as command_of, program as program

@@ -1,9 +1,0 @@
-"""The errors that raft_lab raises. Their messages name the cause, and what would help."""
-
-
-class RaftLabError(Exception):
-    """The base class of all errors that raft_lab raises on purpose."""
-
-
-class HandlerError(RaftLabError):
-    """A `Server` subclass declares something invalid, or its handler failed or left something invalid behind."""

@@ -1,0 +1,208 @@
+"""Find methods of a student's class that were meant to replace one of Raft's, but do not.
+
+A method that is written with `async` or `yield` never runs its body, and Python counts its result as true. This is
+always a mistake, so such a class is refused.
+
+A misspelled method overrides nothing, so Raft's own method runs, and every check passes. But a class may also have
+helpers with any name. So a name gets only a warning, and only if it resembles one of Raft's and nothing uses it.
+"""
+
+import difflib
+import functools
+import inspect
+import re
+import sys
+from collections.abc import Iterable, Iterator
+from types import CodeType, FrameType, FunctionType
+from typing import Any
+
+from raft_lab.base.authorship import is_ours
+from raft_lab.base.errors import HandlerError
+from raft_lab.base.slips import warn
+from raft_lab.raft.guard.student_code import nested_code, student_code
+
+SIMILAR = 0.8  # from this ratio of `difflib` on, two names resemble each other
+
+_HANDLER_PREFIX = re.compile(r"^(on|handle|receive|process)_")
+_USUAL_NAMES = {"on_timeout": "on_election_timeout"}  # by its spelling, it is closer to on_timeout_now
+_LOOKUPS = frozenset({"getattr", "attrgetter", "methodcaller", "__getattribute__", "vars", "__dict__", "eval"})
+"""Code that uses one of these can call a method without spelling out its name."""
+
+
+def check_overrides(server: type) -> None:
+    """Check a class that is about to run. Warn about each name that looks like a misspelled override.
+
+    Raises:
+        HandlerError: a method of Raft is overridden with `async` or `yield`.
+    """
+    refuse_suspended(server)
+    for text in misspellings(server):
+        warn(text)
+
+
+def refuse_suspended(server: type) -> None:
+    """Raise a `HandlerError` if this class overrides a method of Raft with `async` or `yield`."""
+    inherited = _inherited(server)
+    own = {name: value for cls in reversed(_own_classes(server)) for name, value in vars(cls).items()}
+    for name in sorted(own.keys() & inherited.keys()):
+        method = _function_of(own[name])
+        where = f"{server.__name__}.{name}"
+        if inspect.iscoroutinefunction(method) or inspect.isasyncgenfunction(method):
+            raise HandlerError(
+                f"{where} is written with async, so its body would never run. Remove async: handlers never wait, "
+                "because each reply arrives as an event of its own"
+            )
+        if inspect.isgeneratorfunction(method) and not _returns_several(inherited[name]):
+            raise HandlerError(
+                f"{where} is written with yield, so its body would never run. "
+                "Use self.send(…) to send a message, and return to give a result"
+            )
+
+
+def misspellings(server: type) -> list[str]:
+    """Return a sentence for each method or setting of a class that nothing uses, and that resembles one of Raft's."""
+    inherited = _inherited(server)
+    methods = frozenset(name for name, value in inherited.items() if _is_method(value))
+    settings = frozenset(inherited.keys() - methods)
+    suspects: list[tuple[type, str, str]] = []
+    overridden: set[str] = set()
+    for cls in _own_classes(server):
+        overridden |= vars(cls).keys()
+        for name, value in vars(cls).items():
+            if name in inherited or name.startswith("_"):
+                continue
+            meant = _resembled(name, methods if _is_method(value) else settings)
+            if meant and meant not in overridden:
+                suspects.append((cls, name, meant))
+    if not suspects:
+        return []
+    used = _used_names(server)
+    if used & _LOOKUPS:
+        return []
+    return [
+        f"{cls.__name__}.{name} has no effect: it overrides nothing, and nothing uses it. Did you mean {meant}?"
+        for cls, name, meant in suspects
+        if name not in used and not _has_another_name(cls, name)
+    ]
+
+
+def _own_classes(server: type) -> list[type]:
+    """Return the class and its base classes, without those of this package."""
+    return [cls for cls in server.__mro__ if not is_ours(cls)]
+
+
+def _inherited(server: type) -> dict[str, Any]:
+    """Return the public methods and settings that a class inherits from this package, by name."""
+    ours = [cls for cls in reversed(server.__mro__) if is_ours(cls)]
+    return {name: value for cls in ours for name, value in vars(cls).items() if not name.startswith("_")}
+
+
+def _function_of(value: Any) -> Any:
+    """Return the function inside a class method, a static method or a property. Return other values as they are."""
+    if isinstance(value, classmethod | staticmethod):
+        return value.__func__
+    if isinstance(value, property):
+        return value.fget
+    return value
+
+
+def _is_method(value: Any) -> bool:
+    return isinstance(_function_of(value), FunctionType)
+
+
+def _returns_several(method: Any) -> bool:
+    """Return whether a method of Raft returns a tuple. A generator may do just as well there."""
+    annotations = getattr(_function_of(method), "__annotations__", {})
+    return str(annotations.get("return")).startswith("tuple")
+
+
+@functools.lru_cache(maxsize=1000)
+def _resembled(name: str, known: frozenset[str]) -> str:
+    """Return the known name that is most like `name`, or '' if none is close."""
+    words = re.sub(r"(?<=[a-z])(?=[A-Z])", "_", name).lower()  # onRequestVote becomes on_request_vote
+    as_handler = "on_" + _HANDLER_PREFIX.sub("", words)  # so do request_vote and handle_request_vote
+    for spelling in (words, as_handler, _USUAL_NAMES.get(words, "")):
+        if spelling in known:
+            return spelling
+    if close := difflib.get_close_matches(words, known, n=1, cutoff=SIMILAR):
+        return close[0]
+    if _HANDLER_PREFIX.match(words):
+        handlers = [other for other in known if other.startswith("on_")]
+        # Nothing but the engine calls a method named on_…, so it needs less resemblance.
+        cutoff = SIMILAR / 2 if words.startswith("on_") else SIMILAR
+        if close := difflib.get_close_matches(as_handler, handlers, n=1, cutoff=cutoff):
+            return close[0]
+    shortened = [other for other in known if "_" in words and other.startswith(f"{words}_")]
+    return min(shortened, default="")
+
+
+def _used_names(server: type) -> set[str]:
+    """Return the names that the class, its subclasses, the functions next to it and its callers use."""
+    codes: list[CodeType] = []
+    for cls in (server, *_subclasses(server)):
+        for function in _functions(cls):
+            codes += nested_code(function.__code__, "").values()
+    used = _names_in(codes)
+    # Code outside the class counts only if it spells out the name: every notebook has some `getattr`.
+    return used | (_names_in(_code_around(server)) - _LOOKUPS)
+
+
+def _names_in(codes: Iterable[CodeType]) -> set[str]:
+    names: set[str] = set()
+    for code in codes:
+        names.update(code.co_names)
+        names.update(constant for constant in code.co_consts if isinstance(constant, str))
+    return names
+
+
+def _subclasses(cls: type) -> Iterator[type]:
+    subclass: type
+    for subclass in cls.__subclasses__():
+        yield subclass
+        yield from _subclasses(subclass)
+
+
+def _functions(server: type) -> Iterator[FunctionType]:
+    """Yield the functions that a class can run, including methods behind a library's decorator."""
+    yield from student_code(server).functions
+    for cls in _own_classes(server):
+        for value in vars(cls).values():
+            function = inspect.unwrap(_function_of(getattr(value, "func", value)))
+            if isinstance(function, FunctionType):
+                yield function
+
+
+def _code_around(server: type) -> Iterator[CodeType]:
+    """Yield the code of the user's lines that are running now, and of the functions in the class's notebook or file."""
+    namespaces = {id(function.__globals__): function.__globals__ for function in _functions(server)}
+    for namespace in namespaces.values():
+        for value in list(namespace.values()):
+            members = vars(value).values() if isinstance(value, type) else [value]
+            for function in map(_function_of, members):
+                if isinstance(function, FunctionType) and function.__globals__ is namespace:
+                    yield from nested_code(function.__code__, "").values()
+    frame: FrameType | None = sys._getframe()
+    while frame is not None:
+        if id(frame.f_globals) in namespaces:
+            yield from _without_class_bodies(frame.f_code)
+        frame = frame.f_back
+
+
+def _without_class_bodies(code: CodeType) -> Iterator[CodeType]:
+    """Yield code and the functions inside it. The body of a class is left out: it names each method that it defines."""
+    yield code
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType) and constant.co_flags & inspect.CO_OPTIMIZED:
+            yield from _without_class_bodies(constant)
+
+
+def _has_another_name(cls: type, name: str) -> bool:
+    """Return whether the class keeps a method under a second name, or in a table, through which it may be called."""
+    method = vars(cls)[name]
+    for other, value in vars(cls).items():
+        if isinstance(value, dict):
+            value = list(value.values())
+        parts = value if isinstance(value, list | tuple) else [value]
+        if other != name and _is_method(method) and any(part is method for part in parts):
+            return True
+    return False

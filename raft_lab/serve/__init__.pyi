@@ -1,0 +1,4 @@
+from .commands import etcdctl as etcdctl
+from .etcd_api.endpoints import etcd as etcd
+from .kubernetes_api.apiserver import kubernetes as kubernetes
+from .live import Live as Live, living as living

@@ -1,0 +1,68 @@
+"""The classes of higher folders that a saved run can need.
+
+A file contains only the names of classes. Whoever opens it need not have imported etcd's store, Kubernetes or the
+course, so this module imports them when a file asks for them. It is the one place where `sim` knows of them.
+"""
+
+from typing import TYPE_CHECKING, Any
+
+from raft_lab.raft import Server
+
+if TYPE_CHECKING:
+    from raft_lab.sim.cluster.simulation import Simulation
+
+SERVERS = ("KVServer", "Copy", "SwitchesAtOnce", "ForgetsSessions", "Suspect1", "Suspect2", "Suspect3")
+"""The names of our subclasses of `Server` whose runs people save."""
+
+
+def our_server(name: str) -> type[Server]:
+    """Return the class with this name, which is one of `SERVERS`."""
+    match name:
+        case "KVServer":
+            from raft_lab.kv.server import KVServer
+
+            return KVServer
+        case "Copy":
+            from raft_lab.sim.copies import Copy
+
+            return Copy
+        case "SwitchesAtOnce":
+            from raft_lab.sim.scenarios.membership import SwitchesAtOnce
+
+            return SwitchesAtOnce
+        case "ForgetsSessions":
+            from raft_lab.course.scenarios import ForgetsSessions
+
+            return ForgetsSessions
+        case _:
+            from raft_lab.course.lessons.lesson_08 import Suspect1, Suspect2, Suspect3
+
+            return {"Suspect1": Suspect1, "Suspect2": Suspect2, "Suspect3": Suspect3}[name]
+
+
+def absent_program(name: str) -> type[Server]:
+    """Return a class that stands for the program of a saved run. It never runs the command in `name`."""
+    from raft_lab.programs.server import Program
+
+    return Program.of(None, name)
+
+
+def message_of_a_program(kind: str) -> Any:
+    """Return the class of a program's messages of this kind. They also have the line that the program wrote."""
+    from raft_lab.programs.protocol import KINDS
+
+    return KINDS[kind]
+
+
+def attach_clients(cluster: "Simulation") -> None:
+    """Give a cluster the clients of the key-value store, so that it can repeat what they were asked to do."""
+    from raft_lab.kv.clients.clients import clients_of
+    from raft_lab.sim.cluster.cluster import Cluster
+
+    assert isinstance(cluster, Cluster)
+    clients_of(cluster)
+
+
+def register_instructions() -> None:
+    """Make the values known that clients and pods can be asked for. Their modules register them when imported."""
+    import raft_lab.kube.pods.electors  # noqa: F401

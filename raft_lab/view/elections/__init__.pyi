@@ -1,0 +1,1 @@
+from .widget import ElectorsLab as ElectorsLab

@@ -1,0 +1,117 @@
+"""`raft-lab fuzz`: what it prints, what it writes, and its exit code."""
+
+import pytest
+
+from raft_lab import Cluster, Server
+from raft_lab.cli import dispatch as cli
+from raft_lab.cli.fuzz import load_server
+
+MINE = """
+from raft_lab import Server
+
+class Mine(Server):
+    def may_vote_for(self, candidate):
+        return True
+
+other = 3
+"""
+
+RESTLESS = """
+from raft_lab import Server
+
+class Restless(Server):
+    \"\"\"A server that restarts its election timer whenever anyone asks for its vote.\"\"\"
+
+    def on_request_vote(self, m):
+        super().on_request_vote(m)
+        self.reset_election_timer()
+"""
+
+
+@pytest.fixture
+def mine(tmp_path):
+    file = tmp_path / "mine.py"
+    file.write_text(MINE, encoding="utf-8")
+    return f"{file}:Mine"
+
+
+def test_nothing_goes_wrong_with_raft(capsys):
+    assert cli.main(["fuzz", "--seeds", "3", "--actions", "60"]) == 0
+    assert "3 runs" in capsys.readouterr().out
+
+
+def test_a_finding_is_a_small_run_and_a_line_with_the_command_that_repeats_it(capsys):
+    assert cli.main(["fuzz", "--seeds", "5", "--findings", "2", "--without", "one vote per term"]) == 1
+    verdict, summary, *printed = capsys.readouterr().out.splitlines()
+    assert verdict == "Votes Stay is broken: In term 1, S1 changed its vote from S1 to S3."
+    assert summary == "This run has 4 actions, and no single action can be left out:"
+    _, shortest = (line for line in printed if line.startswith("seed "))
+    assert "To repeat: " in shortest
+    assert shortest.endswith(' fuzz --seed 2 --actions 400 --without "one vote per term"')
+    assert cli.main(["fuzz", "--seed", "2", "--actions", "400", "--without", "one vote per term"]) == 1
+    again = capsys.readouterr().out.splitlines()
+    assert shortest in again
+    assert "1 run," in "".join(again)
+
+
+def test_a_file_of_ones_own_runs_on_two_workers_and_the_run_is_saved(mine, tmp_path, capsys):
+    saved = tmp_path / "run.json"
+    words = ["fuzz", "--seeds", "12", "--server", mine, "--workers", "2", "--save", str(saved)]
+    assert cli.main(words) == 1
+    assert "Votes Stay" in capsys.readouterr().out
+    cluster = Cluster.load(saved, load_server(mine))
+    assert cluster.violations[0][1].invariant == "Votes Stay"
+
+
+@pytest.mark.parametrize(
+    ("words", "sentence"),
+    [
+        (["--server", "nowhere:Mine"], "nowhere cannot be imported (ModuleNotFoundError"),
+        (["--server", "nowhere.py:Mine"], "nowhere.py cannot be imported (FileNotFoundError"),
+        (["--server", "Mine"], "name a server as module:Class or file.py:Class, not 'Mine'"),
+        (["--server", ""], "name a server as module:Class or file.py:Class, not ''"),
+        (["--server", "01.ipynb:Mine"], "copy the class from 01.ipynb into a file such as mine.py"),
+        (["--server", "raft_lab:Cluster"], "raft_lab has no subclass of Server called Cluster"),
+        (["--without", "luck"], "there is no rule 'luck'"),
+        (["--seeds", "0"], "--seeds and --workers must be at least 1"),
+        (["--actions", "-1"], "actions must be a whole number of at least 0"),
+    ],
+    ids=str,
+)
+def test_what_makes_no_sense_is_refused_in_one_line(words, sentence, capsys):
+    assert cli.main(["fuzz", *words]) == 1
+    said = capsys.readouterr().err
+    assert said.startswith("raft-lab: ")
+    assert sentence in said
+    assert said.count("\n") == 1
+
+
+def test_a_server_is_found_by_its_place():
+    assert load_server("raft_lab:Server") is Server
+
+
+def test_a_difference_that_does_no_harm_is_told_but_has_its_own_exit_code(tmp_path, capsys):
+    file = tmp_path / "restless.py"
+    file.write_text(RESTLESS, encoding="utf-8")
+    assert cli.main(["fuzz", "--seeds", "3", "--server", f"{file}:Restless"]) == 3
+    said = capsys.readouterr().out
+    assert said.startswith("This class differs from Raft in a single step.")
+    assert "No run has shown any harm" in said
+
+
+@pytest.mark.parametrize("step", ["fuzz.single_step_difference", "explore.search.Search._expand", "fuzz.play"])
+def test_after_ctrl_c_there_is_no_verdict_and_the_exit_code_is_130(step, tmp_path, monkeypatch, capsys):
+    def ctrl_c(*_):
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(f"raft_lab.check.{step}", ctrl_c)
+    file = tmp_path / "own.py"
+    file.write_text("from raft_lab import Server\nclass Own(Server): ...\n", encoding="utf-8")
+    server = (
+        [] if step == "fuzz.play" else ["--server", f"{file}:Own"]
+    )  # only such a class is compared and explored first
+
+    assert cli.main(["fuzz", *server]) == 130
+    assert capsys.readouterr().out == (
+        "0 runs, 0 actions (interrupted): there is no verdict, because the campaign did not finish.\n"
+    )

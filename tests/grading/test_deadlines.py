@@ -1,0 +1,263 @@
+"""Late work: what platforms tell about it, and what a deadline changes."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from grading.handed_in import cell, notebook
+from raft_lab import RaftLabError
+from raft_lab.cli.dispatch import main
+from raft_lab.cli.grade import summary
+from raft_lab.grading.deadlines import extensions, in_time, local_time, missing_from_download, unchecked
+from raft_lab.grading.marking import IN_FILES, THE_LATEST, grade_answer
+from raft_lab.grading.results import Mark, Result, Results
+from raft_lab.grading.roster import Roster
+from raft_lab.grading.submission import Submission, submissions
+
+DUE = "2026-10-05 23:59"
+CANVAS, LATE = "leeada_12_56_07-kubernetes.ipynb", "leeada_LATE_12_57_07-kubernetes.ipynb"
+BLACKBOARD = "Homework 1_ada_attempt_2026-10-{}_07-kubernetes.ipynb"
+BRIGHTSPACE = "12-56 - Ada Lee - Oct {} - 07-kubernetes.ipynb"
+
+
+def handed_in(folder: Path, *names: str) -> Submission:
+    for name in names:
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(notebook([cell("a", "x = 1")]))
+    (submission,) = submissions(folder)
+    return submission
+
+
+@pytest.mark.parametrize(
+    ("text", "read"),
+    [
+        ("2026-10-05T23:59", DUE),
+        ("2026-10-05", DUE),
+        ("5 Oct 2026 23:59", DUE),
+        ("05.10.2026 23:59", DUE),
+        ("Oct 5, 2026 11:59 PM", DUE),
+        ("2026-10-05T23:59+02:00", local_time("2026-10-05T21:59Z")),
+        ("2026-10-05-09-30-15", "2026-10-05 09:30"),  # Blackboard
+        ("Oct 5, 2026 100 AM", "2026-10-05 01:00"),  # Brightspace
+        ("Monday, 5 October 2026, 9:30 AM", "2026-10-05 09:30"),  # Moodle
+        ("2026-10-05 21:59:44.558420000 Z", local_time("2026-10-05T21:59Z")),  # Gradescope
+        ("Tuesday, October 6, 2026, 9:30 AM", "2026-10-06 09:30"),  # Moodle in the United States
+        ("Tuesday, 6 October 2026, 21:30", "2026-10-06 21:30"),
+        ("Tuesday, October 6, 2026, 12:05\u202fAM", "2026-10-06 00:05"),
+        ("6 October 2026 1230 PM", "2026-10-06 12:30"),  # Brightspace in Ireland
+        ("Sept. 6th, 2026 at 5 p.m.", "2026-09-06 17:00"),
+        ("05-Oct-26", DUE),  # Excel
+        ("2026/10/05", DUE),
+        ("10/25/2026 11:00 PM", "2026-10-25 23:00"),
+        ("25/10/2026 23:00", "2026-10-25 23:00"),
+        ("10/10/2026", "2026-10-10 23:59"),
+        ("10/5/2026 23:59", ""),  # in October or in May
+        ("10-05-2026", ""),
+        ("2026-10-05T23:59-05", ""),  # a time zone, or seconds
+        ("2026-10-05+02:00", ""),
+        ("2026-10-05-05:00", ""),
+        ("2026-10-05T23:59-05:00", local_time("2026-10-06T04:59Z")),
+        ("25/10/26", ""),  # in 2025 or in 2026
+        ("31 September 2026", ""),
+        ("5 Oct 2026 13:00 AM", ""),
+        ("5 Oct 2026 23:59 EST", ""),
+        ("6 Deireadh Fómhair 2026", ""),
+    ],
+)
+def test_times_are_read_as_platforms_and_instructors_write_them(text: str, read: str) -> None:
+    assert local_time(text) == read
+    if not read:
+        with pytest.raises(RaftLabError, match="is not clear: write it like 2026-10-05T23:59"):
+            local_time(text, deadline=True)
+
+
+@pytest.mark.parametrize(
+    ("name", "due", "remark"),
+    [
+        (CANVAS, "", ""),
+        (LATE, "", "Handed in late"),
+        (BLACKBOARD.format("06-09-10-00"), "", ""),
+        (CANVAS, DUE, ""),
+        (LATE, DUE, "Handed in late and not counted"),
+        (BLACKBOARD.format("05-23-59-59"), DUE, ""),
+        (BLACKBOARD.format("06-00-00-00"), DUE, "Handed in late (2026-10-06 00:00) and not counted"),
+        (BRIGHTSPACE.format("5, 2026 1159 PM"), DUE, ""),
+        (BRIGHTSPACE.format("6, 2026 930 AM"), DUE, "Handed in late (2026-10-06 09:30) and not counted"),
+        ("12-5 - Ada Lee - 5 October 2026 1159 PM/a.ipynb", DUE, ""),
+        ("12-5 - Ada Lee - 6 October 2026 930 AM/a.ipynb", DUE, "Handed in late (2026-10-06 09:30) and not counted"),
+        ("12-5 - Ada Lee - 5 October 2026 0930 - a.ipynb", "2026-10-05 12:00", ""),
+        ("12-5 - Ada Lee - 5 October 2026/a.ipynb", "2026-10-05 12:00", "Counted, although the time is not known"),
+        ("group_a_LATE_12_56_07-kubernetes.ipynb", DUE, "Handed in late and not counted"),
+        ("Ada Lee_7_assignsubmission_file_/a.ipynb", DUE, "Counted, although the time is not known"),
+    ],
+)
+def test_only_a_deadline_takes_points_and_every_late_file_is_named(
+    tmp_path: Path, name: str, due: str, remark: str
+) -> None:
+    submission = in_time(handed_in(tmp_path, name), due, None)
+    assert submission.remarks == ((f"{remark}: {Path(name).name}.",) if remark else ())
+    assert len(submission.counting([*submission.notebooks])) == ("not counted" not in remark)
+
+
+def test_of_two_versions_the_one_on_time_counts(tmp_path: Path) -> None:
+    first, second, late = (BLACKBOARD.format(f"{day}-12-00-00") for day in ("04", "05", "06"))
+    submission = in_time(handed_in(tmp_path, first, second, late), DUE, None)
+    assert [one.name for one in submission.counting([*submission.notebooks])] == [first, second]
+    latest = in_time(submission, DUE, None, latest=True)
+    assert [one.name for one in latest.counting([*latest.notebooks])] == [second]
+
+
+@pytest.mark.parametrize(("latest", "points", "note"), [(False, 3, IN_FILES), (True, 0, THE_LATEST)])
+def test_the_report_says_which_version_counts(tmp_path: Path, latest: bool, points: int, note: str) -> None:
+    for day, allowed in (("04", "seen is None or token >= seen"), ("05", "False")):
+        code = f"def may_write(seen, token):\n    ok = {allowed}\n    return ok, token if ok else seen"
+        (tmp_path / BLACKBOARD.format(f"{day}-12-00-00")).write_text(notebook([cell("a", code)]))
+    mark = grade_answer(in_time(submissions(tmp_path)[0], DUE, None, latest), "may-write")
+    assert mark.points == points
+    assert mark.note.endswith(note)
+
+
+def test_a_damaged_version_is_reported_although_an_earlier_one_has_the_same_name(tmp_path: Path) -> None:
+    first, second = (f"12-56 - Ada Lee - Oct {day}, 2026 930 AM/07-kubernetes" for day in (3, 4))
+    handed_in(tmp_path, f"{first}.ipynb", f"{second}.ipynb")
+    (tmp_path / f"{first}.pdf").write_text("%PDF")
+    (tmp_path / f"{second}.ipynb").write_text('{"cells": [')
+    (ada,) = submissions(tmp_path)
+    (damaged,) = (one for one in ada.notebooks if one.trouble)
+    assert "was the upload cut short?" in damaged.trouble
+
+
+def test_the_class_list_has_extensions_and_moodles_times(tmp_path: Path) -> None:
+    (tmp_path / "class.csv").write_text(
+        "Full name,Identifier,Deadline,Last modified (submission)\n"
+        'Ada Lee,Participant 7,2026-10-07,"Tuesday, 6 October 2026, 9:30 AM"\n'
+        'Bo Li,Participant 8,,"Tuesday, 6 October 2026, 9:30 AM"\n'
+    )
+    roster = Roster(tmp_path / "class.csv")
+    for name in ("Ada Lee_7", "Bo Li_8"):
+        handed_in(tmp_path / name, f"{name}_assignsubmission_file_/a.ipynb")
+    ada, bo = (in_time(submissions(tmp_path / name)[0], DUE, roster) for name in ("Ada Lee_7", "Bo Li_8"))
+    assert (len(ada.counting([*ada.notebooks])), ada.remarks) == (1, ())
+    assert bo.remarks == ("Handed in late (2026-10-06 09:30) and not counted: a.ipynb.",)
+
+
+def test_a_group_has_the_latest_extension_of_its_members(tmp_path: Path) -> None:
+    (tmp_path / "class.csv").write_text("Name,Group,Deadline\nAda Lee,7,9 Oct 2026\nBo Li,7,12 Oct 2026\n")
+    submission = handed_in(tmp_path / "work", "HW_group7_attempt_2026-10-11-09-00-00_a.ipynb")
+    assert in_time(submission, DUE, Roster(tmp_path / "class.csv")).remarks == ()
+
+
+def test_an_extension_that_can_mean_two_days_stops_the_command(tmp_path: Path) -> None:
+    (tmp_path / "class.csv").write_text("Name,Deadline\nAda Lee,10/7/2026\n")
+    with pytest.raises(RaftLabError, match="on the class list, for Ada Lee, the deadline '10/7/2026' is not clear"):
+        in_time(handed_in(tmp_path / "work", "Ada Lee/a.ipynb"), DUE, Roster(tmp_path / "class.csv"))
+
+
+def test_the_command_names_the_students_whose_time_is_not_known(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("class.csv").write_text(
+        "Identifier,Full name,Last modified (submission)\n"
+        'Participant 7,Ada Lee,"Monday, October 5, 2026, 9:30 AM"\n'
+        "Participant 8,Bo Li,10/6/2026 9:30\n"
+        "Participant 9,Cy Wu,-\n",
+        encoding="utf-8",
+    )
+    Path("work").mkdir()
+    for name in ("Ada Lee_7", "Bo Li_8", "Cy Wu_9"):
+        Path("work", f"{name}_assignsubmission_file_a.ipynb").write_text(
+            notebook([cell("a", "x = 1")]), encoding="utf-8"
+        )
+    command = ["grade", "work", "--roster", "class.csv", "--exercises", "tally", "--workers", "1", "--out", "g.csv"]
+    assert main(command) == 0
+    assert "not known" not in capsys.readouterr().out
+    assert main([*command, "--deadline", DUE]) == 0
+    for said in capsys.readouterr():  # before grading, and at the end
+        assert "is not known, so it counts even if it was late: Bo Li, Cy Wu.\n" in said
+        assert "A time such as '10/6/2026 9:30' cannot be read, or can mean two days." in said
+
+
+def test_the_instructor_is_told_that_canvas_decides_what_is_late(tmp_path: Path) -> None:
+    (remark,) = unchecked([handed_in(tmp_path, CANVAS)], DUE, None)
+    assert remark.endswith("check that Canvas has the same due date.")
+
+
+OWN_NAMES = [
+    "stone_20231234_07_kubernetes",
+    "kubernetes_2026_10_07",
+    "hw_7_2_final",
+    "stone_late_2023_07_k",
+    "bob_12_34_k",
+]
+
+
+def class_list(folder: Path, text: str) -> Roster:
+    (folder / "class.csv").write_text(text, encoding="utf-8")
+    return Roster(folder / "class.csv")
+
+
+@pytest.mark.parametrize("own_name", [*OWN_NAMES, "bob_LATE_12_34_k", "HW_bob_attempt_2026-10-01-09-30-00_k"])
+@pytest.mark.parametrize(("day", "too_late"), [(4, False), (7, True)])
+def test_moodles_worksheet_decides_however_the_student_named_the_file(
+    tmp_path: Path, own_name: str, day: int, too_late: bool
+) -> None:
+    worksheet = f"Identifier,Full name,Last modified (submission)\nParticipant 13,Bob Stone,{day} October 2026 09:30\n"
+    submission = handed_in(tmp_path / "work", f"Bob Stone_13_assignsubmission_file/{own_name}.ipynb")
+    assert submission.notebooks[0].handed_in == ""
+    assert in_time(submission, DUE, class_list(tmp_path, worksheet)).notebooks[0].too_late == too_late
+
+
+@pytest.mark.parametrize("own_name", OWN_NAMES)
+def test_a_students_own_name_for_a_file_tells_no_time(tmp_path: Path, own_name: str) -> None:
+    submission = in_time(handed_in(tmp_path, f"bob/{own_name}.ipynb"), DUE, None)
+    assert submission.remarks == (f"Counted, although the time is not known: {own_name}.ipynb.",)
+
+
+@pytest.mark.parametrize("name", [LATE, BLACKBOARD.format("06-09-10-00")])
+def test_a_late_file_stays_late_if_it_is_sorted_into_a_folder(tmp_path: Path, name: str) -> None:
+    assert in_time(handed_in(tmp_path, f"ada/{name}"), DUE, None).notebooks[0].too_late
+
+
+@pytest.mark.parametrize(
+    ("listed", "name", "too_late"),
+    [
+        (["2026-09-20"], BLACKBOARD.format("04-09-30-00"), False),
+        (["2026-09-20"], LATE, True),
+        ([DUE], LATE, True),
+        (["2026-10-09"], LATE, False),
+        (["2026-10-09", "-"], BLACKBOARD.format("07-09-30-00"), False),
+    ],
+)
+def test_only_a_later_date_is_an_extension_and_a_second_row_keeps_it(
+    tmp_path: Path, listed: list[str], name: str, too_late: bool
+) -> None:
+    roster = class_list(tmp_path, "Name,Username,Deadline\n" + "".join(f"Ada Lee,ada,{day}\n" for day in listed))
+    assert in_time(handed_in(tmp_path / "work", name), DUE, roster).notebooks[0].too_late == too_late
+
+
+def test_the_instructor_is_told_which_dates_on_the_list_have_an_effect(tmp_path: Path) -> None:
+    roster = class_list(tmp_path, "Name,Deadline,Extension\nAda Lee,2026-10-09,\nBo Li,2026-09-20,\nCy Wu,-,2 days\n")
+    assert [*extensions("", roster)] == [
+        "The column Deadline of the class list has no effect without --deadline, so all late work counts."
+    ]
+    assert [*extensions(DUE, roster)] == [
+        "The column Extension of the class list has no effect. If it has extensions, rename it to Deadline.",
+        "These students have an extension: Ada Lee (2026-10-09 23:59).",
+        "These dates on the class list are before the deadline, so they have no effect: Bo Li (2026-09-20 23:59).",
+    ]
+
+
+def test_the_summary_names_late_versions_and_files_that_are_missing_from_the_download(tmp_path: Path) -> None:
+    roster = class_list(tmp_path, "Name,Last modified (submission)\nAda,-\nBo,5 October 2026 09:30\nCy,-\n")
+    ada = handed_in(tmp_path / "work", BLACKBOARD.format("04-09-30-00"), BLACKBOARD.format("07-09-30-00"))
+    marks = (Mark("may-write", 0, 3, False, "It is wrong."),)
+    results = roster.applied(Results((Result("ada", "key", marks, remarks=in_time(ada, DUE, roster).remarks),)))
+    assert summary(results, lost=missing_from_download(results, roster)).splitlines()[1:4] == [
+        "These students have late files that were not graded, and may be better: Ada.",
+        "Moodle's worksheet has a time for these students, but no file matches them: Bo. "
+        "Look at their submissions in Moodle.",
+        "These students handed in nothing: Cy.",
+    ]

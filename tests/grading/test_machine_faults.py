@@ -1,0 +1,79 @@
+"""A fault of the grader's machine stops the grading. It never becomes a grade, and nothing remembers it."""
+
+import errno
+import os
+import shutil
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+
+from grading.handed_in import RIGHT, hand_in
+from raft_lab.cli.dispatch import main
+from raft_lab.grading.grader import grade
+from raft_lab.grading.sandbox.sandbox import Sandbox
+from raft_lab.programs import lives, process
+from raft_lab.programs.machine import MachineFault
+
+pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+
+RAFT = Path(__file__).parents[1] / "programs" / "raft.py"
+
+
+@pytest.fixture
+def grade_program(tmp_path):
+    """A function that grades a right program, and returns the command's exit code."""
+    (tmp_path / "in" / "ada").mkdir(parents=True)
+    shutil.copy(RAFT, tmp_path / "in" / "ada")
+    options = ["--program", "raft.py", "--levels", "1", "--workers", "1", "--out", str(tmp_path / "grades.csv")]
+    return lambda: main(["grade", str(tmp_path / "in"), *options])
+
+
+def written(folder: Path) -> list[Path]:
+    return [*folder.rglob("*.json"), *folder.rglob("*.csv")]
+
+
+def test_a_disk_that_fills_up_while_a_program_runs_stops_the_command(grade_program, tmp_path, monkeypatch, capsys):
+    def fills_the_disk(self, line):
+        monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=4096))
+        raise process.Failed("ended with exit code 1")
+
+    monkeypatch.setattr(process.Process, "read", fills_the_disk)
+    assert grade_program() == 1
+    said = capsys.readouterr().err
+    assert "is full: 4 KiB are free" in said
+    assert "Grading stopped at level-1 of ada" in said
+    assert written(tmp_path) == []
+
+
+@pytest.mark.parametrize("number", [errno.EMFILE, errno.ENOMEM, errno.EAGAIN, errno.EDQUOT], ids=errno.errorcode.get)
+def test_a_program_is_not_blamed_if_the_system_cannot_start_it(grade_program, tmp_path, monkeypatch, capsys, number):
+    def refuses(*_):
+        raise OSError(number, os.strerror(number))
+
+    monkeypatch.setattr(lives, "Process", refuses)
+    assert grade_program() == 1
+    assert "this machine has run out of" in capsys.readouterr().err
+    assert written(tmp_path) == []
+
+
+def killed(box, *request):
+    box.server.process.kill()
+    box.server.process.wait()
+    raise box.give_up("")
+
+
+def out_of_memory(*_):
+    raise MemoryError
+
+
+@pytest.mark.parametrize(("fault", "said"), [(killed, "something else ended"), (out_of_memory, "run out of memory")])
+def test_an_answer_is_graded_once_the_machine_works_again(tmp_path, monkeypatch, fault, said):
+    hand_in(tmp_path / "in", "ada", {"increment": RIGHT["increment"]})
+    options = {"exercises": ["increment"], "keep": tmp_path / "kept", "progress": False}
+    with monkeypatch.context() as broken:
+        broken.setattr(Sandbox, "ask", fault)
+        with pytest.raises(MachineFault, match=said):
+            grade(tmp_path / "in", **options)
+    assert written(tmp_path) == []
+    assert grade(tmp_path / "in", **options).results[0].points == 5

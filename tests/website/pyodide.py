@@ -1,0 +1,81 @@
+"""Put a copy of Pyodide together that needs no CDN: `python -m website.pyodide FOLDER`.
+
+Its core comes from npm and the pure-Python packages from PyPI. Compiled packages exist only on the CDN, so the modules
+in `standins/` take their place. They show that the lessons run, not how fast the real packages are.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import shutil
+import subprocess
+import sys
+import tempfile
+import zipfile
+from pathlib import Path
+
+VERSION = "314.0.6"
+"""The version that jupyterlite-pyodide-kernel 0.8 uses."""
+STANDINS = Path(__file__).with_name("standins")
+COMPILED = {"rpds-py": "rpds", "pandas": "pandas", "numpy": "numpy"}
+NEEDED = (
+    "ipython",
+    "jedi",
+    "lazy-loader",
+    "micropip",
+    "packaging",
+    "traitlets",
+    "typing-extensions",
+    "tqdm",
+    "narwhals",
+    "jsonschema",
+)
+
+
+def assemble(folder: Path) -> Path:
+    """Write the copy into a new folder."""
+    with tempfile.TemporaryDirectory() as work:
+        subprocess.run(["npm", "pack", f"pyodide@{VERSION}"], cwd=work, check=True, capture_output=True)
+        [archive] = Path(work).glob("*.tgz")
+        shutil.unpack_archive(archive, work)
+        shutil.copytree(Path(work, "package"), folder)
+    path = folder / "pyodide-lock.json"
+    lock = json.loads(path.read_text(encoding="utf-8"))
+    packages = lock["packages"]
+    kept, waiting = {}, [*NEEDED, *COMPILED]
+    while waiting:
+        name = waiting.pop()
+        if name in packages and name not in kept:
+            kept[name] = packages[name]
+            if name in COMPILED:
+                kept[name]["depends"] = []
+            waiting += kept[name]["depends"]
+    kept.pop("pyrsistent", None)
+    pure = [f"{name}=={package['version']}" for name, package in kept.items() if name not in COMPILED]
+    download = [sys.executable, "-m", "pip", "download", "-q", "--no-deps", "--only-binary=:all:", "-d", folder]
+    subprocess.run([*download, "--python-version", lock["info"]["python"], *pure], check=True)
+    wheels = {wheel.name.partition("-")[0].lower().replace("_", "-"): wheel for wheel in folder.glob("*.whl")}
+    for name, package in kept.items():
+        wheel = _standin(folder, name, package["version"]) if name in COMPILED else wheels[name]
+        package |= {"file_name": wheel.name, "sha256": hashlib.sha256(wheel.read_bytes()).hexdigest()}
+        package["depends"] = [other for other in package["depends"] if other in kept]
+    lock["packages"] = kept
+    path.write_text(json.dumps(lock), encoding="utf-8")
+    return folder
+
+
+def _standin(folder: Path, name: str, version: str) -> Path:
+    """Make a wheel of a stand-in."""
+    module, stem = COMPILED[name], f"{name.replace('-', '_')}-{version}"
+    wheel = folder / f"{stem}-py3-none-any.whl"
+    with zipfile.ZipFile(wheel, "w") as archive:
+        archive.write(STANDINS / f"{module}.py", f"{module}.py")
+        archive.writestr(f"{stem}.dist-info/METADATA", f"Metadata-Version: 2.1\nName: {name}\nVersion: {version}\n")
+        archive.writestr(f"{stem}.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n")
+        archive.writestr(f"{stem}.dist-info/RECORD", "")
+    return wheel
+
+
+if __name__ == "__main__":
+    assemble(Path(sys.argv[1]))
