@@ -149,7 +149,7 @@ def test_the_kernel_refuses_what_gets_around_python(call, within_reach):
 
 ENDS_ANOTHER = """
 import ctypes, os, sys
-from raft_lab.grading.sandbox.sandbox import confinement
+from raft_lab.grading.sandbox import confinement
 if sys.argv[2] == "without Landlock":
     confinement._landlock = lambda _: 0
 held = confinement.confine(os.dup(1))
