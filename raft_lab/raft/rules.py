@@ -1,33 +1,52 @@
 """The rules of Raft, and how a server behaves when one is turned off, or an optional one is turned on.
 
-Each rule is a small method of `Server`, and its switch replaces that method. `rules.toml` describes the rules in words.
-To add a rule, add it to both files. The lab's menu, `Cluster(rules=…)`, saved runs and random runs then know it.
+Each rule is a small method of `Server`, and its switch replaces that method. To add a rule, add it to `RULES`. The
+lab's menu, `Cluster(rules=…)` and saved runs then know it.
 """
 
-import tomllib
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
-from pkgutil import get_data
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
+from raft_lab.raft.log import Entry, Snapshot
 from raft_lab.raft.membership import Configuration
 from raft_lab.raft.server import Server
 from raft_lab.raft.state import State
 
 
 class Rule(Value):
-    """One rule."""
+    """A rule that can be switched: off if Raft needs it, or on if it is optional.
+
+    Attributes:
+        name: how users name it, as in `Cluster(3, without=["durable vote"])`.
+        section: where it is stated: "§5.2", "Figure 2" or "dissertation 9.6". For rules that only etcd has, the
+            closest section.
+        protects: the name of an invariant that can break without the rule, or '' if there is none.
+        statement: the rule in one or two sentences.
+        methods: the methods that replace a server's own when the rule is switched, by name.
+        optional: whether the rule is off by default.
+
+    Example:
+        >>> from raft_lab.raft.rules import rule
+        >>> rule("one vote per term").protects
+        'Election Safety'
+    """
 
     name: str
-    section: str  # "§5.2", "Figure 2" or "dissertation 9.6"; for rules that only etcd has, the closest section
-    protects: str  # the invariant in sim/invariants.py that can break without it, or '' if there is none
-    statement: str  # the rule in one or two sentences
-    methods: dict[str, Any]  # the methods that replace a server's own when the rule is switched
-    optional: bool = False  # whether it is off by default
+    section: str
+    protects: str
+    statement: str
+    methods: dict[str, Any]
+    optional: bool = False
 
-    def holds(self, server: Any) -> bool:
-        """Return whether this rule is on in `server`. Only switches count, not methods that a class overrides."""
+    def holds(self, server: object) -> bool:
+        """Return whether this rule is on. Only switches count, not methods that a class overrides.
+
+        Args:
+            server: `Server` or a subclass.
+        """
         if self.optional:
             return self.name in getattr(server, "rules_on", ())
         return self.name not in getattr(server, "rules_off", ())
@@ -36,64 +55,286 @@ class Rule(Value):
         return hash(self.name)
 
 
-def _always(*_: Any) -> bool:
+# The replacements for methods of `Server`
+
+
+def _always(*_: object) -> bool:
     return True
 
 
-def _never(*_: Any) -> bool:
+def _never(*_: object) -> bool:
     return False
 
 
+def _is_at_least_as_long(server: Server, last_log_index: int, _last_log_term: int) -> bool:
+    return last_log_index >= server.log.last_index
+
+
 def _forgets_its_vote(cls: type[Server], state: State) -> State:
-    left: State = Server.crashed.__func__(cls, state)  # type: ignore[attr-defined]
-    return replace(left, voted_for=None)
+    after_crash: State = Server.crashed.__func__(cls, state)  # type: ignore[attr-defined]
+    return replace(after_crash, voted_for=None)
 
 
-def _joined(server: Server) -> Configuration:
-    now = server.configuration
-    return Configuration(now.voters | now.old)
+def _has_any_entry_there(server: Server, prev_log_index: int, _prev_log_term: int) -> bool:
+    return prev_log_index <= server.log.last_index
 
 
-_SWITCHES: dict[str, dict[Any, Any]] = {  # for each rule, the methods that its switch replaces, and their replacements
-    "election restriction": {Server.log_is_up_to_date: _always},
-    "later term before longer log": {Server.log_is_up_to_date: lambda self, index, _: index >= self.log.last_index},
-    "one vote per term": {Server.may_vote_for: _always},
-    "durable vote": {Server.crashed: classmethod(_forgets_its_vote)},
-    "step down on a higher term": {Server.steps_down: _never},
-    "log consistency check": {Server.log_matches: lambda self, index, _: index <= self.log.last_index},
-    "truncate only at a conflict": {Server.conflicts: _always},
-    "current-term commit": {Server.may_commit: _always},
-    "a tail must fit the snapshot": {
-        Server.keeps_tail: lambda self, snapshot: snapshot.last_included_index <= self.log.last_index
-    },
-    "separate majorities": {
-        Server.has_quorum: lambda self, servers: _joined(self).has_quorum(servers),
-        Server.quorum_min: lambda self, value: _joined(self).quorum_min(value),
-    },
-    "one change at a time": {Server.last_change_is_done: _always},
-    "own-term commit before a single-server change": {Server.may_change_one: _always},
-    "own-term commit before a read": {Server.may_take_read_index: _always},
-    "read-index round": {Server.is_confirmed: _always},
-    "session de-duplication": {Server.was_applied: _never},
-    "disk before answer": {Server.waits_for_disk: _never},
-    # optional rules
-    "pre-vote": {Server.asks_before_campaigning: _always},
-    "leader stickiness": {Server.is_sticky: _always},
-    "check-quorum": {Server.checks_quorum: _always},
-    "one entry a message": {Server._entries_to_send: lambda self, prev: self.log.after(prev, 1)},
-    "slow disk": {Server.writes_at_once: _never},
-    "batching": {Server.sends_at_once: lambda self, peer: self.match_index(peer) >= self.log.last_index - 1},
-    "commit notice": {Server.announces_commits: _always},
-    "follower reads": {Server.passes_reads_on: _always},
-}
+def _reaches_end_of_snapshot(server: Server, snapshot: Snapshot) -> bool:
+    return snapshot.last_included_index <= server.log.last_index
 
-_WORDS = tomllib.loads((get_data(__name__, "rules.toml") or b"").decode())["rules"]
-RULES = tuple(Rule(methods={old.__name__: new for old, new in _SWITCHES[row["name"]].items()}, **row) for row in _WORDS)
+
+def _all_voters_in_one_group(server: Server) -> Configuration:
+    return Configuration(server.configuration.voters | server.configuration.old)
+
+
+def _has_one_majority(server: Server, servers: Collection[str]) -> bool:
+    return _all_voters_in_one_group(server).has_quorum(servers)
+
+
+def _min_of_one_majority(server: Server, value: Callable[[str], int]) -> int:
+    return _all_voters_in_one_group(server).quorum_min(value)
+
+
+def _next_entry_only(server: Server, prev: int) -> tuple[Entry, ...]:
+    return server.log.after(prev, limit=1)
+
+
+def _has_confirmed_earlier_entries(server: Server, peer: str) -> bool:
+    return server.match_index(peer) >= server.log.last_index - 1
+
+
+def _replacing(replacements: Mapping[Callable[..., object], object]) -> dict[str, Any]:
+    """Return replacements by the names of their methods. The rules name the methods themselves, so editors see them."""
+    return {method.__name__: replacement for method, replacement in replacements.items()}
+
+
+RULES = (
+    Rule(
+        name="election restriction",
+        section="§5.4.1",
+        protects="Leader Completeness",
+        statement="A server votes only for a candidate whose log is at least as up-to-date as its own.",
+        methods=_replacing({Server.log_is_up_to_date: _always}),
+    ),
+    Rule(
+        name="later term before longer log",
+        section="§5.4.1",
+        protects="Leader Completeness",
+        statement="The log whose last entry has the higher term is more up-to-date, even if the other log is longer.",
+        methods=_replacing({Server.log_is_up_to_date: _is_at_least_as_long}),
+    ),
+    Rule(
+        name="one vote per term",
+        section="§5.2",
+        protects="Election Safety",
+        statement="A server votes for at most one candidate per term.",
+        methods=_replacing({Server.may_vote_for: _always}),
+    ),
+    Rule(
+        name="durable vote",
+        section="Figure 2",
+        protects="Election Safety",
+        statement=(
+            "A server writes its vote to disk before it answers, so that it cannot vote again in the same term after "
+            "a crash."
+        ),
+        methods=_replacing({Server.crashed: classmethod(_forgets_its_vote)}),
+    ),
+    Rule(
+        name="step down on a higher term",
+        section="§5.1",
+        protects="Election Safety",
+        statement="A leader or candidate that sees a higher term becomes a follower in that term.",
+        methods=_replacing({Server.steps_down: _never}),
+    ),
+    Rule(
+        name="log consistency check",
+        section="§5.3",
+        protects="Log Matching",
+        statement=(
+            "A follower accepts entries only if the entry right before them has the same index and term in both logs."
+        ),
+        methods=_replacing({Server.log_matches: _has_any_entry_there}),
+    ),
+    Rule(
+        name="truncate only at a conflict",
+        section="§5.3",
+        protects="A Quorum Has It",
+        statement=(
+            "A follower deletes entries only if one conflicts with the leader's log. It keeps everything before the "
+            "conflict."
+        ),
+        methods=_replacing({Server.conflicts: _always}),
+    ),
+    Rule(
+        name="current-term commit",
+        section="§5.4.2",
+        protects="Commit Rule",
+        statement=(
+            "A leader counts copies only of entries from its own term. Older entries are committed along with them."
+        ),
+        methods=_replacing({Server.may_commit: _always}),
+    ),
+    Rule(
+        name="a tail must fit the snapshot",
+        section="§7, Figure 13",
+        protects="Log Terms",
+        statement=(
+            "After installing a snapshot, a follower keeps its later entries only if its log matches the last entry "
+            "in the snapshot."
+        ),
+        methods=_replacing({Server.keeps_tail: _reaches_end_of_snapshot}),
+    ),
+    Rule(
+        name="separate majorities",
+        section="§6",
+        protects="Election Safety",
+        statement=(
+            "In a joint configuration, every decision needs a majority of the old members and, separately, a majority "
+            "of the new ones."
+        ),
+        methods=_replacing({Server.has_quorum: _has_one_majority, Server.quorum_min: _min_of_one_majority}),
+    ),
+    Rule(
+        name="one change at a time",
+        section="dissertation 4.1",
+        protects="One Change at a Time",
+        statement="A leader starts a membership change only after the previous change is committed.",
+        methods=_replacing({Server.last_change_is_done: _always}),
+    ),
+    Rule(
+        name="own-term commit before a single-server change",
+        section="dissertation 4.1, raft-dev 2015",
+        protects="Leader Completeness",
+        statement="A leader adds or removes a single server only after it has committed an entry of its own term.",
+        methods=_replacing({Server.may_change_one: _always}),
+    ),
+    Rule(
+        name="own-term commit before a read",
+        section="§8, dissertation 6.4",
+        protects="Fresh Reads",
+        statement="A new leader answers reads only after it has committed an entry of its own term.",
+        methods=_replacing({Server.may_take_read_index: _always}),
+    ),
+    Rule(
+        name="read-index round",
+        section="§8, dissertation 6.4",
+        protects="Fresh Reads",
+        statement=(
+            "When a read arrives, the leader sends heartbeats. It answers the read only after a majority has replied "
+            "to them."
+        ),
+        methods=_replacing({Server.is_confirmed: _always}),
+    ),
+    Rule(
+        name="session de-duplication",
+        section="§8, dissertation 6.3",
+        protects="State Is the Fold",
+        statement=(
+            "If a client sends the same command twice, it is applied only once. The second time, the client gets the "
+            "stored reply."
+        ),
+        methods=_replacing({Server.was_applied: _never}),
+    ),
+    Rule(
+        name="disk before answer",
+        section="Figure 2",
+        protects="Election Safety",
+        statement="A server answers only after everything that the answer depends on is on disk.",
+        methods=_replacing({Server.waits_for_disk: _never}),
+    ),
+    # Optional rules
+    Rule(
+        name="pre-vote",
+        section="dissertation 9.6",
+        protects="",
+        statement=(
+            "Before a server starts an election, it asks the others whether they would vote for it. With leader "
+            "stickiness, servers that have a leader say no."
+        ),
+        methods=_replacing({Server.asks_before_campaigning: _always}),
+        optional=True,
+    ),
+    Rule(
+        name="leader stickiness",
+        section="§6, dissertation 4.2.3",
+        protects="",
+        statement="A server that has heard from a leader within the minimum election timeout ignores vote requests.",
+        methods=_replacing({Server.is_sticky: _always}),
+        optional=True,
+    ),
+    Rule(
+        name="check-quorum",
+        section="dissertation 6.2",
+        protects="",
+        statement="A leader steps down if it has not heard from a majority for an election timeout.",
+        methods=_replacing({Server.checks_quorum: _always}),
+        optional=True,
+    ),
+    Rule(
+        name="one entry a message",
+        section="Figure 2",
+        protects="",
+        statement="Each AppendEntries message carries at most one entry, so that logs grow in small steps.",
+        methods=_replacing({Server._entries_to_send: _next_entry_only}),
+        optional=True,
+    ),
+    Rule(
+        name="slow disk",
+        section="Figure 2",
+        protects="",
+        statement="Writing to disk takes time. A crash loses everything that the disk has not finished writing.",
+        methods=_replacing({Server.writes_at_once: _never}),
+        optional=True,
+    ),
+    Rule(
+        name="batching",
+        section="dissertation 10.2.2",
+        protects="",
+        statement=(
+            "A leader sends a new command to a follower only after the follower has confirmed the previous entries. "
+            "Commands that arrive in the meantime are sent together."
+        ),
+        methods=_replacing({Server.sends_at_once: _has_confirmed_earlier_entries}),
+        optional=True,
+    ),
+    Rule(
+        name="commit notice",
+        section="§5.3",
+        protects="",
+        statement=(
+            "A leader tells its followers at once which entries are committed, instead of waiting for its next "
+            "regular message."
+        ),
+        methods=_replacing({Server.announces_commits: _always}),
+        optional=True,
+    ),
+    Rule(
+        name="follower reads",
+        section="dissertation 6.4",
+        protects="",
+        statement=(
+            "Followers answer reads, too. First, the leader confirms that it still leads, and that the follower has "
+            "every committed entry."
+        ),
+        methods=_replacing({Server.passes_reads_on: _always}),
+        optional=True,
+    ),
+)
+"""All rules that can be switched: first those that Raft needs, then the optional ones."""
+
 _BY_NAME = {rule.name: rule for rule in RULES}
 
 
 def rule(name: str) -> Rule:
-    """Return the rule with this name. If there is none, raise a `RaftLabError`."""
+    """Return the rule with this name.
+
+    Args:
+        name: the name of one of `RULES`, such as "pre-vote".
+
+    Raises:
+        RaftLabError: there is no such rule.
+    """
     if not isinstance(name, str):
         raise RaftLabError(f"give each rule by its name, such as 'pre-vote', not as {name!r:.100}")
     if name not in _BY_NAME:
