@@ -1,12 +1,10 @@
-"""The words of the explanations: narrator.py finds the facts, and wording.toml says how to express each one.
-
-A step can involve several rules. The one that comes first in wording.toml is shown.
-"""
+"""Put facts into words. The folder `facts` finds them, and wording.toml has a text for each kind."""
 
 import re
 import tomllib
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field
+from enum import Enum
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -15,32 +13,107 @@ from raft_lab.base.words import names
 from raft_lab.raft import messages as rpc
 
 
+class Grammar(Enum):
+    """How a text fits into an explanation. The values are the names of tables in wording.toml."""
+
+    SENTENCE = "sentences"  # stands alone: "S1's election timer runs out."
+    PHRASE = "phrases"  # continues a sentence about a server: "votes for S2"
+    REASON = "reasons"  # continues the phrase before it: "because S1 is the leader"
+
+
+class Wording(NamedTuple):
+    """How one kind of fact is expressed.
+
+    Attributes:
+        template: its text, with gaps such as `{term}`.
+        grammar: how the text fits into an explanation.
+        rule: the rule of Raft behind the fact, or ''.
+        section: where that rule is stated, or ''.
+        rank: if a step involves several rules, the one with the lowest rank is shown.
+    """
+
+    template: str
+    grammar: Grammar
+    rule: str
+    section: str
+    rank: int
+
+
+def _wordings(rules: list[dict[str, Any]]) -> Iterator[tuple[str, Wording]]:
+    for rule in rules:
+        for grammar in Grammar:
+            for kind, template in rule.get(grammar.value, {}).items():
+                yield kind, Wording(template, grammar, rule["rule"], rule["place"], rule["rank"])
+
+
+_TEXTS = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
+WORDS: dict[str, Wording] = dict(_wordings(_TEXTS["rules"]))  # by the kind of fact
+OPENING: dict[str, str] = _TEXTS["opening"]
+_MESSAGE_NAMES: dict[str, str] = _TEXTS["names"]
+_MESSAGE_LINES: dict[str, str] = _TEXTS["lines"]
+
+
 class Entries(NamedTuple):
-    """A range of log entries, first and last included."""
+    """A range of log entries.
+
+    Attributes:
+        first: the index of the first entry.
+        last: the index of the last entry, which is included.
+    """
 
     first: int
     last: int
 
     def __str__(self) -> str:
-        between = "and" if self.last == self.first + 1 else "to"
-        return f"entry {self.first}" if self.first == self.last else f"entries {self.first} {between} {self.last}"
+        if self.last == self.first:
+            return f"entry {self.first}"
+        if self.last == self.first + 1:
+            return f"entries {self.first} and {self.last}"
+        return f"entries {self.first} to {self.last}"
 
 
 class Fact(Value):
-    """Something that is true of a step."""
+    """Something that is true of a step.
 
-    kind: str  # which row of `WORDS` expresses it
-    server: str = ""  # the server that it is about, or ''
-    data: Mapping[str, Any] = field(default_factory=dict)  # the values that the row's text mentions
+    Attributes:
+        kind: the key of its text in wording.toml.
+        server: the server that it is about, or ''.
+        data: the values that fill the gaps in the text.
+    """
+
+    kind: str
+    server: str = ""
+    data: Mapping[str, Any] = field(default_factory=dict)
 
     @property
     def text(self) -> str:
-        sets = {name: names(sorted(v)) or "none of them" for name, v in self.data.items() if isinstance(v, frozenset)}
-        return WORDS[self.kind][0].format(server=self.server, **{**self.data, **sets})
+        """The fact in words: a sentence, or a part of one."""
+        gaps = {name: _gap_text(value) for name, value in self.data.items()}
+        return WORDS[self.kind].template.format(server=self.server, **gaps)
+
+
+def _gap_text(value: object) -> object:
+    """Return a set of servers in words, and any other value as it is."""
+    if isinstance(value, frozenset):
+        return names(sorted(value)) or "none of them"
+    return value
 
 
 class Sentence(Value):
-    """An explanation: what happened, the rule behind it, where that is stated, and the facts in it."""
+    """The explanation of a step. It prints as its text.
+
+    Attributes:
+        text: what happened, in one or more sentences.
+        rule: the most important rule of Raft behind it, or ''.
+        section: where that rule is stated, such as "§5.2", or ''. In a run that was read from logs, the line's place.
+        facts: the facts that the text expresses.
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> sentence = Cluster(3).timeout("S1").sentence
+        >>> sentence.rule, sentence.section
+        ('A follower starts an election if its election timer runs out before it hears from a leader.', '§5.2')
+    """
 
     text: str
     rule: str = ""
@@ -52,34 +125,47 @@ class Sentence(Value):
 
 
 def tell(facts: Sequence[Fact]) -> Sentence:
-    """Put facts into words. Neighbors about the same server share a sentence."""
-    sentences: list[str] = []
-    subject, phrases = "", list[str]()
+    """Put facts into words, and choose the rule that explains them."""
+    text = " ".join(_sentence(group) for group in _group_by_sentence(facts))
+    with_rule = [WORDS[fact.kind] for fact in facts if WORDS[fact.kind].rule]
+    if not with_rule:
+        return Sentence(text, facts=tuple(facts))
+    shown = min(with_rule, key=lambda wording: wording.rank)
+    return Sentence(text, shown.rule, shown.section, tuple(facts))
 
-    def finish() -> None:
-        if phrases:
-            if len(phrases) > 1 and re.search(",| and | because ", phrases[-2]):
-                phrases[-2] += ","
-            sentences.append(f"{subject} {names(phrases)}.")
-            phrases.clear()
 
+def _is_sentence(fact: Fact) -> bool:
+    return WORDS[fact.kind].grammar is Grammar.SENTENCE
+
+
+def _group_by_sentence(facts: Sequence[Fact]) -> list[list[Fact]]:
+    """Group neighboring phrases and reasons about the same server, because they share a sentence."""
+    groups: list[list[Fact]] = []
     for fact in facts:
-        text = fact.text
-        if not WORDS[fact.kind][0][0].islower():
-            finish()
-            sentences.append(text if text[-1] in ".!?" else f"{text}.")
-        elif phrases and text.startswith(("because ", "although ", "so ")):
-            phrases[-1] += f"{'' if text.startswith('because') else ','} {text}"
+        if groups and _share_a_sentence(groups[-1][-1], fact):
+            groups[-1].append(fact)
         else:
-            if fact.server != subject:
-                finish()
-            subject = fact.server
-            phrases.append(text)
-    finish()
-    kinds = {fact.kind for fact in facts}
-    rules = ((rule, place) for kind, (_, rule, place) in WORDS.items() if rule and kind in kinds)
-    rule, section = next(rules, ("", ""))
-    return Sentence(" ".join(sentences), rule, section, tuple(facts))
+            groups.append([fact])
+    return groups
+
+
+def _share_a_sentence(previous: Fact, fact: Fact) -> bool:
+    return previous.server == fact.server and not _is_sentence(previous) and not _is_sentence(fact)
+
+
+def _sentence(facts: list[Fact]) -> str:
+    """Return one sentence for a group of facts, such as "S1 moves to term 2 and votes for S2."."""
+    if _is_sentence(facts[0]):
+        return facts[0].text
+    phrases: list[str] = []
+    for fact in facts:
+        if phrases and WORDS[fact.kind].grammar is Grammar.REASON:
+            phrases[-1] += f" {fact.text}"
+        else:
+            phrases.append(fact.text)
+    if len(phrases) > 1 and re.search(",| and | because ", phrases[-2]):
+        phrases[-2] += ","  # without a comma, the final "and" would seem to continue this phrase
+    return f"{facts[0].server} {names(phrases)}."
 
 
 def entries_text(count: int) -> str:
@@ -88,41 +174,34 @@ def entries_text(count: int) -> str:
 
 
 def shortened(text: str) -> str:
-    """Shorten long quoted values, so that readers can still see what the command is and where it goes."""
-    text = re.sub(r"(\S{24})\S{24,}", r"\1…", re.sub(r"'([^']{24})[^']{24,}'", r"'\1…'", text))
+    """Shorten long values in a command, so that readers can still see what the command is and where it goes."""
+    text = re.sub(r"'([^']{24})[^']{24,}'", r"'\1…'", text)  # quoted values
+    text = re.sub(r"(\S{24})\S{24,}", r"\1…", text)  # words
     return text if len(text) <= 200 else f"{text[:200]}…"
 
 
 def message_text(m: rpc.Message) -> str:
     """Describe a message in one line."""
     entries = entries_text(len(m.entries)) if isinstance(m, rpc.AppendEntries) else ""
-    return _LINES[_kind(m)].format(m=m, entries=entries)
+    return _MESSAGE_LINES[_message_key(m)].format(m=m, entries=entries)
 
 
 def message_name(m: rpc.Message) -> str:
     """Name a message in a few words, for the middle of a sentence."""
-    return _NAMES[_kind(m)].format(m=m)
+    return _MESSAGE_NAMES[_message_key(m)].format(m=m)
 
 
-def _kind(m: rpc.Message) -> str:
-    """Return the name of the texts for a message."""
+def _message_key(m: rpc.Message) -> str:
+    """Return the key of a message's texts: the name of its class, unless it is a special case."""
     match m:
         case rpc.RequestVote(last_log_index=0):
             return "RequestVoteOfEmptyLog"
         case rpc.AppendEntries(entries=()):
             return "Heartbeat"
-        case rpc.RequestVoteReply(vote_granted=False) | rpc.PreVoteReply(vote_granted=False):
-            return type(m).__name__.replace("Reply", "Refusal")
+        case rpc.RequestVoteReply(vote_granted=False):
+            return "RequestVoteRefusal"
+        case rpc.PreVoteReply(vote_granted=False):
+            return "PreVoteRefusal"
         case rpc.AppendEntriesReply(success=False):
             return "AppendEntriesRefusal"
     return type(m).__name__
-
-
-_TABLE = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
-OPENING: dict[str, str] = _TABLE["opening"]
-_NAMES: dict[str, str] = _TABLE["names"]
-_LINES: dict[str, str] = _TABLE["lines"]
-WORDS: dict[str, tuple[str, str, str]] = {
-    kind: (text, group["rule"], group["place"]) for group in _TABLE["rules"] for kind, text in group["facts"].items()
-}
-"""For each kind of fact: its text, the rule behind it, and where that is stated."""

@@ -402,10 +402,12 @@ CHECKS = {
     # Clients
     "appends_command": appends,
     "appends_for_later": lambda s, f: appends(s, f) and not s.done.sent,
-    "refuses_propose": lambda s, f: reason(s, f) and s.new.log == s.old.log,
+    "refuses_propose": lambda s, f: reason(s, f) and s.new.log == s.old.log and not s.old.is_leader,
+    "leader_refuses_command": lambda s, f: reason(s, f) and s.new.log == s.old.log and s.old.is_leader,
     "refuses_meanwhile": lambda s, f: reason(s, f) and s.new.log == s.old.log and s.old.role.transferee is not None,
     "names_leader": lambda s, f: s.rejected.leader_id == f["leader"],
-    "refuses_read": reason,
+    "refuses_read": lambda s, f: reason(s, f) and not s.old.is_leader,
+    "leader_refuses_read": lambda s, f: reason(s, f) and s.old.is_leader,
     "reads_locally": lambda s, f: s.action.how == "local" and any(isinstance(a, ReadDone) for a in s.done.answers),
     "reads_by_lease": lambda s, f: s.action.how == "lease" and any(isinstance(a, ReadDone) for a in s.done.answers),
     "lease_outlived": lambda s, f: (

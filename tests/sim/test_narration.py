@@ -14,7 +14,7 @@ from raft_lab.raft.rules import RULES
 from raft_lab.raft.state import Rejected
 from raft_lab.sim.actions import Hold, Pause, Release, Swap, Wake, Wipe, enabled
 from raft_lab.sim.narrator import narrate
-from raft_lab.sim.wording import WORDS, Entries, Fact, message_text
+from raft_lab.sim.wording import WORDS, Entries, Fact, Grammar, message_text
 from sim.explanation_facts import CHECKS, is_true, shown_rule, untold
 
 PLACE = r"(§[\d.]+|Figure \d+|dissertation [\d.]+)"
@@ -145,6 +145,21 @@ def test_a_false_statement_is_noticed():
 
 def test_every_kind_of_fact_can_be_checked():
     assert CHECKS.keys() == WORDS.keys()
+
+
+def test_no_two_rules_have_the_same_rank():
+    rules = {(wording.rank, wording.rule) for wording in WORDS.values()}
+    assert len(dict(rules)) == len(rules)
+
+
+def test_only_the_texts_that_stand_alone_end_with_a_period():
+    for kind, wording in WORDS.items():
+        assert wording.template.endswith(".") == (wording.grammar is Grammar.SENTENCE), kind
+
+
+def test_the_spelling_of_a_text_does_not_decide_its_grammar(monkeypatch):
+    monkeypatch.setitem(WORDS, "votes", WORDS["votes"]._replace(template="OKs {candidate}"))
+    assert tell(*STORIES["votes"]) == "S2 moves to term 1 and OKs S1."
 
 
 # --- Single steps --------------------------------------------------------------------------------------
@@ -280,6 +295,21 @@ def test_a_refusal_is_told_with_the_reason_that_the_server_gave():
             self.answer(Rejected(None, "busy"))
 
     assert "busy" in tell(elect, lambda c: c.propose("set x 1"), server=Busy)
+
+
+@pytest.mark.parametrize("ask", [lambda c, at: c.propose("set x 1", at), lambda c, at: c.read(at)])
+def test_a_refusal_by_the_leader_is_not_explained_as_if_the_client_had_asked_another_server(ask):
+    class Busy(Server):
+        def on_client_request(self, request):
+            self.answer(Rejected(self.leader_id, "busy"))
+
+        on_read_request = on_client_request
+
+    by_leader = explain(elect, lambda c: ask(c, "S1"), server=Busy)
+    by_follower = explain(elect, lambda c: ask(c, "S2"), server=Busy)
+    assert by_leader.text.endswith(": busy.")
+    assert by_leader.rule == ""
+    assert by_follower.rule.startswith("Clients talk to the leader")
 
 
 def test_the_rule_that_is_shown_holds_in_this_step():

@@ -1,0 +1,14 @@
+"""Find the facts that make up a step. `sim/wording.toml` has the words for each kind of fact.
+
+Facts come from the states before and after the step, not from what Raft would do. So they are also true for handlers
+that do something else, and they name every important change: term, role, log and commit index.
+
+    server_step.py     one server before and after a step; the other files look at this
+    state_changes.py   what changed in its term, role and log
+    commits.py         what it committed, and by which majority
+    messages.py        a request from another server arrives
+    replies.py         a reply from another server arrives
+    requests.py        a client or an administrator asks for something
+    local_events.py    timers, the disk, crashes and restarts
+    environment.py     steps that concern no server: the network, time and clients
+"""

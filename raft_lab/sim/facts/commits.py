@@ -1,0 +1,131 @@
+"""Facts about what a server commits in one step, and by which majority."""
+
+from collections.abc import Iterator
+from functools import partial
+from typing import NamedTuple
+
+from raft_lab.raft import Configuration, Leader, messages as rpc
+from raft_lab.sim.actions import Reconfigure
+from raft_lab.sim.facts.server_step import ServerStep
+from raft_lab.sim.wording import Entries, Fact
+
+
+class Commit(NamedTuple):
+    """A fact about a commit, and its place in the explanation.
+
+    Attributes:
+        fact: what was committed.
+        follows_append: whether the commit comes after the entries that the server appended in the same step.
+    """
+
+    fact: Fact
+    follows_append: bool
+
+
+def commits(step: ServerStep) -> list[Commit]:
+    """Return what the server commits. A leader can commit twice in one step, under two configurations."""
+    if step.new.commit_index <= step.old.commit_index:
+        return []
+    if isinstance(step.message, rpc.InstallSnapshot):
+        return []  # a snapshot contains only committed entries, so there is nothing to add
+    leads = step.new.is_leader or step.led_this_term_before()
+    if leads and not isinstance(step.message, rpc.AppendEntries):
+        return list(_commits_of_leader(step))
+    return [Commit(_commit_of_follower(step), follows_append=True)]
+
+
+def group_without_majority(configuration: Configuration, servers: frozenset[str]) -> frozenset[str]:
+    """Return the group of voters in which `servers` are no majority, or an empty set if there is none.
+
+    A joint configuration has two groups: the old voters and the new ones.
+    """
+    for group in (configuration.old, configuration.voters):
+        if group and 2 * len(servers & group) <= len(group):
+            return group
+    return frozenset()
+
+
+def _commit_of_follower(step: ServerStep) -> Fact:
+    entries = Entries(step.old.commit_index + 1, step.new.commit_index)
+    leader_said_so = isinstance(step.message, rpc.AppendEntries) and step.message.leader_commit >= entries.last
+    if not leader_said_so:
+        return step.fact("believes_commit", entries=entries)
+    if entries.first == entries.last:
+        return step.fact("learns_one_commit", entries=entries)
+    return step.fact("learns_commit", entries=entries)
+
+
+def _commits_of_leader(step: ServerStep) -> Iterator[Commit]:
+    """Divide the newly committed entries among the configurations that the leader used in this step."""
+    configurations = _configurations_used(step)
+    final_index = list(configurations)[-1]
+    first = step.old.commit_index + 1
+    for index, configuration in configurations.items():
+        last = step.new.commit_index
+        if index != final_index:
+            last = min(last, _last_committed_under(step, configuration, index))
+        if last >= first:
+            fact = _commit_by_majority(step, Entries(first, last), configuration)
+            yield Commit(fact, follows_append=max(index, last) > step.old.log.last_index)
+            first = last + 1
+
+
+def _configurations_used(step: ServerStep) -> dict[int, Configuration]:
+    """Return the configurations under which a leader commits in this step, by their indexes in the log.
+
+    A leader uses its latest one. Once it has committed C_old,new, it appends C_new, and may commit more with that.
+    """
+    old, new = step.old.log, step.new.log
+    by_index = {}
+    if not isinstance(step.action, Reconfigure):
+        by_index[old.configuration_index] = old.configuration
+    for index, entry in new:
+        if index > old.last_index and isinstance(entry.value, Configuration):
+            by_index[index] = entry.value
+    by_index[new.configuration_index] = new.configuration
+    return {
+        index: configuration
+        for index, configuration in by_index.items()
+        if configuration.is_joint or index == new.configuration_index
+    }
+
+
+def _last_committed_under(step: ServerStep, joint: Configuration, joint_index: int) -> int:
+    """Return how far the leader committed under a joint configuration, before it appended the next one."""
+    on_quorum = joint.quorum_min(partial(_known_match_index, step))
+    if on_quorum >= joint_index:
+        return on_quorum
+    return max(joint_index, step.old.log.last_index)  # wrong handlers left the configuration without its quorum
+
+
+def _commit_by_majority(step: ServerStep, entries: Entries, configuration: Configuration) -> Fact:
+    """Say by which majority a leader has committed `entries`, or which majority it lacked."""
+    index, old_log = entries.last, step.old.log
+    holders = _holders_to_name(step, index, configuration)
+    if voters := group_without_majority(configuration, holders):
+        kind = "commits_without_joint_majority" if configuration.is_joint else "commits_without_majority"
+        return step.fact(kind, entries=entries, holders=holders & voters, voters=voters)
+    if index <= old_log.last_index and old_log.term(index) < step.old.current_term:
+        return step.fact("commits_old_term", entries=entries, term=old_log.term(index))
+    counted = holders & configuration.voters
+    if configuration.is_joint:
+        return step.fact("commits_joint", entries=entries, holders=counted, old_holders=holders & configuration.old)
+    return step.fact("commits" if len(counted) > 1 else "commits_alone", entries=entries, holders=counted)
+
+
+def _holders_to_name(step: ServerStep, index: int, configuration: Configuration) -> frozenset[str]:
+    """Return the servers that store the entry. If the leader knows of a quorum of them, return only those."""
+    holders = step.holders(index)
+    known = frozenset(name for name in holders if _known_match_index(step, name) >= index)
+    return known if configuration.has_quorum(known) else holders
+
+
+def _known_match_index(step: ServerStep, server: str) -> int:
+    """Return how far `server` stores the leader's log, as far as the leader knows."""
+    if server == step.name:
+        return step.new.durable_index
+    leaders = [role for role in (step.old.role, step.new.role) if isinstance(role, Leader)]
+    indexes = [leader.progress[server].match_index for leader in leaders if server in leader.progress]
+    if step.message is not None and step.message.src == server:
+        indexes.append(getattr(step.message, "match_index", 0))
+    return max([0, *indexes])

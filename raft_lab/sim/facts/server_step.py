@@ -1,0 +1,71 @@
+"""One server before and after a step, and the questions that several kinds of facts ask about it."""
+
+from dataclasses import replace
+
+from raft_lab.raft.messages import Message
+from raft_lab.sim.actions import Action, Deliver
+from raft_lab.sim.external import is_program
+from raft_lab.sim.wording import Fact
+from raft_lab.sim.world import Transition, World
+
+
+class ServerStep:
+    """A step in which one server handles an event.
+
+    Attributes:
+        before: the world before the step.
+        action: what was done.
+        done: the effect of the action, with the world after it.
+        name: the name of the server.
+        old: its state before the step.
+        new: its state after the step.
+        message: the message that it receives, or None.
+        is_program: whether the server is a program. Then we know only what it reports about itself.
+    """
+
+    def __init__(self, before: World, action: Action, done: Transition) -> None:
+        self.before = before
+        self.action = action
+        self.done = done
+        self.name = action.actor
+        self.old = before.servers[self.name]
+        self.new = done.world.servers[self.name]
+        self.message = action.message if isinstance(action, Deliver) else None
+        self.is_program = is_program(before.behaviour)
+
+    def fact(self, kind: str, **data: object) -> Fact:
+        """Return a fact about this server. `kind` is a key in wording.toml, and `data` fills the gaps in its text."""
+        return Fact(kind, self.name, data)
+
+    def led_this_term_before(self) -> bool:
+        """Return whether the server was leader before the step, and its term has not changed."""
+        return self.old.is_leader and self.old.current_term == self.new.current_term
+
+    def state_is_unchanged(self) -> bool:
+        """Return whether nothing changed, except for what waits for the disk."""
+        new = replace(self.new, waiting=self.old.waiting, disk=self.old.disk)
+        if self.is_program:  # its extra state grows with every line that it reads
+            new = replace(new, extra=self.old.extra)
+        return new == self.old
+
+    def changes_data_without_log(self) -> bool:
+        """Return whether the server's data changed although it applied no log entry, as in simple copies."""
+        if self.new.last_applied != self.old.last_applied:
+            return False
+        old_data, new_data = self.old.machine.data, self.new.machine.data
+        return new_data is not old_data and not new_data == old_data  # noqa: SIM201  `!=` is wrong for maps of rpds
+
+    def outgoing(self) -> tuple[Message, ...]:
+        """Return the messages of this step, including those that still wait for the disk."""
+        newly_waiting = self.new.waiting[len(self.old.waiting) :]
+        return (*self.done.sent, *newly_waiting)
+
+    def holders(self, index: int) -> frozenset[str]:
+        """Return the servers that have this server's log up to `index` on their disks."""
+        log = self.new.log
+        if index > log.last_index:
+            return frozenset()
+        states = self.done.world.servers.values()
+        return frozenset(
+            state.id for state in states if state.durable_index >= index and state.log.same_prefix(log, index)
+        )
