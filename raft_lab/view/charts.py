@@ -1,12 +1,12 @@
 """Charts of a run, made with plotly."""
 
 import tomllib
-from itertools import groupby, pairwise
-from operator import itemgetter
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
-from raft_lab.sim import Cluster
+from raft_lab.sim import Cluster, Step
 from raft_lab.view.picture import term_colour
 from raft_lab.view.tables import commit_times
 
@@ -20,6 +20,9 @@ def on_any_page(figure: Any) -> "go.Figure":
     """Return the figure with a transparent background, and with a text for pages that cannot draw it.
 
     The background is transparent because plotly does not follow the notebook's theme.
+
+    Args:
+        figure: any plotly figure. Its layout is changed, too.
     """
     from raft_lab.view.figure import Figure
 
@@ -29,72 +32,149 @@ def on_any_page(figure: Any) -> "go.Figure":
     return Figure(figure)
 
 
+# --- Roles and terms ---
+class _Tenure(NamedTuple):
+    """A stretch of the axis during which a server keeps its role and its term."""
+
+    server: str
+    term: int
+    role: str
+    begin: float
+    end: float
+
+
 def timeline(cluster: Cluster) -> "go.Figure":
     """Draw the role and term of each server over time, from the first step to the current one.
 
-    The axis shows the cluster's clock in milliseconds, or the number of steps if the clock never moved.
+    The colour of a bar shows the term, and its pattern shows the role. The axis shows the cluster's clock in
+    milliseconds, or the number of steps if the clock never moved.
+
+    Args:
+        cluster: the cluster whose current branch to draw.
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> from raft_lab.view.charts import timeline
+        >>> cluster = Cluster(3)
+        >>> _ = cluster.run(500)
+        >>> figure = timeline(cluster)  # a notebook draws it at the end of a cell
+        >>> [bars.name for bars in figure.data]
+        ['term 0, follower', 'term 1, candidate', 'term 1, follower', 'term 1, leader']
     """
     import plotly.graph_objects as go
 
     history = cluster.history
-    timed = history[-1].schedule.now_us > 0
-    places = [step.schedule.now_us / 1000 if timed else float(n) for n, step in enumerate(history)]
-    end = max(places[-1], 1.0)
-    unit = "ms" if timed else "steps"
+    is_timed = history[-1].schedule.now_us > 0
+    if is_timed:
+        places = [step.schedule.now_us / 1000 for step in history]
+    else:
+        places = [float(number) for number in range(len(history))]
+    axis_end = max(places[-1], 1.0)
+
+    by_term_and_role = defaultdict(list)
+    for server in cluster.world.servers:
+        for tenure in _tenures(server, history, places, axis_end):
+            by_term_and_role[tenure.term, tenure.role].append(tenure)
+
     figure: Any = go.Figure()
-    spans: dict[tuple[str, int], list[tuple[str, float, float]]] = {}
-    for name in history[-1].world.servers:
-        known = [(place, step.world) for place, step in zip(places, history, strict=True) if name in step.world.servers]
-        looks = [(place, (world.role(name), world.servers[name].current_term)) for place, world in known]
-        changes = [next(same) for _, same in groupby(looks, key=itemgetter(1))]
-        for (begun, shown), (ended, _) in pairwise([*changes, (end, None)]):
-            if shown and ended > begun:
-                spans.setdefault(shown, []).append((name, begun, ended))
-    for (role, term), bars in sorted(spans.items(), key=lambda item: (item[0][1], item[0][0])):
-        figure.add_bar(
-            name=f"term {term}, {role}",
-            y=[name for name, *_ in bars],
-            base=[start for _, start, _ in bars],
-            x=[stop - start for _, start, stop in bars],
-            text=[str(term) if stop - start < end / 12 else f"{role}, term {term}" for _, start, stop in bars],
-            marker={
-                "color": "#d5d9dd" if role == "crashed" else term_colour(term),
-                "pattern": {"shape": _LOOK["patterns"][role], "fgcolor": "rgba(0,0,0,0.35)", "size": 6},
-                "line": {"color": "#1f2328", "width": 2.5 if role == "leader" else 0.5},
-            },
-            hovertemplate=f"%{{y}}: {role} in term {term}, from %{{base:.1f}} {unit}<extra></extra>",
-            **_LOOK["timeline"]["bars"],
-        )
+    for _, tenures in sorted(by_term_and_role.items()):
+        _add_tenures(figure, tenures, axis_end, unit="ms" if is_timed else "steps")
     figure.update_layout(
         _LOOK["timeline"]["layout"],
-        xaxis_title="milliseconds" if timed else "steps",
+        xaxis_title="milliseconds" if is_timed else "steps",
         yaxis={"categoryorder": "array", "categoryarray": list(reversed(cluster.servers))},
         height=120 + 44 * len(cluster.servers),
     )
     return on_any_page(figure)
 
 
+def _tenures(server: str, history: Sequence[Step], places: Sequence[float], axis_end: float) -> Iterator[_Tenure]:
+    """Yield a server's tenures, except those without a length. `places` has the place of each step on the axis."""
+    current = None
+    for place, step in zip(places, history, strict=True):
+        if server not in step.world.servers:
+            continue
+        term, role = step.world.servers[server].current_term, step.world.role(server)
+        if current is not None and (current.term, current.role) == (term, role):
+            continue
+        if current is not None and place > current.begin:
+            yield current._replace(end=place)
+        current = _Tenure(server, term, role, place, axis_end)
+    if current is not None and axis_end > current.begin:
+        yield current
+
+
+def _add_tenures(figure: Any, tenures: Sequence[_Tenure], axis_end: float, unit: str) -> None:
+    """Add the bars for tenures that all have the same term and role."""
+    term, role = tenures[0].term, tenures[0].role
+    lengths = [tenure.end - tenure.begin for tenure in tenures]
+    room_for_words = axis_end / 12
+    figure.add_bar(
+        name=f"term {term}, {role}",
+        y=[tenure.server for tenure in tenures],
+        base=[tenure.begin for tenure in tenures],
+        x=lengths,
+        text=[str(term) if length < room_for_words else f"{role}, term {term}" for length in lengths],
+        marker={
+            "color": "#d5d9dd" if role == "crashed" else term_colour(term),
+            "pattern": {"shape": _LOOK["patterns"][role], "fgcolor": "rgba(0,0,0,0.35)", "size": 6},
+            "line": {"color": "#1f2328", "width": 2.5 if role == "leader" else 0.5},
+        },
+        hovertemplate=f"%{{y}}: {role} in term {term}, from %{{base:.1f}} {unit}<extra></extra>",
+        **_LOOK["timeline"]["bars"],
+    )
+
+
+# --- From request to commit ---
+class _Wait(NamedTuple):
+    """How long a command waited to be committed, or has waited so far."""
+
+    log_index: int
+    command: str
+    requested_us: int
+    until_us: int
+
+
 def commit_latency(cluster: Cluster) -> "go.Figure":
-    """Draw how long each command of this branch took from request to commit, or how long it has been waiting."""
+    """Draw how long each command took from request to commit, or how long it has been waiting.
+
+    Args:
+        cluster: the cluster whose current branch to draw.
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> from raft_lab.view.charts import commit_latency
+        >>> cluster = Cluster(3)
+        >>> _ = cluster.run_until(leader=True)
+        >>> _ = cluster.propose("set x 1")
+        >>> figure = commit_latency(cluster)  # a notebook draws it at the end of a cell
+        >>> [(bars.name, len(bars.x)) for bars in figure.data]
+        [('committed', 0), ('not committed yet', 1)]
+    """
     import plotly.graph_objects as go
 
-    commands = commit_times(cluster)
-    end = cluster.schedule.now_us
+    now_us = cluster.schedule.now_us
+    committed, waiting = [], []
+    for index, _, command, requested_us, committed_us in commit_times(cluster):
+        if committed_us is None:
+            waiting.append(_Wait(index, str(command), requested_us, now_us))
+        else:
+            committed.append(_Wait(index, str(command), requested_us, committed_us))
+
     figure: Any = go.Figure()
-    for committed, name, pattern in ((True, "committed", ""), (False, "not committed yet", "/")):
-        mine = [(i, op, came, done) for i, _, op, came, done in commands if (done is not None) == committed]
-        figure.add_bar(
-            name=name,
-            x=[came / 1000 for _, _, came, _ in mine],
-            y=[((end if done is None else done) - came) / 1000 for *_, came, done in mine],
-            width=3,
-            marker={
-                "color": "#0072B2" if committed else "#D55E00",
-                "pattern": {"shape": pattern},
-                "line": {"color": "#1f2328", "width": 0.5},
-            },
-            customdata=[[index, op] for index, op, *_ in mine],
-            hovertemplate="%{customdata[1]}, entry %{customdata[0]}<br>%{y:.1f} ms after %{x:.1f} ms<extra></extra>",
-        )
-    figure.update_layout(_LOOK["commit latency"], xaxis_range=[-5, max(end / 1000, 50)])
+    _add_waits(figure, committed, name="committed", colour="#0072B2", pattern="")
+    _add_waits(figure, waiting, name="not committed yet", colour="#D55E00", pattern="/")
+    figure.update_layout(_LOOK["commit latency"], xaxis_range=[-5, max(now_us / 1000, 50)])
     return on_any_page(figure)
+
+
+def _add_waits(figure: Any, waits: Sequence[_Wait], *, name: str, colour: str, pattern: str) -> None:
+    figure.add_bar(
+        name=name,
+        x=[wait.requested_us / 1000 for wait in waits],
+        y=[(wait.until_us - wait.requested_us) / 1000 for wait in waits],
+        width=3,
+        marker={"color": colour, "pattern": {"shape": pattern}, "line": {"color": "#1f2328", "width": 0.5}},
+        customdata=[[wait.log_index, wait.command] for wait in waits],
+        hovertemplate="%{customdata[1]}, entry %{customdata[0]}<br>%{y:.1f} ms after %{x:.1f} ms<extra></extra>",
+    )

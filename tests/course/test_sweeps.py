@@ -8,6 +8,7 @@ import pytest
 
 from raft_lab import Cluster, UnknownName
 from raft_lab.course import elections_by_spread, reads_compared, sweep, until_committed, until_led_again
+from raft_lab.kv import KV, KVServer
 from raft_lab.sim import scenarios
 from raft_lab.sim.schedule import Timing
 from raft_lab.view.charts import commit_latency
@@ -111,3 +112,9 @@ def test_a_line_ends_below_100_percent_if_some_trials_never_finished() -> None:
     unfinished = replace(spreads, trials=(replace(spreads.trials[0], value=None), *spreads.trials[1:]))
 
     assert unfinished.figure.data[0].y[-1] == 75
+
+
+def test_the_chart_of_latencies_can_be_drawn_for_commands_that_are_not_text():
+    cluster = Cluster(3, server=KVServer)
+    KV(cluster).put("seat14", "Ben")
+    assert "seat14" in commit_latency(cluster).to_json()
