@@ -42,24 +42,32 @@ def bundle(entry: str) -> str:
 
     Each imported script becomes a function that returns its exports, so that it has its own scope, as in an ES module.
     """
-    scripts: dict[str, str] = {}
+    imported: dict[str, str] = {}
+    main_script = _link(entry, imported)
+    return "".join(["const scripts = {};\n", *imported.values(), main_script])
 
-    def linked(path: str) -> str:
-        """Return a script that takes its imports from `scripts`. Add those that are not there yet."""
 
-        def link(found: re.Match[str]) -> str:
-            names, needed = found.groups()
-            other = posixpath.normpath(posixpath.join(posixpath.dirname(path), needed))
-            if other not in scripts:
-                source = linked(other)
-                body = f"{_EXPORT.sub('', source)}return {{ {', '.join(_EXPORT.findall(source))} }};"
-                scripts[other] = f'scripts["{other}"] = (() => {{\n{body}\n}})();\n'
-            return f'const {names} = scripts["{other}"];'
+def _link(path: str, imported: dict[str, str]) -> str:
+    """Return a script in which each import is replaced by a look-up in the object `scripts`.
 
-        return _IMPORT.sub(link, (STATIC / path).read_text(encoding="utf-8"))
+    Add to `imported`, by path, the code that puts each needed script into that object, after those that it needs.
+    """
 
-    whole = linked(entry)
-    return "".join(["const scripts = {};\n", *scripts.values(), whole])
+    def replace_import(line: re.Match[str]) -> str:
+        names, relative_path = line.groups()
+        other = posixpath.normpath(posixpath.join(posixpath.dirname(path), relative_path))
+        if other not in imported:
+            imported[other] = _in_own_scope(other, _link(other, imported))
+        return f'const {names} = scripts["{other}"];'
+
+    return _IMPORT.sub(replace_import, (STATIC / path).read_text(encoding="utf-8"))
+
+
+def _in_own_scope(path: str, source: str) -> str:
+    """Return code that runs a script inside a function, and stores its exports in `scripts`."""
+    exports = ", ".join(_EXPORT.findall(source))
+    body = _EXPORT.sub("", source)
+    return f'scripts["{path}"] = (() => {{\n{body}return {{ {exports} }};\n}})();\n'
 
 
 def packed(entry: str, style: str = "") -> str:
@@ -77,5 +85,7 @@ def packed(entry: str, style: str = "") -> str:
 
 def styles() -> str:
     """Return all style sheets of the lab as one text."""
-    sheets = [sheet for folder in PARTS_OF_THE_LAB for sheet in sorted((STATIC / folder).glob("*.css"))]
+    sheets = []
+    for folder in PARTS_OF_THE_LAB:
+        sheets += sorted((STATIC / folder).glob("*.css"))
     return "\n".join(sheet.read_text(encoding="utf-8") for sheet in sheets)

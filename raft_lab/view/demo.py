@@ -1,11 +1,10 @@
-"""The demo application of the talk: three pods behind one address, and a page that says whether the leader answered.
+"""A demo application: three pods behind one address, and a page that says whether the leader answered.
 
 Each pod runs the application and a sidecar. The application asks its sidecar who the leader is, and compares the
 answer with its own name. An application needs no more than that to have a leader.
 """
 
 import json
-from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
@@ -14,21 +13,29 @@ from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.pod import RUNNING, Pod, PodView, view
 from raft_lab.kube.pods.timeline import PAUSED
 from raft_lab.view.assets import STATIC, packed
-from raft_lab.view.elections.frames import explained, stored_record
+from raft_lab.view.elections.record import explained_fields, stored_record
 from raft_lab.view.elections.requests import perform
 from raft_lab.view.loopback import PageWidget
+from raft_lab.view.payload import Json
 
 SHOWN = 24  # how many of the latest answers the page lists
 BETWEEN_S = 1.0  # how much of the cluster's time passes before the page is loaded again
 
 
-class Answer(Value):
-    """The result of loading the page once."""
+class PageLoad(Value):
+    """The result of loading the demo's page once.
 
-    pod: str  # the pod that was asked; "" if no pod was running
-    name: str | None  # the leader according to its sidecar; "" if it knows of none; None if the pod did not answer
-    us: int  # the time of the request, by the cluster's clock
-    step: int = 0  # the cluster's step at that time
+    Attributes:
+        pod: the pod that was asked; "" if no pod was running.
+        name: the leader according to that pod's sidecar; "" if it knows of none; None if the pod did not answer.
+        us: the time of the request in microseconds, by the cluster's clock.
+        step: the number of the cluster's step at that time.
+    """
+
+    pod: str
+    name: str | None
+    us: int
+    step: int = 0
 
     @property
     def is_leader(self) -> bool:
@@ -42,13 +49,37 @@ class Answer(Value):
             return f"{self.pod} does not answer"
         if self.is_leader:
             return f"{self.pod}, the leader"
-        return f"{self.pod}, not the leader ({f'that is {self.name}' if self.name else 'it knows no leader'})"
+        if not self.name:
+            return f"{self.pod}, not the leader (it knows no leader)"
+        return f"{self.pod}, not the leader (that is {self.name})"
+
+
+Answer = PageLoad  # its earlier name, which notebooks may use
 
 
 class Demo(PageWidget):
-    """The page for electors that report the leader, such as `demo_of_2019()`, with their pods and sidecars below it.
+    """A page that says whether the leader answered, with the pods and their sidecars below it.
 
-    After `serve()`, `<address>answer` loads the page as JSON, and `<address>pod-a` returns what the sidecar says.
+    After `serve()`, `<address>answer` loads the page as JSON, and `<address>pod-a` returns what that sidecar says.
+
+    Args:
+        electors: pods that report the leader, such as those of `demo_of_2019()`.
+
+    Attributes:
+        electors: the pods behind the page.
+        answers: the results of all page loads so far. The page lists those on the cluster's present branch.
+
+    Raises:
+        TypeError: if `electors` is not an `Electors`.
+
+    Example:
+        >>> from raft_lab.kube.scenarios import demo_of_2019
+        >>> from raft_lab.view.demo import Demo
+        >>> demo = Demo(demo_of_2019())
+        >>> print(demo.reload())
+        pod-a, the leader
+        >>> print(demo.reload())
+        pod-b, not the leader (that is pod-a)
     """
 
     page_title = "Who leads?"
@@ -60,88 +91,107 @@ class Demo(PageWidget):
         if not isinstance(electors, Electors):
             raise TypeError(f"the demo shows Electors, not {electors!r}"[:200])
         self.electors = electors
-        self.answers: list[Answer] = []  # all so far; the page shows those on the cluster's present branch
-        self._turn = 0
-        self._said = ""
-        super().__init__(seen=self._seen())
+        self.answers: list[PageLoad] = []
+        self._next_turn = 0  # the position of the pod that gets the next request
+        self._refusal = ""  # why the latest click failed
+        super().__init__(seen=self._content())
         self.on_msg(self._receive)
-        self._stop_listening = electors.on_change(self._look)
+        self._stop_listening = electors.on_change(self._refresh)
 
-    state = property(lambda self: dict(self.seen))  # what the page shows
+    @property
+    def state(self) -> Json:
+        """What the page shows, as JSON."""
+        return dict(self.seen)
 
-    def get(self, pod: str = "") -> Answer:
-        """Load the page now, from `pod` or the next running one."""
+    def get(self, pod: str = "") -> PageLoad:
+        """Load the page now, without letting time pass.
+
+        Args:
+            pod: the name of the pod to ask. By default, the pods take turns, as behind a load balancer.
+
+        Raises:
+            UnknownName: if there is no such pod.
+        """
         with self.electors.cluster.lock:
-            asked = self.electors[pod] if pod else self._next()
-            name = None if asked is None or asked.state == PAUSED or not asked.lives else asked.leader
-            answer = Answer(asked.name if asked else "", name, self.electors.now_us, self.electors.cluster.now.id)
-            self.answers.append(answer)
-            self._look()
-            return answer
+            load = self._load_from(self.electors[pod] if pod else self._take_turn())
+            self.answers.append(load)
+            self._refresh()
+            return load
 
-    def reload(self) -> Answer:
-        """Let a second of the cluster's time pass, then load the page."""
+    def reload(self) -> PageLoad:
+        """Let a second of the cluster's time pass, then load the page from the next pod."""
         with self.electors.cluster.lock:
             self.electors.run(BETWEEN_S)
             return self.get()
 
-    def _next(self) -> Pod | None:
+    def _load_from(self, pod: Pod | None) -> PageLoad:
+        now_us = self.electors.now_us
+        step = self.electors.cluster.now.id
+        if pod is None:
+            return PageLoad("", None, now_us, step)
+        can_answer = pod.lives and pod.state != PAUSED
+        return PageLoad(pod.name, pod.leader if can_answer else None, now_us, step)
+
+    def _take_turn(self) -> Pod | None:
         """Return the next pod in turn whose process exists."""
         pods = list(self.electors.pods.values())
-        for pod in pods[self._turn :] + pods[: self._turn]:
+        for pod in pods[self._next_turn :] + pods[: self._next_turn]:
             if pod.lives:
-                self._turn = pods.index(pod) + 1
+                self._next_turn = pods.index(pod) + 1
                 return pod
         return None
 
     def _over_http(self, path: str) -> str | None:
         name = path.removeprefix("/")
         if name == "answer":
-            return json.dumps(_told(self.get()))
+            return json.dumps(_encode_load(self.get()))
         with self.electors.cluster.lock:
             pod = self.electors.pods.get(name)
             return pod.answer if pod else None
 
-    def _seen(self) -> dict[str, Any]:
+    def _content(self) -> Json:
         """Return what the page shows at the cluster's current step, which may lie in the past."""
         electors = self.electors
-        world, steps = electors.cluster.world, {step.id for step in electors.cluster.history}
+        crashed = electors.cluster.world.crashed
+        on_this_branch = {step.id for step in electors.cluster.history}
+        loads = [load for load in self.answers if load.step in on_this_branch]
         return {
             "time_us": electors.now_us,
-            "pods": [_pod(view(pod)) for pod in electors.pods.values()],
-            "answers": [_told(answer) for answer in self.answers if answer.step in steps][-SHOWN:],
+            "pods": [_encode_pod(view(pod)) for pod in electors.pods.values()],
+            "answers": [_encode_load(load) for load in loads[-SHOWN:]],
             "kind": kind_of(electors.settings.resource).name,
             "name": f"{electors.namespace}/{electors.election}",
-            "record": [[name, value] for name, value, _ in explained(stored_record(electors))],
+            "record": [[name, value] for name, value, _ in explained_fields(stored_record(electors))],
             "servers": [
-                {"name": name, "leads": name == electors.cluster.leader, "down": name in world.crashed}
+                {"name": name, "leads": name == electors.cluster.leader, "down": name in crashed}
                 for name in electors.cluster.servers
             ],
-            "said": self._said,
+            "said": self._refusal,
         }
 
-    def _receive(self, _: Any, content: Any, __: Any) -> None:
+    def _receive(self, _widget: object, request: object, _buffers: object) -> None:
         with self.electors.cluster.lock:
-            self._said = ""
+            self._refusal = ""
             try:
-                if content == {"do": "reload"}:
+                if request == {"do": "reload"}:
                     self.reload()
                 else:
-                    perform(self.electors, content)
+                    perform(self.electors, request)
             except RaftLabError as error:
-                self._said = str(error)
-            self._look()
+                self._refusal = str(error)
+            self._refresh()
             self.send({"type": "done"})
 
     def _draw(self) -> dict[str, str]:
-        lines = [f"{pod.name}: {pod.answer or pod.state}" for pod in self.electors.pods.values()]
-        return {"text/plain": "\n".join([*map(str, self.answers[-1:]), *lines])}
+        lines = [str(self.answers[-1])] if self.answers else []
+        lines += [f"{pod.name}: {pod.answer or pod.state}" for pod in self.electors.pods.values()]
+        return {"text/plain": "\n".join(lines)}
 
 
-def _pod(pod: PodView) -> dict[str, Any]:
+def _encode_pod(pod: PodView) -> Json:
     leads = pod.state in (RUNNING, PAUSED) and pod.leader == pod.identity
     return {"name": pod.name, "state": pod.state, "answer": pod.answer or "", "leads": leads, "cut": pod.cut}
 
 
-def _told(answer: Answer) -> dict[str, Any]:
-    return {"pod": answer.pod, "name": answer.name, "leader": answer.is_leader, "us": answer.us, "text": str(answer)}
+def _encode_load(load: PageLoad) -> Json:
+    return {"pod": load.pod, "name": load.name, "leader": load.is_leader, "us": load.us, "text": str(load)}

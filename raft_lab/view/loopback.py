@@ -12,41 +12,66 @@ import traitlets
 
 from raft_lab.base.browser import refuse_in_browser
 from raft_lab.view.assets import STATIC, bundle
+from raft_lab.view.payload import Json
 from raft_lab.view.widget import Widget
 
-HERE = "127.0.0.1"
-LOOKS_EVERY_S = 0.1  # how often the server sends the state, or a sign of life, which fails once the page is closed
+LOOPBACK = "127.0.0.1"
+SEND_EVERY_S = 0.1  # how often the server sends the state, or else a sign of life
+_SIGN_OF_LIFE = b":\n\n"  # a comment, which browsers ignore. Sending it fails once the page is closed
 
 
 class PageWidget(Widget):
-    """A widget whose page can also be opened in a browser of its own."""
+    """A widget whose page can also be opened in a browser tab of its own.
+
+    Attributes:
+        page_title: the title of that tab.
+        script: the path of the widget's script and its style sheet in `static/`, without an ending.
+        seen: what the page shows, as JSON.
+    """
 
     page_title = ""
-    script = ""  # the path of its script and its style sheet in `static/`, without an ending
-    seen: Any = traitlets.Dict().tag(sync=True)  # what the page shows
+    script = ""
+    seen: Any = traitlets.Dict().tag(sync=True)
     _server: ThreadingHTTPServer | None = None
 
     def serve(self, port: int = 0) -> str:
-        """Also serve the page to browsers on this machine, and return its address. Port 0 picks a free one."""
+        """Also serve the page to browsers on this machine, until `close()` is called.
+
+        Args:
+            port: the port to listen on; 0 picks a free one. It is ignored if the page is already being served.
+
+        Returns:
+            The address of the page, such as "http://127.0.0.1:8000/".
+
+        Raises:
+            RaftLabError: if Python itself runs in a browser tab, which cannot open ports.
+            OSError: if the port cannot be opened.
+        """
         refuse_in_browser("open a port", "The page is also in the notebook. To open a port, install raft_lab.")
         if self._server is None:
-            self._server = ThreadingHTTPServer((HERE, port), type("Handler", (_Handler,), {"widget": self}))
+
+            class Handler(_Handler):
+                widget = self
+
+            self._server = ThreadingHTTPServer((LOOPBACK, port), Handler)
             threading.Thread(target=self._server.serve_forever, daemon=True).start()
-        return f"http://{HERE}:{self._server.server_port}/"
+        return f"http://{LOOPBACK}:{self._server.server_port}/"
 
     def close(self) -> None:
         """Remove the widget from the notebook, and stop serving the page."""
         if self._server is not None:
-            server, self._server = self._server, None
+            server = self._server
+            self._server = None  # this ends the streams of events
             server.shutdown()
             server.server_close()
         super().close()
 
-    def _look(self) -> None:
+    def _refresh(self) -> None:
         """Show the current state in the notebook and on every open page."""
-        self.seen = self._seen()
+        self.seen = self._content()
 
-    def _seen(self) -> dict[str, Any]:
+    def _content(self) -> Json:
+        """Return what the page must show now."""
         raise NotImplementedError
 
     def _over_http(self, path: str) -> str | None:
@@ -59,15 +84,16 @@ class _Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         """Send the page or its changes. Refuse other host names, which a foreign website can make a browser send."""
-        if self.headers.get("Host", "").rpartition(":")[0] not in (HERE, "localhost"):
+        host_name, _, _ = self.headers.get("Host", "").rpartition(":")
+        if host_name not in (LOOPBACK, "localhost"):
             self.send_error(403, "This page is available only on the machine that serves it")
         elif self.path == "/":
-            self._begin("text/html; charset=utf-8", self._page())
+            self._respond("text/html; charset=utf-8", self._page())
         elif self.path == "/events":
             with contextlib.suppress(ConnectionError):
                 self._stream()
         elif (answer := self.widget._over_http(self.path)) is not None:
-            self._begin("application/json", answer)
+            self._respond("application/json", answer)
         else:
             self.send_error(404, "This page does not exist; start at /")
 
@@ -83,22 +109,25 @@ class _Handler(BaseHTTPRequestHandler):
             "</html>"
         )
 
-    def _begin(self, kind: str, body: str = "") -> None:
+    def _respond(self, content_type: str, body: str = "") -> None:
         """Send the headers of an answer, and its beginning. It ends when the connection is closed."""
         self.send_response(200)
-        self.send_header("Content-Type", kind)
+        self.send_header("Content-Type", content_type)
         self.send_header("Cache-Control", "no-store")
         self.end_headers()
         self.wfile.write(body.encode())
 
     def _stream(self) -> None:
-        self._begin("text/event-stream")
-        seen = None
+        self._respond("text/event-stream")
+        last_sent = None
         while self.widget._server is not None:
             state = self.widget.seen
-            self.wfile.write(b":\n\n" if state is seen else f"data: {json.dumps(state)}\n\n".encode())
-            seen = state
-            time.sleep(LOOKS_EVERY_S)
+            if state is last_sent:
+                self.wfile.write(_SIGN_OF_LIFE)
+            else:
+                self.wfile.write(f"data: {json.dumps(state)}\n\n".encode())
+                last_sent = state
+            time.sleep(SEND_EVERY_S)
 
     def log_message(self, format: str, *args: Any) -> None:
         """Log nothing, because it would appear in the notebook."""

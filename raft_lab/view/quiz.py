@@ -12,9 +12,17 @@ from raft_lab.view.widget import Widget
 
 
 class Quiz(Widget):
-    """A question on screen. `chosen` is the number of the latest answer, counted from 0, or -1 if there is none.
+    """A question on screen, with its possible answers. `raft_lab.course.ask` makes one for a lesson's question.
 
-    "See it happen" shows an answer on `cluster`, and so in all of its labs.
+    Args:
+        question: the question to ask.
+        cluster: the cluster on which "See it happen" shows an answer, and so in all of its labs. Without a cluster,
+            there is no such button.
+
+    Attributes:
+        question: the text of the question.
+        answers: the possible answers, as JSON for the browser.
+        chosen: the number of the latest answer, counted from 0, or -1 if there is none yet.
     """
 
     _esm = packed("quiz/quiz.js")
@@ -25,24 +33,28 @@ class Quiz(Widget):
     chosen = traitlets.Int(-1).tag(sync=True)
 
     def __init__(self, question: Question, cluster: Cluster | None = None) -> None:
-        super().__init__(question=question.text, answers=question.told(can_run=cluster is not None))
-        self._cluster, self._options = cluster, question.options
+        super().__init__(question=question.text, answers=question.encode_options(can_run=cluster is not None))
+        self._question = question
+        self._cluster = cluster
         self.on_msg(self._receive)
 
-    def _receive(self, _: Any, content: Any, __: Any) -> None:
+    def _receive(self, _widget: object, request: object, _buffers: object) -> None:
+        match request:
+            case {"do": "run", "answer": int(number)}:
+                self._show_answer(number)
+
+    def _show_answer(self, number: int) -> None:
         """Show on the cluster what an answer leads to."""
-        match content:
-            case {"do": "run", "answer": int(number)} if 0 <= number < len(self._options):
-                run = self._options[number].run
-                if self._cluster is None or run is None:
-                    return
-                text = "Look at the lab above. Back and Forward walk through the run."
-                try:
-                    with self._cluster.lock:
-                        run(self._cluster)
-                except RaftLabError as error:
-                    text = str(error)
-                self.send({"type": "said", "text": text})
+        run = self._question.run_of(number)
+        if self._cluster is None or run is None:
+            return
+        text = "Look at the lab above. Back and Forward walk through the run."
+        try:
+            with self._cluster.lock:
+                run(self._cluster)
+        except RaftLabError as error:
+            text = str(error)
+        self.send({"type": "said", "text": text})
 
     def _draw(self) -> dict[str, str]:
         return {"text/plain": "\n".join([self.question, *(f"  ( ) {answer['text']}" for answer in self.answers)])}

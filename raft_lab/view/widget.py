@@ -19,9 +19,13 @@ class Widget(anywidget.AnyWidget):
     """An anywidget that stays in the saved notebook, with text and a picture for places that cannot show widgets.
 
     The browser asks for a new picture when something has changed, and saves it with the widget (`saved_widget.js`).
+
+    Attributes:
+        own_id: the id of the widget's model, for its script.
+        still: the latest text and picture, by media type.
     """
 
-    _stop_listening: Callable[[], Any] = staticmethod(lambda: None)  # replaced at the end of the constructor
+    _stop_listening: Callable[[], object] = staticmethod(lambda: None)  # replaced at the end of the constructor
 
     # The JupyterLab that opens the notebook may have another version of anywidget than this kernel.
     _model_module_version = _view_module_version = traitlets.Unicode(anywidget.__version__.split(".")[0]).tag(sync=True)
@@ -58,5 +62,8 @@ class Widget(anywidget.AnyWidget):
 
     def _repr_mimebundle_(self, **kwargs: Any) -> Any:
         self._redraw()
-        shown = super()._repr_mimebundle_(**kwargs)
-        return shown and ({**shown[0], **self.still}, shown[1])
+        bundle = super()._repr_mimebundle_(**kwargs)
+        if not bundle:
+            return bundle
+        data, metadata = bundle
+        return {**data, **self.still}, metadata

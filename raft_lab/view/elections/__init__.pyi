@@ -1,1 +1,2 @@
+from .session import ElectionSession as ElectionSession
 from .widget import ElectorsLab as ElectorsLab

@@ -8,192 +8,183 @@ from bisect import bisect_left
 from collections.abc import Iterator
 from itertools import islice
 
-from raft_lab.kube import ApiError, explain
-from raft_lab.kube.api.objects import from_store, kind_of
+from raft_lab.kube.api.objects import kind_of
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.electors import Electors, Lease
 from raft_lab.kube.pods.guarded import NONE
-from raft_lab.kube.pods.history import is_chosen
 from raft_lab.kube.pods.timeline import CUT, DOWN, PAUSED, WORKS, Interval
-from raft_lab.kube.records import BadRecord, LeaderElectionRecord
-from raft_lab.kv import EtcdError, KeyValue
-from raft_lab.kv.store.store import Store
-from raft_lab.sim import Step
+from raft_lab.kube.records import LeaderElectionRecord
 from raft_lab.sim.actions import Instruct
-from raft_lab.view.elections.marks import Marks, mark, writer_of
+from raft_lab.view.elections.marks import STORE, Marks, mark, writer_of
+from raft_lab.view.elections.record import explained_fields, record_key, stored_record
+from raft_lab.view.elections.runs import encode_runs, ends_of_runs, user_actions
 from raft_lab.view.elections.servers import CRASHED, LEADS, ServerHistory, steps_since
-from raft_lab.view.lab.answers import Json
+from raft_lab.view.payload import Json
 
-STATES = {PAUSED: "paused", DOWN: "down", CUT: "cut off"}
-Deed = tuple[int, str]  # when a user did something, and what
 MOST_STORED = 1500  # the number of characters to show of a stored value
+_FAULT_LABELS = {PAUSED: "paused", DOWN: "down", CUT: "cut off"}
 
 
 class ElectionRecording:
     """Everything that the browser needs to know about an election.
 
-    `code` contains the lines of Python that are not on the cluster's tape: those that create these electors, and the
-    clicks on a live cluster, which deletes old steps.
+    Attributes:
+        electors: the pods of the election.
+        title: a line above the picture.
+        code: the lines of Python that are not on the cluster's tape: those that create these electors, and the clicks
+            on a live cluster, which deletes old steps.
     """
 
     def __init__(self, electors: Electors, title: str = "", code: str = "") -> None:
         self.electors = electors
         self.title = title
-        self.kind = kind_of(electors.settings.resource)
         self.code = code
-        self._opened = electors.cluster.now
-        self._ends = electors.cluster.branches  # the ends of the runs that users have seen
+        self._opened_at = electors.cluster.now
+        self._ends_of_runs = electors.cluster.branches  # of the runs that users have seen
         self.begin()
 
     def begin(self) -> None:
-        """Let the next news contain everything."""
-        electors = self.electors
-        self._timeline = electors.timeline  # the electors have another one after the cluster has gone elsewhere
-        self._replaces = True
-        self._lists: dict[str, list[Json]] = {"spans": [], "marks": [], "versions": []}
-        self._servers = ServerHistory(electors.cluster.tape.start)
-        self._news = Marks(electors, self._pod_of, self._servers.stored)
-        self._sent_spans: set[tuple[str, str, int]] = set()
+        """Forget what was sent, so that the next news contains everything."""
+        self._timeline = self.electors.timeline  # the electors get a new one when the cluster goes elsewhere
+        self._replaces_all = True
+        self._sent: dict[str, list[Json]] = {"spans": [], "marks": [], "versions": []}
+        self._sent_intervals: set[tuple[str, str, int]] = set()
+        self._servers = ServerHistory(self.electors.cluster.tape.start)
+        self._marks = Marks(self.electors, self._pod_of, self._servers)
 
     def whole(self) -> Json:
         """Return everything up to now."""
-        return {**self.news(), **self._lists}
+        return {**self.news(), **self._sent}
 
     def news(self) -> Json:
-        """Return what has happened since the last call. If it `replaces` everything, the cluster has gone elsewhere."""
+        """Return what has happened since the last call. If it "replaces" everything, the cluster has gone elsewhere."""
         if self.electors.timeline is not self._timeline:
             self.begin()
-        replaces, self._replaces = self._replaces, False
-        known = {name: len(items) for name, items in self._lists.items()}
-        self._lists["marks"] += sorted([*self._step_marks(), *self._news.news()], key=lambda mark: int(mark["at"]))
-        self._lists["spans"] += self._closed_spans()
-        self._lists["versions"] += map(self._version, self.electors.leases[known["versions"] :])
-        added = {name: items[known[name] :] for name, items in self._lists.items()}
-        return {**self._current(), "replaces": replaces, **added}
+        # The order matters: `_server_marks` moves the servers' history on, and the later calls read it.
+        marks = [*self._clock_marks(), *self._server_marks(), *self._marks.news()]
+        new_versions = self.electors.leases[len(self._sent["versions"]) :]
+        added = {
+            "spans": [*self._ended_pod_spans(), *self._servers.take_ended_spans()],
+            "marks": sorted(marks, key=lambda mark: mark["at"]),
+            "versions": [self._encode_version(version) for version in new_versions],
+        }
+        for name, items in added.items():
+            self._sent[name] += items
+        news = {**self._present(), **self._script_and_runs(), "replaces": self._replaces_all, **added}
+        self._replaces_all = False
+        return news
 
-    def _current(self) -> Json:
-        electors, driver = self.electors, self.electors.cluster.driver
+    def _present(self) -> Json:
+        electors = self.electors
+        driver = electors.cluster.driver
         open_intervals = (interval for interval in electors.timeline.intervals() if interval.end_us is None)
         return {
             "now_us": electors.now_us,
-            "live": {"paused": driver.paused} if driver is not None else None,
+            "live": None if driver is None else {"paused": driver.paused},
             "title": self.title,
-            "object": f"{self.kind.name} {electors.namespace}/{electors.election}",
-            "key": self.kind.key(electors.namespace, electors.election).decode(),
+            "object": f"{kind_of(electors.settings.resource).name} {electors.namespace}/{electors.election}",
+            "key": record_key(electors).decode(),
             "pods": list(electors.pods),
             "servers": list(electors.cluster.servers),
             "clocks": {name: f"{pod.clock.speed:g}" for name, pod in electors.pods.items()},
-            "open": [*map(self._span, open_intervals), *self._servers.open.values()],
-            **self._runs(),
+            "open": [*map(self._encode_span, open_intervals), *self._servers.open_spans.values()],
         }
-
-    def _runs(self) -> Json:
-        """Return the lines of Python that do the same as users did since the picture was opened, and their runs."""
-        cluster, shared = self.electors.cluster, self._opened
-        if cluster.driver is not None:
-            self._ends = []  # a live cluster deletes old steps
-            return {"script": self.code, "step": cluster.now.id, "run": cluster.now.id, "runs": []}
-        steps = set(cluster.history)
-        while shared not in steps and shared.parent is not None:  # users have changed what happened before
-            shared = shared.parent
-        went_back = f"electors.goto({shared.schedule.now_us / SECOND:.12g})" if shared is not self._opened else ""
-        ends: dict[tuple[Deed, ...], Step] = {}  # if users did the same at the same times, it is the same run
-        for end in (*self._ends, cluster.now):
-            deeds = _deeds(end)
-            ends[deeds] = max(ends.get(deeds, end), end, key=lambda step: step.schedule.now_us)
-        self._ends = list(ends.values())
-        begun = {step.id for end in self._ends for step in end.path()[:-1]}  # runs that go on do not end here
-        runs, known = list[Json](), set[Deed]()
-        for deeds, end in ends.items():
-            if end.id not in begun:
-                us, action = next((deed for deed in deeds if deed not in known), (0, "no later actions"))
-                title = f"began at {us / SECOND:.1f} s: {action}" if runs else "the first run"
-                runs.append({"tip": end.id, "title": title})
-                known.update(deeds)
-        return {
-            "script": "\n".join(filter(None, (self.code, went_back, self.electors.code(since=shared)))),
-            "step": cluster.now.id,
-            "run": ends[_deeds(cluster.now)].id,
-            "runs": runs,
-        }
-
-    # Spans
-
-    def _closed_spans(self) -> Iterator[Json]:
-        for interval in self.electors.timeline.intervals():
-            key = (interval.who, interval.what, interval.begin_us)
-            if interval.end_us is not None and key not in self._sent_spans:
-                self._sent_spans.add(key)
-                yield self._span(interval)
-        ended, self._servers.spans = self._servers.spans, []
-        yield from ended
-
-    def _span(self, interval: Interval) -> Json:
-        who, text = self._pod_of(interval.who), STATES.get(interval.what, "")
-        if interval.what == WORKS and self.electors.guarded.fencing != NONE:
-            calls = self.electors.network.calls
-            later = islice(calls, bisect_left(calls, interval.begin_us, key=lambda call: call.sent_us), None)
-            write = next((call for call in later if (call.pod, call.to) == (interval.who, "store")), None)
-            text = f"token {self.electors.guarded.token_of(write.request)}" if write else ""
-        times = {"from": interval.begin_us, "to": interval.end_us}
-        return {"lane": who, "what": interval.what, **times, "text": text, "term": 0}
 
     def _pod_of(self, identity: str) -> str:
-        """Return the pod with this identity, which may be that of an earlier process."""
+        """Return the name of the pod with this identity, or the identity itself if no pod has it."""
         pods = self.electors.pods
-        if identity in pods:  # another pod may use the same identity
+        if identity in pods:  # the name decides, because another pod may use the same identity
             return identity
         by_identity = {pod.identity: name for name, pod in pods.items()}
-        stem = identity.rpartition("_")[0]
-        return by_identity.get(identity) or (stem if stem in pods else identity)
+        if identity in by_identity:
+            return by_identity[identity]
+        name, _, _ = identity.rpartition("_")  # an earlier process of a pod had its name with another suffix
+        return name if name in pods else identity
 
-    def _step_marks(self) -> Iterator[Json]:
-        """Yield marks for new speeds of clocks, for Raft leaders after term 1, and for crashed servers."""
-        for step in steps_since(self.electors.cluster.now, self._servers.tip):
-            match step.action:
-                case Instruct(client=self.electors.name, how=how) if speed := how.by_name.get("speed"):
-                    pod = how.by_name.get("name", *how.by_place)
-                    yield mark("events", "clock", step.schedule.now_us, pod, "", f"{pod}'s clock runs at {speed:g}×")
-        for span in self._servers.look(self.electors.cluster.now):
-            server, at = span["lane"], span["from"]
-            if span["what"] == CRASHED:
-                yield mark("raft", "crash", at, "", "", f"{server} crashes")
-            if span["what"] == LEADS and span["term"] > 1:
-                yield mark("raft", "elected", at, "", "", f"{server} becomes the Raft leader in term {span['term']}")
+    # --- Runs ---
+    def _script_and_runs(self) -> Json:
+        now = self.electors.cluster.now
+        if self.electors.cluster.driver is not None:
+            self._ends_of_runs = []  # a live cluster deletes old steps
+            return {"script": self.code, "step": now.id, "run": now.id, "runs": []}
+        ends = ends_of_runs([*self._ends_of_runs, now])
+        self._ends_of_runs = list(ends.values())
+        return {"script": self._script(), "step": now.id, "run": ends[user_actions(now)].id, "runs": encode_runs(ends)}
 
-    # The record
+    def _script(self) -> str:
+        """Return the lines of Python that do the same as users did since the picture was opened."""
+        history = set(self.electors.cluster.history)
+        fork = self._opened_at
+        while fork not in history and fork.parent is not None:
+            fork = fork.parent
+        lines = [self.code]
+        if fork is not self._opened_at:  # users went back to a time before the picture was opened
+            lines.append(f"electors.goto({fork.schedule.now_us / SECOND:.12g})")
+        lines.append(self.electors.code(since=fork))
+        return "\n".join(line for line in lines if line)
 
-    def _version(self, lease: Lease) -> Json:
-        found = stored_record(self.electors, lease.revision)
-        record = lease.record or LeaderElectionRecord()
+    # --- Spans ---
+    def _ended_pod_spans(self) -> Iterator[Json]:
+        for interval in self.electors.timeline.intervals():
+            key = (interval.who, interval.what, interval.begin_us)
+            if interval.end_us is not None and key not in self._sent_intervals:
+                self._sent_intervals.add(key)
+                yield self._encode_span(interval)
+
+    def _encode_span(self, interval: Interval) -> Json:
+        text = self._token_label(interval) if interval.what == WORKS else _FAULT_LABELS.get(interval.what, "")
         return {
-            "at": lease.us,
-            "by": writer_of(lease),
-            "revision": lease.revision,
-            "holder": self._pod_of(record.holder_identity),
-            "until": lease.us + record.lease_duration_seconds * 1_000_000,
-            "stored": found.value.decode(errors="backslashreplace")[:MOST_STORED] if found else "",
-            "fields": [list(row) for row in explained(found) if row[0] != "resourceVersion"],
+            "lane": self._pod_of(interval.who),
+            "what": interval.what,
+            "from": interval.begin_us,
+            "to": interval.end_us,
+            "text": text,
+            "term": 0,
         }
 
+    def _token_label(self, work: Interval) -> str:
+        """Name the fencing token of the first write that a pod sent after it began to work, if there is one."""
+        guarded = self.electors.guarded
+        if guarded.fencing == NONE:
+            return ""
+        calls = self.electors.network.calls
+        first = bisect_left(calls, work.begin_us, key=lambda call: call.sent_us)
+        for call in islice(calls, first, None):
+            if call.pod == work.who and call.to == STORE:
+                return f"token {guarded.token_of(call.request)}"
+        return ""
 
-def stored_record(electors: Electors, revision: int = 0) -> KeyValue | None:
-    """Return the record in etcd at a revision or now, from the member that has applied the most entries."""
-    states = electors.cluster.world.servers.values()
-    store: Store = max((state.machine.data for state in states), key=lambda store: int(store.revision))
-    try:
-        return store.at(revision).get(kind_of(electors.settings.resource).key(electors.namespace, electors.election))
-    except EtcdError:  # compacted
-        return None
+    # --- Marks that come from the cluster's steps ---
+    def _clock_marks(self) -> Iterator[Json]:
+        """Yield a mark for each new call of `electors.set_clock` that changed a speed."""
+        for step in steps_since(self.electors.cluster.now, self._servers.tip):
+            action = step.action
+            if not isinstance(action, Instruct) or action.client != self.electors.name:
+                continue
+            if speed := action.how.by_name.get("speed"):
+                pod = action.how.by_name.get("name", *action.how.by_place)  # given by keyword or by position
+                yield mark("events", "clock", step.schedule.now_us, f"{pod}'s clock runs at {speed:g}×", pod=pod)
 
+    def _server_marks(self) -> Iterator[Json]:
+        """Yield marks for crashed servers, and for Raft leaders after term 1."""
+        for span in self._servers.advance_to(self.electors.cluster.now):
+            server, term = span["lane"], span["term"]
+            if span["what"] == CRASHED:
+                yield mark("raft", "crash", span["from"], f"{server} crashes")
+            elif span["what"] == LEADS and term > 1:
+                yield mark("raft", "elected", span["from"], f"{server} becomes the Raft leader in term {term}")
 
-def _deeds(end: Step) -> tuple[Deed, ...]:
-    return tuple((step.schedule.now_us, str(step.action)) for step in end.path() if is_chosen(step))
-
-
-def explained(found: KeyValue | None) -> list[tuple[str, str, str]]:
-    """Return the name, value and meaning of each field of a stored record, or nothing if it cannot be read."""
-    try:
-        return list(explain(from_store(found)).rows) if found else []
-    except (BadRecord, ApiError):
-        return []
+    # --- The record ---
+    def _encode_version(self, version: Lease) -> Json:
+        stored = stored_record(self.electors, version.revision)
+        record = version.record or LeaderElectionRecord()
+        fields = explained_fields(stored)
+        return {
+            "at": version.us,
+            "by": writer_of(version),
+            "revision": version.revision,
+            "holder": self._pod_of(record.holder_identity),
+            "until": version.us + record.lease_duration_seconds * SECOND,
+            "stored": stored.value.decode(errors="backslashreplace")[:MOST_STORED] if stored else "",
+            "fields": [[name, value, meaning] for name, value, meaning in fields if name != "resourceVersion"],
+        }

@@ -1,8 +1,4 @@
-"""The marks on the timeline of an election: single events, with their explanation.
-
-The mark of a write to the record, even of a failed one, has a `way`: the places that the request reached, in order:
-"api", the leader of etcd's servers, and the followers that stored it. `pod` is the sender, which may be another client.
-"""
+"""The marks on the timeline of an election: single events, with their explanation."""
 
 from collections.abc import Callable, Iterator, Sequence
 
@@ -12,145 +8,190 @@ from raft_lab.kube.pods.guarded import NONE
 from raft_lab.kube.pods.network import API_FAILED
 from raft_lab.kube.pods.pod import RUNNING, Call
 from raft_lab.kube.pods.timeline import PodEvent
-from raft_lab.view.lab.answers import Json
+from raft_lab.view.elections.servers import ServerHistory
+from raft_lab.view.payload import Json
 
-API = "api"
+API = "api"  # the API server, as the receiver of a call and as a lane
+STORE = "store"  # the receiver of a call that goes to etcd directly, to write the guarded key
 OTHER_CLIENT = "another client"  # the writer of the record if it is not a pod and has no name
 
-Stored = Callable[[int], Sequence[str]]  # for a time: the leader of etcd's servers, and the followers that had a write
+_ROUNDING_US = 1000  # converting a time from a pod's clock can change it by up to this much
+
+
+def mark(
+    lane: str, what: str, at_us: int, text: str, *, pod: str = "", short: str = "", way: Sequence[str] | None = None
+) -> Json:
+    """Return a mark as JSON.
+
+    Args:
+        lane: the row of the picture: a pod, "api", "raft" or "events".
+        what: the kind of mark, which decides its shape.
+        at_us: its time.
+        text: its explanation.
+        pod: the pod that it is about, or the sender of a request, which may be another client.
+        short: a label to draw beside it.
+        way: only for a write to the record, even a failed one: the places that the request reached, in order. They are
+            "api", the leader of etcd's servers, and the followers that stored it.
+    """
+    return {"lane": lane, "what": what, "at": at_us, "pod": pod, "short": short, "text": text, "way": way}
 
 
 class Marks:
-    """The marks of an election. `pod_of` returns the pod with an identity."""
+    """Turns what happens in an election into marks, each of them once.
 
-    def __init__(self, electors: Electors, pod_of: Callable[[str], str], stored: Stored) -> None:
-        self.electors = electors
+    Args:
+        electors: the pods of the election.
+        pod_of: returns the name of the pod with an identity.
+        servers: the history of etcd's servers.
+    """
+
+    def __init__(self, electors: Electors, pod_of: Callable[[str], str], servers: ServerHistory) -> None:
+        self._electors = electors
         self._pod_of = pod_of
-        self._stored = stored
-        self._pending: list[Call] = []
-        self._calls = self._events = self._leases = self._views = 0
-        self._last_seen_us: dict[str, int] = {}  # by pod
+        self._servers = servers
+        self._unanswered_calls: list[Call] = []
+        self._last_observed_us: dict[str, int] = {}  # by pod
+        # The electors' lists only grow. These numbers say how many items of each have been handled.
+        self._handled_calls = 0
+        self._handled_leases = 0
+        self._handled_events = 0
+        self._handled_views = 0
 
     def news(self) -> list[Json]:
         """Return the marks of everything that has happened since the last call."""
-        return [*self._call_marks(), *self._lease_marks(), *self._pod_marks()]
+        return [*self._call_marks(), *self._record_marks(), *self._event_marks(), *self._observation_marks()]
 
-    # Requests
-
+    # --- Requests ---
     def _call_marks(self) -> Iterator[Json]:
         """Yield marks for the writes to the guarded key, and for requests that did not change the record."""
-        calls = self.electors.network.calls
-        self._pending += calls[self._calls :]
-        self._calls = len(calls)
-        waiting = []
-        for call in self._pending:
+        all_calls = self._electors.network.calls
+        calls = [*self._unanswered_calls, *all_calls[self._handled_calls :]]
+        self._handled_calls = len(all_calls)
+        self._unanswered_calls = []
+        for call in calls:
             if call.answered_us is not None:
-                yield from self._answered(call, call.answered_us)
+                yield from self._answer_marks(call, call.answered_us)
             elif call.stuck_way == "there" and call.to == API:
-                text = f"{call.pod}'s {_verb(call)} does not get through"
-                yield mark(API, "lost", call.sent_us, call.pod, "", text, () if is_attempt(call) else None)
+                yield _failure_mark(call, "lost", call.sent_us, "does not get through", way=())
             else:
-                waiting.append(call)
-        self._pending = waiting
+                self._unanswered_calls.append(call)
 
-    def _answered(self, call: Call, at: int) -> Iterator[Json]:
+    def _answer_marks(self, call: Call, at_us: int) -> Iterator[Json]:
+        """Yield the mark of an answered call. A successful write to the record gets its mark from `_record_marks`."""
         outcome, pod = call.outcome, call.pod
-        if call.to == "store":
-            yield self._guarded_write(call, at)
+        if call.to == STORE:
+            yield self._guarded_write_mark(call, at_us)
         elif isinstance(outcome, ApiError) and outcome.code == 404 and isinstance(call.request, Get):
-            yield mark(API, "get", at, pod, "", f"{pod} tries to read the record, but there is none yet (404)")
+            yield mark(API, "get", at_us, f"{pod} tries to read the record, but there is none yet (404)", pod=pod)
+        elif isinstance(outcome, ApiError):
+            etcd_leader = [] if outcome is API_FAILED else self._servers.stored(at_us)[:1]
+            refusal = f"is refused: {outcome.code} {outcome.reason or outcome}"
+            yield _failure_mark(call, "refused", at_us, refusal, way=[API, *etcd_leader])
         elif isinstance(outcome, Exception):
-            code = str(outcome.code) if isinstance(outcome, ApiError) else ""
-            why = f"is refused: {code} {outcome.reason or outcome}" if isinstance(outcome, ApiError) else "fails"
-            way = [API] if outcome is API_FAILED or not code else [API, *self._stored(at)[:1]]
-            text = f"{pod}'s {_verb(call)} {why}"
-            yield mark(API, "refused" if code else "lost", at, pod, "", text, way if is_attempt(call) else None)
-        elif not is_attempt(call):
-            yield mark(API, "get", at, pod, "", f"{pod} reads the record")
+            yield _failure_mark(call, "lost", at_us, "fails", way=[API])
+        elif not is_write_attempt(call):
+            yield mark(API, "get", at_us, f"{pod} reads the record", pod=pod)
 
-    def _guarded_write(self, call: Call, at: int) -> Json:
-        guarded = self.electors.guarded
-        token = f" with token {guarded.token_of(call.request)}" if guarded.fencing != NONE else ""
+    def _guarded_write_mark(self, call: Call, at_us: int) -> Json:
+        guarded, pod = self._electors.guarded, call.pod
+        writes = f"{pod} writes"
+        token = ""
+        if guarded.fencing != NONE:
+            token = f" token {guarded.token_of(call.request)}"
+            writes = f"{pod} writes with{token}"
         if guarded.is_rejected(call.outcome):
-            old = f"refused:{token.removeprefix(' with')} is older than {guarded.newest_token(call.outcome)}"
-            return mark(call.pod, "rejected", at, call.pod, old, f"{call.pod} writes{token}: {old}")
+            refusal = f"refused:{token} is older than {guarded.newest_token(call.outcome)}"
+            return mark(pod, "rejected", at_us, f"{writes}: {refusal}", pod=pod, short=refusal)
         if isinstance(call.outcome, Exception):  # without a majority, the result is unknown
-            return mark(call.pod, "lost", at, call.pod, "", f"{call.pod} writes{token}: {call.outcome}")
-        return mark(call.pod, "accepted", at, call.pod, "", f"{call.pod} writes{token}: accepted")
+            return mark(pod, "lost", at_us, f"{writes}: {call.outcome}", pod=pod)
+        return mark(pod, "accepted", at_us, f"{writes}: accepted", pod=pod)
 
-    # The record
+    # --- The record ---
+    def _record_marks(self) -> Iterator[Json]:
+        """Yield a mark for each new version of the record."""
+        versions = self._electors.leases
+        for number in range(self._handled_leases, len(versions)):
+            previous = versions[number - 1] if number else None
+            yield self._version_mark(versions[number], previous)
+        self._handled_leases = len(versions)
 
-    def _lease_marks(self) -> Iterator[Json]:
-        """Yield a mark for each change of the record. If the writer is new, the mark shows its name."""
-        leases = self.electors.leases
-        for number, lease in enumerate(leases[self._leases :], self._leases):
-            before = leases[number - 1] if number else None
-            who = writer_of(lease)
-            what, does = self._change(lease, before, who)
-            is_new = before is None or writer_of(before) != who or what == "take"
-            text = f"{who} {does} (resourceVersion {lease.revision})"
-            yield mark(API, what, lease.us, who, who if is_new else "", text, [API, *self._stored(lease.us)])
-        self._leases = len(leases)
+    def _version_mark(self, version: Lease, previous: Lease | None) -> Json:
+        writer = writer_of(version)
+        what, does = self._describe_change(version, previous)
+        shows_writer = previous is None or writer_of(previous) != writer or what == "take"
+        text = f"{writer} {does} (resourceVersion {version.revision})"
+        way = [API, *self._servers.stored(version.us)]
+        return mark(API, what, version.us, text, pod=writer, short=writer if shows_writer else "", way=way)
 
-    def _change(self, lease: Lease, before: Lease | None, who: str) -> tuple[str, str]:
-        """Return the kind of a change, and what its writer does, in words."""
-        old = before.record.holder_identity if before and before.record else ""
-        new = lease.record.holder_identity if lease.record else ""
-        if not lease.writer:
-            if lease.record is None:
-                return "other", "deletes the record"
-            named = f"writes {self._pod_of(new) or 'nobody'} into the record"
-            return "other", named if old != new else "changes the record, but not its holder"
-        if old == new:
-            return "update", "renews its lease"
-        return ("take", "takes the lease") if new else ("update", "releases the lease")
+    def _describe_change(self, version: Lease, previous: Lease | None) -> tuple[str, str]:
+        """Return the kind of mark for a change of the record, and what its writer does, in words."""
+        holder = _holder(version)
+        is_same_holder = holder == _holder(previous)
+        if version.writer:  # one of the pods
+            if is_same_holder:
+                return "update", "renews its lease"
+            if holder:
+                return "take", "takes the lease"
+            return "update", "releases the lease"
+        if version.record is None:
+            return "other", "deletes the record"
+        if is_same_holder:
+            return "other", "changes the record, but not its holder"
+        return "other", f"writes {self._pod_of(holder) or 'nobody'} into the record"
 
-    # Pods
+    # --- Pods ---
+    def _event_marks(self) -> Iterator[Json]:
+        events = self._electors.timeline.events
+        for event in events[self._handled_events :]:
+            yield mark("events", "event", event.us, _event_text(event), pod=event.who)
+        self._handled_events = len(events)
 
-    def _pod_marks(self) -> Iterator[Json]:
-        """Yield marks for events, and for the moments at which waiting pods saw the record change."""
-        events = self.electors.timeline.events
-        for event in events[self._events :]:
-            yield mark("events", "event", event.us, event.who, "", _in_words(event))
-        self._events = len(events)
-        views = self.electors.views
-        for _, pods in views[self._views :]:
+    def _observation_marks(self) -> Iterator[Json]:
+        """Yield marks for the moments at which pods on standby saw the record change."""
+        views = self._electors.views
+        for _, pods in views[self._handled_views :]:
             for pod in pods:
-                saw = pod.observed_us or 0
-                is_later = saw > self._last_seen_us.get(pod.name, 0) + 1000  # a smaller difference comes from rounding
-                if pod.state == RUNNING and not pod.believes and is_later:
-                    self._last_seen_us[pod.name] = saw
-                    yield mark(pod.name, "saw", saw, pod.name, "", f"{pod.name} sees that the record has changed")
-        self._views = len(views)
+                observed_us = pod.observed_us or 0
+                is_new = observed_us > self._last_observed_us.get(pod.name, 0) + _ROUNDING_US
+                if pod.state == RUNNING and not pod.believes and is_new:
+                    self._last_observed_us[pod.name] = observed_us
+                    text = f"{pod.name} sees that the record has changed"
+                    yield mark(pod.name, "saw", observed_us, text, pod=pod.name)
+        self._handled_views = len(views)
 
 
-def mark(lane: str, what: str, at: int, pod: str, short: str, text: str, way: Sequence[str] | None = None) -> Json:
-    """Return a mark as JSON."""
-    return {"lane": lane, "what": what, "at": at, "pod": pod, "short": short, "text": text, "way": way}
+def _failure_mark(call: Call, what: str, at_us: int, failure: str, *, way: Sequence[str]) -> Json:
+    """Return the mark of a request to the API server that failed. `failure` completes "pod-a's update …"."""
+    verb = type(call.request).__name__.lower()
+    text = f"{call.pod}'s {verb} {failure}"
+    return mark(API, what, at_us, text, pod=call.pod, way=way if is_write_attempt(call) else None)
 
 
-def writer_of(lease: Lease) -> str:
+def is_write_attempt(call: Call) -> bool:
+    """Return whether a call is an attempt to write the record."""
+    return call.to == API and not isinstance(call.request, Get | List)
+
+
+def writer_of(version: Lease) -> str:
     """Return the name of the client that wrote this version of the record."""
-    return lease.writer or lease.client or OTHER_CLIENT
+    return version.writer or version.client or OTHER_CLIENT
 
 
-def _in_words(event: PodEvent) -> str:
+def _holder(version: Lease | None) -> str:
+    if version is None or version.record is None:
+        return ""
+    return version.record.holder_identity
+
+
+def _event_text(event: PodEvent) -> str:
     """Describe an event for readers who do not know client-go's callbacks, but include their names."""
     who, what = event.who, event.what
     if what.startswith("OnNewLeader "):
         leader = what.removeprefix("OnNewLeader ").strip("'")
         return f"{who} learns that {leader or 'nobody'} leads (OnNewLeader)"
     if what.startswith("OnStartedLeading, "):
-        return f"{who} leads, and starts to work (OnStartedLeading); {what.removeprefix('OnStartedLeading, ')}"
+        details = what.removeprefix("OnStartedLeading, ")
+        return f"{who} leads, and starts to work (OnStartedLeading); {details}"
     if what == "OnStoppedLeading":
         return f"{who} no longer leads (OnStoppedLeading)"
     return what if what.startswith(who) else f"{who} {what}"
-
-
-def _verb(call: Call) -> str:
-    return type(call.request).__name__.lower()
-
-
-def is_attempt(call: Call) -> bool:
-    """Return whether a call is an attempt to write the record."""
-    return call.to == API and not isinstance(call.request, Get | List)

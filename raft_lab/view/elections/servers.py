@@ -2,67 +2,103 @@
 
 from bisect import bisect_right
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from raft_lab.raft import Candidate, State
 from raft_lab.sim import Step, World
-from raft_lab.view.lab.answers import Json
+from raft_lab.view.payload import Json
 
-LEADS, STALE, CANDIDATE, CRASHED = "leads", "stale", "candidate", "crashed"
-"""The states of a server that are spans of time. A stale leader does not know yet that there is a newer one. A server
-without a span is a follower."""
+# The states of a server. Each is drawn as a span of time, except for that of a follower.
+LEADS = "leads"
+STALE = "stale"  # it leads, and does not know yet that there is a newer leader
+CANDIDATE = "candidate"
+CRASHED = "crashed"
+FOLLOWS = ""
+
+
+class _UpToDate(NamedTuple):
+    """The servers that had stored every committed entry from a certain time on. The leader comes first."""
+
+    since_us: int
+    servers: list[str]
 
 
 class ServerHistory:
-    """What happened to the servers since a step of their tape."""
+    """What happened to the servers since a step of their tape.
+
+    Attributes:
+        tip: the latest step that this history includes.
+        open_spans: the states that have not ended yet, by server.
+    """
 
     def __init__(self, start: Step) -> None:
-        self.tip = start  # the last step that was looked at
-        self.spans: list[Json] = []  # the states that have ended
-        self.open: dict[str, Json] = {}  # those that have not, by server
-        self._stored: list[tuple[int, list[str]]] = []  # the servers that had stored every committed entry, by time
+        self.tip = start
+        self.open_spans: dict[str, Json] = {}
+        self._ended_spans: list[Json] = []
+        self._up_to_date: list[_UpToDate] = []
 
-    def look(self, now: Step) -> Iterator[Json]:
-        """Look at the steps up to this one, and yield each state that has begun."""
+    def advance_to(self, now: Step) -> list[Json]:
+        """Include the steps up to this one. Return the spans that begin in them."""
+        begun: list[Json] = []
         for step in reversed(list(steps_since(now, self.tip))):
-            yield from self._look(step.world, step.schedule.now_us)
+            leader = _newest_leader(step.world)
+            begun += self._update_spans(step.world, leader, step.schedule.now_us)
+            if leader is not None:
+                self._update_stored(step.world, leader, step.schedule.now_us)
         self.tip = now
+        return begun
 
-    def _look(self, world: World, now_us: int) -> Iterator[Json]:
-        leaders = (server for server in world.servers.values() if server.is_leader and server.id not in world.crashed)
-        leader = max(leaders, key=lambda server: server.current_term, default=None)
+    def take_ended_spans(self) -> list[Json]:
+        """Return the spans that have ended since the last call."""
+        ended = self._ended_spans
+        self._ended_spans = []
+        return ended
+
+    def stored(self, time_us: int) -> list[str]:
+        """Return the leader at this time and, after it, the followers that had stored everything committed by then."""
+        count = bisect_right(self._up_to_date, time_us, key=lambda change: change.since_us)
+        return self._up_to_date[count - 1].servers if count else []
+
+    def _update_spans(self, world: World, leader: State | None, now_us: int) -> Iterator[Json]:
+        """End the span of each server whose state has changed. Yield the spans that begin."""
         for server in world.servers.values():
-            what = CRASHED if server.id in world.crashed else _role(server, leader)
-            before = self.open.get(server.id)
+            what = _state_of(server, world, leader)
             term = server.current_term if what in (LEADS, STALE) else 0
-            if before is not None and (before["what"], before["term"]) != (what, term):
-                self.spans.append({**self.open.pop(server.id), "to": now_us})
-            if what and server.id not in self.open:
+            span = self.open_spans.get(server.id)
+            if span is not None and span["what"] == what and span["term"] == term:
+                continue
+            if span is not None:
+                self._ended_spans.append({**span, "to": now_us})
+                del self.open_spans[server.id]
+            if what != FOLLOWS:
                 text = f"{server.id}, term {term}" if term else ""
                 span = {"lane": server.id, "what": what, "from": now_us, "to": None, "text": text, "term": term}
-                self.open[server.id] = span
+                self.open_spans[server.id] = span
                 yield span
-        if leader is not None:
-            committed = leader.commit_index
-            followers = [s.id for s in world.servers.values() if s is not leader and s.log.last_index >= committed]
-            stored = [leader.id, *(name for name in followers if name not in world.crashed)]
-            if not self._stored or self._stored[-1][1] != stored:
-                self._stored.append((now_us, stored))
 
-    def stored(self, us: int) -> list[str]:
-        """Return the leader at this time and, after it, the followers that had stored everything committed by then."""
-        place = bisect_right(self._stored, us, key=lambda moment: moment[0])
-        return self._stored[place - 1][1] if place else []
+    def _update_stored(self, world: World, leader: State, now_us: int) -> None:
+        running = (other for other in world.servers.values() if other is not leader and other.id not in world.crashed)
+        servers = [leader.id, *(other.id for other in running if other.log.last_index >= leader.commit_index)]
+        if not self._up_to_date or self._up_to_date[-1].servers != servers:
+            self._up_to_date.append(_UpToDate(now_us, servers))
 
 
-def _role(server: State, leader: State | None) -> str:
+def _newest_leader(world: World) -> State | None:
+    leaders = (server for server in world.servers.values() if server.is_leader and server.id not in world.crashed)
+    return max(leaders, key=lambda server: server.current_term, default=None)
+
+
+def _state_of(server: State, world: World, newest_leader: State | None) -> str:
+    if server.id in world.crashed:
+        return CRASHED
     if server.is_leader:
-        return LEADS if server is leader else STALE
-    return CANDIDATE if isinstance(server.role, Candidate) else ""
+        return LEADS if server is newest_leader else STALE
+    return CANDIDATE if isinstance(server.role, Candidate) else FOLLOWS
 
 
-def steps_since(step: Step, known: Step) -> Iterator[Step]:
-    """Yield the steps from `step` back to `known`, without `known`."""
-    at: Step | None = step
-    while at is not None and at is not known and at.id > known.id:
-        yield at
-        at = at.parent
+def steps_since(latest: Step, known: Step) -> Iterator[Step]:
+    """Yield the steps from `latest` back to `known`, without `known`."""
+    step: Step | None = latest
+    while step is not None and step.id > known.id:
+        yield step
+        step = step.parent

@@ -1,10 +1,13 @@
 """Lay out the picture of a history: a lane per client, and a bar per operation from its call to its return.
 
-Events are drawn in order, as far apart as their texts need. Only the labels at the bottom show the time.
+Events are drawn in order, as far apart as their texts need. Only the labels at the bottom show the time. All lengths
+are in pixels.
 """
 
+import math
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
 from raft_lab.base.values import Value
 from raft_lab.histories.history import History, Mark, Operation, value_text
@@ -12,156 +15,295 @@ from raft_lab.histories.linearizability import Linearizability
 from raft_lab.histories.recorder import EARLIER
 from raft_lab.view.picture import clip
 
-MOST, AROUND = 40, 16  # up to 40 operations are drawn in full; of more, the last 16 up to the error
-BAR = 27  # the height of a bar
+MOST = 40  # a history with up to this many operations is drawn in full
+AROUND = 16  # of a longer one, this many are drawn: the last ones up to the error
+BAR_HEIGHT = 27
+AXIS_HEIGHT = 30
+MARKS_LABEL = "servers"  # the name beside the marks, which show what happened to the servers
 
-_ROW, _GAP, _DOT, _CHARACTER = 46, 14, 22, 6.8
-_LONGEST = 40  # the most characters in a bar
-_SILENT = ("set", "write", "put", "append")  # operations whose results need not be shown
-
-Places = dict[int, float]  # the x of every event: slot 2m has the calls of moment m, and slot 2m + 1 its returns
-Dots = dict[Operation, tuple[float, int]]  # the x at which each operation takes effect, and its number in the order
+_ROW_HEIGHT = 46
+_MARK_ROW_HEIGHT = 20
+_SMALLEST_GAP = 14
+_DOT_WIDTH = 22
+_CHARACTER_WIDTH = 6.8
+_LONGEST_LABEL = 40  # in characters
+_WITHOUT_RESULT = ("set", "write", "put", "append")  # operations whose results need not be shown
 
 
 class Bar(Value):
-    """The position of an operation in the picture, in pixels."""
+    """The position of an operation in the picture.
+
+    Attributes:
+        operation: the operation that the bar stands for.
+        x: the place of its call.
+        end: the place of its return, or the right edge of the picture if it never returned.
+        y: the bar's upper edge.
+        point: where it takes effect in the order that was found; None if it is not part of that order.
+        number: its number in that order, from 1; None if it is not part of that order.
+    """
 
     operation: Operation
-    x: float  # its call
-    end: float  # its return, or the right edge of the picture if it never returned
-    y: float  # its upper edge
-    point: float | None  # where it takes effect in the order that was found; None if it is not part of that order
-    number: int | None  # its number in that order, from 1
+    x: float
+    end: float
+    y: float
+    point: float | None
+    number: int | None
+
+
+class Lane(NamedTuple):
+    """The part of the picture that has the bars of one client."""
+
+    client: str
+    top: float
+    bottom: float
+
+
+class PlacedMark(NamedTuple):
+    """Something that happened to the servers, and the position of its sign."""
+
+    mark: Mark
+    x: float
+    y: float
+
+
+class Tick(NamedTuple):
+    """A time at the bottom of the picture."""
+
+    x: float
+    text: str
 
 
 class Layout(Value):
-    """The positions of everything in the picture."""
+    """The positions of everything in the picture.
+
+    Attributes:
+        bars: the operations that are drawn.
+        lanes: one for each client, from top to bottom.
+        marks: what happened to the servers, above the lanes.
+        ticks: the times below the lanes.
+        left: the width of the clients' names.
+        width: the width of the whole picture, with the names.
+        height: its height.
+        hidden: how many operations are not drawn.
+    """
 
     bars: tuple[Bar, ...]
-    lanes: tuple[tuple[str, float, float], ...]  # each client with the upper and lower edge of its lane
-    marks: tuple[tuple[Mark, float, float], ...]
-    ticks: tuple[tuple[float, str], ...]
+    lanes: tuple[Lane, ...]
+    marks: tuple[PlacedMark, ...]
+    ticks: tuple[Tick, ...]
     left: float
     width: float
     height: float
     hidden: int
 
 
+class _Slot(NamedTuple):
+    """A place on the axis. Each moment has two: the first for calls, marks and dots, and the second for returns."""
+
+    moment: int
+    is_for_returns: bool = False
+
+
+class _Dot(NamedTuple):
+    """Where an operation takes effect, and its number in the order that was found."""
+
+    x: float | None = None
+    number: int | None = None
+
+
+_Places = dict[_Slot, float]  # the x of every slot in use
+_Effects = dict[Operation, int]  # the moment at which each operation takes effect, in the order that was found
+
+
+def _call_slot(operation: Operation) -> _Slot:
+    return _Slot(operation.called)
+
+
+def _return_slot(operation: Operation) -> _Slot | None:
+    return None if operation.returned is None else _Slot(operation.returned, is_for_returns=True)
+
+
 def arrange(history: History, verdict: Linearizability | None = None) -> Layout:
     """Lay out a history, and the order that was found for it."""
-    everyone = [o for o in history.operations if o.client != EARLIER]
-    shown = _window(everyone, verdict)
-    first = min((o.called for o in shown), default=0)
-    last = max((o.called if o.returned is None else o.returned for o in shown), default=0)
-    marks = [m for m in history.marks if len(shown) == len(everyone) or first <= m.at <= last]
-    points = dict(zip(verdict.order, verdict.points, strict=True)) if verdict is not None else {}
-    left = 16 + _CHARACTER * max([len(o.client) for o in shown] + [7 if marks else 0])
-    impossible = verdict.impossible if verdict is not None else None
-    places = _places(shown, marks, [points[o] for o in shown if o in points], left, impossible)
-    right = max(places.values(), default=left) + 30
-    right = max([right, *(places[2 * o.called] + _needs(o) + 20 for o in shown if o.unknown)])
-    mark_rows, top = _mark_rows(marks, places)
-    bars, lanes = _lanes(shown, places, _dots(shown, points, places), right, top)
-    width = max([right + 16, 420, *(x + 20 + _CHARACTER * len(mark.text) for mark, x, _ in mark_rows)])
-    height, hidden = (lanes[-1][2] if lanes else top) + 30, len(everyone) - len(shown)
-    ticks = tuple(_ticks(shown, places, history))
-    return Layout(tuple(bars), tuple(lanes), tuple(mark_rows), ticks, left, width, height, hidden)
+    operations = [operation for operation in history.operations if operation.client != EARLIER]
+    shown = _operations_to_draw(operations, verdict)
+    hidden = len(operations) - len(shown)
+    marks = _marks_during(shown, history.marks) if hidden else list(history.marks)
+    effects = {} if verdict is None else dict(zip(verdict.order, verdict.points, strict=True))
+    impossible = None if verdict is None else verdict.impossible
 
+    left = _names_width(shown, marks)
+    places = _place_slots(shown, marks, effects, left, impossible)
+    right = _right_edge(shown, places, left)
+    placed_marks, top = _place_marks(marks, places)
+    bars, lanes = _place_bars(shown, places, _place_dots(shown, effects, places), right, top)
 
-def _window(operations: Sequence[Operation], verdict: Linearizability | None) -> list[Operation]:
-    """Return the operations to draw: all, or the last ones up to the error (only those on its key, if it has one)."""
-    if len(operations) <= MOST:
-        return list(operations)
-    end = operations[-1].called
-    if verdict is not None and verdict.impossible is not None:
-        wrong = verdict.impossible
-        end = wrong.returned or end
-        operations = [o for o in operations if wrong.key is None or o.key in (wrong.key, None)]
-    elif verdict is not None and verdict.linearizable is None and verdict.points:
-        end = verdict.points[-1]
-    return [operation for operation in operations if operation.called <= end][-AROUND:]
-
-
-def _places(
-    shown: Sequence[Operation], marks: Sequence[Mark], points: Sequence[int], left: float, impossible: Operation | None
-) -> Places:
-    slots = {2 * o.called for o in shown} | {2 * o.returned + 1 for o in shown if o.returned is not None}
-    slots |= {2 * mark.at for mark in marks} | {2 * point for point in points}
-    dots = Counter(2 * point for point in points)
-    places: Places = {}
-    x = left + 32
-    for slot in sorted(slots):
-        for operation in (o for o in shown if o.returned is not None and 2 * o.returned + 1 == slot):
-            sign = 34 if operation is impossible else 16 if operation.failed else 0
-            x = max(x, places[2 * operation.called] + _needs(operation) + sign)
-        places[slot] = x
-        x += max(_GAP, _DOT * (dots[slot] + 0.6) if dots[slot] else 0)
-    return places
-
-
-def _needs(operation: Operation) -> float:
-    """Return the width that a bar needs for its text."""
-    return 20 + _CHARACTER * len(label(operation))
+    ends_of_marks = [placed.x + 20 + _text_width(placed.mark.text) for placed in placed_marks]
+    bottom = lanes[-1].bottom if lanes else top
+    return Layout(
+        bars=tuple(bars),
+        lanes=tuple(lanes),
+        marks=tuple(placed_marks),
+        ticks=tuple(_ticks(shown, places, history)),
+        left=left,
+        width=max(right + 16, 420, *ends_of_marks),
+        height=bottom + AXIS_HEIGHT,
+        hidden=hidden,
+    )
 
 
 def label(operation: Operation) -> str:
     """Return the text of a bar: the request and its result."""
-    asked = str(operation)
+    request = str(operation)
     if operation.unknown:
-        return clip(f"{asked} …?", _LONGEST)
-    if operation.failed or operation.kind in _SILENT:
-        return clip(asked, _LONGEST)
-    return clip(f"{asked} → {value_text(operation.result)}", _LONGEST)
+        return clip(f"{request} …?", _LONGEST_LABEL)
+    if operation.failed or operation.kind in _WITHOUT_RESULT:
+        return clip(request, _LONGEST_LABEL)
+    return clip(f"{request} → {value_text(operation.result)}", _LONGEST_LABEL)
 
 
-def _dots(shown: Sequence[Operation], points: dict[Operation, int], places: Places) -> Dots:
-    """Place the dots, those of one moment side by side."""
-    seen: Counter[int] = Counter()
+# --- What to draw ---
+def _operations_to_draw(operations: list[Operation], verdict: Linearizability | None) -> list[Operation]:
+    """Return all operations, or the last ones up to the error (only those on its key, if it has one)."""
+    if len(operations) <= MOST:
+        return operations
+    last_moment = operations[-1].called
+    if verdict is not None and verdict.impossible is not None:
+        impossible = verdict.impossible
+        last_moment = impossible.returned or last_moment
+        if impossible.key is not None:
+            operations = [operation for operation in operations if operation.key in (impossible.key, None)]
+    elif verdict is not None and verdict.linearizable is None and verdict.points:
+        last_moment = verdict.points[-1]  # where the search gave up
+    return [operation for operation in operations if operation.called <= last_moment][-AROUND:]
+
+
+def _marks_during(shown: Sequence[Operation], marks: Sequence[Mark]) -> list[Mark]:
+    moments = [slot.moment for slot in _slots_of(shown)]
+    first, last = min(moments, default=0), max(moments, default=0)
+    return [mark for mark in marks if first <= mark.at <= last]
+
+
+def _slots_of(operations: Sequence[Operation]) -> set[_Slot]:
+    """Return the slots in which these operations are called or return."""
+    returns = {slot for slot in map(_return_slot, operations) if slot is not None}
+    return returns | set(map(_call_slot, operations))
+
+
+# --- From left to right ---
+def _text_width(text: str) -> float:
+    return _CHARACTER_WIDTH * len(text)
+
+
+def _label_width(operation: Operation) -> float:
+    return 20 + _text_width(label(operation))
+
+
+def _sign_width(operation: Operation, impossible: Operation | None) -> int:
+    """Return the room that a bar needs for a ✗ before its label. The impossible operation is also drawn in bold."""
+    if operation is impossible:
+        return 34
+    return 16 if operation.failed else 0
+
+
+def _names_width(shown: Sequence[Operation], marks: Sequence[Mark]) -> float:
+    names = [operation.client for operation in shown]
+    if marks:
+        names.append(MARKS_LABEL)
+    return 16 + max(map(_text_width, names), default=0.0)
+
+
+def _place_slots(
+    shown: Sequence[Operation], marks: Sequence[Mark], effects: _Effects, left: float, impossible: Operation | None
+) -> _Places:
+    """Place each slot as far left as possible: bars need room for their labels, and dots must not overlap."""
+    dots_in = Counter(_Slot(effects[operation]) for operation in shown if operation in effects)
+    slots = _slots_of(shown) | {_Slot(mark.at) for mark in marks} | set(dots_in)
+    places: _Places = {}
+    x = left + 32
+    for slot in sorted(slots):
+        for operation in shown:
+            if _return_slot(operation) == slot:
+                begin = places[_call_slot(operation)]
+                x = max(x, begin + _label_width(operation) + _sign_width(operation, impossible))
+        places[slot] = x
+        x += _DOT_WIDTH * (dots_in[slot] + 0.6) if slot in dots_in else _SMALLEST_GAP
+    return places
+
+
+def _right_edge(shown: Sequence[Operation], places: _Places, left: float) -> float:
+    """Return where the bars end that have no answer. They need room for their labels, too."""
+    right = max(places.values(), default=left) + 30
+    for operation in shown:
+        if operation.unknown:
+            right = max(right, places[_call_slot(operation)] + _label_width(operation) + 20)
+    return right
+
+
+def _place_dots(shown: Sequence[Operation], effects: _Effects, places: _Places) -> dict[Operation, _Dot]:
+    """Place the dots. Those of one moment are side by side."""
+    dots_so_far: Counter[int] = Counter()  # by moment
     dots = {}
-    for number, (operation, point) in enumerate(points.items(), start=1):
+    for number, (operation, moment) in enumerate(effects.items(), start=1):
         if operation in shown:
-            dots[operation] = (places[2 * point] + _DOT * (seen[point] + 0.8), number)
-            seen[point] += 1
+            dots[operation] = _Dot(places[_Slot(moment)] + _DOT_WIDTH * (dots_so_far[moment] + 0.8), number)
+            dots_so_far[moment] += 1
     return dots
 
 
-def _mark_rows(marks: Sequence[Mark], places: Places) -> tuple[list[tuple[Mark, float, float]], float]:
+def _ticks(shown: Sequence[Operation], places: _Places, history: History) -> Iterator[Tick]:
+    """Yield the times at the bottom of the picture, as many as fit."""
+    free_from = 0.0
+    for slot in sorted(_slots_of(shown)):
+        if places[slot] >= free_from:
+            tick = Tick(places[slot], history.when(slot.moment))
+            free_from = tick.x + 22 + _text_width(tick.text)
+            yield tick
+
+
+# --- From top to bottom ---
+def _take_row(row_ends: list[float], begin: float, end: float) -> int:
+    """Put something into the first row that is free at `begin`, or into a new one. Return the row's number."""
+    for row, row_end in enumerate(row_ends):
+        if row_end <= begin:
+            row_ends[row] = end
+            return row
+    row_ends.append(end)
+    return len(row_ends) - 1
+
+
+def _place_marks(marks: Sequence[Mark], places: _Places) -> tuple[list[PlacedMark], float]:
     """Place the marks in as few rows as their texts allow. Also return where the lanes begin."""
-    ends: list[float] = []
+    if not marks:
+        return [], 14.0
+    row_ends: list[float] = []
     placed = []
     for mark in marks:
-        x = places[2 * mark.at]
-        row = next((n for n, end in enumerate(ends) if end < x), len(ends))
-        ends[row : row + 1] = [x + 30 + _CHARACTER * len(mark.text)]
-        placed.append((mark, x, 20.0 + 20 * row))
-    return placed, 14.0 + 20 * len(ends) + (8 if ends else 0)
+        x = places[_Slot(mark.at)]
+        end = x + 30 + _text_width(mark.text)
+        row = _take_row(row_ends, x, math.nextafter(end, math.inf))  # unlike bars, marks must not touch
+        placed.append(PlacedMark(mark, x, 20.0 + _MARK_ROW_HEIGHT * row))
+    return placed, 22.0 + _MARK_ROW_HEIGHT * len(row_ends)
 
 
-def _lanes(
-    shown: Sequence[Operation], places: Places, dots: Dots, right: float, top: float
-) -> tuple[list[Bar], list[tuple[str, float, float]]]:
+def _place_bars(
+    shown: Sequence[Operation], places: _Places, dots: dict[Operation, _Dot], right: float, top: float
+) -> tuple[list[Bar], list[Lane]]:
     """Place the bars lane by lane. If operations of one client overlap, its lane gets further rows."""
+    by_client: dict[str, list[Operation]] = {}
+    for operation in shown:
+        by_client.setdefault(operation.client, []).append(operation)
     bars, lanes = [], []
-    for client in dict.fromkeys(o.client for o in shown):
-        ends: list[float] = []
-        for operation in (o for o in shown if o.client == client):
-            x = places[2 * operation.called]
-            end = right if operation.returned is None else places[2 * operation.returned + 1]
-            row = next((n for n, until in enumerate(ends) if until <= x), len(ends))
-            ends[row : row + 1] = [end]
-            bars.append(Bar(operation, x, end, top + 6 + _ROW * row, *dots.get(operation, (None, None))))
-        lanes.append((client, top, top + _ROW * len(ends)))
-        top = lanes[-1][2]
+    for client, operations in by_client.items():
+        row_ends: list[float] = []
+        for operation in operations:
+            return_slot = _return_slot(operation)
+            begin = places[_call_slot(operation)]
+            end = right if return_slot is None else places[return_slot]
+            row = _take_row(row_ends, begin, end)
+            dot = dots.get(operation, _Dot())
+            bars.append(Bar(operation, begin, end, top + 6 + _ROW_HEIGHT * row, dot.x, dot.number))
+        bottom = top + _ROW_HEIGHT * len(row_ends)
+        lanes.append(Lane(client, top, bottom))
+        top = bottom
     return bars, lanes
-
-
-def _ticks(shown: Sequence[Operation], places: Places, history: History) -> Iterator[tuple[float, str]]:
-    """Yield the times at the bottom of the picture, as many as fit."""
-    moments = {2 * o.called: o.called for o in shown}
-    moments |= {2 * o.returned + 1: o.returned for o in shown if o.returned is not None}
-    free = 0.0
-    for slot in sorted(moments):
-        if places[slot] >= free:
-            said = history.when(moments[slot])
-            yield places[slot], said
-            free = places[slot] + 22 + _CHARACTER * len(said)

@@ -4,27 +4,38 @@ import tomllib
 from collections.abc import Iterator
 from itertools import chain
 from pathlib import Path
-from typing import Any
 from zlib import crc32
 
 from raft_lab.histories.history import History, Operation, value_text
 from raft_lab.histories.linearizability import Linearizability
 from raft_lab.histories.recorder import EARLIER
-from raft_lab.view.histories.lanes import BAR, Bar, Layout, arrange, label
+from raft_lab.view.histories.lanes import AXIS_HEIGHT, BAR_HEIGHT, MARKS_LABEL, Bar, Layout, arrange, label
 from raft_lab.view.picture import escaped
 
 _STYLE = Path(__file__).with_name("history.css").read_text(encoding="utf-8")
 _LEGEND = tomllib.loads(Path(__file__).with_name("legend.toml").read_text(encoding="utf-8"))
-_MEANINGS, _SIGNS = _LEGEND["meanings"], _LEGEND["signs"]
+_MEANINGS: dict[str, str] = _LEGEND["meanings"]
+_SIGNS: dict[str, str] = _LEGEND["signs"]
+_MOST_EARLIER = 6  # how many of the operations that were in the logs from the start are named
 
 
-def mimebundle(history: History, verdict: Linearizability | None = None) -> dict[str, Any]:
-    """Return what a notebook shows for a history, or for the verdict on it."""
+def mimebundle(history: History, verdict: Linearizability | None = None) -> dict[str, str]:
+    """Return what a notebook shows for a history, or for the verdict on it.
+
+    Args:
+        history: the operations to draw. Of a long history, only the last ones are drawn, or those up to the error.
+        verdict: the result of checking that history, if the picture should show it.
+    """
     return {"text/plain": str(history if verdict is None else verdict), "text/html": html(history, verdict)}
 
 
 def page(history: History, verdict: Linearizability | None = None) -> str:
-    """Return the picture as a web page."""
+    """Return the picture as a whole web page.
+
+    Args:
+        history: the operations to draw. Of a long history, only the last ones are drawn, or those up to the error.
+        verdict: the result of checking that history, if the picture should show it.
+    """
     return (
         '<!doctype html><html lang="en"><head><meta charset="utf-8"><title>History</title>'
         "<style>:root { color-scheme: light dark; } body { margin: 24px; }</style></head>"
@@ -33,95 +44,133 @@ def page(history: History, verdict: Linearizability | None = None) -> str:
 
 
 def html(history: History, verdict: Linearizability | None = None) -> str:
-    """Return the verdict, the picture with its legend, and a table of the operations."""
+    """Return HTML with the verdict, the picture and its legend, and a table of the operations.
+
+    Args:
+        history: the operations to draw. Of a long history, only the last ones are drawn, or those up to the error.
+        verdict: the result of checking that history, if the picture should show it.
+    """
     layout = arrange(history, verdict)
-    earlier = [str(o) for o in history.operations if o.client == EARLIER]
-    notes = [escaped(str(history) if verdict is None else history.source)]
-    if layout.hidden:
-        notes.append(f"{layout.hidden:,} other operations are not drawn")
-    if earlier:
-        notes.append(f"in the logs from the start: {escaped(', '.join(earlier[:6]))}{' …' * (len(earlier) > 6)}")
     at_end = " data-at-end" if layout.hidden else ""
     return (
-        f'<div class="raft-history"><style>{_STYLE}</style>{_headline(verdict)}'
-        f'<p class="rh-note">{" · ".join(note for note in notes if note)}</p>'
+        f'<div class="raft-history"><style>{_STYLE}</style>{_headline(verdict)}{_notes(layout, history, verdict)}'
         f'<div class="rh-frame">{_names(layout)}<div class="rh-scroll" tabindex="0"{at_end}>'
-        f"{svg(layout, history, verdict)}</div></div>{_legend(layout, verdict)}{_in_words(layout, history)}</div>"
+        f"{svg(layout, history, verdict)}</div></div>{_legend(layout, verdict)}{_table(layout, history)}</div>"
     )
+
+
+def _notes(layout: Layout, history: History, verdict: Linearizability | None) -> str:
+    """Say what the history is, and what the picture leaves out."""
+    notes = [str(history) if verdict is None else history.source]
+    if layout.hidden:
+        notes.append(f"{layout.hidden:,} other operations are not drawn")
+    if earlier := [str(operation) for operation in history.operations if operation.client == EARLIER]:
+        named = ", ".join(earlier[:_MOST_EARLIER])
+        if len(earlier) > _MOST_EARLIER:
+            named += " …"
+        notes.append(f"in the logs from the start: {named}")
+    text = " · ".join(note for note in notes if note)
+    return f'<p class="rh-note">{escaped(text)}</p>'
 
 
 def _names(layout: Layout) -> str:
     """Draw the clients' names. They stay in place when the picture is scrolled."""
     size = f'viewBox="0 0 {layout.left:.0f} {layout.height:.0f}" width="{layout.left:.0f}" height="{layout.height:.0f}"'
-    names = [("servers", 24.0)] if layout.marks else []
-    names += [(client, top + 24) for client, top, _ in layout.lanes]
-    words = [f'<text x="4" y="{y:.1f}">{escaped(name)}</text>' for name, y in names]
-    return f'<svg class="rh-names" {size} aria-hidden="true">{"".join([*_draw_lanes(layout), *words])}</svg>'
+    parts = list(_draw_lanes(layout))
+    if layout.marks:
+        parts.append(f'<text x="4" y="24.0">{MARKS_LABEL}</text>')
+    parts += [f'<text x="4" y="{lane.top + 24:.1f}">{escaped(lane.client)}</text>' for lane in layout.lanes]
+    return f'<svg class="rh-names" {size} aria-hidden="true">{"".join(parts)}</svg>'
 
 
 def svg(layout: Layout, history: History, verdict: Linearizability | None = None) -> str:
-    """Draw the lanes without their names. The colours follow the text around the picture."""
-    impossible = verdict.impossible if verdict is not None else None
-    label = escaped(str(history if verdict is None else verdict))
-    left, width = layout.left, layout.width - layout.left
-    hatch = _hatch(layout)
+    """Draw the lanes without their names. The colours come from the style sheet that `html` puts around the picture.
+
+    Args:
+        layout: the positions of everything, from `lanes.arrange(history, verdict)`.
+        history: the operations that were laid out.
+        verdict: the result of checking that history, if the picture should show it.
+    """
+    impossible = None if verdict is None else verdict.impossible
+    description = escaped(str(history if verdict is None else verdict))
+    width = layout.width - layout.left
+    hatch = _hatch_id(layout)
     bars = (_draw_bar(bar, impossible, hatch) for bar in layout.bars)
     drawn = chain(_draw_lanes(layout), _draw_marks(layout), bars, _draw_order(layout), _draw_ticks(layout))
     return (
-        f'<svg viewBox="{left:.0f} 0 {width:.0f} {layout.height:.0f}" width="{width:.0f}" '
-        f'height="{layout.height:.0f}" role="img" aria-label="{label}">'
+        f'<svg viewBox="{layout.left:.0f} 0 {width:.0f} {layout.height:.0f}" width="{width:.0f}" '
+        f'height="{layout.height:.0f}" role="img" aria-label="{description}">'
         f'<defs><pattern id="{hatch}" width="7" height="7" patternUnits="userSpaceOnUse" '
         f'patternTransform="rotate(45)"><path d="M0 0V7" class="rh-hatch"/></pattern></defs>{"".join(drawn)}</svg>'
     )
 
 
 def _draw_lanes(layout: Layout) -> Iterator[str]:
-    for y in [top for _, top, _ in layout.lanes] + [bottom for *_, bottom in layout.lanes[-1:]]:
+    """Draw a line above each lane, and one below the last."""
+    edges = [lane.top for lane in layout.lanes]
+    if layout.lanes:
+        edges.append(layout.lanes[-1].bottom)
+    for y in edges:
         yield f'<path class="rh-lane" d="M0 {y:.1f}H{layout.width:.1f}"/>'
 
 
 def _draw_marks(layout: Layout) -> Iterator[str]:
+    bottom = layout.lanes[-1].bottom if layout.lanes else layout.height
     for mark, x, y in layout.marks:
-        bottom = layout.lanes[-1][2] if layout.lanes else layout.height
+        sign = _SIGNS.get(mark.kind, _SIGNS["other"])
         yield f'<g class="rh-mark" data-kind="{escaped(mark.kind)}">'
         yield f'<path class="rh-line" d="M{x:.1f} {y}V{bottom:.1f}"/>'
-        yield f'<g transform="translate({x:.1f} {y})">{_SIGNS.get(mark.kind, _SIGNS[""])}</g>'
+        yield f'<g transform="translate({x:.1f} {y})">{sign}</g>'
         yield f'<text x="{x + 11:.1f}" y="{y + 4}">{escaped(mark.text)}</text></g>'
 
 
-def _hatch(layout: Layout) -> str:
+def _hatch_id(layout: Layout) -> str:
     """Return an id for this picture's hatching. A hatching shared with a hidden picture would not be drawn."""
     places = repr([(bar.x, bar.y, bar.end) for bar in layout.bars])
     return f"rh-hatch-{crc32(places.encode()):08x}"
 
 
 def _draw_bar(bar: Bar, impossible: Operation | None, hatch: str) -> str:
-    operation, y, width = bar.operation, bar.y, bar.end - bar.x
-    wrong = operation is impossible
-    shape = f'<rect x="{bar.x:.1f}" y="{y:.1f}" width="{width:.1f}" height="{BAR}" rx="5"/>'
-    if operation.unknown:  # without a right edge
-        edge = f"M{bar.end:.1f} {y:.1f}H{bar.x + 5:.1f}q-5 0-5 5v{BAR - 10}q0 5 5 5H{bar.end:.1f}"
-        shape = f'<path d="{edge}" style="fill:url(#{hatch})"/>'
-    sign = "✗ " if wrong or operation.failed else ""
-    mark = ' data-impossible=""' if wrong else ""
+    operation = bar.operation
+    is_impossible = operation is impossible
+    flag = ' data-impossible=""' if is_impossible else ""
+    title = escaped(f"{operation.client}: {label(operation)}")
+    sign = "✗ " if is_impossible or operation.failed else ""
     return (
-        f'<g class="rh-bar" data-kind="{_kind(operation)}"{mark}>'
-        f"<title>{escaped(f'{operation.client}: {label(operation)}')}</title>{shape}"
-        f'<text x="{bar.x + 8:.1f}" y="{y + 16:.1f}">{sign}{escaped(label(operation))}</text></g>'
+        f'<g class="rh-bar" data-kind="{_kind(operation)}"{flag}><title>{title}</title>{_bar_shape(bar, hatch)}'
+        f'<text x="{bar.x + 8:.1f}" y="{bar.y + 16:.1f}">{sign}{escaped(label(operation))}</text></g>'
     )
 
 
+def _bar_shape(bar: Bar, hatch: str) -> str:
+    """Draw a rounded box. If the operation got no answer, the box is hatched, and open on the right."""
+    if bar.operation.unknown:
+        edge = f"M{bar.end:.1f} {bar.y:.1f}H{bar.x + 5:.1f}q-5 0-5 5v{BAR_HEIGHT - 10}q0 5 5 5H{bar.end:.1f}"
+        return f'<path d="{edge}" style="fill:url(#{hatch})"/>'
+    return f'<rect x="{bar.x:.1f}" y="{bar.y:.1f}" width="{bar.end - bar.x:.1f}" height="{BAR_HEIGHT}" rx="5"/>'
+
+
 def _kind(operation: Operation) -> str:
-    if operation.unknown or operation.failed:
-        return "unknown" if operation.unknown else "failed"
-    return "read" if operation.kind == "get" or operation.kind.startswith("read") else "write"
+    """Return the kind of bar for an operation, as a key of `_MEANINGS`."""
+    if operation.unknown:
+        return "unknown"
+    if operation.failed:
+        return "failed"
+    if operation.kind == "get" or operation.kind.startswith("read"):
+        return "read"
+    return "write"
 
 
 def _draw_order(layout: Layout) -> Iterator[str]:
     """Draw the order that was found: a numbered dot on each bar, and a line that connects them."""
-    dots = sorted((b.number, b.point, b.y + BAR + 2) for b in layout.bars if b.number and b.point is not None)
+    dots = sorted(
+        (bar.number, bar.point, bar.y + BAR_HEIGHT + 2)
+        for bar in layout.bars
+        if bar.number is not None and bar.point is not None
+    )
     if len(dots) > 1:
-        yield f'<path class="rh-order" d="M{"L".join(f"{x:.1f} {y:.1f}" for _, x, y in dots)}"/>'
+        line = "L".join(f"{x:.1f} {y:.1f}" for _, x, y in dots)
+        yield f'<path class="rh-order" d="M{line}"/>'
     for number, x, y in dots:
         half = max(8.0, 4 + 3.2 * len(str(number)))
         yield (
@@ -131,49 +180,63 @@ def _draw_order(layout: Layout) -> Iterator[str]:
 
 
 def _draw_ticks(layout: Layout) -> Iterator[str]:
-    foot = layout.height - 30
-    for x, said in layout.ticks:
+    foot = layout.height - AXIS_HEIGHT
+    for x, time in layout.ticks:
         yield f'<path class="rh-tick" d="M{x:.1f} {foot:.1f}v5"/>'
-        yield f'<text class="rh-time" x="{x:.1f}" y="{foot + 19:.1f}">{escaped(said)}</text>'
+        yield f'<text class="rh-time" x="{x:.1f}" y="{foot + 19:.1f}">{escaped(time)}</text>'
 
 
 def _headline(verdict: Linearizability | None) -> str:
     if verdict is None:
         return ""
     if verdict.linearizable is None:
-        sign, words = "?", "Unknown within the budget"
-        told = f"After {verdict.steps:,} steps, {len(verdict.order):,} operations had a place, but the search was "
-        told += "not finished. Give it a larger budget or a shorter history."
-    elif verdict.linearizable:
-        sign, words, told = "✓", "Linearizable", f"One order explains every answer of this {verdict.model}."
-    else:
-        sign, words, told = "✗", "Not linearizable", verdict.reason
-    return f'<p class="rh-verdict" data-verdict="{words.lower()}"><strong>{sign} {words}.</strong> {escaped(told)}</p>'
+        explanation = (
+            f"After {verdict.steps:,} steps, {len(verdict.order):,} operations had a place, but the search was "
+            "not finished. Give it a larger budget or a shorter history."
+        )
+        return _verdict_paragraph("?", "Unknown within the budget", explanation)
+    if verdict.linearizable:
+        return _verdict_paragraph("✓", "Linearizable", f"One order explains every answer of this {verdict.model}.")
+    return _verdict_paragraph("✗", "Not linearizable", verdict.reason)
+
+
+def _verdict_paragraph(sign: str, result: str, explanation: str) -> str:
+    content = f"<strong>{sign} {result}.</strong> {escaped(explanation)}"
+    return f'<p class="rh-verdict" data-verdict="{result.lower()}">{content}</p>'
 
 
 def _legend(layout: Layout, verdict: Linearizability | None) -> str:
     """Explain the signs that occur in this picture."""
-    kinds = [kind for kind in _MEANINGS if any(_kind(bar.operation) == kind for bar in layout.bars)]
-    items = [f'<span class="rh-swatch" data-kind="{kind}"></span>{_MEANINGS[kind]}' for kind in kinds]
+    kinds_drawn = {_kind(bar.operation) for bar in layout.bars}
+    items = [
+        f'<span class="rh-swatch" data-kind="{kind}"></span>{meaning}'
+        for kind, meaning in _MEANINGS.items()
+        if kind in kinds_drawn
+    ]
     if any(bar.number for bar in layout.bars):
         items.append('<span class="rh-swatch" data-kind="order">1</span>the order found')
     if verdict is not None and verdict.impossible is not None:
         items.append('<span class="rh-swatch" data-kind="impossible">✗</span>fits nowhere in the order')
     items.append("events are shown in order, not to scale")
-    return f'<p class="rh-note rh-legend">{"".join(f"<span>{item}</span>" for item in items)}</p>'
+    spans = "".join(f"<span>{item}</span>" for item in items)
+    return f'<p class="rh-note rh-legend">{spans}</p>'
 
 
-def _in_words(layout: Layout, history: History) -> str:
+def _answer_text(operation: Operation, history: History) -> str:
+    if operation.unknown or operation.returned is None:
+        return "no answer"
+    answer = "refused" if operation.failed else value_text(operation.result)
+    return f"{answer}, {history.when(operation.returned)}"
+
+
+def _table(layout: Layout, history: History) -> str:
     """Return a table of the operations in the picture."""
     rows = []
     for bar in sorted(layout.bars, key=lambda bar: bar.operation.called):
-        o = bar.operation
-        if o.unknown or o.returned is None:
-            told = "no answer"
-        else:
-            told = f"{'refused' if o.failed else value_text(o.result)}, {history.when(o.returned)}"
+        operation = bar.operation
+        when = history.when(operation.called)
         place = "" if bar.number is None else str(bar.number)
-        cells = (o.client, str(o), history.when(o.called), told, place)
+        cells = (operation.client, str(operation), when, _answer_text(operation, history), place)
         rows.append("<tr>" + "".join(f"<td>{escaped(cell)}</td>" for cell in cells) + "</tr>")
     heads = "".join(f"<th>{head}</th>" for head in ("client", "asked for", "when", "answer", "place in the order"))
     return (

@@ -7,27 +7,38 @@ from typing import Any
 from raft_lab.raft import Log
 from raft_lab.raft.state import Accepted, Answer, Applied, ReadDone, Rejected
 from raft_lab.sim import Step, actions
-
-Json = dict[str, Any]
-
-LONGEST_TEXT = 200  # how many characters of a command or value the browser gets before it asks for the rest
+from raft_lab.view.payload import LONGEST_TEXT, Json, cut
 
 
-def told(step: Step) -> Json:
-    """Return the client's request at this step, and the answers that clients got."""
-    told: Json = {}
-    match step.action:
+def encode_client_traffic(step: Step) -> Json:
+    """Return the client's request at this step as "ask", and what clients got as "answers", if there are any."""
+    traffic: Json = {}
+    if request := _encode_request(step.action):
+        traffic["ask"] = request
+    log = _log_of_actor(step)
+    encoded = (_encode_answer(answer, log) for answer in step.transition.answers)
+    if answers := [answer for answer in encoded if answer is not None]:
+        traffic["answers"] = answers
+    return traffic
+
+
+def _log_of_actor(step: Step) -> Log | None:
+    """Return the log of the server that acted at this step, or None if no server acted."""
+    if step.action is None or step.action.actor not in step.world.servers:
+        return None
+    return step.world.servers[step.action.actor].log
+
+
+def _encode_request(action: actions.Action | None) -> Json | None:
+    match action:
         case actions.Propose(_, op):
-            told["ask"] = {"kind": "propose", "what": cut(str(op))}
+            return {"kind": "propose", "what": cut(str(op))}
         case actions.Read(_, id, how):
-            told["ask"] = {"kind": "read", "what": "read" if how == "read-index" else f"{how} read", "id": id}
-    log = step.world.servers[step.action.actor].log if step.action and step.action.actor in step.world.servers else None
-    if answers := [encoded for answer in step.transition.answers if (encoded := _answer(answer, log))]:
-        told["answers"] = answers
-    return told
+            return {"kind": "read", "what": "read" if how == "read-index" else f"{how} read", "id": id}
+    return None
 
 
-def _answer(answer: Answer, log: Log | None) -> Json:
+def _encode_answer(answer: Answer, log: Log | None) -> Json | None:
     match answer:
         case Accepted(index, term):
             return {"kind": "accepted", "index": index, "term": term}
@@ -36,23 +47,19 @@ def _answer(answer: Answer, log: Log | None) -> Json:
         case Applied(index, _, reply) if log and log.first_index <= index <= log.last_index:
             return {"kind": "applied", "index": index, "term": log.term(index), "what": cut(str(reply))}
         case ReadDone(id, index, content):
-            return {"kind": "read", "id": id, "index": index, "what": content_text(content)}
-    return {}
+            return {"kind": "read", "id": id, "index": index, "what": _content_in_one_line(content)}
+    return None
 
 
-def content_by_key(content: Any, most: int | None = None) -> dict[str, str]:
-    """Return the content of a state machine by key. If `most` is given, return only that many keys."""
+def content_by_key(content: Any, most_keys: int | None = None) -> dict[str, str]:
+    """Return the first keys of a state machine with their values. Content without keys gets the key ""."""
     if not isinstance(content, Mapping):
-        content = content.shown(most) if hasattr(content, "shown") else {"": content}
-    return {str(key): str(value) for key, value in islice(content.items(), most)}
+        # An etcd store is not a mapping, but it can list its keys with `shown`.
+        content = content.shown(most_keys) if hasattr(content, "shown") else {"": content}
+    return {str(key): str(value) for key, value in islice(content.items(), most_keys)}
 
 
-def content_text(content: Any) -> str:
-    """Return the content of a state machine in one line."""
-    content = content_by_key(content, LONGEST_TEXT)
-    return cut(", ".join(f"{key} = {value}" if key else value for key, value in content.items()) or "nothing")
-
-
-def cut(text: str) -> str:
-    """Shorten a long text to its beginning, followed by its length."""
-    return text if len(text) <= LONGEST_TEXT else f"{text[:LONGEST_TEXT]}… ({len(text):,} characters)"
+def _content_in_one_line(content: Any) -> str:
+    by_key = content_by_key(content, most_keys=LONGEST_TEXT)
+    line = ", ".join(f"{key} = {value}" if key else value for key, value in by_key.items())
+    return cut(line or "nothing")

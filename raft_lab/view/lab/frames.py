@@ -1,8 +1,8 @@
 """Encode the steps of a tape as JSON for the browser.
 
-A frame is the whole state after a step; a patch is what a step changed in the frame before it. Patches are JSON merge
-patches (RFC 7396): objects merge, null deletes, and everything else replaces. Frames contain no null. Only the first
-step has a frame, so the others are only as large as their changes. Long texts are cut; the browser asks for the rest.
+A frame is the whole state after a step. A patch is what a step changed in the frame before it; see `merge_patch`. In a
+patch, null deletes a key, so frames contain no null. Only the first step has a frame, so the others are only as large
+as their changes. Long texts are cut; the browser asks for the rest.
 """
 
 import base64
@@ -10,53 +10,59 @@ import itertools
 import json
 import zlib
 from collections.abc import Sequence
-from typing import Any
 
-from raft_lab.base.values import NEVER
-from raft_lab.raft import Configuration, Entry, Log, Noop, messages as rpc, state as raft
 from raft_lab.raft.rules import RULES
 from raft_lab.sim import World, actions
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.cluster.history import step_code
-from raft_lab.sim.copies import Copy
 from raft_lab.sim.invariants import INVARIANTS
 from raft_lab.sim.saved import share
-from raft_lab.sim.schedule import TIMERS, Flight, Schedule
 from raft_lab.sim.tape import Step, Tape
-from raft_lab.view.lab import labels, stores
-from raft_lab.view.lab.answers import Json, content_by_key, cut, told
+from raft_lab.view.lab.answers import encode_client_traffic
 from raft_lab.view.lab.marks import marks
-from raft_lab.view.lab.requests import ON_SERVER
-from raft_lab.view.lab.stores import MOST_KEYS
+from raft_lab.view.lab.messages import encode_flight, flight_id
+from raft_lab.view.lab.servers import due_times, encode_log, encode_server, log_patch
+from raft_lab.view.lab.stores import encode_store, holds_store
+from raft_lab.view.payload import Json, cut, merge_patch
 
 CHUNK = 256  # how many steps are compressed together
 MOST_AT_ONCE = 512  # if the browser has missed more steps than this, it gets only the latest ones
 MOST_ENTRIES = 500  # how many of the latest entries of each log the first frame shows
+NO_PARENT = -1  # the parent of the first step that the browser gets
 
 
 class Recording:
-    """The tape of a cluster as the browser gets it. Each step is encoded once; `first` is the oldest step's number."""
+    """The tape of a cluster as the browser gets it. Each step is encoded only once.
+
+    Attributes:
+        first: the number of the oldest step. It grows when a live cluster deletes old steps.
+    """
 
     def __init__(self, cluster: Cluster) -> None:
-        self._tape = cluster.tape
         self._cluster = cluster
-        self._stores: dict[int, Json] = {}  # by step
-        self._origin = cluster.origin
+        self._tape = cluster.tape
+        self._origin = cluster.origin  # the line of Python that makes the cluster at step `first`
         self._steps: list[Json] = []
+        self._stores: dict[int, Json] = {}  # the encoded key-value store, by step number
         self.first = self._tape.first
 
     def steps(self) -> list[Json]:
-        """Return all steps still on the tape. If a live cluster is far ahead, skip those that the browser missed."""
-        there = len(self._tape)
-        is_late = self._cluster.driver is not None and there - self.first - len(self._steps) > MOST_AT_ONCE
-        self._begin_at(max(self._tape.first, (there - MOST_AT_ONCE) // CHUNK * CHUNK if is_late else 0))
-        while (number := self.first + len(self._steps)) < there:
+        """Return all steps that are still on the tape, and encode those that are new."""
+        end = len(self._tape)
+        self._forget_before(self._first_worth_sending(end))
+        for number in range(self.first + len(self._steps), end):
             step = self.encoded(self._tape[number])
             self._steps.append(step if self._steps else self._as_beginning(step))
         return self._steps
 
-    def _begin_at(self, first: int) -> None:
-        """Drop the steps before `first`, in whole chunks."""
+    def _first_worth_sending(self, end: int) -> int:
+        """Return the number of the oldest step to send. If a live cluster is far ahead, skip whole chunks."""
+        missed = end - (self.first + len(self._steps))
+        if self._cluster.driver is None or missed <= MOST_AT_ONCE:
+            return self._tape.first
+        return max(self._tape.first, (end - MOST_AT_ONCE) // CHUNK * CHUNK)
+
+    def _forget_before(self, first: int) -> None:
         if first <= self.first:
             return
         self._steps = self._steps[first - self.first :]
@@ -68,27 +74,36 @@ class Recording:
 
     def _as_beginning(self, step: Json) -> Json:
         """Return a step with its whole frame and without its parent, as the first step that the browser gets."""
-        whole = step.get("frame") or frame(self._tape[step["id"]])
-        if store := self._stores.get(step["id"]):
-            whole["store"] = store
-        beginning = {"parent": -1, "code": self._origin, "share": step["share"] if step["id"] == 0 else ""}
-        return {name: part for name, part in step.items() if name != "patch"} | beginning | {"frame": whole}
+        number = step["id"]
+        whole_frame = step.get("frame") or frame(self._tape[number])
+        if store := self._stores.get(number):
+            whole_frame["store"] = store
+        beginning = {**step, "parent": NO_PARENT, "code": self._origin, "frame": whole_frame}
+        beginning.pop("patch", None)
+        if number > 0:  # a share line must begin at step 0
+            beginning["share"] = ""
+        return beginning
 
     def encoded(self, step: Step) -> Json:
-        """Encode a step, which need not be on the tape yet, together with the cluster's key-value store if it has one.
-
-        Watches are not part of the world, so the store's changes are found by comparing with what the browser has.
-        """
+        """Encode a step, which need not be on the tape yet, with the cluster's key-value store if it has one."""
         encoded = encode_step(step)
-        if stores.holds_store(step.world):
-            before = self._stores.get(step.parent.id) if step.parent and "patch" in encoded else None
-            now = stores.picture(self._cluster, step.world)
-            self._stores[step.id] = before if before == now else now
-            if "frame" in encoded:
-                encoded["frame"]["store"] = now
-            elif change := merge_patch(before or {}, now):
-                encoded["patch"]["store"] = change
+        if holds_store(step.world):
+            self._add_store(step, encoded)
         return encoded
+
+    def _add_store(self, step: Step, encoded: Json) -> None:
+        """Add the key-value store to the frame of an encoded step, or its changes to the patch.
+
+        Watches are not part of the world, so the changes are found by comparing with what the browser already has.
+        """
+        store = encode_store(self._cluster, step.world)
+        if step.parent is None:
+            encoded["frame"]["store"] = self._stores[step.id] = store
+            return
+        before = self._stores.get(step.parent.id, {})
+        if change := merge_patch(before, store):
+            encoded["patch"]["store"] = change
+        self._stores[step.id] = store if change else before  # steps share an unchanged store, to save memory
 
     def whole(self, title: str, ahead: int = 0) -> Json:
         """Return the whole tape with all branches and `ahead` more steps, for a view that opens at the current step."""
@@ -96,11 +111,14 @@ class Recording:
         return {"packed": packed, "cursor": self._cluster.now.id, "title": title, "names": names(self._tape)}
 
     def packed(self, foreseen: Sequence[Step] = ()) -> list[str]:
-        """Return all steps as compressed chunks of equal length."""
+        """Return all steps, followed by the `foreseen` ones, as compressed chunks of `CHUNK` steps."""
         steps = [*self.steps(), *map(self.encoded, foreseen)]
-        chunks = (steps[at : at + CHUNK] for at in range(0, len(steps), CHUNK))
-        texts = (json.dumps(chunk, ensure_ascii=False, separators=(",", ":")) for chunk in chunks)
-        return [base64.b64encode(zlib.compress(text.encode())).decode() for text in texts]
+        return [_compress(steps[start : start + CHUNK]) for start in range(0, len(steps), CHUNK)]
+
+
+def _compress(steps: list[Json]) -> str:
+    text = json.dumps(steps, ensure_ascii=False, separators=(",", ":"))
+    return base64.b64encode(zlib.compress(text.encode())).decode()
 
 
 def names(tape: Tape) -> Json:
@@ -108,19 +126,38 @@ def names(tape: Tape) -> Json:
     return {str(step): tape.names[step] for step in sorted(tape.names)}
 
 
+def rule_book(world: World | None = None) -> list[Json]:
+    """Return the texts of all rules, unless the servers of this world cannot switch them."""
+    if world is not None and "swap" in world.lacks:
+        return []
+    return [
+        {
+            "name": rule.name,
+            "section": rule.section,
+            "statement": rule.statement,
+            "protects": rule.protects,
+            "optional": rule.optional,
+        }
+        for rule in RULES
+    ]
+
+
+# --- Steps ---
 def encode_step(step: Step) -> Json:
     """Encode a step without its key-value store."""
+    action = step.action
     sentence = step.sentence
-    action, code = step.action, step_code(step)
+    code = step_code(step)
+    is_users_choice = bool(code) and not step.is_by_servers
     state = {"frame": frame(step)} if step.parent is None else {"patch": patch(step)}
     return {
         "id": step.id,
-        "parent": step.parent.id if step.parent else -1,
+        "parent": step.parent.id if step.parent else NO_PARENT,
         "verb": action.verb if action else "start",
         "actor": action.actor if action else "",
-        "message": _message_id(step),
+        "message": _affected_flight_id(step),
         "timed": step.is_by_servers,
-        "chosen": cut(_due_text(action)) if action and code and not step.is_by_servers else "",
+        "chosen": cut(_action_text(action)) if action and is_users_choice else "",
         "sentence": sentence.text,
         "rule": sentence.rule,
         "section": sentence.section,
@@ -128,251 +165,164 @@ def encode_step(step: Step) -> Json:
         "share": share.part(step),
         "shareEnd": share.ending(step),
         "marks": marks(step),
-        **told(step),
+        **encode_client_traffic(step),
         **state,
     }
 
 
-def frame(step: Step) -> Json:
-    """Return the whole state after a step."""
-    world, schedule = step.world, step.schedule
-    broken = {v.invariant: v.reason for node in reversed(step.path()) for v in node.violations}
-    servers = {}
-    for name, state in world.servers.items():
-        start = max(state.log.first_index, state.log.last_index - MOST_ENTRIES + 1)
-        servers[name] = {**_server(state, world, schedule), "log": _log(state.log, start)}
-    return {
-        **_rest(step),
-        "modified": step.modified if len(_promises(world)) == len(INVARIANTS) else "",
-        "servers": servers,
-        "messages": {f"m{flight.serial}": _message(flight, world) for flight in schedule.flights},
-        "invariants": {name: broken.get(name, "") for name in _promises(world)},
-    } | ({"lacks": sorted(world.lacks)} if world.lacks else {})
+def _affected_flight_id(step: Step) -> str:
+    """Return the id of the copy of a message that this step delivered, dropped or held, or ""."""
+    if step.parent is None or not isinstance(step.action, actions.OnMessage):
+        return ""
+    message = step.action.message
+    flights_after = {flight.serial: flight for flight in step.schedule.flights}
+    for flight in step.parent.schedule.flights:
+        if flight.message == message and flights_after.get(flight.serial) != flight:
+            return flight_id(flight)
+    return flight_id(step.parent.schedule.first_flight(message))  # no copy has changed, as when one is duplicated
 
 
-def patch(step: Step) -> Json:
-    """Return what a step changed in the frame of its parent."""
-    assert step.parent is not None
-    old_world, world = step.parent.world, step.world
-    old_schedule, schedule = step.parent.schedule, step.schedule
-    changes: Json = merge_patch(_rest(step.parent), _rest(step))
-    if isinstance(step.action, actions.Swap):
-        changes["modified"] = step.modified
-    servers = {}
-    still = (world.crashed, world.paused) == (old_world.crashed, old_world.paused)
-    alike = still and world.behaviour is old_world.behaviour
-    for name, state in world.servers.items():
-        old = old_world.servers.get(name)
-        if alike and state is old and _timers(name, schedule) == _timers(name, old_schedule):
-            continue
-        if old is None:
-            servers[name] = {**_server(state, world, schedule), "log": _log(state.log, state.log.first_index)}
-            continue
-        change = merge_patch(_server(old, old_world, old_schedule), _server(state, world, schedule))
-        if log := _log_patch(old.log, state.log):
-            change["log"] = log
-        if change:
-            servers[name] = change
-    links_changed = world.cuts != old_world.cuts or not still
-    old_flights = {flight.serial: flight for flight in old_schedule.flights}
-    flights = {flight.serial: flight for flight in schedule.flights}
-    messages: Json = {f"m{serial}": None for serial in old_flights if serial not in flights}
-    for serial, flight in flights.items():
-        if serial not in old_flights:
-            messages[f"m{serial}"] = _message(flight, world)
-        elif links_changed or flight != old_flights[serial]:
-            messages[f"m{serial}"] = merge_patch(_message(old_flights[serial], old_world), _message(flight, world))
-    invariants = {violation.invariant: violation.reason for violation in step.violations}
-    parts = {"servers": servers, "messages": messages, "invariants": invariants}
-    return changes | {name: part for name, part in parts.items() if part}
-
-
-def _promises(world: World) -> list[str]:
-    """Return the invariants that apply to these servers: not all do if they are not Raft or were only recorded."""
-    promises = getattr(world.behaviour, "promises", None)
-    return [i.name for i in INVARIANTS if promises is None or i.name in promises]
-
-
-def merge_patch(old: Json, new: Json) -> Json:
-    """Return the merge patch that turns `old` into `new`."""
-    changes: Json = {key: None for key in old if key not in new}
-    for key, value in new.items():
-        if key not in old:
-            changes[key] = value
-        elif isinstance(value, dict) and isinstance(old[key], dict):
-            if change := merge_patch(old[key], value):
-                changes[key] = change
-        elif old[key] != value:
-            changes[key] = value
-    return changes
-
-
-def _rest(step: Step) -> Json:
-    """Return the parts of a frame that are quick to compute."""
-    world = step.world
-    configuration = max(world.servers.values(), key=lambda s: (s.is_leader, s.current_term)).configuration
-    due = step.schedule.next(world)
-    return {
-        "time_us": step.schedule.now_us,
-        "quorum": {group: sorted(getattr(configuration, group)) for group in ("voters", "old", "learners")},
-        "next": f"{_due_text(due[1])}, at {due[0] / 1000:.1f} ms" if due else "",
-        "rules": {rule.name: rule.holds(world.behaviour) for rule in RULES},
-        "cuts": {f"{src}>{dst}": True for src, dst in sorted(world.cuts)},
-        "latencies": _latencies(step),
-    }
-
-
-def _latencies(step: Step) -> Json:
-    """Return the latencies, in milliseconds, of links that are slow because of a distance or whose latency was set."""
-    schedule, servers = step.schedule, step.world.servers
-    latencies = dict(schedule.latencies)
-    if schedule.timing.regions:
-        for link in itertools.permutations(servers, 2):
-            if (us := schedule.latency_us(*link)) and us > schedule.timing.latency_us[1]:
-                latencies.setdefault(link, us)
-    return {f"{src}>{dst}": us / 1000 for (src, dst), us in sorted(latencies.items())}
-
-
-def rule_book(world: World | None = None) -> list[Json]:
-    """Return the texts of all rules, unless the servers of this world cannot switch them."""
-    shown = ("name", "section", "statement", "protects", "optional")
-    return [{part: getattr(rule, part) for part in shown} for rule in RULES if not (world and "swap" in world.lacks)]
-
-
-def _timers(name: str, schedule: Schedule) -> Json:
-    """Return when each running timer of a server is due, by the action that it causes."""
-    timers = schedule.timers
-    return {verb: timers[name, kind].due_us for verb, kind in TIMERS.items() if (name, kind) in timers}
-
-
-def _due_text(action: actions.Action) -> str:
+def _action_text(action: actions.Action) -> str:
     match action:
         case actions.Timeout(server):
             return f"{server}'s election timer runs out"
         case actions.Heartbeat(server):
             return f"{server} sends heartbeats"
-        case actions.Deliver(m) | actions.Drop(m) | actions.Duplicate(m):
+        case actions.Deliver(message) | actions.Drop(message) | actions.Duplicate(message):
             happens = {"deliver": "arrives", "drop": "is lost", "duplicate": "is duplicated"}[action.verb]
-            return f"{type(m).__name__} from {m.src} to {m.dst} {happens}"
+            return f"{type(message).__name__} from {message.src} to {message.dst} {happens}"
     return str(action)
 
 
-def _server(state: raft.State, world: World, schedule: Schedule) -> Json:
-    """Return everything about a server except its log entries."""
-    timer = schedule.timers.get((state.id, "heartbeat" if state.is_leader else "election"))
-    progress = state.role.progress if isinstance(state.role, raft.Leader) else {}
+# --- Frames ---
+def frame(step: Step) -> Json:
+    """Return the whole state after a step."""
+    world, schedule = step.world, step.schedule
+    servers = {}
+    for name, state in world.servers.items():
+        first_shown = max(state.log.first_index, state.log.last_index - MOST_ENTRIES + 1)
+        servers[name] = {**encode_server(state, world, schedule), "log": encode_log(state.log, first_shown)}
+    invariants = _invariants_that_apply(world)
+    is_raft = len(invariants) == len(INVARIANTS)
+    reasons = _first_violations(step)
+    whole = {
+        **_cluster_fields(step),
+        "modified": step.modified if is_raft else "",
+        "servers": servers,
+        "messages": {flight_id(flight): encode_flight(flight, world) for flight in schedule.flights},
+        "invariants": {name: reasons.get(name, "") for name in invariants},
+    }
+    if world.lacks:
+        whole["lacks"] = sorted(world.lacks)
+    return whole
+
+
+def _invariants_that_apply(world: World) -> list[str]:
+    """Return the names of the invariants that these servers promise. Copies and recorded servers promise fewer."""
+    promises = getattr(world.behaviour, "promises", None)
+    return [invariant.name for invariant in INVARIANTS if promises is None or invariant.name in promises]
+
+
+def _first_violations(step: Step) -> dict[str, str]:
+    """Return the reason why each invariant was first broken on the way to this step."""
+    reasons = {}
+    for earlier in reversed(step.path()):
+        for violation in earlier.violations:
+            reasons[violation.invariant] = violation.reason
+    return reasons
+
+
+def _cluster_fields(step: Step) -> Json:
+    """Return the parts of a frame that are about the cluster as a whole. They are quick to compute."""
+    world = step.world
+    best_informed = max(world.servers.values(), key=lambda state: (state.is_leader, state.current_term))
+    configuration = best_informed.configuration
     return {
-        "role": "copy" if world.behaviour is Copy else type(state.role).__name__.lower(),
-        "crashed": state.id in world.crashed,
-        "term": state.current_term,
-        "voted_for": state.voted_for or "",
-        "leader_id": state.leader_id or "",
-        "votes": dict.fromkeys(sorted(getattr(state.role, "votes", ())), True),
-        "first_index": state.log.first_index,
-        "last_index": state.log.last_index,
-        "commit_index": state.commit_index,
-        "last_applied": state.last_applied,
-        "machine": _machine(state.machine.data),
-        "durable_index": state.durable_index,
-        "waiting": len(state.waiting),
-        "snapshot": {
-            "index": state.log.snapshot.last_included_index,
-            "term": state.log.snapshot.last_included_term,
-            "configuration": str(state.log.snapshot.configuration),
+        "time_us": step.schedule.now_us,
+        "quorum": {
+            "voters": sorted(configuration.voters),
+            "old": sorted(configuration.old),
+            "learners": sorted(configuration.learners),
         },
-        "reads": {read.id: read.round for read in state.role.reads} if isinstance(state.role, raft.Leader) else {},
-        "round": state.role.round if isinstance(state.role, raft.Leader) else 0,
-        "progress": {
-            peer: {part: getattr(known, part) for part in ("next_index", "match_index", "acked_round")}
-            for peer, known in progress.items()
-        },
-        "configuration": str(state.configuration),
-        "sessions": {
-            client: f"command {session.seq}, reply {session.reply!r}"
-            for client, session in state.machine.sessions.items()
-        },
-        "extra": {name: repr(value) for name, value in state.extra.items()},
-        "timer": {
-            "kind": ("heartbeat" if state.is_leader else "election") if timer else "",
-            "from_us": timer.from_us if timer else 0,
-            "due_us": timer.due_us if timer else 0,
-        },
-        "due": _timers(state.id, schedule),
-        "can": _refusals(state.id, world),
+        "next": _next_event_text(step),
+        "rules": {rule.name: rule.holds(world.behaviour) for rule in RULES},
+        "cuts": {f"{src}>{dst}": True for src, dst in sorted(world.cuts)},
+        "latencies": _latencies_ms(step),
     }
 
 
-def _refusals(name: str, world: World) -> dict[str, str]:
-    """Return why each action that the lab offers for a server is impossible now, or "" if it is possible."""
-    offered = [actions.Propose(name, "set x 1"), actions.Read(name, "r"), *(kind(name) for kind in ON_SERVER)]
-    return {action.verb: action.refusal(world) or "" for action in offered if action.verb not in world.lacks}
-
-
-def _log(log: Log, start: int) -> Json:
-    return {str(start + offset): _entry(entry) for offset, entry in enumerate(log.after(start - 1))}
-
-
-def _log_patch(old: Log, new: Log) -> Json:
-    if old is new:
-        return {}
-    common = new.common_with(old)
-    changes: Json = {str(index): None for index in range(common + 1, old.last_index + 1)}
-    changes |= {str(index): None for index in range(old.first_index, new.first_index)}
-    return {**changes, **_log(new, max(common + 1, new.first_index))}
-
-
-def _entry(entry: Entry) -> Json:
-    kind = {Noop: "no-op", Configuration: "configuration"}.get(type(entry.value), "command")
-    return {"term": entry.term, "text": cut(str(entry.value)), "kind": kind}
-
-
-def _machine(data: Any) -> Json:
-    """Return the first keys of a state machine with their values."""
-    content = content_by_key(data, MOST_KEYS + 1)
-    shown = {cut(key): cut(value) for key, value in itertools.islice(content.items(), MOST_KEYS)}
-    return shown | {"…": "and more keys"} if len(content) > MOST_KEYS else shown
-
-
-def _message(flight: Flight, world: World) -> Json:
-    m = flight.message
-    line = getattr(m, "line", "")  # a program's message is shown as it was written
-    shown = json.loads(line)["body"] if line else {name: getattr(m, name) for name in m.__dataclass_fields__}
-    label, text = labels.described(m)
-    return {
-        "kind": type(m).__name__,
-        "src": m.src,
-        "dst": m.dst,
-        "term": m.term,
-        "reply": type(m).__name__.endswith("Reply"),
-        "ok": getattr(m, "vote_granted", getattr(m, "success", True)),
-        "heartbeat": isinstance(m, rpc.AppendEntries) and not m.entries,
-        "label": label,
-        "text": text,
-        "fields": {name: _printed(value) for name, value in shown.items() if name not in ("src", "dst", "term")},
-        "sent_us": flight.sent_us,
-        "due_us": flight.due_us,
-        "held": flight.held,
-        "can": {  # what may be impossible, and why
-            "deliver": world.blocked(m) or "",
-            "delay": "this message is held; release it first" if flight.held else "",
-        },
-    }
-
-
-def _printed(value: Any) -> str:
-    if value == NEVER:
-        return "never"
-    if isinstance(value, tuple):
-        more = f" and {len(value) - 5} more" if len(value) > 5 else ""
-        return ", ".join(cut(str(item)) for item in value[:5]) + more or "none"
-    return "yes" if value is True else "no" if value is False else cut(str(value))
-
-
-def _message_id(step: Step) -> str:
-    """Return the id of the copy of a message that this step delivered, dropped or held."""
-    if step.parent is None or not isinstance(step.action, actions.OnMessage):
+def _next_event_text(step: Step) -> str:
+    due = step.schedule.next(step.world)
+    if due is None:
         return ""
-    before, after = step.parent.schedule, {flight.serial: flight for flight in step.schedule.flights}
-    changed = (f for f in before.flights if f.message == step.action.message and after.get(f.serial) != f)
-    flight = next(changed, None) or before.first_flight(step.action.message)
-    return f"m{flight.serial}"
+    due_us, action = due
+    return f"{_action_text(action)}, at {due_us / 1000:.1f} ms"
+
+
+def _latencies_ms(step: Step) -> dict[str, float]:
+    """Return the latencies of links whose latency was set, or that are slow because they join distant regions."""
+    schedule = step.schedule
+    latencies_us = dict(schedule.latencies)
+    if schedule.timing.regions:
+        _, longest_usual_us = schedule.timing.latency_us
+        for link in itertools.permutations(step.world.servers, 2):
+            latency_us = schedule.latency_us(*link)
+            if latency_us and latency_us > longest_usual_us:
+                latencies_us.setdefault(link, latency_us)
+    return {f"{src}>{dst}": us / 1000 for (src, dst), us in sorted(latencies_us.items())}
+
+
+# --- Patches ---
+def patch(step: Step) -> Json:
+    """Return what a step changed in the frame of its parent. For speed, encode only what can have changed."""
+    parent = step.parent
+    assert parent is not None
+    changes = merge_patch(_cluster_fields(parent), _cluster_fields(step))
+    if isinstance(step.action, actions.Swap):
+        changes["modified"] = step.modified
+    if servers := _servers_patch(parent, step):
+        changes["servers"] = servers
+    if messages := _messages_patch(parent, step):
+        changes["messages"] = messages
+    if step.violations:
+        changes["invariants"] = {violation.invariant: violation.reason for violation in step.violations}
+    return changes
+
+
+def _same_servers_run(old: World, new: World) -> bool:
+    return old.crashed == new.crashed and old.paused == new.paused
+
+
+def _servers_patch(parent: Step, step: Step) -> Json:
+    world, schedule = step.world, step.schedule
+    same_surroundings = _same_servers_run(parent.world, world) and world.behaviour is parent.world.behaviour
+    changes = {}
+    for name, state in world.servers.items():
+        old = parent.world.servers.get(name)
+        if old is None:
+            log = encode_log(state.log, state.log.first_index)
+            changes[name] = {**encode_server(state, world, schedule), "log": log}
+            continue
+        if same_surroundings and state is old and due_times(name, schedule) == due_times(name, parent.schedule):
+            continue
+        change = merge_patch(encode_server(old, parent.world, parent.schedule), encode_server(state, world, schedule))
+        if log := log_patch(old.log, state.log):
+            change["log"] = log
+        if change:
+            changes[name] = change
+    return changes
+
+
+def _messages_patch(parent: Step, step: Step) -> Json:
+    world = step.world
+    links_changed = world.cuts != parent.world.cuts or not _same_servers_run(parent.world, world)
+    old_flights = {flight.serial: flight for flight in parent.schedule.flights}
+    flights = {flight.serial: flight for flight in step.schedule.flights}
+    changes: Json = {flight_id(old): None for old in old_flights.values() if old.serial not in flights}
+    for flight in flights.values():
+        old = old_flights.get(flight.serial)
+        if old is None:
+            changes[flight_id(flight)] = encode_flight(flight, world)
+        elif links_changed or flight != old:
+            changes[flight_id(flight)] = merge_patch(encode_flight(old, parent.world), encode_flight(flight, world))
+    return changes

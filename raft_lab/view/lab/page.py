@@ -1,20 +1,19 @@
 """Write a run as one web page that plays it offline: without Python, a server or a network."""
 
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from os import PathLike
 from pathlib import Path
 from string import Template
-from typing import Any
 
 from raft_lab.base.files import write_whole
 from raft_lab.sim import Cluster
 from raft_lab.view import picture
 from raft_lab.view.assets import STATIC, bundle, styles
 from raft_lab.view.lab import frames
-from raft_lab.view.lab.answers import Json
+from raft_lab.view.payload import Json
 
-_LAB = "lab/lab.js"
+_LAB_SCRIPT = "lab/lab.js"
 _PAGE = Template((STATIC / "lab/page.html").read_text(encoding="utf-8"))
 
 
@@ -24,25 +23,74 @@ def recording(cluster: Cluster, *, title: str = "") -> Json:
 
 
 def with_runs(
-    title: str, body: str, tapes: Sequence[Json], *, style: str = "", options: Json | None = None, widget: str = _LAB
+    title: str,
+    body: str,
+    tapes: Sequence[Json],
+    *,
+    style: str = "",
+    options: Json | None = None,
+    widget: str = _LAB_SCRIPT,
 ) -> str:
-    """Return a page of text that contains recorded runs.
+    """Return a web page that contains recorded runs.
 
-    `body` is HTML with `<div data-run="0">` for the first of the `tapes`, and so on. Text from elsewhere must be
-    escaped. A run inside `<details>` is loaded when the reader opens them. `options` are more options of the labs, such
-    as `{"play": 0}`, and `widget` is the script that shows the runs.
+    Args:
+        title: the title of the page, as plain text.
+        body: HTML with `<div data-run="0">` for the first run, and so on. The caller must escape any text in it. A run
+            inside `<details>` is loaded when the reader opens them.
+        tapes: the runs, each from `recording`. A page without runs gets neither the lab's script nor its styles.
+        style: more CSS for the page.
+        options: more options for the labs, such as `{"play": 0}`.
+        widget: the script in `static/` that shows the runs.
     """
-    state = {"tapes": list(tapes), "options": {"rules": frames.rule_book(), "recording": True, **(options or {})}}
-    text = json.dumps(state, ensure_ascii=False).replace("<", "\\u003c")  # so that no text can end the script element
-    code = bundle(widget).replace("export default {", "const instrument = {").replace("</script", "<\\/script")
-    style, code = (styles() + style, code) if tapes else (style, "")
-    return _PAGE.substitute(title=picture.escaped(title), styles=style, body=body, state=text, code=code)
+    all_options = {"rules": frames.rule_book(), "recording": True, **(options or {})}
+    state = json.dumps({"tapes": list(tapes), "options": all_options}, ensure_ascii=False)
+    return _PAGE.substitute(
+        title=picture.escaped(title),
+        styles=styles() + style if tapes else style,
+        body=body,
+        state=state.replace("<", "\\u003c"),  # so that no text can end the script element
+        code=_inline_script(widget) if tapes else "",
+    )
 
 
-def save(path: str | PathLike[str], cluster: Cluster, *, title: str = "", account: str = "", **options: Any) -> Path:
-    """Write the page of one run with all its branches, open at the current step, with `account` as text above it."""
-    body = f'<div data-run="0"><noscript><pre>{picture.escaped(picture.text(cluster))}</pre></noscript></div>'
+def _inline_script(widget: str) -> str:
+    """Return a widget's script for use inside `page.html`, which knows the widget as `instrument`."""
+    return bundle(widget).replace("export default {", "const instrument = {").replace("</script", "<\\/script")
+
+
+def body_of_one_run(fallback: str) -> str:
+    """Return the HTML for a page's only run. A browser without JavaScript shows the text `fallback` instead."""
+    return f'<div data-run="0"><noscript><pre>{picture.escaped(fallback)}</pre></noscript></div>'
+
+
+def save(
+    path: str | PathLike[str],
+    cluster: Cluster,
+    *,
+    title: str = "",
+    account: str = "",
+    show: Sequence[str] | None = None,
+    speed: float | None = None,
+    names: Mapping[str, str] | None = None,
+) -> Path:
+    """Write the page of one run with all its branches, open at the current step, and return its path.
+
+    Args:
+        path: the file to write.
+        cluster: the cluster whose run it is.
+        title: the title of the page and of the lab.
+        account: a text to show above the lab.
+        show: the parts that the lab opens with; if None, the lab's script chooses.
+        speed: the initial speed of Play; if None, the lab's script chooses.
+        names: what to call the servers, by their ids. Runs that were read from logs have such names.
+
+    Raises:
+        TraceError: if the page cannot be written.
+    """
+    body = body_of_one_run(picture.text(cluster))
     if account:
         body = f'<pre style="white-space: pre-wrap">{picture.escaped(account)}</pre>\n{body}'
+    given = {"show": show, "speed": speed, "names": names}
+    options = {name: value for name, value in given.items() if value is not None}
     tapes = [recording(cluster, title=title)]
     return write_whole(path, with_runs(title or "A run of Raft", body, tapes, options=options))

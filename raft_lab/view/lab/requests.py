@@ -1,9 +1,8 @@
 """Turn requests from the browser into actions on the cluster. A browser can send anything, so check their types."""
 
 from collections.abc import Callable
-from contextlib import suppress
 from dataclasses import fields
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.raft import Candidate, Message, Server
@@ -12,83 +11,75 @@ from raft_lab.sim import ActionRefused, Cluster, Step, UnknownName, actions
 from raft_lab.sim.saved.values import decode
 from raft_lab.sim.stuck import why_stuck, why_waiting
 from raft_lab.view.lab.marks import EVENTS, marks
-
-_BY_VERB = {kind.verb: kind for kind in actions.ACTIONS}
-ON_SERVER = [kind for kind in actions.ACTIONS if issubclass(kind, actions.OnServer) and len(fields(kind)) == 1]
-"""The actions that need only the name of a server."""
-
-
-def action(step: Step, verb: str, args: list[Any]) -> actions.Action:
-    """Return the action that a click asks for. Refuse one that does not exist at this step."""
-    given = args
-    match verb, args:
-        case "read", [server, how]:
-            given = [server, f"r{len(step.path())}", how]
-        case "delay" | "set_latency", [*about, int(ms)]:
-            given = [*about, ms * 1000]
-        case "partition", _:
-            given = [args]
-        case "switch", [str(rule), bool(on)]:
-            behaviour = step.world.behaviour
-            if isinstance(behaviour, type) and issubclass(behaviour, Server):
-                return actions.Swap(turned(behaviour, rule, on))
-    with suppress(KeyError, TypeError, ValueError):
-        kind: Any = _BY_VERB[verb]
-        of_kind = fields(kind)[: len(given)]  # those after them have defaults
-        made: actions.Action = kind(*(_value(step, one, field.type) for one, field in zip(given, of_kind, strict=True)))
-        return made
-    raise ActionRefused(f"there is no action {verb!r} with {args!r}"[:200])
-
-
-def _value(step: Step, given: Any, kind: Any) -> Any:
-    """Return a value of this type. The browser names messages by the numbers of their copies."""
-    if kind is not Message:
-        return decode(given, kind)
-    for flight in step.schedule.flights:
-        if f"m{flight.serial}" == given:
-            return flight.message
-    raise UnknownName("this message is no longer in flight")
-
+from raft_lab.view.lab.messages import flight_id
 
 MOST_STEPS = 2000  # how many steps "run until" looks ahead
 MOST_TIMEOUTS = 10  # and how many of the longest election timeouts; for five servers, this takes about 0.1 seconds
 
+_ACTION_BY_VERB: dict[str, type[actions.Action]] = {kind.verb: kind for kind in actions.ACTIONS}
 
-def run_until(cluster: Cluster, what: str) -> None:
-    """Run the cluster for at least one step, until a goal is reached.
 
-    Refuse a goal that will not be reached soon. The cluster then stays at its step, unless clients moved it on.
+# --- One action ---
+def action(step: Step, verb: str, args: list[Any]) -> actions.Action:
+    """Return the action that a click asks for.
+
+    Args:
+        step: the step that the browser showed when the user clicked.
+        verb: the verb of the action, or "switch" to turn a rule on or off.
+        args: the arguments, as the browser sent them.
+
+    Raises:
+        ActionRefused: if there is no such action at this step.
     """
-    if what not in _UNTIL:
-        raise ActionRefused(f"a cluster can run until one of {', '.join(_UNTIL)}, not until {what!r}"[:200])
-    name, is_so = _UNTIL[what]
-    running = (state for state in cluster.world.servers.values() if not cluster.world.standstill(state.id))
-    if what == "event" and any(isinstance(s.role, Candidate) for s in running) and (why := why_stuck(cluster.now)):
-        raise ActionRefused(f"Nothing will be decided until you change something. {why}")
-    is_alone = cluster.driver is None and (cluster.clients is None or cluster.clients.next() is None)
-    ahead = Cluster.resume(cluster.world, cluster.schedule) if is_alone else cluster
-    errors = (RaftLabError,) if is_alone else ()  # if a step ahead fails, `cluster.step` will say why
-    begun_us, passed_us = cluster.schedule.now_us, 0
-    for count in range(1, MOST_STEPS + 1):
-        if passed_us > MOST_TIMEOUTS * cluster.schedule.timing.election_timeout_us[1]:
-            break
-        with suppress(*errors):
-            ahead.step()
-            passed_us = ahead.schedule.now_us - begun_us
-            if not is_so(ahead):
-                continue
-        if is_alone:
-            cluster.step(count)
-        return
-    text = f"Unless you change something, there is no {name} in the next {passed_us // 100_000 / 10:g} s."
-    is_about_progress = what in ("event", "commit") or (what == "leader" and not cluster.leader)
-    why = why_stuck(ahead.now) or (why_waiting(ahead.now, ahead[ahead.leader]) if ahead.leader else "")
-    raise ActionRefused(f"{text} {why}".strip() if is_about_progress else text)
+    behaviour = step.world.behaviour
+    match verb, args:
+        case "switch", [str(rule), bool(on)] if isinstance(behaviour, type) and issubclass(behaviour, Server):
+            return actions.Swap(turned(behaviour, rule, on))
+    try:
+        return _build(_ACTION_BY_VERB[verb], _in_order_of_fields(step, verb, args), step)
+    except (KeyError, TypeError, ValueError):
+        raise ActionRefused(f"there is no action {verb!r} with {args!r}"[:200]) from None
 
 
-def _has(*wanted: str) -> Callable[[Cluster], bool]:
+def _in_order_of_fields(step: Step, verb: str, args: list[Any]) -> list[Any]:
+    """Return one JSON value for each field of the action. For most actions, the browser already sends that."""
+    match verb, args:
+        case "read", [server, how]:
+            read_id = f"r{len(step.path())}"
+            return [server, read_id, how]
+        case "delay" | "set_latency", [*subject, int(ms)]:
+            return [*subject, ms * 1000]
+        case "partition", groups:
+            return [groups]
+    return args
+
+
+def _build(kind: type[actions.Action], values: list[Any], step: Step) -> actions.Action:
+    given_fields = fields(kind)[: len(values)]  # those after them have defaults
+    return kind(*(_decode(value, field.type, step) for value, field in zip(values, given_fields, strict=True)))
+
+
+def _decode(value: Any, field_type: Any, step: Step) -> Any:
+    """Return a value of the field's type. The browser names a message by the id of its copy in flight."""
+    if field_type is not Message:
+        return decode(value, field_type)
+    for flight in step.schedule.flights:
+        if flight_id(flight) == value:
+            return flight.message
+    raise UnknownName("this message is no longer in flight")
+
+
+# --- Run until ---
+class _Goal(NamedTuple):
+    """Something that "run until" can wait for."""
+
+    noun: str  # completes the sentence "There is no …"
+    is_reached: Callable[[Cluster], bool]
+
+
+def _has_mark(*wanted: str) -> Callable[[Cluster], bool]:
     """Return a test for whether the current step has one of these marks."""
-    return lambda cluster: not set(wanted).isdisjoint(marks(cluster.now))
+    return lambda cluster: any(mark in wanted for mark in marks(cluster.now))
 
 
 def _logs_are_equal(cluster: Cluster) -> bool:
@@ -97,10 +88,77 @@ def _logs_are_equal(cluster: Cluster) -> bool:
     return len(ends) == 1 and all(log.same_prefix(logs[0], log.last_index) for log in logs)
 
 
-_UNTIL: dict[str, tuple[str, Callable[[Cluster], bool]]] = {
-    "leader": ("new leader", _has("leader")),
-    "commit": ("newly committed entry", _has("commit")),
-    "equal": ("moment at which all running servers have the same log", _logs_are_equal),
-    "violation": ("broken invariant", _has("violation")),
-    "event": ("election, commit or crash", _has(*EVENTS)),
+_GOALS = {
+    "leader": _Goal("new leader", _has_mark("leader")),
+    "commit": _Goal("newly committed entry", _has_mark("commit")),
+    "equal": _Goal("moment at which all running servers have the same log", _logs_are_equal),
+    "violation": _Goal("broken invariant", _has_mark("violation")),
+    "event": _Goal("election, commit or crash", _has_mark(*EVENTS)),
 }
+
+
+def run_until(cluster: Cluster, what: str) -> None:
+    """Run the cluster for at least one step, until the goal with the name `what` is reached.
+
+    Raises:
+        ActionRefused: if the goal will not be reached soon. The cluster then stays at its step, unless it is live or
+            has busy clients. Those cannot be copied, so the cluster itself had to run.
+    """
+    if what not in _GOALS:
+        raise ActionRefused(f"a cluster can run until one of {', '.join(_GOALS)}, not until {what!r}"[:200])
+    if what == "event":
+        _refuse_hopeless_election(cluster)
+    begun_us = cluster.schedule.now_us
+    is_copy = _can_be_copied(cluster)
+    ahead = Cluster.resume(cluster.world, cluster.schedule) if is_copy else cluster
+    steps = _run_towards(_GOALS[what], ahead, stop_at_error=is_copy)
+    if steps is None:
+        raise ActionRefused(_why_not_reached(what, cluster, ahead, ahead.schedule.now_us - begun_us))
+    if is_copy:
+        cluster.step(steps)  # if the last step failed on the copy, it fails here too, and says why
+
+
+def _refuse_hopeless_election(cluster: Cluster) -> None:
+    """Refuse to go from timeout to timeout if no candidate can win."""
+    world = cluster.world
+    running = (state for state in world.servers.values() if not world.standstill(state.id))
+    if not any(isinstance(state.role, Candidate) for state in running):
+        return
+    if why := why_stuck(cluster.now):
+        raise ActionRefused(f"Nothing will be decided until you change something. {why}")
+
+
+def _can_be_copied(cluster: Cluster) -> bool:
+    has_busy_clients = cluster.clients is not None and cluster.clients.next() is not None
+    return cluster.driver is None and not has_busy_clients
+
+
+def _run_towards(goal: _Goal, cluster: Cluster, *, stop_at_error: bool) -> int | None:
+    """Step until the goal is reached, and return the number of steps. Return None if it takes too long."""
+    _, longest_timeout_us = cluster.schedule.timing.election_timeout_us
+    deadline_us = cluster.schedule.now_us + MOST_TIMEOUTS * longest_timeout_us
+    for steps in range(1, MOST_STEPS + 1):
+        try:
+            cluster.step()
+        except RaftLabError:
+            if stop_at_error:
+                return steps
+            raise
+        if goal.is_reached(cluster):
+            return steps
+        if cluster.schedule.now_us > deadline_us:
+            break
+    return None
+
+
+def _why_not_reached(what: str, cluster: Cluster, ahead: Cluster, passed_us: int) -> str:
+    """Say that a goal was not reached. If it needs the cluster to make progress, say what keeps it from doing so."""
+    passed_s = passed_us // 100_000 / 10  # rounded down to tenths
+    text = f"Unless you change something, there is no {_GOALS[what].noun} in the next {passed_s:g} s."
+    needs_progress = what in ("event", "commit") or (what == "leader" and not cluster.leader)
+    if not needs_progress:
+        return text
+    why = why_stuck(ahead.now)
+    if not why and ahead.leader:
+        why = why_waiting(ahead.now, ahead[ahead.leader])
+    return f"{text} {why}".strip()

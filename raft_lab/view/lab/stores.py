@@ -1,95 +1,120 @@
-"""The content of a cluster's key-value store for the lab: keys, leases, the latest request, and watches."""
+"""The content of a cluster's key-value store for the lab: keys, leases, the latest request, and watches.
+
+Most clusters have no such store, so `raft_lab.kv` is imported only when it is needed.
+"""
 
 from itertools import islice
 from typing import TYPE_CHECKING, Any
 
 from raft_lab.raft import Command, State
 from raft_lab.sim import Cluster, World
-from raft_lab.view.lab.answers import Json
+from raft_lab.view.payload import Json
 
 if TYPE_CHECKING:
+    from raft_lab.kv import KeyValue
     from raft_lab.kv.clients.watch import Watch
     from raft_lab.kv.store.store import Store
 
 MOST_KEYS = 40  # how many keys are shown; the rest are only counted
-MOST_EVENTS = 3
-MOST_WORDS = 160  # longer requests, such as those that write Kubernetes objects, are cut; the keys show their results
+MOST_EVENTS = 3  # how many of the latest events of each watch are shown
+LONGEST_REQUEST = 160  # in characters. Writes of Kubernetes objects are longer, but the keys show their results
 
 
 def holds_store(world: World) -> bool:
     """Return whether the servers' state machine is an etcd store."""
-    return hasattr(next(iter(world.servers.values())).machine.data, "revision")
+    any_server = next(iter(world.servers.values()))
+    return hasattr(any_server.machine.data, "revision")
 
 
-def picture(cluster: Cluster, world: World) -> Json:
-    """Return the store of the running member that has applied the most entries; if several have, that of the leader."""
+def encode_store(cluster: Cluster, world: World) -> Json:
+    """Return the store in this world, together with the watches of the cluster's clients."""
     from raft_lab.kv.clients.clients import clients_of
 
-    watches = clients_of(cluster).watches
-    up = [state for state in world.servers.values() if state.id not in world.crashed] or list(world.servers.values())
-    shown = max(up, key=lambda state: (state.last_applied, state.is_leader))
-    store: Store = shown.machine.data
+    member = _most_advanced_member(world)
+    store: Store = member.machine.data
+    watches = enumerate(clients_of(cluster).watches, start=1)
     return {
-        "member": shown.id,
+        "member": member.id,
         "revision": store.revision,
         "compacted": max(store.compacted, 0),
         "revisions": {state.id: state.machine.data.revision for state in world.servers.values()},
-        "keys": {_text(kv.key): _key(kv) for kv in islice(store.keys, MOST_KEYS)},
+        "keys": {_text(kv.key): _encode_key(kv) for kv in islice(store.keys, MOST_KEYS)},
         "hidden": max(0, len(store.keys) - MOST_KEYS),
-        "leases": {
-            f"{lease.id:x}": {
-                "ttl": lease.ttl,
-                "deadline_us": lease.deadline_us,
-                "keys": ", ".join(_text(key) for key in sorted(lease.keys)),
-            }
-            for lease in sorted(store.leases.values(), key=lambda lease: lease.id)
-        },
-        "last": _last(shown),
-        "watches": {f"w{number}": _watch(watch, world) for number, watch in enumerate(watches, 1) if not watch.ended},
+        "leases": _encode_leases(store),
+        "last": _encode_last_request(member),
+        "watches": {f"w{number}": _encode_watch(watch, world) for number, watch in watches if not watch.ended},
     }
 
 
-def _text(text: bytes) -> str:
-    return text.decode(errors="backslashreplace")
+def _most_advanced_member(world: World) -> State:
+    """Return the running member that has applied the most entries; if several have, prefer the leader."""
+    running = [state for state in world.servers.values() if state.id not in world.crashed]
+    return max(running or world.servers.values(), key=lambda state: (state.last_applied, state.is_leader))
 
 
-def _key(kv: Any) -> Json:
+def _text(data: bytes) -> str:
+    return data.decode(errors="backslashreplace")
+
+
+def _encode_key(kv: "KeyValue") -> Json:
     return {
         "value": _text(kv.value),
-        **{part: getattr(kv, part) for part in ("create_revision", "mod_revision", "version")},
+        "create_revision": kv.create_revision,
+        "mod_revision": kv.mod_revision,
+        "version": kv.version,
         "lease": f"{kv.lease:x}" if kv.lease else "",
     }
 
 
-def _last(state: State) -> Json:
+def _encode_leases(store: "Store") -> Json:
+    """Return the leases by their ids, which are hexadecimal as in etcdctl."""
+    leases = {}
+    for lease in sorted(store.leases.values(), key=lambda lease: lease.id):
+        keys = ", ".join(_text(key) for key in sorted(lease.keys))
+        leases[f"{lease.id:x}"] = {"ttl": lease.ttl, "deadline_us": lease.deadline_us, "keys": keys}
+    return leases
+
+
+def _encode_last_request(state: State) -> Json:
     """Return the latest applied request, and the answer to its client."""
-    is_there = state.log.first_index <= state.last_applied <= state.log.last_index
-    command = state.log.entry(state.last_applied).value if is_there else None
+    is_in_log = state.log.first_index <= state.last_applied <= state.log.last_index
+    command = state.log.entry(state.last_applied).value if is_in_log else None
     if not isinstance(command, Command):
         return {"text": "", "outcome": ""}
-    session = state.machine.sessions.get(command.client)
-    reply = session.reply if session is not None and command.seq and session.seq == command.seq else None
     text = str(command)
-    return {"text": text if len(text) <= MOST_WORDS else f"{text[:MOST_WORDS]}…", "outcome": _outcome(reply)}
+    if len(text) > LONGEST_REQUEST:
+        text = f"{text[:LONGEST_REQUEST]}…"
+    return {"text": text, "outcome": _outcome_text(_stored_reply(state, command))}
 
 
-def _outcome(reply: Any) -> str:
+def _stored_reply(state: State, command: Command) -> Any:
+    """Return the reply to a command if its client's session still has it, or else None."""
+    session = state.machine.sessions.get(command.client)
+    if session is None or not command.seq or session.seq != command.seq:
+        return None
+    return session.reply
+
+
+def _outcome_text(reply: Any) -> str:
     if reply is None:
         return ""
     if not hasattr(reply, "revision"):
         return str(reply)
-    branch = {True: "then", False: "else", None: ""}[getattr(reply, "succeeded", None)]
-    return f"takes the {branch!r} branch, revision {reply.revision}" if branch else f"revision {reply.revision}"
+    if not hasattr(reply, "succeeded"):  # only the reply to a transaction has this field
+        return f"revision {reply.revision}"
+    branch = "then" if reply.succeeded else "else"
+    return f"takes the {branch!r} branch, revision {reply.revision}"
 
 
-def _watch(watch: "Watch", world: World) -> Json:
+def _encode_watch(watch: "Watch", world: World) -> Json:
     """Return what a watch has received from the member that serves it at this step."""
     member = watch.serving(world)
-    store: Store | None = world.servers[member].machine.data if member else None
-    events = watch.latest(store, MOST_EVENTS) if store is not None else ()
+    if not member:
+        return {"what": str(watch.request), "member": "", "revision": 0, "events": []}
+    store: Store = world.servers[member].machine.data
     return {
         "what": str(watch.request),
-        "member": member or "",
-        "revision": store.revision if store is not None else 0,
-        "events": [f"{event.kv.mod_revision}: {event}" for event in events],
+        "member": member,
+        "revision": store.revision,
+        "events": [f"{event.kv.mod_revision}: {event}" for event in watch.latest(store, MOST_EVENTS)],
     }

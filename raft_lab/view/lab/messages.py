@@ -1,0 +1,122 @@
+"""Messages in flight, as JSON for the browser."""
+
+import json
+from typing import Any, NamedTuple
+
+from raft_lab.base.values import NEVER
+from raft_lab.raft import messages as rpc
+from raft_lab.sim import World
+from raft_lab.sim.recording import RecordedMessage
+from raft_lab.sim.schedule import Flight
+from raft_lab.view.payload import Json, cut
+
+_MOST_ITEMS = 5  # how many items of a field, such as the entries of an AppendEntries, are shown
+_HEADER = ("src", "dst", "term")  # the fields that every message has
+
+
+class Description(NamedTuple):
+    """A message in words.
+
+    Attributes:
+        label: the one or two words beside the message on the ring.
+        text: the text after `S1 → S2` in a list of messages.
+    """
+
+    label: str
+    text: str
+
+
+def flight_id(flight: Flight) -> str:
+    """Return the browser's name for one copy of a message."""
+    return f"m{flight.serial}"
+
+
+def encode_flight(flight: Flight, world: World) -> Json:
+    """Return everything about a message in flight."""
+    message = flight.message
+    kind = type(message).__name__
+    description = describe(message)
+    return {
+        "kind": kind,
+        "src": message.src,
+        "dst": message.dst,
+        "term": message.term,
+        "reply": kind.endswith("Reply"),
+        "ok": getattr(message, "vote_granted", getattr(message, "success", True)),
+        "heartbeat": isinstance(message, rpc.AppendEntries) and not message.entries,
+        "label": description.label,
+        "text": description.text,
+        "fields": {name: _field_text(value) for name, value in _fields(message).items() if name not in _HEADER},
+        "sent_us": flight.sent_us,
+        "due_us": flight.due_us,
+        "held": flight.held,
+        "can": {  # why each action is impossible now, or "" if it is possible
+            "deliver": world.blocked(message) or "",
+            "delay": "this message is held; release it first" if flight.held else "",
+        },
+    }
+
+
+def _fields(message: rpc.Message) -> Json:
+    """Return the fields of a message. If a program sent it, return them as the program wrote them."""
+    if line := getattr(message, "line", ""):
+        body: Json = json.loads(line)["body"]
+        return body
+    return {name: getattr(message, name) for name in message.__dataclass_fields__}
+
+
+def _field_text(value: Any) -> str:
+    if value == NEVER:
+        return "never"
+    if isinstance(value, bool):
+        return "yes" if value else "no"
+    if not isinstance(value, tuple):
+        return cut(str(value))
+    first_items = ", ".join(cut(str(item)) for item in value[:_MOST_ITEMS])
+    if len(value) > _MOST_ITEMS:
+        return f"{first_items} and {len(value) - _MOST_ITEMS} more"
+    return first_items or "none"
+
+
+def describe(message: rpc.Message) -> Description:
+    """Describe a message for the ring and for lists."""
+    term = message.term
+    match message:
+        case rpc.RequestVote(last_log_index=0):
+            return Description("vote?", f"vote? term {term}, empty log")
+        case rpc.RequestVote(last_log_index=last_index, last_log_term=last_term):
+            return Description("vote?", f"vote? term {term}, log ends with {last_index} of term {last_term}")
+        case rpc.PreVote():
+            return Description("would you?", f"pre-vote? for term {term}")
+        case rpc.PreVoteReply():
+            vote = "yes" if message.vote_granted else "no"
+            return Description(vote, f"pre-vote {vote}, term {term}")
+        case rpc.RequestVoteReply():
+            vote = "yes" if message.vote_granted else "no"
+            return Description(vote, f"{vote}, term {term}")
+        case rpc.AppendEntries() if not message.entries:
+            return Description("beat", f"heartbeat, term {term}, committed {message.leader_commit}")
+        case rpc.AppendEntries():
+            label = _entries_label(message)
+            return Description(label, f"{label}, term {term}, committed {message.leader_commit}")
+        case rpc.AppendEntriesReply(success=False):
+            return Description("no", f"refused, term {term}")
+        case rpc.AppendEntriesReply() | rpc.InstallSnapshotReply():
+            return Description(f"ok {message.match_index}", f"matches up to {message.match_index}, term {term}")
+        case rpc.InstallSnapshot():
+            last_index = message.snapshot.last_included_index
+            return Description(f"snapshot {last_index}", f"snapshot up to {last_index}, term {term}")
+        case rpc.TimeoutNow():
+            return Description("take over", f"take over, term {term}")
+        case rpc.ReadIndex():
+            return Description("read?", f"read?, term {term}")
+        case RecordedMessage():
+            return Description(cut(message.name), message.name)
+
+
+def _entries_label(message: rpc.AppendEntries) -> str:
+    if message.term == 0 and len(message.entries) == 1:  # from a simple copy, which has no log
+        return cut(str(message.entries[0].value))
+    first = message.prev_log_index + 1
+    last = message.prev_log_index + len(message.entries)
+    return f"append {first}" if first == last else f"append {first}–{last}"

@@ -1,0 +1,41 @@
+"""What all data for the browser has in common: it is JSON, and its long texts are cut."""
+
+from typing import Any
+
+from raft_lab.base.errors import RaftLabError
+
+Json = dict[str, Any]
+"""A JSON object. `static/types.d.ts` describes the objects that the lab gets."""
+
+LONGEST_TEXT = 200  # how many characters of a command or value the browser gets before it asks for the rest
+
+
+def cut(text: str) -> str:
+    """Shorten a long text to its beginning, followed by its length."""
+    if len(text) <= LONGEST_TEXT:
+        return text
+    return f"{text[:LONGEST_TEXT]}… ({len(text):,} characters)"
+
+
+def error_text(error: Exception) -> str:
+    """Return what a picture shows when a click fails. Our own errors explain themselves; others need their type."""
+    if isinstance(error, RaftLabError):
+        return str(error)
+    return f"{type(error).__name__}: {error}"
+
+
+def merge_patch(old: Json, new: Json) -> Json:
+    """Return the JSON merge patch (RFC 7396) that turns `old` into `new`.
+
+    In such a patch, objects merge, null deletes a key, and everything else replaces the old value.
+    """
+    changes: Json = {key: None for key in old if key not in new}
+    for key, value in new.items():
+        if key not in old:
+            changes[key] = value
+        elif isinstance(value, dict) and isinstance(old[key], dict):
+            if change := merge_patch(old[key], value):
+                changes[key] = change
+        elif old[key] != value:
+            changes[key] = value
+    return changes
