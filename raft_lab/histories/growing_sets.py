@@ -6,64 +6,124 @@ of two reads returns {1} and the other {2}, each element has an order, but the s
 """
 
 from bisect import bisect_left
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from itertools import groupby
 from math import inf
-from typing import Any
+from typing import Any, NamedTuple
 
-from raft_lab.histories.history import HistoryError, Operation
-from raft_lab.histories.models import Model
+from raft_lab.histories.errors import HistoryError
+from raft_lab.histories.models.model import Model
+from raft_lab.histories.operation import Operation
+
+
+class _Placement(NamedTuple):
+    """The earliest moment at which an operation can take effect. At the same moment, smaller sets come first."""
+
+    moment: int
+    set_size: int
+    number: int
 
 
 class SetOrder:
-    """The order of all operations on one set, or of as many as possible. Its attributes are like those of `Search`."""
+    """The order of all operations on one set, or of as many as possible.
+
+    Operations are numbered in order of return. The public attributes mean the same as those of `Search`.
+    """
 
     def __init__(self, operations: Sequence[Operation], model: Model) -> None:
-        self.operations = sorted(operations, key=lambda o: (_end(o), o.called))
         self.model = model
-        self.returns = [o.returned for o in self.operations if o.returned is not None]
-        self.adds: dict[Any, list[int]] = {}  # by element, in order of their calls
-        self.reads: dict[int, frozenset[Any]] = {}
-        for number, operation in sorted(enumerate(self.operations), key=lambda pair: pair[1].called):
+        self.operations = sorted(operations, key=lambda operation: (_latest_moment(operation), operation.called))
+        self.returns = [operation.returned for operation in self.operations if operation.returned is not None]
+        self.steps = len(self.operations)
+
+        self._adds: dict[Any, list[int]] = {}  # for each element, the operations that add it, in order of their calls
+        self._reads: dict[int, frozenset[Any]] = {}  # for each read, the elements that it returned
+        for number in sorted(range(len(self.operations)), key=self._called):
+            operation = self.operations[number]
             if operation.kind == "add":
-                self.adds.setdefault(operation.argument, []).append(number)
-            elif isinstance(operation.result, tuple | frozenset | None):
-                self.reads[number] = frozenset(operation.result or ())
+                self._adds.setdefault(operation.argument, []).append(number)
             else:
-                raise HistoryError(f"{operation.client}'s read of a set returned {operation.result!r}, which is no set")
-        self.furthest = goal = len(self.returns)
-        if (order := self.order(goal)) is None:
-            self.furthest = bisect_left(range(1, goal), True, key=lambda count: self.order(count) is None)
-            order = self.order(self.furthest)
-        self.best, self.steps = order or [], len(self.operations)
-        self.found = self.furthest == goal
-        self.failed = not self.found
+                self._reads[number] = _elements_read(operation)
 
-    def order(self, count: int) -> list[int] | None:
+        self.furthest, self.best_order = self._longest_order()
+        self.found_order = self.furthest == len(self.returns)
+        self.failed = not self.found_order
+
+    def _longest_order(self) -> tuple[int, list[int]]:
+        """Return how many results can be explained, and an order that explains them."""
+        answered = len(self.returns)
+        order = self._order(answered)
+        if order is not None:
+            return answered, order
+        # Bisect for the first count that has no order. The counts start at 1, so its index is the count before it.
+        explained = bisect_left(range(1, answered), True, key=lambda count: self._order(count) is None)
+        return explained, self._order(explained) or []
+
+    def _order(self, count: int) -> list[int] | None:
         """Return an order that explains the first `count` results, or None if there is none."""
-        placed: list[tuple[int, int, int]] = []  # moment, size of the set, and number
-        present: frozenset[Any] = frozenset()
-        since = 0  # the moment of the latest read so far
-        reads = sorted((number for number in self.reads if number < count), key=lambda n: len(self.reads[n]))
-        for elements, same in groupby(reads, key=self.reads.__getitem__):
-            new = elements - present
-            if not present <= elements or not new <= self.adds.keys():
-                return None
-            adds = (n for item in new for n in self.adds[item] if n < count or n == self.adds[item][0])
-            placed += [(max(since, self.operations[n].called), len(elements), n) for n in adds]
-            ready = max([since, *(self.operations[self.adds[item][0]].called for item in new)])
-            for number in same:
-                if len(self.operations[number].result or ()) > len(elements):
-                    return None  # it contains an element twice
-                since = max(since, ready, self.operations[number].called)
-                placed.append((since, len(elements), number))
-            present = elements
-        unread = (n for item, numbers in self.adds.items() if item not in present for n in numbers if n < count)
-        placed += ((max(since, self.operations[n].called), len(self.adds) + 1, n) for n in unread)
-        if any(moment > _end(self.operations[number]) for moment, _, number in placed):
+        placements = self._place_early(count)
+        if placements is None:
             return None
-        return [number for _, _, number in sorted(placed, key=lambda item: item[:2])]
+        if any(placement.moment > _latest_moment(self.operations[placement.number]) for placement in placements):
+            return None
+        placements.sort(key=lambda placement: (placement.moment, placement.set_size))
+        return [placement.number for placement in placements]
+
+    def _place_early(self, count: int) -> list[_Placement] | None:
+        """Place the first `count` operations as early as possible. Return None if no set can give these results."""
+        placements: list[_Placement] = []
+        present: frozenset[Any] = frozenset()
+        now = 0  # the moment of the latest read so far
+        for elements, reads in self._reads_by_result(count):
+            new_elements = elements - present
+            if not present <= elements or not new_elements <= self._adds.keys():
+                return None
+            placements += [self._place(add, now, len(elements)) for add in self._adds_to_place(new_elements, count)]
+            for element in new_elements:  # the reads must wait until each new element has been added once
+                now = max(now, self._called(self._adds[element][0]))
+            for read in reads:
+                if len(self.operations[read].result or ()) > len(elements):
+                    return None  # the result contains an element twice
+                now = max(now, self._called(read))
+                placements.append(_Placement(now, len(elements), read))
+            present = elements
+
+        larger_than_any_set = len(self._adds) + 1
+        placements += [self._place(add, now, larger_than_any_set) for add in self._adds_never_read(present, count)]
+        return placements
+
+    def _place(self, number: int, not_before: int, set_size: int) -> _Placement:
+        return _Placement(max(not_before, self._called(number)), set_size, number)
+
+    def _reads_by_result(self, count: int) -> Iterator[tuple[frozenset[Any], Iterator[int]]]:
+        """Group the reads among the first `count` operations by their results, the smallest result first."""
+        reads = [number for number in self._reads if number < count]
+        reads.sort(key=lambda number: len(self._reads[number]))
+        return groupby(reads, key=lambda number: self._reads[number])
+
+    def _adds_to_place(self, elements: frozenset[Any], count: int) -> Iterator[int]:
+        """Yield the earliest add of each element, and its other adds among the first `count` operations."""
+        for element in elements:
+            earliest, *others = self._adds[element]
+            yield earliest
+            yield from (add for add in others if add < count)
+
+    def _adds_never_read(self, elements_read: frozenset[Any], count: int) -> Iterator[int]:
+        """Yield the adds among the first `count` operations whose elements no read has returned."""
+        for element, adds in self._adds.items():
+            if element not in elements_read:
+                yield from (add for add in adds if add < count)
+
+    def _called(self, number: int) -> int:
+        return self.operations[number].called
 
 
-def _end(operation: Operation) -> float:
+def _elements_read(read: Operation) -> frozenset[Any]:
+    if not isinstance(read.result, tuple | frozenset | None):
+        raise HistoryError(f"{read.client}'s read of a set returned {read.result!r}, which is no set")
+    return frozenset(read.result or ())
+
+
+def _latest_moment(operation: Operation) -> float:
+    """Return the last moment at which an operation can take effect."""
     return inf if operation.returned is None else operation.returned

@@ -1,144 +1,51 @@
-"""Record clients' requests and their results. From these, a checker decides whether the store was correct.
+"""A history: the requests of concurrent clients, and their results. A checker decides from it if the store was correct.
 
-A history consists of operations, each with the moments at which it was called and returned. Moments are whole numbers
-that only show the order of events; the clock's times and the tape's steps are separate lists.
+Each operation has the moments at which it was called and returned. Moments are whole numbers that only show the order
+of events. The clock's times and the tape's steps are separate lists, with one item for each moment.
 """
 
-import contextlib
-import json
-from collections.abc import Iterable, Mapping
-from dataclasses import field
-from functools import partial
+from collections.abc import Iterable
+from dataclasses import field, replace
 from os import PathLike
 from typing import Any
 
-from raft_lab.base.errors import RaftLabError
 from raft_lab.base.slips import warns_on_instances
 from raft_lab.base.values import Value
+from raft_lab.histories.errors import HistoryError, WrongFile
+from raft_lab.histories.formats import history_files, own_json
+from raft_lab.histories.operation import Mark, Operation
+from raft_lab.histories.texts import noun_for, value_text
 from raft_lab.sim.saved.values import LATER
 
+__all__ = ["History", "HistoryError", "Mark", "Operation", "WrongFile", "value_text"]
 
-class HistoryError(RaftLabError):
-    """A history cannot be read, or makes no sense."""
-
-
-class WrongFile(HistoryError):
-    """What is wrong with a file, and in which line (0 if it concerns no single line)."""
-
-    def __init__(self, what: str, line: int = 0) -> None:
-        super().__init__(f"line {line}: {what}" if line else what)
-
-
-class Operation(Value):
-    """One request of a client.
-
-    Attributes:
-        kind: the kind of request, such as "set", "read" or "acquire". Each model knows certain kinds.
-        argument: its argument, or None; any value that can be hashed.
-        called: the moment at which the client sent it.
-        returned: the moment at which the client got the result. None if it never did; then nobody knows whether the
-            operation happened or still will.
-        result: the result that the client got.
-        failed: whether the client was told that the operation did not happen and never will.
-    """
-
-    client: str
-    kind: str
-    key: Any = None
-    argument: Any = None
-    called: int = 0
-    returned: int | None = None
-    result: Any = None
-    failed: bool = False
-
-    def __post_init__(self) -> None:
-        if isinstance(self.called, str | None) or isinstance(self.returned, str):
-            moments = f"{self.called!r} and {self.returned!r}"
-            raise HistoryError(f"{self.client}'s {self} must be called and return at numbers, not at {moments}")
-        if self.returned is not None and self.returned < self.called:
-            raise HistoryError(f"{self.client}'s {self} returns before it is called")
-        try:
-            hash((self.key, self.argument, self.result))
-        except TypeError:
-            raise HistoryError(
-                f"{self.client}'s {self.kind} contains something that can change: its key, argument and result must "
-                "consist of numbers, strings, tuples and FrozenMaps"
-            ) from None
-
-    @property
-    def unknown(self) -> bool:
-        """Whether the client never heard what happened to it."""
-        return self.returned is None
-
-    @property
-    def replies(self) -> list[tuple[Any, Any]]:
-        """The parts that an answered transaction executed, each with its reply."""
-        *_, holds, replies = self.result
-        return list(zip(self.argument[1 if holds else 2], replies, strict=False))
-
-    def __str__(self) -> str:
-        return self.text()
-
-    def text(self, quotes: bool = False) -> str:
-        """Return the request in a readable form: `write x 1`. See `value_text` about `quotes`."""
-        if self.kind in ("txn", "txn (etcd)"):
-            with contextlib.suppress(TypeError, ValueError):
-                return _transaction_text(self.argument, quotes)
-        parts = (value_text(part, quotes) for part in (self.key, self.argument) if part is not None)
-        return " ".join([self.kind, *parts])
-
-
-def value_text(value: Any, quotes: bool = False) -> str:
-    """Return a key, argument or result in a readable form: `1`, `nothing`, `{x: 1}`, `[r x]`.
-
-    With `quotes`, strings are in quotes: `"1"`. So are strings with control characters, which a terminal would obey.
-    """
-    match value:
-        case str() if quotes or not value.isprintable():
-            return json.dumps(value, ensure_ascii=not value.isprintable())
-        case None:
-            return "nothing"
-        case "":
-            return "''"
-        case Mapping():
-            items = (f"{value_text(key, quotes)}: {value_text(item, quotes)}" for key, item in value.items())
-            return "{" + ", ".join(items) + "}"
-        case tuple():
-            return "[" + " ".join(value_text(item, quotes) for item in value) + "]"
-    return str(value)
-
-
-def _transaction_text(transaction: tuple[Any, ...], quotes: bool) -> str:
-    """Return a transaction in a readable form: `txn [if x = 1: put x 2 else get x]`."""
-    compare, then, otherwise = transaction
-    show = partial(value_text, quotes=quotes)
-    condition = " and ".join(f"{show(key)} {how} {show(value)}" for key, how, value in compare)
-    does, else_does = (
-        ", ".join(" ".join([kind, *(show(item) for item in items if item is not None)]) for kind, *items in parts)
-        for parts in (then, otherwise)
-    )
-    return f"txn [{f'if {condition}: ' if compare else ''}{does}{f' else {else_does}' if otherwise else ''}]"
-
-
-class Mark(Value):
-    """Something that happened to the servers or the network, such as a crash, a partition or an election."""
-
-    at: int
-    kind: str  # "leader", "crash", "restart", "cut", "heal", or "" for anything else
-    text: str
+_LONG_SPAN_US = 10_000  # a history that lasts this long shows its times in milliseconds
 
 
 class History(Value):
-    """Operations of concurrent clients.
+    """The operations of concurrent clients.
+
+    Get one from a cluster with `history_of(cluster)`, from a file with `History.load(path)`, or write one by hand.
+    A notebook shows it as a picture, with one lane for each client. `check_linearizable` judges it.
 
     Attributes:
-        operations: the operations, in the order in which they were called.
+        operations: the operations. You can pass them in any order; they are sorted by the moments of their calls.
         marks: what happened to the servers meanwhile.
         source: where the history comes from, in words.
         times_us: the clock's time at each moment, in microseconds; empty if it is not known.
         steps: the tape's step at each moment, for `cluster.goto`; empty if there was no tape.
-        start: what a register contains, or the state machine's data, before the first operation; None if unknown.
+        start: the value of a register, or the state machine's data, before the first operation; None if unknown.
         nil_is_unknown: whether a read that returned None proves nothing, as in Jepsen's histories.
+
+    Raises:
+        HistoryError: if `operations` is not a collection of `Operation`s.
+
+    Example:
+        >>> from raft_lab import History, Operation
+        >>> write = Operation("alice", "write", "x", 1, called=0, returned=2)
+        >>> read = Operation("bob", "read", "x", called=1, returned=3, result=1)
+        >>> History([write, read])
+        <History of 2 operations of 2 clients: 2 answered, 0 refused, 0 without an answer>
     """
 
     operations: tuple[Operation, ...]
@@ -156,49 +63,94 @@ class History(Value):
                 "a History takes a list of operations, such as [Operation('alice', 'write', 'x', 1, called=0, "
                 f"returned=1)], not {self.operations!r:.100}. To read a file, use History.load(path)"
             )
-        object.__setattr__(self, "operations", tuple(sorted(operations, key=lambda o: o.called)))
+        operations.sort(key=lambda operation: operation.called)
+        object.__setattr__(self, "operations", tuple(operations))
 
     def proves_nothing(self, operation: Operation) -> bool:
-        """Return whether nobody knows what this read returned."""
-        unread = operation.kind.startswith("read") and operation.result in (None, (None, None))
-        return self.nil_is_unknown and unread and not operation.failed
+        """Return whether an operation is a read whose result nobody knows; see `nil_is_unknown`.
+
+        Args:
+            operation: one of this history's operations.
+        """
+        if not self.nil_is_unknown or operation.failed:
+            return False
+        # A versioned register returns a version and a value.
+        return operation.kind.startswith("read") and operation.result in (None, (None, None))
 
     def when(self, moment: int) -> str:
-        """Return a moment in words: by the clock if it ran, otherwise by the tape's step."""
-        span = self.times_us[-1] - self.times_us[0] if self.times_us else 0
-        if span:
-            us = self.times_us[moment]
-            return f"{us / 1000:.1f} ms" if span >= 10_000 else f"{us} µs"
-        return f"step {self.steps[moment]}" if self.steps else f"moment {moment}"
+        """Return a moment in words: the clock's time if the clock ran, otherwise the tape's step or the moment itself.
+
+        Args:
+            moment: a moment of this history, such as `operation.called`.
+        """
+        span_us = self.times_us[-1] - self.times_us[0] if self.times_us else 0
+        if span_us >= _LONG_SPAN_US:
+            return f"{self.times_us[moment] / 1000:.1f} ms"
+        if span_us:
+            return f"{self.times_us[moment]} µs"
+        if self.steps:
+            return f"step {self.steps[moment]}"
+        return f"moment {moment}"
 
     @warns_on_instances
     @classmethod
     def load(cls, path: str | PathLike[str]) -> "History":
         """Read what `save` wrote, or a history of Jepsen, Porcupine or etcd's robustness tests.
 
-        `history_files.py` and `operation_files.py` describe the formats. A `HistoryError` names the line that is wrong.
-        `path` may also be a pipe, or "-" for the standard input.
-        """
-        from raft_lab.histories.formats.history_files import load
+        The content of the file decides the format. The modules in `raft_lab.histories.formats` describe each format.
 
-        return load(path)
+        Args:
+            path: a file, a pipe, or "-" for the standard input.
+
+        Raises:
+            HistoryError: if the file is missing or is not a history. The message names the line that is wrong.
+
+        Example:
+            >>> import pathlib, tempfile
+            >>> from raft_lab import History
+            >>> with tempfile.TemporaryDirectory() as folder:
+            ...     path = pathlib.Path(folder, "history.edn")
+            ...     _ = path.write_text('''
+            ...         {:process 0, :type :invoke, :f :write, :value 1}
+            ...         {:process 0, :type :ok, :f :write, :value 1}''', encoding="utf-8")
+            ...     History.load(path)
+            <History of 1 operation of 1 client (history.edn): 1 answered, 0 refused, 0 without an answer>
+        """
+        with history_files.opened(path) as file:
+            if history_files.is_our_own(file.text):
+                history = own_json.read(file.text, History)
+                _check_that_moments_are_listed(history)
+            else:
+                contents = history_files.read_other_format(file.text)
+                history = History(
+                    contents.operations,
+                    contents.marks,
+                    times_us=contents.times_us,
+                    start=contents.start,
+                    nil_is_unknown=contents.nil_is_unknown,
+                )
+        return history if history.source else replace(history, source=file.source)
 
     def save(self, path: str | PathLike[str]) -> None:
-        """Write the history as JSON. If writing fails, there is no half-written file."""
-        from raft_lab.histories.formats.history_files import save
+        """Write the history as JSON, for `History.load`. If writing fails, there is no half-written file.
 
-        save(self, path)
+        Args:
+            path: the file to write. If it exists, it is replaced.
+
+        Raises:
+            TraceError: if a key, an argument or a result is of a type that cannot be saved.
+        """
+        own_json.write(self, path)
 
     def __str__(self) -> str:
-        clients = len({operation.client for operation in self.operations})
-        told = sum(not o.failed and not o.unknown for o in self.operations)
-        failed = sum(operation.failed for operation in self.operations)
         count = len(self.operations)
-        return (
-            f"{count} operation{'s' * (count != 1)} of {clients} client{'s' * (clients != 1)}"
-            f"{f' ({self.source})' if self.source else ''}: {told} answered, {failed} refused, "
-            f"{count - told - failed} without an answer"
-        )
+        clients = len({operation.client for operation in self.operations})
+        answered = sum(not operation.failed and not operation.unknown for operation in self.operations)
+        refused = sum(operation.failed for operation in self.operations)
+        title = f"{count} {noun_for(count, 'operation')} of {clients} {noun_for(clients, 'client')}"
+        if self.source:
+            title += f" ({self.source})"
+        return f"{title}: {answered} answered, {refused} refused, {count - answered - refused} without an answer"
 
     def __repr__(self) -> str:
         return f"<History of {self}>"
@@ -207,3 +159,15 @@ class History(Value):
         from raft_lab.view.histories.picture import mimebundle
 
         return mimebundle(self)
+
+
+def _check_that_moments_are_listed(history: History) -> None:
+    """Refuse a saved history that has times or steps, but not for all of its moments."""
+    moments = {mark.at for mark in history.marks}
+    for operation in history.operations:
+        moments |= {operation.called, operation.returned or 0}
+    first = min(moments, default=0)
+    last = max(moments, default=0)
+    for listed in (history.times_us, history.steps):
+        if listed and (first < 0 or last >= len(listed)):
+            raise WrongFile("it refers to moments that it does not list")

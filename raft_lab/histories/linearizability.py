@@ -1,40 +1,44 @@
 """Check linearizability: could these operations have happened one at a time, in some order, with the same results?
 
-Operations on different keys are checked separately (Herlihy and Wing's locality). The worst case is exponential, so the
-search (`search.py`) has a budget of steps. If it runs out, the verdict says so. Sets that only grow need no search
-(`growing_sets.py`).
+Operations on different keys are checked separately (`groups.py`). The worst case is exponential, so the search
+(`search.py`) has a budget of steps. If it runs out, the verdict says so. Sets that only grow need no search
+(`growing_sets.py`). If there is no order, `reasons.py` explains why.
 """
 
 import heapq
-import re
-from bisect import bisect_left
-from collections.abc import Callable, Iterable
 from dataclasses import replace
 from math import inf
-from operator import itemgetter
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab.base.slips import warn
 from raft_lab.base.values import Value
+from raft_lab.histories.groups import independent_groups
 from raft_lab.histories.growing_sets import SetOrder
-from raft_lab.histories.history import History, HistoryError, Operation, value_text
-from raft_lab.histories.models import Model, machine, model_for
+from raft_lab.histories.history import History
+from raft_lab.histories.models.choosing import model_for
+from raft_lab.histories.models.model import Model
+from raft_lab.histories.models.state_machine import machine
+from raft_lab.histories.operation import Operation
+from raft_lab.histories.reasons import LONGEST, explain_failure
 from raft_lab.histories.recorder import history_of
 from raft_lab.histories.search import Search
+from raft_lab.histories.texts import noun_for
 from raft_lab.raft import Server
 from raft_lab.sim.cluster.cluster import Cluster
 
+__all__ = ["BUDGET", "EXPLAINING", "LONGEST", "Linearizability", "check_linearizable"]
+
 BUDGET = 1_000_000
-EXPLAINING = 100_000  # steps to find out where a history goes wrong, once it is known to be wrong
-LONGEST = 200  # characters of a request or a result in a reason
-
-
-def _count(number: int, what: str) -> str:
-    return f"{number:,} {what}{'s' * (number != 1)}"
+"""How many steps the search may make by default."""
+EXPLAINING = 100_000
+"""How many more steps it may make to find out where a history goes wrong, once it is known to be wrong."""
 
 
 class Linearizability(Value):
-    """The verdict on a history.
+    """The verdict on a history, from `check_linearizable`.
+
+    It is true only if the history is known to be linearizable, so you can write `assert check_linearizable(…)`.
+    A notebook shows it as a picture of the history, with the order or the impossible operation.
 
     Attributes:
         linearizable: whether some order explains the history; None if the budget ran out first.
@@ -45,7 +49,8 @@ class Linearizability(Value):
         points: for each operation in `order`, a moment at which it can have taken effect.
         impossible: the first operation, in order of return, that fits nowhere; None if there is none. If finding it
             took too long, this is the operation that the search had reached, and the reason says so.
-        reason: why the history is not linearizable, in words. If it is linearizable, on which condition, or "".
+        reason: why the history is not linearizable, in words. For a linearizable history, an assumption on which the
+            verdict depends, or "".
         steps: how many times the search tried to place an operation.
         budget: how many times it was allowed to.
     """
@@ -61,18 +66,16 @@ class Linearizability(Value):
     budget: int
 
     def __bool__(self) -> bool:
-        """Return whether the history is known to be linearizable, so that `assert check_linearizable(…)` can fail."""
         return self.linearizable is True
 
     def __str__(self) -> str:
-        count = f"{_count(len(self.history.operations), 'operation')}, {_count(self.steps, 'step')} of the search"
-        if self.linearizable:
-            said = f"Linearizable: one order explains every answer of this {self.model} ({count})."
-            return f"{said} {self.reason}".rstrip()
         if self.linearizable is None:
             placed = _count(len(self.order), "operation")
             return f"Unknown within the budget of {self.budget:,} steps: the search had placed {placed} by then."
-        return f"Not linearizable: {self.reason} ({count}.)"
+        effort = f"{_count(len(self.history.operations), 'operation')}, {_count(self.steps, 'step')} of the search"
+        if not self.linearizable:
+            return f"Not linearizable: {self.reason} ({effort}.)"
+        return f"Linearizable: one order explains every answer of this {self.model} ({effort}). {self.reason}".rstrip()
 
     __repr__ = __str__
 
@@ -91,18 +94,38 @@ def check_linearizable(
     happened at any time after its call, or not at all. A failed operation did not happen.
 
     Args:
-        subject: a history, or a cluster whose tape shows what clients asked and were told.
-        model: what the object does when operations do not overlap. By default, the kinds of operations decide. If it
-            does not know an operation, this raises a `HistoryError`.
-        budget: how many times the search may try to place an operation.
+        subject: a history, or a cluster. For a cluster, the requests of its clients up to the present step are checked.
+        model: what the object does when operations do not overlap; see `Model` and `MODELS`. By default, this is the
+            state machine of the cluster's servers, or the model that knows the history's kinds of operations.
+        budget: how many times the search may try to place an operation. If that is not enough, the verdict's
+            `linearizable` is None.
+
+    Raises:
+        HistoryError: if the model does not know an operation, or if no model knows all of them.
+        TypeError: if `subject` or `model` has the wrong type.
+        ValueError: if `budget` is not a positive whole number.
+
+    Example:
+        Bob reads while Alice writes, so he may get the old value. Carol reads afterwards, so she must not.
+
+        >>> from raft_lab import History, Operation, check_linearizable
+        >>> write = Operation("alice", "write", "x", 1, called=0, returned=3)
+        >>> during = Operation("bob", "read", "x", called=1, returned=2, result=None)
+        >>> verdict = check_linearizable(History([write, during]))
+        >>> verdict.linearizable
+        True
+        >>> [operation.client for operation in verdict.order]
+        ['bob', 'alice']
+        >>> after = Operation("carol", "read", "x", called=4, returned=5, result=None)
+        >>> print(check_linearizable(History([write, during, after])).reason)  # doctest: +NORMALIZE_WHITESPACE
+        carol's read x at moment 5 returned nothing, but write x 1 by alice had already returned;
+        it could only have returned 1.
     """
     if not isinstance(model, Model | None):
         raise TypeError(f"the model must be a Model such as MODELS['register'](), not {model!r}"[:200])
     if isinstance(subject, Cluster):
         history = history_of(subject)
-        behaviour = subject.world.behaviour
-        known = isinstance(behaviour, type) and issubclass(behaviour, Server)
-        model = model or machine(behaviour if known else Server, history.start)  # type: ignore[arg-type]
+        model = model or machine(_server_class(subject), history.start)
     elif isinstance(subject, History):
         history = subject
         model = model or model_for(history)
@@ -111,141 +134,113 @@ def check_linearizable(
         raise TypeError(f"check_linearizable takes a Cluster or a History, not {subject!r}")
     if not isinstance(budget, int) or budget < 1:
         raise ValueError(f"the budget must be a number of steps, at least 1, not {budget!r}")
-    parts = _parts((operation for operation in history.operations if not history.proves_nothing(operation)), model)
-    searches = [SetOrder(part, model) if model.only_grows else Search(part, model) for part in parts]
-    wrong_at = inf
-    for share in (budget // max(1, len(searches)), budget):  # equal shares first: a hard part must not hide a wrong one
-        for number, search in enumerate(searches):
-            if isinstance(search, Search) and search.found is None and (share < budget or wrong_at == inf):
-                search.run(min(share, budget - sum(other.steps for other in searches)), wrong_at)
-                searches[number] = search = _told_in_full(search, wrong_at)
-                wrong_at = min(wrong_at, search.returns[search.furthest] if search.failed else inf)
-    return _verdict(history, model, searches, budget)
+
+    operations = [operation for operation in history.operations if not history.proves_nothing(operation)]
+    groups = independent_groups(operations, model)
+    if model.only_grows:
+        return _verdict(history, model, [SetOrder(group, model) for group in groups], budget)
+    return _verdict(history, model, _search_all(groups, model, budget), budget)
+
+
+def _count(number: int, noun: str) -> str:
+    return f"{number:,} {noun_for(number, noun)}"
+
+
+def _server_class(cluster: Cluster) -> type[Server]:
+    """Return the class of the cluster's servers, or `Server` if something else decides how they behave."""
+    behaviour = cluster.world.behaviour
+    if isinstance(behaviour, type) and issubclass(behaviour, Server):
+        return behaviour
+    return Server
 
 
 def _warn_of_ignored_results(history: History) -> None:
     """Warn if a history was written by hand without `returned`. Nothing can contradict such a history."""
-    operations = history.operations
-    if all(o.unknown for o in operations) and any(o.result is not None for o in operations):
+    none_has_returned = all(operation.unknown for operation in history.operations)
+    if none_has_returned and any(operation.result is not None for operation in history.operations):
         warn("No operation in this history has returned, so the results are ignored. Give each Operation returned=….")
 
 
-def _told_in_full(search: Search, until: float) -> Search:
+def _search_all(groups: list[list[Operation]], model: Model, budget: int) -> list[Search]:
+    """Search for an order of each group, with one budget for all of them.
+
+    First, each group gets an equal share, so that a hard group cannot hide a wrong one. Once a group has failed, the
+    others only look for an earlier failure. If none has failed, the unfinished ones get the rest of the budget.
+    """
+    searches = [Search(group, model) for group in groups]
+    equal_share = budget // max(1, len(searches))
+    first_failure = inf  # the moment at which the earliest impossible operation returned
+    for share in (equal_share, budget):
+        for index, search in enumerate(searches):
+            if share == budget and first_failure < inf:
+                return searches
+            if search.found_order is not None:
+                continue
+            steps_left = budget - sum(other.steps for other in searches)
+            search.run(min(share, steps_left), until=first_failure)
+            if search.failed:
+                searches[index] = _locate_failure(search, until=first_failure)
+                first_failure = min(first_failure, _moment_of_failure(searches[index]))
+    return searches
+
+
+def _locate_failure(search: Search, until: float) -> Search:
     """Repeat a failed search without looking ahead: only such a search finds out how far an order can get."""
-    if search.found is not False or not (search.makers or search.model.too_late):
+    if not search.looks_ahead:
         return search
-    again = Search(search.operations, replace(search.model, effect=None, too_late=None))
-    again.run(EXPLAINING, until)
-    again.steps += search.steps
-    again.failed = True
-    return again
+    repeated = Search(search.operations, replace(search.model, effect=None, too_late=None))
+    repeated.run(EXPLAINING, until)
+    repeated.steps += search.steps
+    repeated.failed = True  # even if it has run out of steps
+    return repeated
 
 
-def _parts(operations: Iterable[Operation], model: Model) -> list[list[Operation]]:
-    """Group the operations that must be checked together, the smallest group first. Omit those that prove nothing."""
-    telling = []
-    for operation in operations:
-        if operation.kind not in model.kinds:
-            known = ", ".join(sorted(model.kinds))
-            raise HistoryError(f"a {model.name} supports {known}, but {operation.client} sent {operation.kind!r}")
-        if not operation.failed and not (operation.unknown and model.reads(operation)):
-            telling.append((operation, model.keys(operation)))
-    if any(keys is None for _, keys in telling):  # an operation that may touch any key joins all groups
-        return [[operation for operation, _ in telling]]
-    groups: dict[Any, tuple[list[Operation], list[Any]]] = {}  # by key: operations, and all keys that they touch
-    for operation, touched in telling:
-        keys = touched or (None,)
-        met = (groups[key] for key in keys if key in groups)
-        joined, all_keys = max(met, key=lambda group: len(group[1]), default=([], []))
-        joined.append(operation)
-        for key in keys:
-            others, their_keys = groups.get(key, ([], [key]))
-            if others is not joined:
-                joined += others
-                all_keys += their_keys
-                groups |= dict.fromkeys(their_keys, (joined, all_keys))
-    return sorted({id(group): group for group, _ in groups.values()}.values(), key=len)
+def _moment_of_failure(search: Search | SetOrder) -> int:
+    """Return the moment at which the operation returned that a failed search could not place."""
+    return search.returns[search.furthest]
 
 
-def _verdict(history: History, model: Model, searches: list[Search | SetOrder], budget: int) -> Linearizability:
-    placed = list(heapq.merge(*map(_points, searches), key=itemgetter(0)))
-    answer = None if any(search.found is None for search in searches) else True
-    impossible, reason = None, ""
-    if failed := [search for search in searches if search.failed]:
-        worst = min(failed, key=lambda search: search.returns[search.furthest])
-        answer, impossible, reason = False, worst.operations[worst.furthest], _reason(history, worst)
-        placed = [pair for pair in placed if pair[0] <= worst.returns[worst.furthest]]
-    order, points = tuple(operation for _, operation in placed), tuple(point for point, _ in placed)
-    steps = sum(search.steps for search in searches)
-    return Linearizability(answer, history, model.name, order, points, impossible, reason, steps, budget)
+class _Placed(NamedTuple):
+    """An operation in an order, with the earliest moment at which it can take effect there."""
+
+    point: int
+    operation: Operation
 
 
-def _points(search: Search | SetOrder) -> list[tuple[int, Operation]]:
-    """Return the operations in the order found, each with the earliest moment at which it can take effect there."""
-    point, placed = 0, []
-    for number in search.best:
+def _verdict(history: History, model: Model, searches: list[Search] | list[SetOrder], budget: int) -> Linearizability:
+    """Combine the results of all groups."""
+    order = list(heapq.merge(*map(_best_order, searches), key=lambda placed: placed.point))
+    failures: list[Search | SetOrder] = [search for search in searches if search.failed]
+    impossible = None
+    reason = ""
+    if failures:
+        linearizable: bool | None = False
+        earliest = min(failures, key=_moment_of_failure)
+        impossible = earliest.operations[earliest.furthest]
+        reason = explain_failure(history, earliest)
+        order = [placed for placed in order if placed.point <= _moment_of_failure(earliest)]
+    elif all(search.found_order for search in searches):
+        linearizable = True
+    else:
+        linearizable = None
+    return Linearizability(
+        linearizable=linearizable,
+        history=history,
+        model=model.name,
+        order=tuple(placed.operation for placed in order),
+        points=tuple(placed.point for placed in order),
+        impossible=impossible,
+        reason=reason,
+        steps=sum(search.steps for search in searches),
+        budget=budget,
+    )
+
+
+def _best_order(search: Search | SetOrder) -> list[_Placed]:
+    order = []
+    point = 0
+    for number in search.best_order:
         operation = search.operations[number]
         point = max(point, operation.called)
-        placed.append((point, operation))
-    return placed
-
-
-def _reason(history: History, search: Search | SetOrder) -> str:
-    """Explain why the first operation that fits nowhere does not fit."""
-    model, number = search.model, search.furthest
-    blocked = search.operations[number]
-    assert blocked.returned is not None
-    alike = _text_like_another_value(history)
-
-    def show(value: Any) -> str:
-        text = value.text(bool(alike)) if isinstance(value, Operation) else value_text(value, bool(alike))
-        return text if len(text) <= LONGEST else f"{text[:LONGEST]}…"
-
-    told = f"{blocked.client}'s {show(blocked)} at {history.when(blocked.returned)} returned {show(blocked.result)}"
-    mine = set(model.keys(blocked) or ())
-    because, elements = "", frozenset(blocked.result or ()) if model.only_grows else None
-    for earlier in (search.operations[n] for n in reversed(search.best)):
-        keys = model.keys(earlier)
-        if (
-            earlier.returned is not None
-            and earlier.returned < blocked.called
-            and (not mine or keys is None or mine & set(keys))
-            and (elements is None or (earlier.kind == "add" and earlier.argument not in elements))
-        ):
-            result = f" {show(earlier.result)}" if model.reads(earlier) else ""
-            because = f", but {show(earlier)} by {earlier.client} had already returned{result}"
-            because = because if elements is None else f", which lacks {show(earlier.argument)}{because}"
-            break
-    added = {o.argument for o in search.operations if o.called <= blocked.returned}
-    if not because and (extra := next((item for item in elements or () if item not in added), None)) is not None:
-        because = f", but {show(extra)} had not been added"
-    for read in (search.operations[n] for n in search.best):
-        theirs = frozenset(read.result or ()) if elements and not because and read.kind == "read" else None
-        if elements and theirs and not (elements <= theirs or theirs <= elements):
-            because = f", but {show(read)} by {read.client} returned {show(read.result)}: each lacks what the other has"
-    possible = _possible_replies(search, number, show) if isinstance(search, Search) else []
-    only = f"; it could only have returned {' or '.join(possible)}" if 0 < len(possible) <= 4 else ""
-    only = only if search.found is False else "; the search found no order that goes further"
-    hint = f' Here, "{alike}" is text and {alike} is not, so they differ.' if alike else ""
-    return f"{told}{because or ', but no order explains that'}{only}.{hint}"
-
-
-def _text_like_another_value(history: History) -> str:
-    """Return a text in the history that looks like another value without its quotes, such as "1" and 1, or ''."""
-    plain = [o for o in history.operations if not o.kind.endswith(")") and o.kind != "drain"]  # others have versions
-    values = " ".join(value_text(part, quotes=True) for o in plain for part in (o.key, o.argument, o.result))
-    words = set(re.findall(r'"(?:[^"\\]|\\.)*"|[^\s:,"\[\]{}]+', values))
-    return min((word for word in words if f'"{word}"' in words), default="")
-
-
-def _possible_replies(search: Search, number: int, show: Callable[[Any], str]) -> list[str]:
-    """Return the other results that the operation could have had, at any point in any order of the others."""
-    reply = search.model.reply
-    if reply is None:
-        return []
-    blocked = search.operations[number]
-    earliest = bisect_left(search.returns, blocked.called)
-    seen = [(ahead >> (number - base), state) for base, ahead, state in search.seen if earliest <= base <= number]
-    states = {state for ahead, state in seen if not ahead & 1}
-    replies = dict.fromkeys(show(reply(search.values[state], blocked)) for state in sorted(states))
-    return [text for text in replies if text != show(blocked.result)]
+        order.append(_Placed(point, operation))
+    return order

@@ -2,45 +2,65 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from math import inf
 from typing import Any
 
-from raft_lab.histories.history import History, Mark, Operation
+from raft_lab.histories.history import History
+from raft_lab.histories.operation import Mark, Operation
 from raft_lab.raft import Accepted, Applied, Command, ReadDone, Rejected
 from raft_lab.raft.clients import ANSWERED, EXPIRED
+from raft_lab.raft.state import Answer
 from raft_lab.sim import Cluster, Transition, World
 from raft_lab.sim.actions import Action, Crash, Cut, Heal, Mend, Partition, Propose, Read, Restart
 
-EARLIER = "earlier"  # the client of commands that are already in the logs when the run begins
+EARLIER = "earlier"
+"""The client of the commands that are already in the logs when the run begins."""
 
 
 def history_of(cluster: Cluster) -> History:
-    """Return what clients asked of `cluster` and were told, from the beginning to the present step.
+    """Return the requests that clients sent to a cluster and the answers that they got, up to the present step.
 
-    A command returns when the server that received it has applied it, a read when it is answered. A refused request did
-    not happen. Any other request without an answer may have happened, or may still happen.
+    A command returns when the server that received it has applied it, and a read when it is answered. A refused request
+    did not happen. Any other request without an answer may have happened, or may still happen.
 
     If a session repeats a command, that is the same operation: a client only repeats what was not answered
     (dissertation 6.3). Clients without a session are named c1, c2 and so on, so that each has one operation at a time.
+
+    Args:
+        cluster: the cluster. It does not change.
+
+    Raises:
+        TypeError: if `cluster` is not a `Cluster`.
+
+    Example:
+        >>> from raft_lab import Cluster, history_of
+        >>> cluster = Cluster(3)
+        >>> _ = cluster.run_until(leader=True)
+        >>> _ = cluster.propose("set x 1")
+        >>> [write] = history_of(cluster).operations
+        >>> print(write.client, write, write.unknown)  # the leader has not answered yet
+        c1 set x 1 True
     """
     if not isinstance(cluster, Cluster):
         raise TypeError(f"history_of needs a Cluster, not {cluster!r}"[:200])
-    path = cluster.history
-    recorder = Recorder(path[0].world)
-    for step in path[1:]:
+    steps = cluster.history
+    recorder = Recorder(steps[0].world)
+    for step in steps[1:]:
         assert step.parent is not None
         assert step.action is not None
         recorder.record(step.parent.world, step.action, step.transition)
     return replace(
         recorder.history(),
-        source=f"{len(cluster.servers)} servers, steps 0 to {path[-1].id}",
-        times_us=tuple(step.schedule.now_us for step in path),
-        steps=tuple(step.id for step in path),
+        source=f"{len(cluster.servers)} servers, steps 0 to {steps[-1].id}",
+        times_us=tuple(step.schedule.now_us for step in steps),
+        steps=tuple(step.id for step in steps),
     )
 
 
 def command_parts(op: Any) -> tuple[str, Any, Any]:
     """Return the kind, key and argument of a command. One that the lab's state machine does not know has no key."""
-    match op.split(maxsplit=2) if isinstance(op, str) else ():
+    words = op.split(maxsplit=2) if isinstance(op, str) else []
+    match words:
         case ["set" | "add" as kind, key, value]:
             return kind, key, value
         case ["get", key]:
@@ -50,134 +70,197 @@ def command_parts(op: Any) -> tuple[str, Any, Any]:
 
 @dataclass
 class _Request:
-    """An operation, finished or not."""
+    """An `Operation` that can still change. Its client is "" until it gets a name.
+
+    Attributes:
+        attempts: how many times it was sent without being refused.
+        can_be_answered: False for an outdated command of a session. A session has one command at a time, so an older
+            command gets the reply to the latest one. That reply says nothing about it.
+    """
 
     client: str
-    asked: tuple[str, Any, Any]  # its kind, key and argument
-    called: int
+    kind: str
+    key: Any = None
+    argument: Any = None
+    called: int = 0
     returned: int | None = None
     result: Any = None
     failed: bool = False
     attempts: int = 0
-    answers_count: bool = True
+    can_be_answered: bool = True
 
     def answer(self, moment: int, result: Any) -> None:
-        """Record the client's answer, unless it already has one."""
-        if self.returned is None and self.answers_count:
-            self.returned, self.result = moment, result
+        """Record the result, unless the client already has one."""
+        if self.returned is None and self.can_be_answered:
+            self.returned = moment
+            self.result = result
+
+    def refuse(self, moment: int) -> None:
+        """Record that the request did not happen and never will."""
+        self.returned = moment
+        self.failed = True
+
+    def reopen(self) -> None:
+        """Record that the client waits for an answer, whatever it has received so far."""
+        self.returned = None
+        self.result = None
+        self.failed = False
+
+    def as_operation(self) -> Operation:
+        return Operation(
+            self.client, self.kind, self.key, self.argument, self.called, self.returned, self.result, self.failed
+        )
 
 
 class Recorder:
-    """Follow a run from the world `start`, and record which client waits for what. Each action adds a moment."""
+    """Follows a run from the world `start`, and records which client waits for what. Each action adds a moment."""
 
     def __init__(self, start: World) -> None:
         self.moment = 0
         self.marks: list[Mark] = []
         self.requests: list[_Request] = []
-        self.in_sessions: dict[tuple[str, int, Any], _Request] = {}
-        self.commands: dict[tuple[str, int, int], _Request] = {}  # by server, index and term
-        self.reads: dict[tuple[str, str], _Request] = {}  # by server and name
-        committed = start.ghosts.committed.last_index
-        machine = start.ghosts.machine(committed)
-        self.start = machine.data
-        self.latest = {client: session.seq for client, session in machine.sessions.items()}  # commands of sessions
-        found = {
-            (index, entry.term): entry.value
-            for state in start.servers.values()
-            for index, entry in state.log
-            if index > committed and isinstance(entry.value, Command)
-        }
-        for _, command in sorted(found.items(), key=lambda item: item[0]):
-            if not command.client or command.seq:
-                self.command(command.op, command.client, command.seq).attempts = 1
+        self._session_commands: dict[tuple[str, int, Any], _Request] = {}  # by client, sequence number and command
+        self._waiting_commands: dict[tuple[str, int, int], _Request] = {}  # by server, index and term
+        self._waiting_reads: dict[tuple[str, str], _Request] = {}  # by server and the read's id
+        self._waiting_for_programs: dict[str, _Request] = {}  # by the name under which a program knows the client
+
+        commit_index = start.ghosts.committed.last_index
+        machine = start.ghosts.machine(commit_index)
+        self._first_data = machine.data
+        self._latest_seq = {client: session.seq for client, session in machine.sessions.items()}
+        for command in _commands_after(commit_index, start):
+            if not _opens_session(command.client, command.seq):
+                self._request_for(command.op, command.client, command.seq).attempts = 1
 
     def record(self, before: World, action: Action, done: Transition) -> None:
-        """Record what clients asked and were told when `action` changed `before` to `done.world`."""
+        """Record the requests and answers of the action that changed `before` into `done.world`."""
         self.moment += 1
         match action:
-            case Propose(server, op, client, seq) if not client or seq:
-                request = self.command(op, client, seq)
-                if not self.is_over(request, client, seq):
-                    self.propose(server, request, done.reply)
-                if client_of := getattr(before.behaviour, "client_of", None):  # any server of a program may answer
-                    self.reads["", client_of(before.servers[server])] = request
-            case Read(server, id, how):
-                kind = "read all" if how == "read-index" else f"read all ({how})"
-                request = self.reads[server, id] = _Request("", (kind, None, None), self.moment)
-                self.requests.append(request)
-                if isinstance(done.reply, Rejected):
-                    request.failed, request.returned = True, self.moment
+            case Propose() if not _opens_session(action.client, action.seq):
+                self._record_proposal(action, done.reply, before)
+            case Read():
+                self._record_read(action, done.reply)
             case Crash(server):
-                self.commands = {key: request for key, request in self.commands.items() if key[0] != server}
-                self.reads = {key: request for key, request in self.reads.items() if key[0] != server}
+                self._forget_requests_at(server)
         for answer in done.answers:
-            self.told(answer, action.actor, (done.world, before))
-        self.marks += [Mark(self.moment, kind, text) for kind, text in _marks(before, action, done.world)]
+            self._record_answer(answer, action.actor, before, done.world)
+        for kind, text in _marks(before, action, done.world):
+            self.marks.append(Mark(self.moment, kind, text))
 
     def history(self) -> History:
-        return History(self.operations(), tuple(self.marks), start=self.start)
-
-    def command(self, op: Any, client: str, seq: int) -> _Request:
-        """Return the operation to which this command belongs."""
-        request = self.in_sessions.get((client, seq, op)) if client else None
-        if request is None:
-            request = _Request(client or ("" if self.moment else EARLIER), command_parts(op), self.moment)
-            self.requests.append(request)
-            if client:
-                # A session has one command at a time. An older command gets the reply to the latest one.
-                request.answers_count = seq > self.latest.get(client, 0)
-                self.latest[client] = max(seq, self.latest.get(client, 0))
-                self.in_sessions[client, seq, op] = request
-        return request
-
-    def is_over(self, request: _Request, client: str, seq: int) -> bool:
-        """Return whether this is a late copy of a request whose client already has its answer and has moved on."""
-        return seq < self.latest.get(client, 0) and request.returned is not None and not request.failed
-
-    def propose(self, server: str, request: _Request, reply: Accepted | Rejected | None) -> None:
-        """Record that the client sends the operation, for the first time or again."""
-        if isinstance(reply, Rejected) and not request.attempts:
-            request.failed, request.returned = True, self.moment
-            return
-        if not request.attempts:
-            request.called = self.moment
-        request.attempts += not isinstance(reply, Rejected)
-        request.failed, request.returned, request.result = False, None, None
-        if isinstance(reply, Accepted):
-            self.commands[server, reply.index, reply.term] = request
-
-    def told(self, answer: Any, server: str, worlds: tuple[World, World]) -> None:
-        """Record a server's answer. The worlds are those after and before it."""
-        match answer:
-            case Applied(0, Command(client=client), reply) if ("", client) in self.reads:
-                self.reads.pop(("", client)).answer(self.moment, reply)
-            case Applied(index, _, reply):
-                request = self.commands.pop((server, index, _term(worlds, server, index)), None)
-                if request is not None and reply == EXPIRED and request.client:
-                    if request.attempts == 1:
-                        request.failed, request.returned = True, self.moment
-                elif request is not None and not (reply == ANSWERED and request.client):
-                    request.answer(self.moment, reply)
-            case ReadDone(id, _, found):
-                if (request := self.reads.pop((server, id), None)) is not None:
-                    request.answer(self.moment, found)
+        """Return what has been recorded so far."""
+        return History(self.operations(), tuple(self.marks), start=self._first_data)
 
     def operations(self) -> tuple[Operation, ...]:
         """Return all operations, each with the name of a client."""
-        free: list[float] = []  # for each client without a session, when it gets its answer
-        operations = []
-        for r in sorted(self.requests, key=lambda r: r.called):
-            if not r.client:
-                number = next((n for n, until in enumerate(free) if until < r.called), len(free))
-                free[number : number + 1] = [float("inf") if r.returned is None else r.returned]
-                r.client = f"c{number + 1}"
-            operations.append(Operation(r.client, *r.asked, r.called, r.returned, r.result, r.failed))
-        return tuple(operations)
+        requests = sorted(self.requests, key=lambda request: request.called)
+        _name_clients([request for request in requests if not request.client])
+        return tuple(request.as_operation() for request in requests)
+
+    def _request_for(self, op: Any, client: str, seq: int) -> _Request:
+        """Return the request to which a command belongs. It is a new one, unless a session repeats the command."""
+        if not client:
+            return self._new_command(EARLIER if self.moment == 0 else "", op)
+        request = self._session_commands.get((client, seq, op))
+        if request is None:
+            request = self._new_command(client, op)
+            latest_seq = self._latest_seq.get(client, 0)
+            request.can_be_answered = seq > latest_seq
+            self._latest_seq[client] = max(seq, latest_seq)
+            self._session_commands[client, seq, op] = request
+        return request
+
+    def _new_command(self, client: str, op: Any) -> _Request:
+        kind, key, argument = command_parts(op)
+        request = _Request(client, kind, key, argument, called=self.moment)
+        self.requests.append(request)
+        return request
+
+    def _record_proposal(self, proposal: Propose, reply: Accepted | Rejected | None, before: World) -> None:
+        request = self._request_for(proposal.op, proposal.client, proposal.seq)
+        client_has_moved_on = proposal.seq < self._latest_seq.get(proposal.client, 0)
+        is_late_copy = client_has_moved_on and request.returned is not None and not request.failed
+        if not is_late_copy:
+            self._record_attempt(request, proposal.server, reply)
+        # Servers that are programs address their answers to a client, and any of them may answer.
+        if client_of := getattr(before.behaviour, "client_of", None):
+            self._waiting_for_programs[client_of(before.servers[proposal.server])] = request
+
+    def _record_attempt(self, request: _Request, server: str, reply: Accepted | Rejected | None) -> None:
+        """Record that the client sends a command, for the first time or again."""
+        if isinstance(reply, Rejected):
+            if request.attempts:
+                request.reopen()  # an earlier attempt may still succeed
+            else:
+                request.refuse(self.moment)
+            return
+        if not request.attempts:
+            request.called = self.moment
+        request.attempts += 1
+        request.reopen()
+        if isinstance(reply, Accepted):
+            self._waiting_commands[server, reply.index, reply.term] = request
+
+    def _record_read(self, read: Read, reply: Accepted | Rejected | None) -> None:
+        kind = "read all" if read.how == "read-index" else f"read all ({read.how})"
+        request = _Request("", kind, called=self.moment)
+        self.requests.append(request)
+        self._waiting_reads[read.server, read.id] = request
+        if isinstance(reply, Rejected):
+            request.refuse(self.moment)
+
+    def _forget_requests_at(self, server: str) -> None:
+        """Record that a server has lost its connections to clients, so that it will never answer them."""
+        self._waiting_commands = {key: request for key, request in self._waiting_commands.items() if key[0] != server}
+        self._waiting_reads = {key: request for key, request in self._waiting_reads.items() if key[0] != server}
+
+    def _record_answer(self, answer: Answer, server: str, before: World, after: World) -> None:
+        match answer:
+            case Applied(0, Command(client=client), reply) if client in self._waiting_for_programs:
+                self._waiting_for_programs.pop(client).answer(self.moment, reply)  # programs do not name an index
+            case Applied(index, _, reply):
+                term = _term_of_applied_entry(server, index, before, after)
+                if request := self._waiting_commands.pop((server, index, term), None):
+                    self._record_reply_to_command(request, reply)
+            case ReadDone(read_id, _, data):
+                if request := self._waiting_reads.pop((server, read_id), None):
+                    request.answer(self.moment, data)
+
+    def _record_reply_to_command(self, request: _Request, reply: Any) -> None:
+        is_about_the_session = bool(request.client) and reply in (EXPIRED, ANSWERED)
+        if not is_about_the_session:
+            request.answer(self.moment, reply)
+        elif reply == EXPIRED and request.attempts == 1:  # with several attempts, another one may have been applied
+            request.refuse(self.moment)
 
 
-def _term(worlds: tuple[World, World], server: str, index: int) -> int:
-    """Return the term of the entry that the server has just applied."""
-    for world in worlds:
+def _opens_session(client: str, seq: int) -> bool:
+    """Return whether a command only opens a session. That is not an operation on the data."""
+    return bool(client) and seq == 0
+
+
+def _commands_after(index: int, world: World) -> list[Command]:
+    """Return the commands that any log has after `index`, each once, in order of index and term."""
+    commands = {}
+    for state in world.servers.values():
+        for entry_index, entry in state.log:
+            if entry_index > index and isinstance(entry.value, Command):
+                commands[entry_index, entry.term] = entry.value
+    return [commands[position] for position in sorted(commands)]
+
+
+def _name_clients(requests: list[_Request]) -> None:
+    """Give each request to the first of the clients c1, c2, … that is not waiting for an answer at its call."""
+    busy_until: dict[str, float] = {}
+    for request in requests:
+        idle_clients = (client for client, moment in busy_until.items() if moment < request.called)
+        request.client = next(idle_clients, f"c{len(busy_until) + 1}")
+        busy_until[request.client] = inf if request.returned is None else request.returned
+
+
+def _term_of_applied_entry(server: str, index: int, before: World, after: World) -> int:
+    """Return the term of an entry that a server has just applied. The same step may have put it into a snapshot."""
+    for world in (after, before):
         log = world.servers[server].log
         if log.snapshot.last_included_index <= index <= log.last_index:
             return log.term(index)
@@ -185,7 +268,7 @@ def _term(worlds: tuple[World, World], server: str, index: int) -> int:
 
 
 def _marks(before: World, action: Action, after: World) -> Iterator[tuple[str, str]]:
-    """Yield what happened to servers and links, as kinds and texts."""
+    """Yield what happened to servers and links, as the kinds and texts of marks."""
     match action:
         case Crash(server):
             yield "crash", f"{server} crashes"
@@ -199,7 +282,11 @@ def _marks(before: World, action: Action, after: World) -> Iterator[tuple[str, s
             yield "heal", f"{src} → {dst} works again"
         case Heal():
             yield "heal", "links are healed"
-    old, new = before.servers.get(action.actor), after.servers.get(action.actor)
-    led = old is not None and new is not None and old.is_leader and old.current_term == new.current_term
-    if new is not None and new.is_leader and not led:
+
+    new = after.servers.get(action.actor)
+    if new is None or not new.is_leader:
+        return
+    old = before.servers.get(action.actor)
+    was_leader_already = old is not None and old.is_leader and old.current_term == new.current_term
+    if not was_leader_already:
         yield "leader", f"{new.id} leads term {new.current_term}"

@@ -2,189 +2,237 @@
 
 The search places one operation after another. It chooses among those that were called before the earliest return that
 is still to be placed. If none fits, it backtracks. It never enters the same situation twice.
+
+Answered operations are numbered in order of return, and the unanswered ones come after them. The model's states are
+numbered in the order in which the search finds them. For speed, a situation of the search is four integers:
+
+    base     the lowest number that is not placed; all operations before it are placed
+    ahead    a bit mask of the answered operations that are placed after it: bit i is operation `base + i`
+    extra    a bit mask of the unanswered operations that are placed: bit i is the i-th unanswered operation
+    state    the number of the model's state after all placed operations
+
+For example, if operations 0, 1 and 3 are placed, `base` is 2 and `ahead` is 0b10. Placing operation 2 sets bit 0, which
+gives 0b11. Then `base` moves past both operations to 4, and `ahead` becomes 0.
+
+`mask & -mask` is the lowest bit that is set in a mask, and `bit.bit_length() - 1` is the position of that bit.
 """
 
-from bisect import bisect_right
+from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from dataclasses import dataclass
 from math import inf
 from typing import Any
 
-from raft_lab.histories.history import Operation
-from raft_lab.histories.models import ANY, LONGER, Model
+from raft_lab.histories.lost_values import LOOKAHEAD, LostValues
+from raft_lab.histories.models.model import Model
+from raft_lab.histories.operation import Operation
 
-_NEXT = 16  # how many operations to look at, to see whether an order can still explain them; more seldom pay
-
-
-class Search:
-    """The search for an order of one group of operations.
-
-    Answered operations are numbered in order of return, and the others come after them. A situation consists of the
-    first number that is not placed (`base`; all earlier returns are explained), a mask of the operations placed beyond
-    it (`ahead`), a mask of the unanswered operations that were placed (`extra`), and a state. States are numbered in
-    the order in which they are found. The effect of each operation in each state is remembered.
-    """
-
-    def __init__(self, operations: Sequence[Operation], model: Model) -> None:
-        answered = sorted((o for o in operations if o.returned is not None), key=lambda o: (o.returned, o.called))
-        self.goal = len(answered)
-        self.all = (1 << len(operations)) - 1
-        self.operations = answered + [o for o in operations if o.returned is None]
-        self.model = model
-        self.returns = [o.returned for o in answered if o.returned is not None]
-        reads = sum(1 << n for n, o in enumerate(answered) if model.reads(o))
-        may_be_next = self._called_by(answered)
-        self.reading = [(mask & reads) >> base for base, mask in enumerate(may_be_next)]
-        self.writing = [(mask & ~reads) >> base for base, mask in enumerate(may_be_next)]
-        self.unsure = self._called_by(self.operations[self.goal :])
-        self.states: dict[Any, int] = {model.initial: 0}
-        self.values: list[Any] = [model.initial]
-        keys = {model.keys(o) for o in operations}
-        one_key = len(keys) == 1 and len(keys.pop() or ()) == 1
-        self.makers: dict[Any, int] = {}  # by value: a mask of the operations that leave it, if that is known
-        self.origins: dict[Any, int] = {}
-        for number, operation in enumerate(self.operations if model.effect and one_key else ()):
-            made = model.effect(operation)  # type: ignore[misc]
-            self.makers[made] = self.makers.get(made, 0) | 1 << number
-        tells = [o.kind in ("read", "get") or (o.kind == "cas" and o.result) for o in answered]
-        self.finders = sum(1 << n for n, found_a_value in enumerate(tells) if found_a_value)
-        self.moves: list[dict[int, int]] = [{} for _ in self.operations]
-        self.seen: dict[tuple[int, int, int], list[int]] = {}
-        self.path: list[int] = []
-        self.best: list[int] = []
-        self.furthest = -1
-        self.stack: list[_Situation] = []
-        self.steps = 0
-        self.found: bool | None = None
-        self.failed = False
-        self.enter(0, 0, 0, 0)
-
-    def _called_by(self, operations: Sequence[Operation]) -> list[int]:
-        """For each answered operation, return a mask of the `operations` that were called before it returned."""
-        waiting = sorted(range(len(operations)), key=lambda n: operations[n].called, reverse=True)
-        masks, mask = [], 0
-        for returned in self.returns:
-            while waiting and operations[waiting[-1]].called <= returned:
-                mask |= 1 << waiting.pop()
-            masks.append(mask)
-        return masks
-
-    def move(self, number: int, state: int) -> int:
-        """Return the state after an operation, or -1 if it cannot have had its result in `state`."""
-        after = self.moves[number].get(state)
-        if after is None:
-            fits, value = self.model.step(self.values[state], self.operations[number])
-            after = self.states.setdefault(value, len(self.values)) if fits else -1
-            if after == len(self.values):
-                self.values.append(value)
-            self.moves[number][state] = after
-        return after
-
-    def run(self, more: int, until: float = inf) -> None:
-        """Continue until all returns up to `until` are explained, nothing is left, or `more` steps have been made."""
-        end, enough = self.steps + more, bisect_right(self.returns, until)
-        while self.found is None and self.steps < end and (until == inf or self.furthest < enough):
-            if not self.stack:
-                self.found, self.failed = False, True
-            elif (here := self.stack[-1]).untried or here.unsure:
-                self.go_on(here)
-            else:
-                self.stack.pop()
-
-    def go_on(self, here: "_Situation") -> None:
-        """Place the next operation that has not been tried."""
-        del self.path[here.length :]
-        self.steps += 1
-        if here.untried:  # the operation that returns first is the most urgent
-            bit = here.untried & -here.untried
-            here.untried ^= bit
-            number, ahead, extra = here.base + bit.bit_length() - 1, here.ahead | bit, here.extra
-        else:
-            bit = here.unsure & -here.unsure
-            here.unsure ^= bit
-            number, ahead, extra = self.goal + bit.bit_length() - 1, here.ahead, here.extra | bit
-        after = self.move(number, here.state)
-        if after < 0 or (extra != here.extra and after == here.state):
-            return
-        self.path.append(number)
-        self.enter(here.base, ahead, extra, after)
-
-    def enter(self, base: int, ahead: int, extra: int, state: int) -> None:
-        """Enter a situation, unless the search was there before. Reads that fit change nothing: place them at once."""
-        while base < self.goal:
-            fitting = self.reading[base] & ~ahead
-            while fitting:
-                bit = fitting & -fitting
-                fitting ^= bit
-                self.steps += 1
-                if self.move(base + bit.bit_length() - 1, state) >= 0:
-                    ahead |= bit
-                    self.path.append(base + bit.bit_length() - 1)
-            if not ahead & 1:
-                break
-            placed = (~ahead & (ahead + 1)).bit_length() - 1
-            base += placed
-            ahead >>= placed
-        if base > self.furthest:
-            self.furthest, self.best = base, self.path.copy()
-        if base == self.goal:
-            self.found = True
-            return
-        if self.is_too_late(base, ahead, state) or (self.makers and self.is_hopeless(base, ahead, extra, state)):
-            return
-        before = self.seen.setdefault((base, ahead, state), [])
-        if any(known & extra == known for known in before):
-            return
-        before.append(extra)
-        untried, unsure = self.writing[base] & ~ahead, self.unsure[base] & ~extra
-        self.stack.append(_Situation(base, ahead, extra, state, untried, unsure, len(self.path)))
-
-    def is_too_late(self, base: int, ahead: int, state: int) -> bool:
-        """Return whether one of the operations that return next should have been placed earlier."""
-        if self.model.too_late is None:
-            return False
-        soon = [number for number in range(base, min(base + _NEXT, self.goal)) if not ahead >> (number - base) & 1]
-        return any(self.model.too_late(self.values[state], self.operations[number]) for number in soon)
-
-    def is_hopeless(self, base: int, ahead: int, extra: int, state: int) -> bool:
-        """Return whether one of the next operations found a value that can no longer be there."""
-        assert self.model.reply is not None
-        left = self.all & ~(ahead << base | ((1 << base) - 1) | extra << self.goal)
-        waiting = self.finders & left
-        for _ in range(min(_NEXT, waiting.bit_count())):
-            finder = self.operations[(waiting & -waiting).bit_length() - 1]
-            waiting &= waiting - 1
-            found = finder.argument[0] if finder.kind == "cas" else finder.result
-            fits_later = self.can_become(self.model.reply(self.values[state], finder), finder.result)
-            if not fits_later and not self.origins_of(found) & left:
-                return True
-        return False
-
-    def origins_of(self, result: Any) -> int:
-        """Return a mask of the operations that leave `result`, or a value that can become it by appending."""
-        if result not in self.origins:
-            values = self.makers if LONGER in self.makers else [result]
-            self.origins[result] = self.makers.get(ANY, 0)
-            for value in values:
-                self.origins[result] |= self.makers.get(value, 0) if self.can_become(value, result) else 0
-        return self.origins[result]
-
-    def can_become(self, value: Any, result: Any) -> bool:
-        """Return whether `value` is `result`, or can become it by appending, which keeps the beginning."""
-        if value == result or LONGER not in self.makers:
-            return bool(value == result)
-        is_longer = isinstance(value, str | tuple) and type(value) is type(result) and result[: len(value)] == value
-        return not value or is_longer
+_DOES_NOT_FIT = -1  # in place of the number of a state
 
 
 @dataclass(slots=True)
 class _Situation:
-    """A situation of the search, and what has not been tried from there."""
+    """A situation of the search, and the operations that have not been tried from there.
+
+    The module's docstring explains the first four fields.
+
+    Attributes:
+        untried_answered: a mask like `ahead`.
+        untried_unanswered: a mask like `extra`.
+        order_length: how many operations are placed.
+    """
 
     base: int
     ahead: int
     extra: int
     state: int
-    untried: int
-    unsure: int
-    length: int
+    untried_answered: int
+    untried_unanswered: int
+    order_length: int
+
+
+class Search:
+    """The search for an order of one group of operations. It can pause, and continue later.
+
+    Attributes:
+        model: the model that the order must satisfy.
+        operations: the operations, by their numbers.
+        returns: the moments at which the answered operations returned, by their numbers.
+        steps: how many times the search has tried to place an operation.
+        furthest: the highest `base` so far. If the search fails, this operation fits nowhere.
+        best_order: the numbers of the operations in the order that has got that far.
+        found_order: whether an order explains all results; None while the search is not finished.
+        failed: whether it is known that there is no such order.
+    """
+
+    def __init__(self, operations: Sequence[Operation], model: Model) -> None:
+        answered = [operation for operation in operations if not operation.unknown]
+        answered.sort(key=lambda operation: (operation.returned, operation.called))
+        unanswered = [operation for operation in operations if operation.unknown]
+        self.model = model
+        self.operations = answered + unanswered
+        self.returns = [operation.returned for operation in answered if operation.returned is not None]
+        self.steps = 0
+        self.furthest = -1
+        self.best_order: list[int] = []
+        self.found_order: bool | None = None
+        self.failed = False
+
+        self._answered_count = len(answered)
+        self._all_operations = (1 << len(operations)) - 1
+
+        # For each value of `base`, the operations that can be placed next, as masks like `ahead` and `extra`
+        reads = sum(1 << number for number, operation in enumerate(answered) if model.reads(operation))
+        candidates = self._called_before_each_return(answered)
+        self._next_reads = [(mask & reads) >> base for base, mask in enumerate(candidates)]
+        self._next_writes = [(mask & ~reads) >> base for base, mask in enumerate(candidates)]
+        self._next_unanswered = self._called_before_each_return(unanswered)
+
+        self._states: list[Any] = [model.initial]
+        self._state_numbers: dict[Any, int] = {model.initial: 0}
+        self._next_states: list[dict[int, int]] = [{} for _ in self.operations]  # the results of `_state_after`
+        self._lost_values: LostValues | None = None
+        if LostValues.can_be_noticed(operations, model):
+            self._lost_values = LostValues(self.operations, model)
+
+        self._visited: dict[tuple[int, int, int], list[int]] = {}  # for `base`, `ahead` and `state`, each `extra`
+        self._order: list[int] = []
+        self._stack: list[_Situation] = []
+        self._enter(base=0, ahead=0, extra=0, state=0)
+
+    @property
+    def looks_ahead(self) -> bool:
+        """Whether the search leaves dead ends early. If so, `furthest` may be before the operation that is wrong."""
+        return self._lost_values is not None or self.model.too_late is not None
+
+    def run(self, max_steps: int, until: float = inf) -> None:
+        """Continue for at most `max_steps` steps. Stop early if all returns up to the moment `until` are explained."""
+        last_step = self.steps + max_steps
+        enough_explained = inf if until == inf else bisect_right(self.returns, until)
+        while self.found_order is None and self.steps < last_step and self.furthest < enough_explained:
+            if not self._stack:
+                self.found_order = False
+                self.failed = True
+                return
+            situation = self._stack[-1]
+            if situation.untried_answered or situation.untried_unanswered:
+                self._try_next_operation(situation)
+            else:
+                self._stack.pop()
+
+    def states_before(self, number: int) -> list[Any]:
+        """Return the model's states in all visited situations in which this answered operation could be placed next."""
+        earliest_base = bisect_left(self.returns, self.operations[number].called)
+        states = set()
+        for base, ahead, state in self._visited:
+            if earliest_base <= base <= number and not ahead & (1 << (number - base)):
+                states.add(state)
+        return [self._states[state] for state in sorted(states)]
+
+    def _called_before_each_return(self, operations: Sequence[Operation]) -> list[int]:
+        """For each answered operation, return a mask of the `operations` that were called before it returned."""
+        not_yet_called = sorted(range(len(operations)), key=lambda number: operations[number].called, reverse=True)
+        masks = []
+        mask = 0
+        for returned in self.returns:
+            while not_yet_called and operations[not_yet_called[-1]].called <= returned:
+                mask |= 1 << not_yet_called.pop()
+            masks.append(mask)
+        return masks
+
+    def _state_after(self, number: int, state: int) -> int:
+        """Return the state after an operation, or `_DOES_NOT_FIT` if it cannot have had its result in `state`."""
+        next_state = self._next_states[number].get(state)
+        if next_state is None:
+            fits, value = self.model.step(self._states[state], self.operations[number])
+            next_state = self._state_numbers.setdefault(value, len(self._states)) if fits else _DOES_NOT_FIT
+            if next_state == len(self._states):  # the search has not seen this state before
+                self._states.append(value)
+            self._next_states[number][state] = next_state
+        return next_state
+
+    def _try_next_operation(self, situation: _Situation) -> None:
+        """Try to place one more operation. Answered ones come first, and of those, the one that returns first."""
+        del self._order[situation.order_length :]
+        self.steps += 1
+        ahead, extra = situation.ahead, situation.extra
+        if situation.untried_answered:
+            bit = situation.untried_answered & -situation.untried_answered
+            situation.untried_answered ^= bit
+            ahead |= bit
+            number = situation.base + bit.bit_length() - 1
+        else:
+            bit = situation.untried_unanswered & -situation.untried_unanswered
+            situation.untried_unanswered ^= bit
+            extra |= bit
+            number = self._answered_count + bit.bit_length() - 1
+
+        state = self._state_after(number, situation.state)
+        if state == _DOES_NOT_FIT:
+            return
+        if number >= self._answered_count and state == situation.state:
+            return  # an unanswered operation that changes nothing explains nothing
+        self._order.append(number)
+        self._enter(situation.base, ahead, extra, state)
+
+    def _enter(self, base: int, ahead: int, extra: int, state: int) -> None:
+        """Put a situation on the stack, unless it completes the order, is a dead end, or has been visited before."""
+        base, ahead = self._place_fitting_reads(base, ahead, state)
+        if base > self.furthest:
+            self.furthest = base
+            self.best_order = self._order.copy()
+        if base == self._answered_count:
+            self.found_order = True
+            return
+        if self._is_dead_end(base, ahead, extra, state):
+            return
+
+        # A visit that had used up only some of these unanswered operations could do all that this one can.
+        earlier_extras = self._visited.setdefault((base, ahead, state), [])
+        for earlier in earlier_extras:
+            if earlier & extra == earlier:
+                return
+        earlier_extras.append(extra)
+
+        untried_answered = self._next_writes[base] & ~ahead
+        untried_unanswered = self._next_unanswered[base] & ~extra
+        situation = _Situation(base, ahead, extra, state, untried_answered, untried_unanswered, len(self._order))
+        self._stack.append(situation)
+
+    def _place_fitting_reads(self, base: int, ahead: int, state: int) -> tuple[int, int]:
+        """Place all reads that fit the state, and return the new `base` and `ahead`.
+
+        Reads change nothing, so it is never better to place one later.
+        """
+        while base < self._answered_count:
+            reads = self._next_reads[base] & ~ahead
+            while reads:
+                bit = reads & -reads
+                reads ^= bit
+                number = base + bit.bit_length() - 1
+                self.steps += 1
+                if self._state_after(number, state) != _DOES_NOT_FIT:
+                    ahead |= bit
+                    self._order.append(number)
+            if not ahead & 1:  # operation `base` is still not placed
+                break
+            # Move `base` to the next operation that is not placed. That can allow more reads.
+            lowest_unset_bit = ~ahead & (ahead + 1)
+            distance = lowest_unset_bit.bit_length() - 1
+            base += distance
+            ahead >>= distance
+        return base, ahead
+
+    def _is_dead_end(self, base: int, ahead: int, extra: int, state: int) -> bool:
+        """Return whether a look at the next operations shows that no order from here can explain them."""
+        too_late = self.model.too_late
+        if too_late is not None:
+            for number in range(base, min(base + LOOKAHEAD, self._answered_count)):
+                is_placed = ahead & (1 << (number - base))
+                if not is_placed and too_late(self._states[state], self.operations[number]):
+                    return True
+        if self._lost_values is None:
+            return False
+        before_base = (1 << base) - 1
+        placed = before_base | (ahead << base) | (extra << self._answered_count)
+        return self._lost_values.is_dead_end(self._states[state], self._all_operations & ~placed)

@@ -397,3 +397,9 @@ def test_a_verdict_is_true_only_if_the_history_is_linearizable():
     write = Operation("alice", "write", "x", 1, called=0, returned=1)
     assert check_linearizable(History((write, Operation("bob", "read", "x", None, 2, 3, result=1))))
     assert not check_linearizable(History((write, Operation("bob", "read", "x", None, 2, 3, result=2))))
+
+
+@pytest.mark.parametrize("text", ["two words", "a,b", "(none)"])
+def test_the_first_value_can_be_any_text_that_was_read(text):
+    history = History([Operation("alice", "read", "x", called=0, returned=1, result=text)])
+    assert judge(history, initial=text).linearizable is True

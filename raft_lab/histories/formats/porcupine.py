@@ -1,0 +1,213 @@
+"""Read lists of operations in JSON: Porcupine's, which Go programs write, and those of etcd's robustness tests.
+
+Porcupine's `Operation` looks like `EXAMPLE`. Times are in nanoseconds. Without a return, nobody knows whether the
+operation happened. Porcupine's `Event` is a call or a return:
+`{"ClientId": 0, "Kind": false, "Value": {"op": "get", "key": "x"}, "Id": 7}`, and later
+`{"ClientId": 0, "Kind": true, "Value": "1", "Id": 7}`.
+
+In Go's output, `op` may be a number (0 is get, 1 is put, 2 is append) or whether it is a read, and `output` an object
+with a value. If puts name a version, as in MIT's course since 2025, this is a versioned register.
+"""
+
+import json
+from dataclasses import replace
+from typing import Any, NamedTuple
+
+from raft_lab.base.values import freeze
+from raft_lab.histories.errors import WrongFile
+from raft_lab.histories.formats.etcd_requests import read_request
+from raft_lab.histories.formats.etcd_unanswered import settle
+from raft_lab.histories.formats.records import (
+    KINDS_WITHOUT_RESULT,
+    Contents,
+    Fields,
+    Record,
+    client_name,
+    fields_of,
+    kind_named,
+)
+from raft_lab.histories.operation import Operation
+from raft_lab.histories.transactions import ETCD_TXN
+
+EXAMPLE = '{"clientId": 0, "input": {"op": "put", "key": "x", "value": "1"}, "call": 10, "output": null, "return": 25}'
+
+_FIELDS = {"clientid", "input", "call", "output", "return", "metadata"}
+_KINDS_BY_CODE = {"false": "write", "true": "read", "0": "get", "1": "put", "2": "append"}
+_READS = ("get", "read")
+_ZERO_VALUES = (None, "", 0)  # what Go writes for a field that was never set
+_VERSION_MATCHED = {"OK": True, "ErrVersion": False, "ErrNoKey": False}  # by the answer to a versioned put
+
+
+def read(records: list[Record]) -> Contents:
+    """Read Porcupine's operations or events, or the requests of etcd's robustness tests."""
+    are_events = records[0].fields.keys() >= {"kind", "id"}
+    if are_events:
+        records = _join_events(records)
+    requests = [fields_of(fields.get("input", {}), line) for line, fields in records]
+    operations = _read_operations(records, requests)
+    if operations and operations[0].kind == ETCD_TXN:
+        operations = settle(operations)
+    operations, times_us = _replace_times_with_moments(operations)
+    return Contents(
+        tuple(operations),
+        times_us=() if are_events else times_us,
+        start=0 if all(map(_is_from_porcupines_example, requests)) else None,
+    )
+
+
+def _is_from_porcupines_example(request: Fields) -> bool:
+    """Return whether a request looks like those of the register in Porcupine's examples, which starts at 0."""
+    return type(request.get("op")) is bool and type(request.get("value")) is int
+
+
+def _join_events(events: list[Record]) -> list[Record]:
+    """Join Porcupine's calls and returns to operations. The position of an event in the file is its time."""
+    operations = []
+    unfinished: dict[Any, Fields] = {}  # by Id
+    for time, (line, event) in enumerate(events):
+        if not event.keys() >= {"kind", "id", "value"} or type(event["kind"]) is not bool:
+            raise WrongFile('an event needs "Kind" (false for a call, true for its return), "Value" and "Id"', line)
+        number = event["id"]
+        is_return = event["kind"]
+        if is_return:
+            if number not in unfinished:
+                raise WrongFile(f"the operation with the Id {number!r} returns, but was never called", line)
+            unfinished.pop(number).update({"output": event["value"], "return": time})
+        else:
+            if number in unfinished:
+                raise WrongFile(f"the operation with the Id {number!r} is called twice", line)
+            unfinished[number] = {"clientid": event.get("clientid", number), "input": event["value"], "call": time}
+            operations.append(Record(line, unfinished[number]))
+    return operations
+
+
+def _read_operations(records: list[Record], requests: list[Fields]) -> list[Operation]:
+    """Return the operations with the file's times. `requests` has the fields of each record's input.
+
+    The readers of single requests know no times. They set `returned` to 0 if the outcome is known, and to None if not.
+    """
+    values_are_objects = any(isinstance(request.get("value"), dict) for request in requests)
+    operations: list[Operation] = []
+    for (line, fields), request in zip(records, requests, strict=True):
+        _check_fields(fields, line)
+        called, returned = _times(fields, line)
+        client = client_name(fields.get("clientid", len(operations)))
+        output = fields.get("output")
+        if "type" in request:
+            operation = read_request(client, request, output or {})
+        elif "version" in request:
+            operation = _read_versioned(client, request, fields_of(output or {}, line), line)
+        else:
+            operation = _read_plain(client, request, output, values_are_objects, line)
+        if operation is not None:
+            operations.append(replace(operation, called=called, returned=None if operation.unknown else returned))
+    return operations
+
+
+def _check_fields(fields: Fields, line: int) -> None:
+    for name in ("input", "call"):
+        if name not in fields:
+            raise WrongFile(f"the field {name!r} is missing. An operation looks like this: {EXAMPLE}", line)
+    _refuse_unknown_fields(fields.keys() - _FIELDS, line)
+
+
+def _refuse_unknown_fields(names: set[str], line: int) -> None:
+    if names:
+        raise WrongFile(f"the field {min(names)!r} is unknown. An operation looks like this: {EXAMPLE}", line)
+
+
+def _times(fields: Fields, line: int) -> tuple[int, int | None]:
+    """Return when an operation was called, and when it returned."""
+    called = fields["call"]
+    returned = fields.get("return")
+    if type(called) is not int or type(returned) not in (int, type(None)):
+        raise WrongFile('"call" and "return" must be whole numbers, such as nanoseconds', line)
+    if returned is not None and returned < called:
+        raise WrongFile('it returns before it is called; if it got no reply, leave out "return"', line)
+    return called, returned
+
+
+def _read_plain(client: str, request: Fields, output: Any, values_are_objects: bool, line: int) -> Operation:
+    """Return an operation of a register, a key-value store or another object."""
+    unknown_fields = request.keys() - {"op", "key", "value"}
+    if isinstance(output, dict) and not values_are_objects:  # a Go struct that wraps the result
+        wrapper = fields_of(output, line)
+        unknown_fields |= wrapper.keys() - {"value"}
+        output = wrapper.get("value")
+    op = request.get("op")
+    value = request.get("value")
+    if isinstance(op, int):
+        op = _kind_for_code(op, value, output, line)
+    _refuse_unknown_fields(unknown_fields, line)
+    if not isinstance(op, str):
+        raise WrongFile(f'"op" must be a name, as in {EXAMPLE}', line)
+
+    kind = kind_named(op)
+    argument = None if kind in _READS else freeze(value)
+    return Operation(client, kind, freeze(request.get("key")), argument, returned=0, result=_result(kind, output))
+
+
+def _kind_for_code(op: int, value: Any, output: Any, line: int) -> str | None:
+    """Return the kind that a number or a truth value usually stands for, or None if it is not a usual code."""
+    code = json.dumps(op)  # as text, because Python takes True for 1
+    kind = _KINDS_BY_CODE.get(code)
+    if kind is None:
+        return None
+    # A read has no value, and a write has no output. Otherwise, the program numbers its operations differently.
+    unused_field = value if kind in _READS else output
+    if unused_field not in _ZERO_VALUES:
+        raise WrongFile(f'"op": {code} cannot mean {kind} here: write a name instead', line)
+    return kind
+
+
+def _result(kind: str, output: Any) -> Any:
+    if kind == "add" and output:  # in the lab's state machine, `add` returns the new value
+        return freeze(output)
+    return None if kind in KINDS_WITHOUT_RESULT else freeze(output)
+
+
+def _read_versioned(client: str, request: Fields, output: Fields, line: int) -> Operation:
+    """Return an operation of a store that counts the changes of each key. A put names the version that it expects."""
+    key = request.get("key")
+    error = output.get("err")
+    match request.get("op"):
+        case 0 | "get" | "Get":
+            version = output.get("version", 0)
+            value = output.get("value") if version else None
+            returned = 0 if error in (None, "", "OK", "ErrNoKey") else None
+            return Operation(client, "read (versioned)", key, returned=returned, result=(version, value))
+        case 1 | "put" | "Put":
+            matched = _VERSION_MATCHED.get(str(error))  # None after ErrMaybe: the put may have happened, or still may
+            returned = None if matched is None else 0
+            argument = (request["version"], request.get("value"))
+            return Operation(client, "put (versioned)", key, argument, returned=returned, result=matched)
+    raise WrongFile(f'with a version, "op" must be 0 (get) or 1 (put), not {request.get("op")!r}', line)
+
+
+class _Instant(NamedTuple):
+    """The call or the return of an operation. Instants sort by time, and at equal times, calls come first."""
+
+    time_ns: int
+    is_return: bool
+    operation_index: int
+
+
+def _replace_times_with_moments(operations: list[Operation]) -> tuple[list[Operation], tuple[int, ...]]:
+    """Return the operations with moments 0, 1, 2, … instead of times, and the time of each moment in microseconds."""
+    instants = []
+    for index, operation in enumerate(operations):
+        instants.append(_Instant(operation.called, False, index))
+        if operation.returned is not None:
+            instants.append(_Instant(operation.returned, True, index))
+    instants.sort()
+
+    called: dict[int, int] = {}
+    returned: dict[int, int] = {}
+    for moment, instant in enumerate(instants):
+        moments = returned if instant.is_return else called
+        moments[instant.operation_index] = moment
+    numbered = [
+        replace(operation, called=called[index], returned=returned.get(index))
+        for index, operation in enumerate(operations)
+    ]
+    return numbered, tuple(instant.time_ns // 1000 for instant in instants)

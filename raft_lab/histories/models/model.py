@@ -1,0 +1,151 @@
+"""What a model is, and the pieces from which our own models are built."""
+
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from raft_lab.base.values import Value
+from raft_lab.histories.errors import HistoryError
+from raft_lab.histories.operation import Operation
+
+ANY = object()
+"""The effect of an operation that can leave any value."""
+SAME = object()
+"""The effect of an operation that leaves the value as it was."""
+LONGER = object()
+"""The effect of an operation that adds something at the end of the value."""
+
+_KINDS_THAT_CAN_REFUSE = ("cas", "delete", "acquire", "release", "put (versioned)")
+
+
+def _its_own_key(operation: Operation) -> tuple[Any, ...]:
+    return (operation.key,)
+
+
+def _never(_: Operation) -> bool:
+    return False
+
+
+class Model(Value):
+    """The specification of an object: what its operations do when they happen one at a time.
+
+    `MODELS` has models of registers, key-value stores, locks, queues and more. For your own model, the first four
+    fields are enough. The others make the search faster or its messages better.
+
+    Attributes:
+        name: what the object is called in messages.
+        kinds: the kinds of operations that it knows.
+        initial: its state before the first operation. States are values that can be hashed.
+        step: a pure function `step(state, operation)`. It returns whether the operation can have had its result in
+            this state, and the next state. If `operation.unknown`, there is no result to compare.
+        keys: a function that returns the keys that an operation touches, or None if it may touch any. Operations on
+            different keys are checked separately. By default, an operation touches `operation.key`.
+        reads: a function that returns whether an operation, given its result, cannot have changed the state.
+        reply: a function `reply(state, operation)` that returns the result that the operation would have had in this
+            state. Leave it out if several results are possible.
+        effect: for objects in which each key has one value at a time, a function that returns the value that an
+            operation leaves, or `ANY`, `SAME` or `LONGER`. With it, the search notices early that a value is
+            overwritten although a later `read` or `get` returned it. It needs `reply`, and never changes the verdict.
+        too_late: a function `too_late(state, operation)` that returns whether neither this state nor a later one can
+            give the operation its result. For example, the revision has passed the one in the result. Like `effect`,
+            it only shortens the search.
+        only_grows: whether this is a set with only `add` and `read`, whose order needs no search.
+
+    Example:
+        A machine that hands out numbered tickets must not hand out the same number twice.
+
+        >>> from raft_lab import History, Model, Operation, check_linearizable
+        >>> def step(next_number, operation):
+        ...     return operation.unknown or operation.result == next_number, next_number + 1
+        >>> tickets = Model("ticket machine", kinds=frozenset(["take"]), initial=1, step=step)
+        >>> alice = Operation("alice", "take", called=0, returned=2, result=1)
+        >>> bob = Operation("bob", "take", called=1, returned=3, result=1)
+        >>> check_linearizable(History([alice, bob]), tickets).linearizable
+        False
+    """
+
+    name: str
+    kinds: frozenset[str]
+    initial: Any
+    step: Callable[[Any, Operation], tuple[bool, Any]]
+    keys: Callable[[Operation], tuple[Any, ...] | None] = _its_own_key
+    reads: Callable[[Operation], bool] = _never
+    reply: Callable[[Any, Operation], Any] | None = None
+    effect: Callable[[Operation], Any] | None = None
+    too_late: Callable[[Any, Operation], bool] | None = None
+    only_grows: bool = False
+
+
+def changes_nothing(operation: Operation) -> bool:
+    """Return whether an operation of our models is a read, or a change that the object has refused."""
+    if operation.kind in _KINDS_THAT_CAN_REFUSE:
+        return operation.result is False
+    return operation.kind.startswith(("read", "get"))
+
+
+def value_left_by(operation: Operation) -> Any:
+    """Return the effect of an operation of our models on its key; see `Model.effect`."""
+    match operation.kind:
+        case "read" | "get":
+            return SAME
+        case "write" | "put" | "set":
+            return operation.argument
+        case "cas":
+            _, new = operation.argument
+            return SAME if operation.result is False else new
+        case "append" | "add":
+            return LONGER
+    return ANY
+
+
+def deterministic_model(
+    name: str,
+    kinds: Iterable[str],
+    initial: Any,
+    apply: Callable[[Any, Operation], tuple[Any, Any]],
+    keys: Callable[[Operation], tuple[Any, ...] | None] = _its_own_key,
+    reads: Callable[[Operation], bool] = changes_nothing,
+    effect: Callable[[Operation], Any] | None = None,
+) -> Model:
+    """Return the model of an object whose operations have only one possible result in each state.
+
+    `apply(state, operation)` returns the next state and that result. The other arguments are fields of `Model`.
+    """
+    apply = with_clear_errors(name, apply)
+
+    def step(state: Any, operation: Operation) -> tuple[bool, Any]:
+        next_state, result = apply(state, operation)
+        return operation.unknown or result == operation.result, next_state
+
+    def reply(state: Any, operation: Operation) -> Any:
+        _, result = apply(state, operation)
+        return result
+
+    return Model(
+        name,
+        frozenset(kinds),
+        initial,
+        step,
+        keys=with_clear_errors(name, keys),
+        reads=with_clear_errors(name, reads),
+        reply=reply,
+        effect=with_clear_errors(name, effect) if effect else None,
+    )
+
+
+def with_clear_errors(model_name: str, function: Callable[..., Any]) -> Callable[..., Any]:
+    """Wrap a function whose last argument is an operation. If it fails, a `HistoryError` names that operation."""
+
+    def wrapped(*arguments: Any) -> Any:
+        try:
+            return function(*arguments)
+        except (HistoryError, MemoryError):
+            raise
+        except Exception as error:
+            operation = arguments[-1]
+            raise HistoryError(
+                f"{operation.client}'s {operation.kind} does not fit a {model_name}: its argument "
+                f"{operation.argument!r} or its result {operation.result!r} has the wrong form "
+                f"({type(error).__name__}: {error})"
+            ) from error
+
+    return wrapped

@@ -1,0 +1,57 @@
+"""The model of the state machine that the lab's own servers replicate."""
+
+from typing import Any
+
+from raft_lab.histories.models.model import Model, deterministic_model, value_left_by
+from raft_lab.histories.operation import Operation
+from raft_lab.raft import Configuration, Log, Server, Snapshot, State
+
+_READS_OF_ALL_DATA = ("read all", "read all (lease)", "read all (local)")
+
+
+def machine(server: type[Server] = Server, start: Any = None) -> Model:
+    """Return the state machine of a class of servers.
+
+    Its operations are `set`, `add` and `get` with a key, `command` with any other command as its argument, and
+    `read all`, which returns all data.
+
+    Args:
+        server: the class whose `apply` executes the commands. If it overrides `apply`, any command may touch any key.
+        start: the data before the first operation. By default, this is `server.first_data`.
+    """
+    # `apply` is a method, so it needs a server. This one belongs to no cluster.
+    executor = server(State("", 0, None, Log(Snapshot(Configuration(frozenset())))))
+    has_own_commands = server.apply is not Server.apply
+
+    def apply(data: Any, operation: Operation) -> tuple[Any, Any]:
+        if operation.kind in _READS_OF_ALL_DATA:
+            return data, data
+        return executor.apply(data, _command(operation))
+
+    def keys(operation: Operation) -> tuple[Any, ...] | None:
+        if has_own_commands or operation.kind in _READS_OF_ALL_DATA:
+            return None
+        return () if operation.kind == "command" else (operation.key,)
+
+    def reads(operation: Operation) -> bool:
+        if operation.kind in _READS_OF_ALL_DATA:
+            return True
+        # The standard state machine ignores commands that it does not know.
+        return not has_own_commands and operation.kind in ("get", "command")
+
+    return deterministic_model(
+        "state machine",
+        kinds=["set", "add", "get", "command", *_READS_OF_ALL_DATA],
+        initial=server.first_data if start is None else start,
+        apply=apply,
+        keys=keys,
+        reads=reads,
+        effect=None if has_own_commands else value_left_by,
+    )
+
+
+def _command(operation: Operation) -> Any:
+    """Return the command that the client proposed, such as "set x 1"."""
+    if operation.kind == "command":
+        return operation.argument
+    return " ".join(str(word) for word in (operation.kind, operation.key, operation.argument) if word is not None)

@@ -1,0 +1,138 @@
+"""Explain in words why a history is not linearizable.
+
+The explanation names the first operation that fits nowhere, then something that contradicts its result, and then the
+results that it could have had: "bob's read x at moment 3 returned 0, but write x 1 by alice had already returned; it
+could only have returned 1."
+"""
+
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from raft_lab.histories.growing_sets import SetOrder
+from raft_lab.histories.history import History
+from raft_lab.histories.operation import Operation
+from raft_lab.histories.search import Search
+from raft_lab.histories.texts import value_text
+
+LONGEST = 200
+"""How many characters of a request or a result an explanation shows."""
+
+_MOST_ALTERNATIVES = 4  # a longer list of possible results would not help the reader
+_QUOTED_STRING_OR_WORD = re.compile(r'"(?:[^"\\]|\\.)*"|[^\s:,"\[\]{}]+')
+
+
+def explain_failure(history: History, search: Search | SetOrder) -> str:
+    """Return why the operation at which a search has failed fits nowhere."""
+    ambiguous = _text_that_looks_like_another_value(history)
+    explanation = _Explanation(search, quotes=bool(ambiguous)).sentence(history)
+    if ambiguous:
+        return f'{explanation} Here, "{ambiguous}" is text and {ambiguous} is not, so they differ.'
+    return explanation
+
+
+class _Explanation:
+    """Builds the sentence about the impossible operation. Its clauses begin with their own punctuation."""
+
+    def __init__(self, search: Search | SetOrder, quotes: bool) -> None:
+        self.search = search
+        self.model = search.model
+        self.quotes = quotes
+        self.impossible = search.operations[search.furthest]
+        self.returned = search.returns[search.furthest]
+        self.placed = [search.operations[number] for number in search.best_order]
+
+    def sentence(self, history: History) -> str:
+        operation = self.impossible
+        request = f"{operation.client}'s {self._show(operation)} at {history.when(self.returned)}"
+        return f"{request} returned {self._show(operation.result)}{self._contradiction()}{self._alternatives()}."
+
+    def _contradiction(self) -> str:
+        """Return the first clause that applies, or a general one if no single operation contradicts the result."""
+        if self.model.only_grows:
+            elements = frozenset(self.impossible.result or ())
+            clause = self._missing_element(elements) or self._extra_element(elements) or self._other_read(elements)
+        else:
+            clause = self._latest_earlier_operation()
+        return clause or ", but no order explains that"
+
+    def _latest_earlier_operation(self) -> str:
+        earlier = next(self._earlier_operations(), None)
+        return "" if earlier is None else self._had_already_returned(earlier)
+
+    def _missing_element(self, elements: frozenset[Any]) -> str:
+        """Name an element that the read of a set lacks, although it had been added before."""
+        for earlier in self._earlier_operations():
+            if earlier.kind == "add" and earlier.argument not in elements:
+                return f", which lacks {self._show(earlier.argument)}{self._had_already_returned(earlier)}"
+        return ""
+
+    def _extra_element(self, elements: frozenset[Any]) -> str:
+        """Name an element that the read of a set contains, although no client had begun to add it."""
+        added = {operation.argument for operation in self.search.operations if operation.called <= self.returned}
+        for element in elements:
+            if element is not None and element not in added:
+                return f", but {self._show(element)} had not been added"
+        return ""
+
+    def _other_read(self, elements: frozenset[Any]) -> str:
+        """Name a read of the set that can be neither before nor after the impossible one."""
+        for read in self.placed:
+            if read.kind != "read":
+                continue
+            other_elements = frozenset(read.result or ())
+            if elements - other_elements and other_elements - elements:
+                result = self._show(read.result)
+                return f", but {self._show(read)} by {read.client} returned {result}: each lacks what the other has"
+        return ""
+
+    def _earlier_operations(self) -> Iterator[Operation]:
+        """Yield the placed operations on the same keys that returned before the impossible call, the latest first."""
+        own_keys = set(self.model.keys(self.impossible) or ())
+        for operation in reversed(self.placed):
+            if operation.returned is None or operation.returned >= self.impossible.called:
+                continue
+            keys = self.model.keys(operation)
+            if not own_keys or keys is None or own_keys.intersection(keys):
+                yield operation
+
+    def _had_already_returned(self, earlier: Operation) -> str:
+        clause = f", but {self._show(earlier)} by {earlier.client} had already returned"
+        if self.model.reads(earlier):
+            return f"{clause} {self._show(earlier.result)}"
+        return clause
+
+    def _alternatives(self) -> str:
+        """Return a clause with the results that the operation could have had, or '' if there are none or too many."""
+        if self.search.found_order is None:  # the search ran out of steps, so it has not seen all possible results
+            return "; the search found no order that goes further"
+        results = self._possible_results()
+        if not results or len(results) > _MOST_ALTERNATIVES:
+            return ""
+        return "; it could only have returned " + " or ".join(results)
+
+    def _possible_results(self) -> list[str]:
+        """Return the other results that the operation could have had, at any point in any order of the others."""
+        if not isinstance(self.search, Search) or self.model.reply is None:
+            return []
+        states = self.search.states_before(self.search.furthest)
+        results = dict.fromkeys(self._show(self.model.reply(state, self.impossible)) for state in states)
+        return [result for result in results if result != self._show(self.impossible.result)]
+
+    def _show(self, value: Any) -> str:
+        """Return an operation or a value as a text of limited length."""
+        text = value.text(self.quotes) if isinstance(value, Operation) else value_text(value, self.quotes)
+        return text if len(text) <= LONGEST else f"{text[:LONGEST]}…"
+
+
+def _text_that_looks_like_another_value(history: History) -> str:
+    """Return a text in the history that looks like another value without its quotes, such as "1" and 1, or ''."""
+    words: set[str] = set()
+    for operation in history.operations:
+        # Kinds such as "read (versioned)" and "txn (etcd)" contain versions or revisions, and a drain numbers its
+        # steps. These numbers are not values.
+        if operation.kind.endswith(")") or operation.kind == "drain":
+            continue
+        for value in (operation.key, operation.argument, operation.result):
+            words.update(_QUOTED_STRING_OR_WORD.findall(value_text(value, quotes=True)))
+    return min((word for word in words if f'"{word}"' in words), default="")
