@@ -1,587 +1,600 @@
 """Everything that must hold in every run of Raft: each invariant is one sentence and one function.
 
 They are all in this file, however long it is, so that you can read them from top to bottom next to the paper. The
-functions yield how the invariant is broken, in words, and nothing if it holds. Only the first reason is asked for.
+functions yield how the invariant is broken, in words, and nothing if it holds. Only the first reason is asked for, so
+the code after a `yield` runs only if that check has passed.
 
-Each invariant has a scope, which says what its function looks at. After an action, only the invariants that the action
-may have affected are checked:
-
-- "server": the state of one server;
-- "history": the state of one server, and what has happened before (the ghosts);
-- "pair": the states of two servers;
-- "step": one server before and after an action, with the messages and answers that it sent;
-- "whole": such a step, and the whole world after it;
-- "servers": all servers and the ghosts, as a world;
-- "world": the whole world. Those that you add with `invariant` are of this kind.
-
-All arguments are values, so a search can remember the results.
+Each invariant has a `Scope`, which says what its function looks at. All arguments are values, so a search can remember
+the results. invariant_registry.py has the machinery, and violations.py does the checking.
 """
 
-from collections.abc import Callable, Collection, Iterator
-from functools import partial
-from typing import Any
+from collections.abc import Collection, Iterator
 
-from raft_lab.base.errors import RaftLabError
-from raft_lab.base.values import Value
 from raft_lab.raft import Command, Configuration, Log, Server
 from raft_lab.raft.clients import ANSWERED
-from raft_lab.raft.messages import Message, PreVote, PreVoteReply
-from raft_lab.raft.state import Answer, Applied, Candidate, Disk, Follower, Leader, PreCandidate, ReadDone, State
-from raft_lab.sim.actions import Action, Crash, Read, Restart
-from raft_lab.sim.questions import takes_arguments, why_no_answer
-from raft_lab.sim.world import Behaviour, Ghosts, World
+from raft_lab.raft.messages import PreVote, PreVoteReply
+from raft_lab.raft.state import Applied, Candidate, Disk, Follower, Leader, PreCandidate, ReadDone, State
+from raft_lab.sim.actions import Crash, Read, Restart
+from raft_lab.sim.invariant_registry import (
+    INVARIANTS,
+    Change,
+    Invariant,
+    Invariants,
+    Reasons,
+    Scope,
+    invariant,
+    raft_invariant,
+)
+from raft_lab.sim.world import Ghosts, World
 
-Reasons = Iterator[str]
+__all__ = ["INVARIANTS", "Change", "Invariant", "Invariants", "Scope", "invariant"]
 
-
-def _always(_: object) -> bool:
-    return True
-
-
-class Invariant(Value):
-    """A rule that every run obeys."""
-
-    name: str  # its name in the paper or in the field
-    scope: str  # "server", "history", "pair", "step", "whole", "servers" or "world"
-    section: str
-    statement: str
-    ask: Callable[..., str | None]  # returns how it is broken, or None; its arguments depend on the scope
-    # For "whole" and "servers", whether a step can break it at all. It must be true for every step that can, because
-    # the explorer checks "servers" in each new situation, and then repeats the run step by step.
-    matters: "Callable[[Change], bool]" = _always
-    reasons: Callable[..., Reasons] | None = None  # the function behind `ask`; calling it directly is quicker
-
-
-class Change(Value):
-    """One step of a server, as invariants see it: the server before and after, what it did, and the ghosts after it."""
-
-    old: State
-    new: State
-    ghosts: Ghosts
-    action: Action
-    behaviour: Behaviour
-    sent: tuple[Message, ...] = ()
-    answers: tuple[Answer, ...] = ()
-
-
-class Invariants(list[Invariant]):
-    """A list of invariants, from which you can also remove one by its name."""
-
-    def remove(self, value: Invariant | str, /) -> None:
-        """Remove an invariant, or the one with this name. If it is not in the list, raise a `ValueError`."""
-        found = [known for known in self if value in (known, known.name)]
-        if not found:
-            raise ValueError(f"there is no invariant called {getattr(value, 'name', value)!r}; INVARIANTS lists them")
-        super().remove(found[0])
-
-
-INVARIANTS = Invariants()
-
-
-def invariant(name: str, holds: Callable[[World], Any]) -> Invariant:
-    """Add an invariant of your own. From now on, every cluster, `explore` and `fuzz` check it after each action.
-
-        invariant("Few Terms", lambda world: all(state.current_term < 4 for state in world.servers.values()))
-
-    It replaces your earlier invariant of the same name; the name of one of Raft's raises a `ValueError`. To remove it,
-    use `INVARIANTS.remove("Few Terms")`.
-    """
-    if not (isinstance(name, str) and callable(holds)):
-        raise TypeError(f'an invariant needs a name and a function, like invariant("…", lambda world: …), not {name!r}')
-    if not takes_arguments(holds, 1):
-        raise TypeError(f"the function of an invariant takes one argument: invariant({name!r}, lambda world: …)")
-    before = next((known for known in INVARIANTS if known.name == name), None)
-    if before is not None and before.scope != "world":
-        raise ValueError(f"Raft itself has an invariant called {name!r}: choose another name")
-    added = Invariant(name, "world", "", name, partial(_own, name, holds))
-    INVARIANTS[:] = [known for known in INVARIANTS if known is not before] + [added]
-    return added
-
-
-def _own(name: str, holds: Callable[[World], Any], world: World) -> str | None:
-    try:
-        said = holds(world)
-    except Exception as error:
-        raise _unusable(name, f"failed: {type(error).__name__}: {error}") from error
-    if isinstance(said, str):
-        raise _unusable(name, f"returned {said!r:.60} instead of True or False")
-    if why := why_no_answer(said):
-        raise _unusable(name, why)
-    if said is None:
-        return 'it returned None, which counts as false. Did you forget "return"?'
-    return None if said else "it is false after this action."
-
-
-def _unusable(name: str, why: str) -> RaftLabError:
-    """Return the error for a user's invariant that gives no answer. It stops every cluster, so say how to go on."""
-    return RaftLabError(
-        f"the invariant {name!r} {why}\nEvery cluster checks this invariant, so define it again "
-        f"under the same name, or remove it: from raft_lab import INVARIANTS; INVARIANTS.remove({name!r})"
-    )
-
-
-def _invariant(
-    name: str, scope: str, section: str, matters: Callable[[Change], bool] = _always
-) -> Callable[[Callable[..., Reasons]], Any]:
-    def register(broken: Callable[..., Reasons]) -> Callable[..., Reasons]:
-        statement = " ".join((broken.__doc__ or "").split())
-        INVARIANTS.append(
-            Invariant(name, scope, section, statement, lambda *of: next(broken(*of), None), matters, broken)
-        )
-        return broken
-
-    return register
+_RECENT_ENTRIES = 2 * Server.max_entries_per_message  # a step appends fewer; earlier entries were checked already
+_LONGEST_LOG_TO_SCAN = 128  # reading a longer log after every step would take too much time
 
 
 # --- Of one server ---
-@_invariant("Election Safety", "history", "Figure 3, §5.2")
-def election_safety(s: State, ghosts: Ghosts) -> Reasons:
+@raft_invariant("Election Safety", Scope.HISTORY, "Figure 3, §5.2")
+def election_safety(state: State, ghosts: Ghosts) -> Reasons:
     """At most one server ever leads a given term."""
-    first = ghosts.leader_of.get(s.current_term)
-    if s.is_leader and first != s.id:
-        yield f"{first} and {s.id} both became leader of term {s.current_term}."
+    first_leader = ghosts.leader_of.get(state.current_term)
+    if state.is_leader and first_leader != state.id:
+        yield f"{first_leader} and {state.id} both became leader of term {state.current_term}."
 
 
-@_invariant("One Vote", "history", "§5.2")
-def one_vote(s: State, ghosts: Ghosts) -> Reasons:
+@raft_invariant("One Vote", Scope.HISTORY, "§5.2")
+def one_vote(state: State, ghosts: Ghosts) -> Reasons:
     """A server votes for at most one candidate per term, even if it crashes in between."""
-    first = ghosts.votes.get((s.id, s.current_term), s.voted_for)
-    if s.voted_for is not None and first != s.voted_for:
-        yield f"In term {s.current_term}, {s.id} voted for {first} and then for {s.voted_for}."
+    first_vote = ghosts.votes.get((state.id, state.current_term), state.voted_for)
+    if state.voted_for is not None and first_vote != state.voted_for:
+        yield f"In term {state.current_term}, {state.id} voted for {first_vote} and then for {state.voted_for}."
 
 
-_RECENT = 2 * Server.max_entries_per_message  # a step appends fewer entries; earlier ones were checked already
-
-
-@_invariant("Log Terms", "server", "§5.3")
-def log_terms(s: State) -> Reasons:
+@raft_invariant("Log Terms", Scope.SERVER, "§5.3")
+def log_terms(state: State) -> Reasons:
     """Terms never decrease along a log, and none is higher than the server's own term."""
-    term = s.current_term
-    newest_first = s.log.after(max(s.log.first_index - 1, s.log.last_index - _RECENT))[::-1]
-    for entry in newest_first:
+    log, snapshot = state.log, state.log.snapshot
+    recent = log.after(max(snapshot.last_included_index, log.last_index - _RECENT_ENTRIES))
+    term = state.current_term
+    for entry in reversed(recent):
         if entry.term > term:
-            yield f"{s.id}'s log has an entry of term {entry.term}, but a later entry or the server is in term {term}."
+            yield (
+                f"{state.id}'s log has an entry of term {entry.term}, "
+                f"but a later entry or the server is in term {term}."
+            )
         term = entry.term
-    if newest_first and len(newest_first) == len(s.log) and term < s.log.snapshot.last_included_term:
-        yield f"{s.id}'s log continues in term {term} after a snapshot of term {s.log.snapshot.last_included_term}."
+    if recent and len(recent) == len(log) and term < snapshot.last_included_term:
+        yield f"{state.id}'s log continues in term {term} after a snapshot of term {snapshot.last_included_term}."
 
 
-@_invariant("Index Order", "server", "Figure 2")
-def index_order(s: State) -> Reasons:
+@raft_invariant("Index Order", Scope.SERVER, "Figure 2")
+def index_order(state: State) -> Reasons:
     """A server's lastApplied <= commitIndex <= last index of the log."""
-    if (base := s.log.snapshot.last_included_index) > s.last_applied:
-        yield f"{s.id}'s snapshot ends with entry {base}, but its lastApplied is only {s.last_applied}."
-    if not s.last_applied <= s.commit_index <= s.log.last_index:
-        known = f"lastApplied is {s.last_applied}, its commitIndex is {s.commit_index}"
-        yield f"{s.id}'s {known}, and its log ends at entry {s.log.last_index}."
+    snapshot_end = state.log.snapshot.last_included_index
+    if snapshot_end > state.last_applied:
+        yield f"{state.id}'s snapshot ends with entry {snapshot_end}, but its lastApplied is only {state.last_applied}."
+    if not state.last_applied <= state.commit_index <= state.log.last_index:
+        yield (
+            f"{state.id}'s lastApplied is {state.last_applied}, its commitIndex is {state.commit_index}, "
+            f"and its log ends at entry {state.log.last_index}."
+        )
 
 
-@_invariant("State Machine Safety", "history", "Figure 3, §5.4.3")
-def state_machine_safety(s: State, ghosts: Ghosts) -> Reasons:
+def _first_difference(log: Log, other: Log) -> int:
+    """Return the first index after both snapshots at which `log` lacks the entry that `other` has."""
+    index = max(log.first_index, other.first_index)
+    while index <= log.last_index and log.entry(index) == other.entry(index):
+        index += 1
+    return index
+
+
+@raft_invariant("State Machine Safety", Scope.HISTORY, "Figure 3, §5.4.3")
+def state_machine_safety(state: State, ghosts: Ghosts) -> Reasons:
     """No two servers ever commit or apply different entries at the same index."""
-    committed = ghosts.committed
-    begin = max(s.log.first_index, committed.first_index)
-    reach = min(s.commit_index, s.log.last_index, committed.last_index)
-    if reach >= begin and not s.log.same_prefix(committed, reach):
-        index = next(i for i in range(begin, reach + 1) if s.log.entry(i) != committed.entry(i))
-        mine, first = s.log.entry(index), committed.entry(index)
-        yield f"At index {index}, {s.id} committed {mine}, but {first} was already committed there."
+    log, committed = state.log, ghosts.committed
+    first = max(log.first_index, committed.first_index)
+    last = min(state.commit_index, log.last_index, committed.last_index)
+    if first <= last and not log.same_prefix(committed, last):
+        index = _first_difference(log, committed)
+        yield (
+            f"At index {index}, {state.id} committed {log.entry(index)}, "
+            f"but {committed.entry(index)} was already committed there."
+        )
 
 
-@_invariant("Leader Completeness", "history", "Figure 3, §5.4")
-def leader_completeness(s: State, ghosts: Ghosts) -> Reasons:
+@raft_invariant("Leader Completeness", Scope.HISTORY, "Figure 3, §5.4")
+def leader_completeness(state: State, ghosts: Ghosts) -> Reasons:
     """A leader's log contains every entry that was committed in its own term or an earlier one."""
-    if not s.is_leader:
+    if not state.is_leader:
         return
-    committed = ghosts.committed
-    reach = ghosts.committed_by_term(s.current_term)
-    if reach <= max(s.log.snapshot.last_included_index, committed.snapshot.last_included_index):
-        return
-    if not s.log.same_prefix(committed, reach):
-        due = range(max(s.log.first_index, committed.first_index), reach + 1)
-        missing = next(i for i in due if i > s.log.last_index or s.log.entry(i) != committed.entry(i))
-        lacks = f"entry {missing}, {committed.entry(missing)}, which is already committed"
-        yield f"{s.id} leads term {s.current_term}, but its log lacks {lacks}."
+    log, committed = state.log, ghosts.committed
+    last = ghosts.committed_by_term(state.current_term)
+    if last >= max(log.first_index, committed.first_index) and not log.same_prefix(committed, last):
+        index = _first_difference(log, committed)
+        yield (
+            f"{state.id} leads term {state.current_term}, "
+            f"but its log lacks entry {index}, {committed.entry(index)}, which is already committed."
+        )
 
 
-@_invariant("State Is the Fold", "history", "§5.3, §8; dissertation 6.3")
-def state_is_the_fold(s: State, ghosts: Ghosts) -> Reasons:
+@raft_invariant("State Is the Fold", Scope.HISTORY, "§5.3, §8; dissertation 6.3")
+def state_is_the_fold(state: State, ghosts: Ghosts) -> Reasons:
     """A state machine is the result of the committed entries, in order, with each client's command applied once."""
-    known = ghosts.committed.snapshot.last_included_index <= s.last_applied <= ghosts.committed.last_index
-    if known and s.machine != ghosts.machine(s.last_applied):
-        yield f"{s.id} has applied the log up to entry {s.last_applied}, but its state does not match."
+    is_known = ghosts.committed.snapshot.last_included_index <= state.last_applied <= ghosts.committed.last_index
+    if is_known and state.machine != ghosts.machine(state.last_applied):
+        yield f"{state.id} has applied the log up to entry {state.last_applied}, but its state does not match."
 
 
-@_invariant("Snapshot Is the Prefix", "history", "§7")
-def snapshot_is_the_prefix(s: State, ghosts: Ghosts) -> Reasons:
+@raft_invariant("Snapshot Is the Prefix", Scope.HISTORY, "§7")
+def snapshot_is_the_prefix(state: State, ghosts: Ghosts) -> Reasons:
     """A snapshot contains the last term, configuration, state and sessions that the entries up to its index lead to."""
-    base, committed = s.log.snapshot, ghosts.committed
-    index = base.last_included_index
+    snapshot, committed = state.log.snapshot, ghosts.committed
+    index = snapshot.last_included_index
     if index <= committed.snapshot.last_included_index:
         return
     if index > committed.last_index:
-        yield f"{s.id}'s snapshot ends with entry {index}, but the last committed entry is {committed.last_index}."
-    if base.last_included_term != committed.term(index):
-        term = f"term {base.last_included_term}, but that entry is of term {committed.term(index)}"
-        yield f"{s.id}'s snapshot ends with entry {index} of {term}."
-    if base.configuration != committed.configuration_at(index):
-        yield f"{s.id}'s snapshot contains {base.configuration}, which was not the configuration at entry {index}."
-    if base.machine != ghosts.machine(index):
-        yield f"{s.id}'s snapshot does not contain the result of the entries up to {index}."
+        yield f"{state.id}'s snapshot ends with entry {index}, but the last committed entry is {committed.last_index}."
+    if snapshot.last_included_term != committed.term(index):
+        yield (
+            f"{state.id}'s snapshot ends with entry {index} of term {snapshot.last_included_term}, "
+            f"but that entry is of term {committed.term(index)}."
+        )
+    if snapshot.configuration != committed.configuration_at(index):
+        yield (
+            f"{state.id}'s snapshot contains {snapshot.configuration}, "
+            f"which was not the configuration at entry {index}."
+        )
+    if snapshot.machine != ghosts.machine(index):
+        yield f"{state.id}'s snapshot does not contain the result of the entries up to {index}."
 
 
-@_invariant("Configuration in Use", "server", "§6; dissertation 4.1")
-def configuration_in_use(s: State) -> Reasons:
+@raft_invariant("Configuration in Use", Scope.SERVER, "§6; dissertation 4.1")
+def configuration_in_use(state: State) -> Reasons:
     """A server uses the latest configuration in its log, committed or not. If there is none, its snapshot has it."""
-    configuration = s.log.snapshot.configuration
-    if len(s.log) > 128:
+    if len(state.log) > _LONGEST_LOG_TO_SCAN:
         return
-    for _, entry in s.log:
+    latest = state.log.snapshot.configuration
+    for _, entry in state.log:
         if isinstance(entry.value, Configuration):
-            configuration = entry.value
-    if configuration != s.configuration:
-        yield f"{s.id} uses {s.configuration}, not {configuration}."
+            latest = entry.value
+    if latest != state.configuration:
+        yield f"{state.id} uses {state.configuration}, not {latest}."
 
 
-@_invariant("Removed Leader Goes", "server", "dissertation 4.2.2")
-def removed_leader_goes(s: State) -> Reasons:
+@raft_invariant("Removed Leader Goes", Scope.SERVER, "dissertation 4.2.2")
+def removed_leader_goes(state: State) -> Reasons:
     """A leader steps down once it has committed a configuration that does not include it."""
-    now = s.configuration
-    if s.is_leader and s.log.configuration_index <= s.commit_index and not now.is_joint and not now.is_voter(s.id):
-        yield f"{s.id} still leads term {s.current_term}, but it has committed {now}, which does not include it."
+    if not state.is_leader:
+        return
+    configuration = state.configuration
+    change_is_done = state.log.configuration_index <= state.commit_index and not configuration.is_joint
+    if change_is_done and not configuration.is_voter(state.id):
+        yield (
+            f"{state.id} still leads term {state.current_term}, "
+            f"but it has committed {configuration}, which does not include it."
+        )
 
 
 # --- Of two servers ---
-@_invariant("Log Matching", "pair", "Figure 3, §5.3")
+@raft_invariant("Log Matching", Scope.PAIR, "Figure 3, §5.3")
 def log_matching(a: State, b: State) -> Reasons:
     """If two logs have an entry with the same index and term, they are identical up to that entry."""
-    low = max(a.log.first_index, b.log.first_index)
+    first = max(a.log.first_index, b.log.first_index)
     index = min(a.log.last_index, b.log.last_index)
-    while index >= low and a.log.term(index) != b.log.term(index):
+    while index >= first and a.log.term(index) != b.log.term(index):
         index -= 1
-    if index >= low and not a.log.same_prefix(b.log, index):
-        other = next(i for i in range(low, index + 1) if a.log.entry(i) != b.log.entry(i))
+    if index >= first and not a.log.same_prefix(b.log, index):
+        other = _first_difference(a.log, b.log)
         yield (
             f"{a.id} and {b.id} both have an entry of term {a.log.term(index)} at index {index}, "
             f"but different entries at index {other}: {a.log.entry(other)} and {b.log.entry(other)}."
         )
 
 
-@_invariant("Leader Owns Its Term", "pair", "§5.2, §5.3")
+@raft_invariant("Leader Owns Its Term", Scope.PAIR, "§5.2, §5.3")
 def leader_owns_its_term(a: State, b: State) -> Reasons:
     """No server has later entries of a term than that term's leader."""
     for leader, other in ((a, b), (b, a)):
         if leader.is_leader and other.log.last_term >= leader.current_term:
-            theirs = other.log.last_index_of_term(leader.current_term)
-            if theirs > leader.log.last_index and other.log.term(theirs) == leader.current_term:
+            index = other.log.last_index_of_term(leader.current_term)
+            if index > leader.log.last_index and other.log.term(index) == leader.current_term:
                 yield (
-                    f"{other.id} has entry {theirs} of term {leader.current_term}, but the log of "
+                    f"{other.id} has entry {index} of term {leader.current_term}, but the log of "
                     f"{leader.id}, the leader of that term, ends at entry {leader.log.last_index}."
                 )
 
 
-@_invariant("Progress Is True", "pair", "Figure 2")
+@raft_invariant("Progress Is True", Scope.PAIR, "Figure 2")
 def progress_is_true(a: State, b: State) -> Reasons:
     """A follower's log matches the leader's up to matchIndex, which is lower than nextIndex."""
     for leader, follower in ((a, b), (b, a)):
         if not isinstance(leader.role, Leader) or leader.current_term != follower.current_term:
             continue
-        if (known := leader.role.progress.get(follower.id)) is None:
+        progress = leader.role.progress.get(follower.id)
+        if progress is None:
             continue
-        if known.match_index >= known.next_index:
-            yield f"For {follower.id}, matchIndex {known.match_index} is not below nextIndex {known.next_index}."
-        reach = known.match_index
-        short = reach > min(follower.durable_index, leader.log.last_index)
-        if short or (reach and not leader.log.same_prefix(follower.log, reach)):
-            yield f"{leader.id} believes that {follower.id}'s log matches its own up to {reach}, but it does not."
+        index = progress.match_index
+        if index >= progress.next_index:
+            yield f"For {follower.id}, matchIndex {index} is not below nextIndex {progress.next_index}."
+        if index > 0 and not _has_on_disk(follower, leader.log, index):
+            yield f"{leader.id} believes that {follower.id}'s log matches its own up to {index}, but it does not."
+
+
+def _has_on_disk(state: State, log: Log, index: int) -> bool:
+    """Return whether a server has the entries of `log` up to `index`, and would still have them after a crash."""
+    return state.durable_index >= index and state.log.same_prefix(log, index)
 
 
 # --- Of a step ---
-@_invariant("Terms Only Grow", "step", "§5.1")
-def terms_only_grow(c: Change) -> Reasons:
+@raft_invariant("Terms Only Grow", Scope.STEP, "§5.1")
+def terms_only_grow(change: Change) -> Reasons:
     """A server's current term never decreases, even after a crash."""
-    kept = c.old.disk if c.old.disk and isinstance(c.action, Crash) else c.old
-    if c.new.current_term < kept.current_term:
-        yield f"{c.new.id} went back from term {c.old.current_term} to term {c.new.current_term}."
+    old, new = change.old, change.new
+    lowest_allowed = old.on_disk.current_term if isinstance(change.action, Crash) else old.current_term
+    if new.current_term < lowest_allowed:
+        yield f"{new.id} went back from term {old.current_term} to term {new.current_term}."
 
 
-@_invariant("Votes Stay", "step", "§5.2")
-def votes_stay(c: Change) -> Reasons:
+@raft_invariant("Votes Stay", Scope.STEP, "§5.2")
+def votes_stay(change: Change) -> Reasons:
     """Within a term, a server never changes or forgets its vote."""
-    if isinstance(c.action, Crash) and c.old.disk is not None:
+    old, new = change.old, change.new
+    if new.current_term != old.current_term or old.voted_for in (None, new.voted_for):
+        return
+    if isinstance(change.action, Crash) and old.disk is not None:
         return  # a vote that was not on disk had not been sent
-    if c.new.current_term == c.old.current_term and c.old.voted_for is not None and c.new.voted_for != c.old.voted_for:
-        became = f"changed its vote from {c.old.voted_for} to" if c.new.voted_for else "forgot its vote for"
-        yield f"In term {c.new.current_term}, {c.new.id} {became} {c.new.voted_for or c.old.voted_for}."
+    if new.voted_for:
+        yield f"In term {new.current_term}, {new.id} changed its vote from {old.voted_for} to {new.voted_for}."
+    else:
+        yield f"In term {new.current_term}, {new.id} forgot its vote for {old.voted_for}."
 
 
-def _has_vote(world: World, voter: str, term: int, candidate: str) -> bool:
-    """Return whether `voter` can no longer vote for anyone else in `term`, even after a crash."""
+def _has_voted_for_good(world: World, voter: str, term: int, candidate: str) -> bool:
+    """Return whether `voter` has voted for `candidate`, and cannot vote again in `term`, even after a crash."""
+    if world.ghosts.votes.get((voter, term)) != candidate:
+        return False
     disk = world.servers[voter].disk if voter in world.servers else None
-    on_disk = disk is None or disk.current_term > term or (disk.current_term, disk.voted_for) == (term, candidate)
-    return on_disk and world.ghosts.votes.get((voter, term)) == candidate
+    if disk is None:  # everything is written
+        return True
+    return disk.current_term > term or (disk.current_term == term and disk.voted_for == candidate)
 
 
-def _counts_votes(c: Change) -> bool:
-    new, old = c.new, c.old
-    changed = (new.role, new.current_term, new.voted_for) != (old.role, old.current_term, old.voted_for)
-    return isinstance(new.role, Candidate) and changed
+def _counts_votes(change: Change) -> bool:
+    old, new = change.old, change.new
+    if not isinstance(new.role, Candidate):
+        return False
+    return (new.role, new.current_term, new.voted_for) != (old.role, old.current_term, old.voted_for)
 
 
-@_invariant("Votes Are Real", "whole", "§5.2, Figure 2", _counts_votes)
-def votes_are_real(c: Change, after: World) -> Reasons:
+@raft_invariant("Votes Are Real", Scope.WHOLE, "§5.2, Figure 2", matters=_counts_votes)
+def votes_are_real(change: Change, after: World) -> Reasons:
     """Every vote that a candidate counts was given to it in its current term, and is on the voter's disk."""
-    if isinstance(c.new.role, Candidate):
-        for voter in sorted(c.new.role.votes):
-            if not _has_vote(after, voter, c.new.current_term, c.new.id):
-                given_to = after.ghosts.votes.get((voter, c.new.current_term))
-                what = f"voted for {given_to}" if given_to else "has not voted"
-                what = "has not saved it to disk yet" if given_to == c.new.id else f"{what} in that term"
-                yield f"{c.new.id} counts a vote from {voter} in term {c.new.current_term}, but {voter} {what}."
+    candidate, term = change.new, change.new.current_term
+    if not isinstance(candidate.role, Candidate):
+        return
+    for voter in sorted(candidate.role.votes):
+        if _has_voted_for_good(after, voter, term, candidate.id):
+            continue
+        counted = f"{candidate.id} counts a vote from {voter} in term {term}"
+        voted_for = after.ghosts.votes.get((voter, term))
+        if voted_for == candidate.id:
+            yield f"{counted}, but {voter} has not saved it to disk yet."
+        elif voted_for:
+            yield f"{counted}, but {voter} voted for {voted_for} in that term."
+        else:
+            yield f"{counted}, but {voter} has not voted in that term."
 
 
-def _may_decide(c: Change, servers: Collection[str], index: int, latest: Configuration) -> bool:
+def _may_decide(change: Change, servers: Collection[str], index: int, latest: Configuration) -> bool:
     """Return whether `servers` may decide about the entry at `index`: they are a majority of the latest configuration.
 
     A class may instead use a configuration only once it is committed, as etcd does.
     """
-    uses_latest = getattr(c.behaviour, "configuration", Server.configuration) is Server.configuration
-    others = [] if uses_latest else [c.new.log.configuration_at(i) for i in (c.old.commit_index, index - 1)]
-    return any(configuration.has_quorum(servers) for configuration in (latest, *others))
+    if latest.has_quorum(servers):
+        return True
+    if getattr(change.behaviour, "configuration", Server.configuration) is Server.configuration:
+        return False
+    last_committed = change.new.log.configuration_at(change.old.commit_index)
+    before_the_entry = change.new.log.configuration_at(index - 1)
+    return last_committed.has_quorum(servers) or before_the_entry.has_quorum(servers)
 
 
-def _still_leads(c: Change) -> bool:
-    return c.new.is_leader and c.old.is_leader and c.old.current_term == c.new.current_term
+def _still_leads(change: Change) -> bool:
+    return change.new.is_leader and change.old.is_leader and change.old.current_term == change.new.current_term
 
 
-@_invariant("Elected by a Majority", "whole", "§5.2", lambda c: c.new.is_leader and not _still_leads(c))
-def elected_by_a_majority(c: Change, after: World) -> Reasons:
+def _begins_to_lead(change: Change) -> bool:
+    return change.new.is_leader and not _still_leads(change)
+
+
+@raft_invariant("Elected by a Majority", Scope.WHOLE, "§5.2", matters=_begins_to_lead)
+def elected_by_a_majority(change: Change, after: World) -> Reasons:
     """A server becomes leader of a term only with votes from a majority in that term."""
-    term = c.new.current_term
-    voters = [name for name in after.servers if _has_vote(after, name, term, c.new.id)]
-    if not _may_decide(c, voters, 0, c.new.configuration):
-        yield f"{c.new.id} leads term {term} without a majority: it has votes from {', '.join(voters) or 'nobody'}."
+    leader, term = change.new, change.new.current_term
+    voters = [name for name in after.servers if _has_voted_for_good(after, name, term, leader.id)]
+    if not _may_decide(change, voters, index=0, latest=leader.configuration):
+        listed = ", ".join(voters) or "nobody"
+        yield f"{leader.id} leads term {term} without a majority: it has votes from {listed}."
 
 
-@_invariant("Leader Append-Only", "step", "Figure 3, §5.3")
-def leader_append_only(c: Change) -> Reasons:
+@raft_invariant("Leader Append-Only", Scope.STEP, "Figure 3, §5.3")
+def leader_append_only(change: Change) -> Reasons:
     """A leader never deletes or overwrites entries of its own log; it only appends."""
-    if _still_leads(c) and not c.new.log.same_prefix(c.old.log, c.old.log.last_index):
-        yield f"{c.new.id} deleted or changed entries of its own log while it was leader of term {c.new.current_term}."
+    old, new = change.old, change.new
+    if _still_leads(change) and not new.log.same_prefix(old.log, old.log.last_index):
+        yield f"{new.id} deleted or changed entries of its own log while it was leader of term {new.current_term}."
 
 
-@_invariant("Committed Stays", "step", "§5.4.3")
-def committed_stays(c: Change) -> Reasons:
+@raft_invariant("Committed Stays", Scope.STEP, "§5.4.3")
+def committed_stays(change: Change) -> Reasons:
     """A running server's commitIndex and lastApplied never decrease, and committed entries stay in its log."""
-    if isinstance(c.action, (Crash, Restart)) or getattr(c.action, "restarts", False):
+    old, new, committed = change.old, change.new, change.ghosts.committed
+    if isinstance(change.action, (Crash, Restart)) or getattr(change.action, "restarts", False):
         return
-    if c.new.commit_index < c.old.commit_index:
-        yield f"{c.new.id}'s commitIndex went back from {c.old.commit_index} to {c.new.commit_index}."
-    if c.new.last_applied < c.old.last_applied:
-        yield f"{c.new.id}'s lastApplied went back from {c.old.last_applied} to {c.new.last_applied}."
-    reach = min(c.old.commit_index, c.old.log.last_index)
-    if not c.new.log.same_prefix(c.old.log, reach):
-        yield f"{c.new.id} changed its log up to entry {reach}, which it knew was committed."
-    committed = c.ghosts.committed
-    reach = min(committed.last_index, c.old.log.last_index)
-    if c.new.log is c.old.log or not reach or reach < committed.snapshot.last_included_index:
+    if new.commit_index < old.commit_index:
+        yield f"{new.id}'s commitIndex went back from {old.commit_index} to {new.commit_index}."
+    if new.last_applied < old.last_applied:
+        yield f"{new.id}'s lastApplied went back from {old.last_applied} to {new.last_applied}."
+    if new.log is old.log:
         return
-    if c.old.log.same_prefix(committed, reach) and not c.new.log.same_prefix(committed, reach):
-        yield f"{c.new.id} deleted entry {min(c.new.log.last_index + 1, reach)}, which was committed."
+    last_known = min(old.commit_index, old.log.last_index)
+    if not new.log.same_prefix(old.log, last_known):
+        yield f"{new.id} changed its log up to entry {last_known}, which it knew was committed."
+    # It must also keep the entries that other servers have committed without its knowledge.
+    last = min(committed.last_index, old.log.last_index)
+    if last == 0 or last < committed.snapshot.last_included_index:
+        return
+    if old.log.same_prefix(committed, last) and not new.log.same_prefix(committed, last):
+        yield f"{new.id} deleted entry {min(new.log.last_index + 1, last)}, which was committed."
 
 
-@_invariant("Commit Rule", "whole", "§5.3, §5.4.2", lambda c: c.new.commit_index > c.old.commit_index)
-def commit_rule(c: Change, after: World) -> Reasons:
+def _commits(change: Change) -> bool:
+    return change.new.commit_index > change.old.commit_index
+
+
+@raft_invariant("Commit Rule", Scope.WHOLE, "§5.3, §5.4.2", matters=_commits)
+def commit_rule(change: Change, after: World) -> Reasons:
     """A leader commits an entry if a majority stores it and it is of its own term, or if every server stores it."""
-    n, log = c.new.commit_index, c.new.log
-    if not c.new.is_leader or n <= c.old.commit_index or n > log.last_index:
+    leader, log, last = change.new, change.new.log, change.new.commit_index
+    if not leader.is_leader or not _commits(change) or last > log.last_index:
         return
-    voters = [after.servers[name] for name in c.new.configuration.voters if name in after.servers]
-    everywhere = all(s.durable_index >= n and s.log.same_prefix(log, n) for s in voters)
-    if log.term(n) != c.new.current_term and not everywhere:
-        yield f"{c.new.id} committed entry {n} of term {log.term(n)}, but it leads term {c.new.current_term}."
-    # Each configuration on the way needs its own quorum: one step can append, commit and leave a joint one.
-    on_the_way = range(max(c.old.commit_index + 1, log.first_index), n + 1)
-    # The same step may also append a configuration after the commit.
-    is_new = log.configuration_index > max(n, c.old.log.last_index)
-    before = log.configuration_at(n) if is_new else c.new.configuration
-    governing = {n: c.new.configuration} | {
-        index: log.configuration_at(index) for index in on_the_way if isinstance(log.entry(index).value, Configuration)
-    }
-    for index, configuration in governing.items():
-        holders = [s.id for s in after.servers.values() if s.durable_index >= index and s.log.same_prefix(log, index)]
-        if not _may_decide(c, holders, index, configuration) and not (index == n and before.has_quorum(holders)):
-            where = ", ".join(holders) or "no server"
-            yield f"{c.new.id} committed entry {index} without a majority of {configuration}: it is on {where}."
+    if log.term(last) != leader.current_term and not _all_voters_store(after, leader, last):
+        yield f"{leader.id} committed entry {last} of term {log.term(last)}, but it leads term {leader.current_term}."
+    for index, configuration in _quorums_needed(change).items():
+        holders = [state.id for state in after.servers.values() if _has_on_disk(state, log, index)]
+        if _may_decide(change, holders, index, configuration):
+            continue
+        if index == last and _configuration_at_commit(change).has_quorum(holders):
+            continue
+        listed = ", ".join(holders) or "no server"
+        yield f"{leader.id} committed entry {index} without a majority of {configuration}: it is on {listed}."
 
 
-@_invariant("Role Moves", "step", "Figure 4")
-def role_moves(c: Change) -> Reasons:
+def _all_voters_store(world: World, leader: State, index: int) -> bool:
+    voters = [world.servers[name] for name in leader.configuration.voters if name in world.servers]
+    return all(_has_on_disk(voter, leader.log, index) for voter in voters)
+
+
+def _quorums_needed(change: Change) -> dict[int, Configuration]:
+    """Return the newly committed indexes that need a quorum, and the configuration of each quorum.
+
+    Besides the last entry, each configuration needs its own: one step can append, commit and leave a joint one.
+    """
+    log, last = change.new.log, change.new.commit_index
+    needed = {last: change.new.configuration}
+    for index in range(max(change.old.commit_index + 1, log.first_index), last + 1):
+        if isinstance(log.entry(index).value, Configuration):
+            needed[index] = log.configuration_at(index)
+    return needed
+
+
+def _configuration_at_commit(change: Change) -> Configuration:
+    """Return the configuration that the leader used when it committed. It may have appended another one since."""
+    log, last = change.new.log, change.new.commit_index
+    appended_afterwards = log.configuration_index > max(last, change.old.log.last_index)
+    return log.configuration_at(last) if appended_afterwards else log.configuration
+
+
+@raft_invariant("Role Moves", Scope.STEP, "Figure 4")
+def role_moves(change: Change) -> Reasons:
     """A follower must be a candidate before it can lead, and a leader can only become a follower."""
-    if isinstance(c.old.role, Leader) and isinstance(c.new.role, Candidate | PreCandidate):
-        yield f"{c.new.id} went directly from leader to candidate."
-    if c.old.is_leader and c.new.is_leader and c.old.current_term != c.new.current_term:
-        yield f"{c.new.id} went from leader of term {c.old.current_term} to leader of term {c.new.current_term}."
-    if isinstance(c.old.role, Follower) and c.new.is_leader and c.new.current_term == c.old.current_term:
-        yield f"{c.new.id} became leader of term {c.new.current_term} without being a candidate first."
+    old, new = change.old, change.new
+    if old.is_leader and isinstance(new.role, Candidate | PreCandidate):
+        yield f"{new.id} went directly from leader to candidate."
+    if not new.is_leader:
+        return
+    if old.is_leader and old.current_term != new.current_term:
+        yield f"{new.id} went from leader of term {old.current_term} to leader of term {new.current_term}."
+    if isinstance(old.role, Follower) and old.current_term == new.current_term:
+        yield f"{new.id} became leader of term {new.current_term} without being a candidate first."
 
 
-@_invariant("Match Only Grows", "step", "Figure 2")
-def match_only_grows(c: Change) -> Reasons:
+@raft_invariant("Match Only Grows", Scope.STEP, "Figure 2")
+def match_only_grows(change: Change) -> Reasons:
     """Within a term, a leader's matchIndex for a follower never decreases."""
-    if isinstance(c.old.role, Leader) and isinstance(c.new.role, Leader) and c.old.current_term == c.new.current_term:
-        for peer, known in c.new.role.progress.items():
-            was = c.old.role.progress.get(peer)
-            if was is not None and known.match_index < was.match_index:
-                yield f"{c.new.id}'s matchIndex for {peer} went back from {was.match_index} to {known.match_index}."
+    old, new = change.old, change.new
+    if isinstance(old.role, Leader) and isinstance(new.role, Leader) and old.current_term == new.current_term:
+        for peer, after in new.role.progress.items():
+            before = old.role.progress.get(peer)
+            if before is not None and after.match_index < before.match_index:
+                yield f"{new.id}'s matchIndex for {peer} went back from {before.match_index} to {after.match_index}."
 
 
-@_invariant("Crash Keeps the Disk", "step", "Figure 2")
-def crash_keeps_the_disk(c: Change) -> Reasons:
+@raft_invariant("Crash Keeps the Disk", Scope.STEP, "Figure 2")
+def crash_keeps_the_disk(change: Change) -> Reasons:
     """After a crash, a server still has its current term, vote and log. Of the rest, only commitIndex may be kept."""
-    if isinstance(c.action, (Crash, Restart)):
-        disk = c.old.disk or Disk(c.old.current_term, c.old.voted_for, c.old.log)
-        campaigns = isinstance(c.action, Restart) and c.new.current_term > disk.current_term  # at once, as TiKV does
-        kept = c.new.log.same_prefix(disk.log, disk.log.last_index)
-        if disk != Disk(c.new.current_term, c.new.voted_for, c.new.log) and not (campaigns and kept):
-            yield f"After a crash, {c.new.id}'s term, vote or log is not what it had on disk."
-        known = c.new.commit_index  # it may be on disk, too, as in etcd
-        if isinstance(c.action, Crash) and (
-            c.new.is_leader or known > c.old.commit_index or not c.new.log.same_prefix(c.old.log, known)
-        ):
-            yield f"After a crash, {c.new.id} remembers more than it had on disk."
+    old, new = change.old, change.new
+    if not isinstance(change.action, (Crash, Restart)):
+        return
+    if Disk(new.current_term, new.voted_for, new.log) != old.on_disk and not _campaigns_at_restart(change):
+        yield f"After a crash, {new.id}'s term, vote or log is not what it had on disk."
+    if isinstance(change.action, Restart):
+        return
+    # The commit index may be on disk, too, as in etcd. But it cannot have grown, or cover other entries.
+    commit_is_old = new.commit_index <= old.commit_index and new.log.same_prefix(old.log, new.commit_index)
+    if new.is_leader or not commit_is_old:
+        yield f"After a crash, {new.id} remembers more than it had on disk."
 
 
-@_invariant("Message Terms", "step", "§5.1")
-def message_terms(c: Change) -> Reasons:
+def _campaigns_at_restart(change: Change) -> bool:
+    """Return whether a server kept its log, and started an election as soon as it restarted, as TiKV does."""
+    disk = change.old.on_disk
+    in_later_term = isinstance(change.action, Restart) and change.new.current_term > disk.current_term
+    return in_later_term and change.new.log.same_prefix(disk.log, disk.log.last_index)
+
+
+@raft_invariant("Message Terms", Scope.STEP, "§5.1")
+def message_terms(change: Change) -> Reasons:
     """No message has a higher term than its sender; only pre-votes may name the next term."""
-    for m in c.sent:
+    term = change.new.current_term
+    for m in change.sent:
         if isinstance(m, PreVoteReply) and m.vote_granted:
             continue
-        if m.src == c.new.id and m.term > c.new.current_term + isinstance(m, PreVote):
-            yield f"{m.src} is in term {c.new.current_term}, but its {type(m).__name__} says term {m.term}."
+        highest_allowed = term + 1 if isinstance(m, PreVote) else term
+        if m.src == change.new.id and m.term > highest_allowed:
+            yield f"{m.src} is in term {term}, but its {type(m).__name__} says term {m.term}."
 
 
-def _votes_or_writes(c: Change) -> bool:
-    new, old = c.new, c.old
-    votes = (new.current_term, new.voted_for, type(new.role)) != (old.current_term, old.voted_for, type(old.role))
-    return votes or new.log is not old.log
+def _votes_or_writes(change: Change) -> bool:
+    old, new = change.old, change.new
+    if new.log is not old.log:
+        return True
+    return (new.current_term, new.voted_for, type(new.role)) != (old.current_term, old.voted_for, type(old.role))
 
 
-@_invariant("Candidate's Term Is Unused", "servers", "§5.2", _votes_or_writes)
-def candidates_term_is_unused(after: World) -> Reasons:
+@raft_invariant("Candidate's Term Is Unused", Scope.SERVERS, "§5.2", matters=_votes_or_writes)
+def candidates_term_is_unused(world: World) -> Reasons:
     """While a candidate can still win its term, no log has an entry of that term."""
-    for s in after.servers.values():
-        if not isinstance(s.role, Candidate):
+    for candidate in world.servers.values():
+        if not isinstance(candidate.role, Candidate):
             continue
-        term = s.current_term
-        voters = [name for name in after.servers if after.ghosts.votes.get((name, term)) == s.id]
-        if not s.configuration.has_quorum(voters):
+        term = candidate.current_term
+        voters = [name for name in world.servers if world.ghosts.votes.get((name, term)) == candidate.id]
+        if not candidate.configuration.has_quorum(voters):
             continue
-        for other in after.servers.values():
+        for other in world.servers.values():
             index = other.log.last_index_of_term(term)
             if index >= other.log.first_index and other.log.term(index) == term:
-                yield f"{other.id} has entry {index} of term {term}, but {s.id} can still win that term's election."
+                yield (
+                    f"{other.id} has entry {index} of term {term}, "
+                    f"but {candidate.id} can still win that term's election."
+                )
 
 
-def _writes_or_commits(c: Change) -> bool:
-    return c.new.log is not c.old.log or c.new.disk is not c.old.disk or c.new.commit_index != c.old.commit_index
+def _writes_or_commits(change: Change) -> bool:
+    old, new = change.old, change.new
+    return new.log is not old.log or new.disk is not old.disk or new.commit_index != old.commit_index
 
 
-@_invariant("A Quorum Has It", "servers", "§5.3, §5.4", _writes_or_commits)
-def a_quorum_has_it(after: World) -> Reasons:
+@raft_invariant("A Quorum Has It", Scope.SERVERS, "§5.3, §5.4", matters=_writes_or_commits)
+def a_quorum_has_it(world: World) -> Reasons:
     """Every majority includes a server that stores all committed entries."""
-    committed, n = after.ghosts.committed, after.ghosts.committed.last_index
-    lacking = [s.id for s in after.servers.values() if s.durable_index < n or not s.log.same_prefix(committed, n)]
-    if n and committed.configuration.has_quorum(lacking):
-        yield f"Entry {n} is committed, but a majority does not have it: {', '.join(lacking)}."
+    committed = world.ghosts.committed
+    last = committed.last_index
+    lacking = [state.id for state in world.servers.values() if not _has_on_disk(state, committed, last)]
+    if last > 0 and committed.configuration.has_quorum(lacking):
+        yield f"Entry {last} is committed, but a majority does not have it: {', '.join(lacking)}."
 
 
-def _appended(c: Change) -> Iterator[tuple[int, Configuration, Configuration]]:
+def _appended_configuration(change: Change) -> Iterator[tuple[int, Configuration, Configuration]]:
     """If a leader has just appended a configuration, yield its index, the previous configuration and the new one."""
-    index, log = c.new.log.configuration_index, c.new.log
-    if _still_leads(c) and index > c.old.log.last_index:
-        yield index, log.configuration_at(index - 1), log.configuration
+    log = change.new.log
+    if _still_leads(change) and log.configuration_index > change.old.log.last_index:
+        yield log.configuration_index, log.configuration_at(log.configuration_index - 1), log.configuration
 
 
-@_invariant("One Change at a Time", "step", "dissertation 4.1, 4.3")
-def one_change_at_a_time(c: Change) -> Reasons:
+@raft_invariant("One Change at a Time", Scope.STEP, "dissertation 4.1, 4.3")
+def one_change_at_a_time(change: Change) -> Reasons:
     """A leader starts a change only after the last one is committed, and only C_new may follow C_old,new."""
-    for index, previous, new in _appended(c):
-        if c.old.log.configuration_index > c.new.commit_index:
-            yield f"{c.new.id} appended {new} before the change in entry {c.old.log.configuration_index} was committed."
+    leader = change.new
+    for index, previous, new in _appended_configuration(change):
+        previous_index = change.old.log.configuration_index
+        if previous_index > leader.commit_index:
+            yield f"{leader.id} appended {new} before the change in entry {previous_index} was committed."
         if previous.is_joint and (new.is_joint or new.voters != previous.voters):
-            yield f"{c.new.id} appended {new} as entry {index}, but {previous} must end with its new half."
+            yield f"{leader.id} appended {new} as entry {index}, but {previous} must end with its new half."
 
 
-@_invariant("Configurations Overlap", "step", "§6; dissertation 4.1")
-def configurations_overlap(c: Change) -> Reasons:
+@raft_invariant("Configurations Overlap", Scope.STEP, "§6; dissertation 4.1")
+def configurations_overlap(change: Change) -> Reasons:
     """Every majority of a configuration overlaps with every majority of the next one."""
-    for index, previous, new in _appended(c):
-        joined = new.old == previous.voters or (previous.is_joint and new.voters == previous.voters)
-        if not joined and len(new.voters ^ previous.voters) > 1:
-            change = f"{c.new.id}'s entry {index} changes {previous} to {new} in one step"
-            yield f"{change}: their majorities may not overlap."
+    for index, previous, new in _appended_configuration(change):
+        enters_joint = new.old == previous.voters
+        differs_by_one_at_most = len(new.voters ^ previous.voters) <= 1  # also true when it leaves a joint one
+        if not enters_joint and not differs_by_one_at_most:
+            yield (
+                f"{change.new.id}'s entry {index} changes {previous} to {new} in one step: "
+                "their majorities may not overlap."
+            )
 
 
-@_invariant("Own Commit Before Change", "step", "dissertation 4.1; raft-dev, July 2015")
-def own_commit_before_change(c: Change) -> Reasons:
+@raft_invariant("Own Commit Before Change", Scope.STEP, "dissertation 4.1; raft-dev, July 2015")
+def own_commit_before_change(change: Change) -> Reasons:
     """A leader adds or removes a single voter only after it has committed an entry of its own term."""
-    for index, previous, new in _appended(c):
-        single = not new.is_joint and not previous.is_joint and new.voters != previous.voters
-        if single and c.old.log.term(c.old.commit_index) != c.new.current_term:
-            yield f"{c.new.id} appended {new} as entry {index} before it had committed an entry of its own term."
+    old, leader = change.old, change.new
+    for index, previous, new in _appended_configuration(change):
+        is_single_change = not new.is_joint and not previous.is_joint and new.voters != previous.voters
+        if is_single_change and old.log.term(old.commit_index) != leader.current_term:
+            yield f"{leader.id} appended {new} as entry {index} before it had committed an entry of its own term."
 
 
-@_invariant("Fresh Reads", "step", "§8; dissertation 6.4")
-def fresh_reads(c: Change) -> Reasons:
+@raft_invariant("Fresh Reads", Scope.STEP, "§8; dissertation 6.4")
+def fresh_reads(change: Change) -> Reasons:
     """A strong read returns the state at some entry, and includes everything committed before the read began."""
-    ghosts = c.ghosts
-    for answer in c.answers:
+    name, ghosts = change.new.id, change.ghosts
+    for answer in change.answers:
         if not isinstance(answer, ReadDone) or answer.id not in ghosts.reads:
             continue
-        if answer.index < ghosts.reads[answer.id]:
-            missed = ghosts.reads[answer.id]
-            yield f"{c.new.id} answered a read as of entry {answer.index}, but entry {missed} was already committed."
-        known = answer.index >= ghosts.committed.snapshot.last_included_index
-        if answer.index > ghosts.committed.last_index or (known and answer.data != ghosts.machine(answer.index).data):
-            yield f"{c.new.id} answered a read with data that is not the state at entry {answer.index}."
+        committed_before = ghosts.reads[answer.id]
+        if answer.index < committed_before:
+            yield (
+                f"{name} answered a read as of entry {answer.index}, "
+                f"but entry {committed_before} was already committed."
+            )
+        if answer.index < ghosts.committed.snapshot.last_included_index:
+            continue  # a long run no longer knows that state
+        if answer.index > ghosts.committed.last_index or answer.data != ghosts.machine(answer.index).data:
+            yield f"{name} answered a read with data that is not the state at entry {answer.index}."
 
 
-def _first_time(committed: Log, index: int) -> int | None:
+def _first_commit_of(committed: Log, index: int) -> int | None:
     """Return where a session's command was first committed, if the entry at `index` repeats it."""
-    again = committed.entry(index).value
-    if not isinstance(again, Command) or not again.client:
+    command = committed.entry(index).value
+    if not isinstance(command, Command) or not command.client:
         return None
-    for earlier in range(committed.first_index, index):
-        one = committed.entry(earlier).value
-        if isinstance(one, Command) and (one.client, one.seq) == (again.client, again.seq):
-            return earlier
+    for earlier_index in range(committed.first_index, index):
+        earlier = committed.entry(earlier_index).value
+        if isinstance(earlier, Command) and (earlier.client, earlier.seq) == (command.client, command.seq):
+            return earlier_index
     return None
 
 
-@_invariant("Stored Reply", "step", "§8; dissertation 6.3")
-def stored_reply(c: Change) -> Reasons:
+@raft_invariant("Stored Reply", Scope.STEP, "§8; dissertation 6.3")
+def stored_reply(change: Change) -> Reasons:
     """A client gets a reply only after its command is committed, and the same reply if it sends the command again."""
-    ghosts = c.ghosts
-    for answer in c.answers:
-        if isinstance(answer, Applied) and answer.index > ghosts.committed.snapshot.last_included_index:
-            if answer.index > ghosts.committed.last_index:
-                yield f"{c.new.id} replied to the command in entry {answer.index}, which is not committed."
-            due = ghosts.reply(answer.index, c.behaviour)
-            if answer.reply != due and due != ANSWERED:  # the reply to an old, answered command is arbitrary
-                said = f"{c.new.id} replied {answer.reply!r} to the command in entry {answer.index}"
-                if first := _first_time(ghosts.committed, answer.index):
-                    yield f"{said}, but this command was sent before, in entry {first}, and returned {due!r}."
-                yield f"{said}, but the command returned {due!r}."
+    name, committed = change.new.id, change.ghosts.committed
+    for answer in change.answers:
+        if not isinstance(answer, Applied) or answer.index < committed.first_index:
+            continue
+        if answer.index > committed.last_index:
+            yield f"{name} replied to the command in entry {answer.index}, which is not committed."
+        expected = change.ghosts.reply(answer.index, change.behaviour)
+        if answer.reply != expected and expected != ANSWERED:  # any reply to an old, answered command is allowed
+            replied = f"{name} replied {answer.reply!r} to the command in entry {answer.index}"
+            if first := _first_commit_of(committed, answer.index):
+                yield f"{replied}, but this command was sent before, in entry {first}, and returned {expected!r}."
+            yield f"{replied}, but the command returned {expected!r}."
 
 
-def _reads_by_lease(c: Change) -> bool:
-    return isinstance(c.action, Read) and c.action.how == "lease" and any(isinstance(a, ReadDone) for a in c.answers)
+def _reads_by_lease(change: Change) -> bool:
+    asks_for_lease = isinstance(change.action, Read) and change.action.how == "lease"
+    return asks_for_lease and any(isinstance(answer, ReadDone) for answer in change.answers)
 
 
-@_invariant("Lease", "whole", "dissertation 6.4.1", _reads_by_lease)
-def lease(c: Change, after: World) -> Reasons:
+@raft_invariant("Lease", Scope.WHOLE, "dissertation 6.4.1", matters=_reads_by_lease)
+def lease(change: Change, after: World) -> Reasons:
     """While a leader answers reads by its lease, no other server leads a later term, unless a timer ran out early."""
-    if later := [s.id for s in after.servers.values() if s.is_leader and s.current_term > c.new.current_term]:
-        yield f"{c.new.id} used its lease of term {c.new.current_term}, but {later[0]} already leads a later term."
+    term = change.new.current_term
+    for other in after.servers.values():
+        if other.is_leader and other.current_term > term:
+            yield f"{change.new.id} used its lease of term {term}, but {other.id} already leads a later term."

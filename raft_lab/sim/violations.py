@@ -2,43 +2,37 @@
 
 from collections.abc import Collection, Iterable
 from functools import cache
-from typing import Any
 
+from raft_lab.raft import State
 from raft_lab.sim.actions import Action
-from raft_lab.sim.invariants import INVARIANTS, Change, Invariant
+from raft_lab.sim.invariants import INVARIANTS, Change, Invariant, Scope
 from raft_lab.sim.tape import Violation
 from raft_lab.sim.world import Transition, World
 
+ByScope = dict[str, tuple[Invariant, ...]]  # the keys are the values of `Scope`
 
-def by_scope(invariants: Collection[Invariant]) -> dict[str, tuple[Invariant, ...]]:
+
+def by_scope(invariants: Collection[Invariant]) -> ByScope:
     """Return the invariants of each scope."""
-    scopes = ("server", "history", "pair", "step", "whole", "servers", "world")
-    return {scope: tuple(invariant for invariant in invariants if invariant.scope == scope) for scope in scopes}
+    return {scope: tuple(invariant for invariant in invariants if invariant.scope == scope) for scope in Scope}
 
 
-def known_names(names: Any, *others: str) -> frozenset[str]:
-    """Return names of invariants, or of `others`, as a set. Refuse unknown ones. A single name may be a string."""
-    chosen = list(names) if isinstance(names, Iterable) and not isinstance(names, str) else [names]
+def known_names(names: str | Iterable[str], *others: str) -> frozenset[str]:
+    """Return names of invariants as a set.
+
+    Args:
+        names: one name, or several.
+        *others: names that are allowed, too, although no invariant has them.
+
+    Raises:
+        ValueError: there is no invariant with one of these names.
+    """
+    chosen = [names] if isinstance(names, str) or not isinstance(names, Iterable) else list(names)
     known = (*others, *(invariant.name for invariant in INVARIANTS))
-    if unknown := [name for name in chosen if name not in known]:
-        raise ValueError(f"there is no invariant called {unknown[0]!r}; INVARIANTS lists them")
+    for name in chosen:
+        if name not in known:
+            raise ValueError(f"there is no invariant called {name!r}; INVARIANTS lists them")
     return frozenset(chosen)
-
-
-_KNOWN: list[Invariant] = []
-
-
-def _scopes(promises: frozenset[str] | None = None) -> dict[str, tuple[Invariant, ...]]:
-    """Return the promised invariants (None: all) by scope. Users may add some to the public list at any time."""
-    if _KNOWN != INVARIANTS:
-        _KNOWN[:] = INVARIANTS
-        _promised.cache_clear()
-    return _promised(promises)
-
-
-@cache
-def _promised(promises: frozenset[str] | None) -> dict[str, tuple[Invariant, ...]]:
-    return by_scope([i for i in _KNOWN if promises is None or i.name in promises or i.scope == "world"])
 
 
 def broken_by(before: World, action: Action, done: Transition) -> list[Violation]:
@@ -46,58 +40,98 @@ def broken_by(before: World, action: Action, done: Transition) -> list[Violation
     after = done.world
     if after.servers is before.servers and after.network is before.network and not done.answers:
         return []
-    promises = getattr(after.behaviour, "promises", None)  # None for all
+    promises = getattr(after.behaviour, "promises", None)
     if promises == frozenset():
         return []
-    found, scopes = [], _scopes(promises)
-    changed = [s for s in after.servers.values() if s is not before.servers.get(s.id)]
-    acted = action.actor in after.servers and (done.sent or done.answers)
-    touched = changed or ([after.servers[action.actor]] if acted else [])
-    for new in touched:
+    scopes = _promised(promises)
+    changed = [state for state in after.servers.values() if state is not before.servers.get(state.id)]
+    violations = []
+    if check_program := getattr(after.behaviour, "broken_by", None):  # a program must do what our engine does itself
+        violations += check_program(before, action, done)
+    for new in changed or _unchanged_actor(action, done):
         if new.id in before.servers:
             change = Change(before.servers[new.id], new, after.ghosts, action, after.behaviour, done.sent, done.answers)
-            found += _ask(scopes["step"], change)
-            found += _ask([i for i in scopes["whole"] if i.matters(change)], change, after)
-            found += _ask([i for i in scopes["servers"] if i.matters(change)], after)
-    for new in changed:
-        found += _ask(scopes["server"], new)
-        for other in after.servers.values():
-            if other is not new:
-                found += _ask(scopes["pair"], new, other)
-    told = changed if after.ghosts.committed is before.ghosts.committed else after.servers.values()
-    for one in told:
-        found += _ask(scopes["history"], one, after.ghosts)
-    if own := getattr(after.behaviour, "broken_by", None):  # a program must do what the engine does for others
-        found[:0] = own(before, action, done)
-    return _explained(found + _ask(scopes["world"], after), after)
+            violations += _broken_by_change(scopes, change, after)
+    for state in changed:
+        violations += _broken_by_state(scopes, state, after)
+    # A new commit is news in the history of every server, not only of those that changed.
+    has_new_commit = after.ghosts.committed is not before.ghosts.committed
+    for state in after.servers.values() if has_new_commit else changed:
+        violations += _check(scopes[Scope.HISTORY], state, after.ghosts)
+    violations += _check(scopes[Scope.WORLD], after)
+    return _with_note_on_lost_disks(violations, after)
 
 
 def broken_in(world: World) -> list[Violation]:
     """Return the invariants that do not hold in `world`, except those about steps."""
-    found, scopes = [], _scopes()
-    servers = list(world.servers.values())
-    for number, one in enumerate(servers):
-        found += _ask(scopes["server"], one)
-        found += _ask(scopes["history"], one, world.ghosts)
-        for other in servers[number + 1 :]:
-            found += _ask(scopes["pair"], one, other)
-    return _explained(found + _ask(scopes["servers"] + scopes["world"], world), world)
+    scopes = _promised(None)
+    states = list(world.servers.values())
+    violations = []
+    for number, state in enumerate(states):
+        violations += _check(scopes[Scope.SERVER], state)
+        violations += _check(scopes[Scope.HISTORY], state, world.ghosts)
+        for other in states[number + 1 :]:
+            violations += _check(scopes[Scope.PAIR], state, other)
+    violations += _check(scopes[Scope.SERVERS] + scopes[Scope.WORLD], world)
+    return _with_note_on_lost_disks(violations, world)
 
 
-def _explained(found: list[Violation], world: World) -> list[Violation]:
+def _unchanged_actor(action: Action, done: Transition) -> list[State]:
+    """Return the server that acted, if it sent or answered something. That can be wrong without a change of state."""
+    if action.actor in done.world.servers and (done.sent or done.answers):
+        return [done.world.servers[action.actor]]
+    return []
+
+
+def _broken_by_change(scopes: ByScope, change: Change, after: World) -> list[Violation]:
+    violations = _check(scopes[Scope.STEP], change)
+    violations += _check([invariant for invariant in scopes[Scope.WHOLE] if invariant.matters(change)], change, after)
+    violations += _check([invariant for invariant in scopes[Scope.SERVERS] if invariant.matters(change)], after)
+    return violations
+
+
+def _broken_by_state(scopes: ByScope, state: State, world: World) -> list[Violation]:
+    violations = _check(scopes[Scope.SERVER], state)
+    about_pairs = scopes[Scope.PAIR]
+    for other in world.servers.values():
+        if other is not state:
+            violations += _check(about_pairs, state, other)
+    return violations
+
+
+def _check(invariants: Iterable[Invariant], *subjects: object) -> list[Violation]:
+    """Return the first reason of each invariant that is broken. Every step checks about forty, so this must be fast."""
+    violations = []
+    for invariant in invariants:
+        reason = next(invariant.reasons(*subjects), None) if invariant.reasons else invariant.ask(*subjects)
+        if reason is not None:
+            violations.append(Violation(invariant.name, reason))
+    return violations
+
+
+def _with_note_on_lost_disks(violations: list[Violation], world: World) -> list[Violation]:
     """Add that a server has lost its disk, if one has: then a broken invariant does not show a mistake in the rules."""
     if not world.ghosts.wiped:
-        return found
-    why = f"Raft promises this only if no server loses its disk, but {' and '.join(sorted(world.ghosts.wiped))} did."
+        return violations
+    wiped = " and ".join(sorted(world.ghosts.wiped))
+    note = f"Raft promises this only if no server loses its disk, but {wiped} did."
     # Those about all servers are found last, but say the most.
-    return [Violation(one.invariant, f"{one.reason} {why}") for one in reversed(found)]
+    return [Violation(violation.invariant, f"{violation.reason} {note}") for violation in reversed(violations)]
 
 
-def _ask(invariants: Iterable[Invariant], *about: Any) -> list[Violation]:
-    """Return the first reason of each invariant that is broken. Every step asks about forty."""
-    found = []
-    for one in invariants:
-        reason = next(one.reasons(*about), None) if one.reasons else one.ask(*about)
-        if reason is not None:
-            found.append(Violation(one.name, reason))
-    return found
+_cached_invariants: list[Invariant] = []  # what `INVARIANTS` contained when the cache below was filled
+
+
+def _promised(promises: frozenset[str] | None) -> ByScope:
+    """Return the invariants with these names (None means all), and those that users have added, by scope."""
+    if _cached_invariants != INVARIANTS:  # users may change the list at any time
+        _cached_invariants[:] = INVARIANTS
+        _select.cache_clear()
+    return _select(promises)
+
+
+@cache
+def _select(promises: frozenset[str] | None) -> ByScope:
+    if promises is None:
+        return by_scope(_cached_invariants)
+    return by_scope([known for known in _cached_invariants if known.name in promises or known.scope == Scope.WORLD])

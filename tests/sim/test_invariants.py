@@ -250,6 +250,20 @@ def test_who_leads_already_is_asked_too_when_an_older_leader_commits():
     )
 
 
+def test_a_leader_must_not_count_an_entry_that_is_not_on_the_followers_disk_yet():
+    """Without the rule, S2 confirms the entry while its disk is still writing."""
+    cluster = Cluster(3, rules=["slow disk"])
+    director = Director(cluster).elect("S1", "S2").lose_all()
+    cluster.switch("disk before answer", on=False)
+    director.attempt("heartbeat", "S1")
+    cluster.deliver("S1", "S2", "AppendEntries")
+    assert (cluster["S2"].log.last_index, cluster["S2"].durable_index) == (1, 0)
+    assert cluster.violations == []
+    step = cluster.deliver("S2", "S1", "AppendEntriesReply")
+    reasons = {violation.invariant: violation.reason for violation in step.violations}
+    assert reasons["Progress Is True"] == "S1 believes that S2's log matches its own up to 1, but it does not."
+
+
 # --- Two that no mistake in a handler brings about ------------------------------------------------------------------
 
 
