@@ -1,126 +1,237 @@
-"""Why a cluster makes no progress: its present step may prove that no server can exchange messages with a quorum."""
+"""Explain why a cluster makes no progress.
+
+The present step may prove that no server can exchange messages with a quorum. The explanations are cautious: if
+progress may still be possible, they say nothing.
+"""
 
 from collections.abc import Collection
-from typing import Any
+from functools import partial
 
 from raft_lab.base.authorship import is_all_ours
+from raft_lab.base.words import names
 from raft_lab.raft import Candidate, Configuration, Leader, State, messages as rpc
+from raft_lab.sim.schedule import Flight
 from raft_lab.sim.tape import Step
+from raft_lab.sim.world import World
 
-_NEVER_US = 10**18
+_NEVER_US = 10**18  # how long a message takes if it cannot arrive
+_WHOLE_LOG = 10**18  # an index beyond the end of every log
 
 
 def why_stuck(step: Step) -> str:
-    """Return why nothing will be committed until somebody changes something, or '' if that is not certain."""
-    world, timing = step.world, step.schedule.timing
-    up = {name: state for name, state in world.servers.items() if not world.standstill(name)}
-    leader = max((state for state in up.values() if state.is_leader), key=lambda s: s.current_term, default=None)
-    longest_us = max((timing.lasts(name, timing.election_timeout_us[1]) for name in up), default=0)
-    behaviour: Any = world.behaviour
-    off = getattr(behaviour, "rules_off", ())
-    is_raft = getattr(behaviour, "promises", True) and "separate majorities" not in off
-    if off or not (isinstance(behaviour, type) and is_all_ours(behaviour)):  # then only a missing majority is certain
-        is_raft = is_raft and not any(state.configuration.has_quorum(up) for state in up.values())
-    if not is_raft or _may_go_on(step, up, _NEVER_US - 1 if leader else longest_us):
+    """Return why nothing will be committed until the user changes something, or '' if that is not certain."""
+    running = _running(step.world)
+    if not _can_judge(step.world, running):
         return ""
-    if leader:
-        return why_waiting(step, leader)
-    ranks = {name: (state.log.last_term, state.log.last_index) for name, state in (up or world.servers).items()}
-    best = [world.servers[name] for name, rank in ranks.items() if rank == max(ranks.values())]
-    if not best[0].configuration.has_quorum(up):
-        return f"An election needs {_missing(step, best[0].configuration, up)}."
-    trips_us = ({peer: -_trip_us(step, state.id, peer) for peer in world.servers} for state in best)
-    trip_us = -max(best[0].configuration.quorum_min(trips.__getitem__) for trips in trips_us)
-    if trip_us == _NEVER_US:
-        return "No server with the latest entries can exchange messages with a majority, so none can win an election."
-    trip, timeout = f"{trip_us / 1000:g} ms", f"{longest_us / 1000:g} ms"
-    return f"The round trip ({trip}) is longer than the longest election timeout ({timeout}), so votes come too late."
+    leaders = [state for state in running if state.is_leader]
+    # A leader waits for answers however long they take. A candidate waits only until its next election.
+    patience_us = _NEVER_US - 1 if leaders else _longest_timeout_us(step, running)
+    outlook = _Outlook(step, leaders, patience_us)
+    if any(outlook.may_make_progress(state) for state in running):
+        return ""
+    if leaders:
+        return why_waiting(step, max(leaders, key=lambda state: state.current_term))
+    return _why_no_election(step, running)
 
 
 def why_waiting(step: Step, leader: State) -> str:
     """Return what keeps a leader from committing its next entry, or '' if it can exchange messages with a quorum."""
-    log, progress = leader.log, leader.role.progress if isinstance(leader.role, Leader) else {}
-    later = range(leader.commit_index + 1, log.last_index + 1)
-    entry = next((index for index in later if log.term(index) == leader.current_term), 0)
-    stored = {peer for peer in progress if entry and progress[peer].match_index >= entry}
-    reached = stored | {peer for peer in leader.configuration.members if _trip_us(step, leader.id, peer) < _NEVER_US}
-    if leader.configuration.has_quorum(reached):
+    entry = _next_entry_to_commit(leader)
+    counted = {peer for peer in leader.configuration.members if _round_trip_us(step, leader.id, peer) < _NEVER_US}
+    if entry and isinstance(leader.role, Leader):  # a server that has already stored the entry counts, too
+        counted |= {peer for peer, progress in leader.role.progress.items() if progress.match_index >= entry}
+    if leader.configuration.has_quorum(counted):
         return ""
-    missing = _missing(step, leader.configuration, reached, leader.id)
+    missing = _missing_servers(step.world, leader.configuration, counted, leader.id)
     return f"Entry {entry} waits for {missing}." if entry else f"New entries will need {missing}."
 
 
-def _missing(step: Step, configuration: Configuration, reached: Collection[str], leader: str = "") -> str:
-    """Name the servers that a majority needs besides `reached`, and say what keeps them away."""
-    from raft_lab.base.words import names  # most runs need no words
-
-    halves = [half for half in (configuration.old, configuration.voters) if half]
-    half = next(half for half in halves if len(half.intersection(reached)) <= len(half) // 2)
-    absent, count = sorted(half.difference(reached)), len(half) // 2 + 1 - len(half.intersection(reached))
-    some = "" if count == len(absent) else "one of " if count == 1 else f"{count} of "
-    down, paused = step.world.crashed, step.world.paused
-    why = {"down" if name in down else "paused" if name in paused else f"cut off from {leader}" for name in absent}
-    return f"{some}{names(absent)}, which {'is' if len(absent) == 1 else 'are'} {' or '.join(sorted(why))}"
+def _running(world: World) -> list[State]:
+    return [state for name, state in world.servers.items() if not world.standstill(name)]
 
 
-def _may_go_on(step: Step, up: dict[str, State], patience_us: int) -> bool:
-    """Return whether a server may win an election or commit something before somebody changes something.
+def _can_judge(world: World, running: list[State]) -> bool:
+    """Return whether we know these servers' handlers well enough to be certain that they are stuck."""
+    behaviour = world.behaviour
+    rules_off = getattr(behaviour, "rules_off", ())
+    needs_majorities = getattr(behaviour, "promises", True) and "separate majorities" not in rules_off
+    if not needs_majorities:
+        return False
+    if not rules_off and isinstance(behaviour, type) and is_all_ours(behaviour):
+        return True
+    # With other handlers, it is certain only if too few servers are running.
+    running_names = [state.id for state in running]
+    return not any(state.configuration.has_quorum(running_names) for state in running)
 
-    Answers count if they take at most `patience_us`, arrived earlier, or are on their way.
+
+def _longest_timeout_us(step: Step, running: list[State]) -> int:
+    """Return the longest election timeout that a running server can have, given the speed of its clock."""
+    timing = step.schedule.timing
+    _, longest_us = timing.election_timeout_us
+    return max((timing.lasts(state.id, longest_us) for state in running), default=0)
+
+
+def _log_rank(state: State) -> tuple[int, int]:
+    """Return a key that is larger for more up-to-date logs (section 5.4.1)."""
+    return state.log.last_term, state.log.last_index
+
+
+def _next_entry_to_commit(leader: State) -> int:
+    """Return the index of the first uncommitted entry of the leader's own term, or 0 if there is none."""
+    for index in range(leader.commit_index + 1, leader.log.last_index + 1):
+        if leader.log.term(index) == leader.current_term:
+            return index
+    return 0
+
+
+# The explanations
+
+
+def _why_no_election(step: Step, running: list[State]) -> str:
+    """Say why none of the servers with the most up-to-date log can win an election."""
+    states = running or list(step.world.servers.values())
+    best_rank = max(map(_log_rank, states))
+    candidates = [state for state in states if _log_rank(state) == best_rank]
+    configuration = candidates[0].configuration
+    running_names = {state.id for state in running}
+    if not configuration.has_quorum(running_names):
+        return f"An election needs {_missing_servers(step.world, configuration, running_names)}."
+    trip_us = min(_round_trip_to_quorum_us(step, candidate.id, configuration) for candidate in candidates)
+    if trip_us == _NEVER_US:
+        return "No server with the latest entries can exchange messages with a majority, so none can win an election."
+    timeout_us = _longest_timeout_us(step, running)
+    return (
+        f"The round trip ({trip_us / 1000:g} ms) is longer than the longest election timeout "
+        f"({timeout_us / 1000:g} ms), so votes come too late."
+    )
+
+
+def _missing_servers(world: World, configuration: Configuration, counted: Collection[str], leader: str = "") -> str:
+    """Name the servers that a majority needs besides `counted`, as in "one of S2 and S3, which are down"."""
+
+    def shortfall(voters: frozenset[str]) -> int:
+        return len(voters) // 2 + 1 - len(voters.intersection(counted))
+
+    old_half_is_short = configuration.is_joint and shortfall(configuration.old) > 0
+    voters = configuration.old if old_half_is_short else configuration.voters
+    absent, needed = sorted(voters.difference(counted)), shortfall(voters)
+    causes = " or ".join(sorted({_why_absent(world, name, leader) for name in absent}))
+    if len(absent) == 1:
+        return f"{absent[0]}, which is {causes}"
+    if needed == len(absent):
+        return f"{names(absent)}, which are {causes}"
+    if needed == 1:
+        return f"one of {names(absent)}, which are {causes}"
+    return f"{needed} of {names(absent)}, which are {causes}"
+
+
+def _why_absent(world: World, name: str, leader: str) -> str:
+    if name in world.crashed:
+        return "down"
+    if name in world.paused:
+        return "paused"
+    return f"cut off from {leader}"
+
+
+# Whether progress is possible
+
+
+class _Outlook:
+    """The best that can happen from one step on, if the user changes nothing.
+
+    An answer counts if it has already arrived, is on its way, or would take at most `patience_us`.
     """
-    world, coming = step.world, _coming(step)
-    ranks = {name: (state.log.last_term, state.log.last_index) for name, state in world.servers.items()}
 
-    def may(server: State) -> bool:
-        leaders = {s.id: s for s in up.values() if s.is_leader and _one_way_us(step, s.id, server.id) < _NEVER_US}
+    def __init__(self, step: Step, leaders: list[State], patience_us: int) -> None:
+        self._step = step
+        self._leaders = leaders
+        self._patience_us = patience_us
+        self._answers_under_way = _answers_under_way(step)
 
-        def confirms(peer: str) -> int:
-            """Return how much of the server's log the peer may confirm. A vote confirms all of it."""
-            in_time = _trip_us(step, server.id, peer) <= patience_us or (server.id, peer) in coming
-            if in_time and (leaders or ranks[server.id] >= ranks[peer]):
-                return _NEVER_US
-            match server.role:
-                case Leader(progress) if peer in progress:
-                    return progress[peer].match_index
-                case Candidate(votes) if peer in votes:
-                    return _NEVER_US
-            return 0
+    def may_make_progress(self, server: State) -> bool:
+        """Return whether a running server may still win an election or commit something."""
+        leaders = [leader for leader in self._leaders if _one_way_us(self._step, leader.id, server.id) < _NEVER_US]
+        confirmed_by = partial(self._confirmed_index, server, hears_a_leader=bool(leaders))
+        committed = self._step.world.ghosts.committed.last_index
+        for state in (server, *leaders):  # a leader can send the server its own configuration
+            if state.configuration.quorum_min(confirmed_by) > committed:
+                return True
+        return self._gets_late_entries(server, {leader.id for leader in leaders})
 
-        configurations = {server.configuration, *(leader.configuration for leader in leaders.values())}
-        if any(c.quorum_min(confirms) > world.ghosts.committed.last_index for c in configurations):
+    def _confirmed_index(self, server: State, peer: str, hears_a_leader: bool) -> int:
+        """Return how much of the server's log `peer` may confirm. A vote confirms all of it."""
+        if self._answers_in_time(server.id, peer):
+            # A peer votes only for a log that is as up-to-date as its own. A leader can bring the log up to date.
+            would_vote = hears_a_leader or _log_rank(server) >= _log_rank(self._step.world.servers[peer])
+            if would_vote:
+                return _WHOLE_LOG
+        match server.role:
+            case Leader(progress) if peer in progress:
+                return progress[peer].match_index
+            case Candidate(votes) if peer in votes:
+                return _WHOLE_LOG
+        return 0
+
+    def _answers_in_time(self, server: str, peer: str) -> bool:
+        if (server, peer) in self._answers_under_way:
             return True
-        news = [m for m in world.network if isinstance(m, rpc.AppendEntries | rpc.InstallSnapshot)]
-        return any(m.dst == server.id and m.src not in leaders and world.blocked(m) is None for m in news)
+        return _round_trip_us(self._step, server, peer) <= self._patience_us
 
-    return any(map(may, up.values()))
+    def _gets_late_entries(self, server: State, present_leaders: set[str]) -> bool:
+        """Return whether entries from a former leader can still arrive. They could change everything."""
+        world = self._step.world
+        with_entries = (m for m in world.network if isinstance(m, rpc.AppendEntries | rpc.InstallSnapshot))
+        return any(m.dst == server.id and m.src not in present_leaders and not world.blocked(m) for m in with_entries)
 
 
-def _coming(step: Step) -> set[tuple[str, str]]:
+def _answers_under_way(step: Step) -> set[tuple[str, str]]:
     """Return pairs of a server and a peer whose vote or confirmation may still arrive in time."""
-    found = set[tuple[str, str]]()
+    pairs = set()
     for flight in step.schedule.flights:
-        message, due_us, server, peer = flight.message, flight.due_us, flight.message.dst, flight.message.src
-        in_time = isinstance(message, rpc.AppendEntriesReply | rpc.InstallSnapshotReply)
-        if isinstance(message, rpc.RequestVote):
-            server, peer, due_us = peer, server, due_us + _one_way_us(step, server, peer, is_answer=True)
-        if isinstance(message, rpc.RequestVote | rpc.RequestVoteReply):
-            timer = step.schedule.timers.get((server, "election"))
-            is_current = message.term == step.world.servers[server].current_term
-            in_time = is_current and timer is not None and due_us <= timer.due_us
-        if in_time and step.world.blocked(message) is None:
-            found.add((server, peer))
-    return found
+        m = flight.message
+        if step.world.blocked(m):
+            continue
+        match m:
+            case rpc.AppendEntriesReply() | rpc.InstallSnapshotReply():
+                pairs.add((m.dst, m.src))
+            case rpc.RequestVoteReply() if _is_before_next_election(step, m.dst, m.term, flight.due_us):
+                pairs.add((m.dst, m.src))
+            case rpc.RequestVote() if _is_before_next_election(step, m.src, m.term, _reply_due_us(step, flight)):
+                pairs.add((m.src, m.dst))
+    return pairs
 
 
-def _trip_us(step: Step, one: str, other: str) -> int:
+def _is_before_next_election(step: Step, candidate: str, term: int, due_us: int) -> bool:
+    """Return whether the candidate will still be in `term` at the time `due_us`."""
+    timer = step.schedule.timers.get((candidate, "election"))
+    return timer is not None and due_us <= timer.due_us and term == step.world.servers[candidate].current_term
+
+
+# The shortest times that messages take
+
+
+def _reply_due_us(step: Step, request: Flight) -> int:
+    return request.due_us + _one_way_us(step, request.message.dst, request.message.src, is_answer=True)
+
+
+def _round_trip_to_quorum_us(step: Step, server: str, configuration: Configuration) -> int:
+    """Return the shortest time in which a server can get answers from a quorum."""
+    # `quorum_min` finds the largest value that a quorum reaches. Negated times turn that into the shortest time.
+    return -configuration.quorum_min(lambda peer: -_round_trip_us(step, server, peer))
+
+
+def _round_trip_us(step: Step, server: str, peer: str) -> int:
     """Return the shortest time from a request to its answer."""
-    there_us, back_us = _one_way_us(step, one, other), _one_way_us(step, other, one, is_answer=True)
-    return 0 if one == other else min(_NEVER_US, there_us + back_us)
+    if server == peer:
+        return 0
+    return min(_NEVER_US, _one_way_us(step, server, peer) + _one_way_us(step, peer, server, is_answer=True))
 
 
 def _one_way_us(step: Step, src: str, dst: str, is_answer: bool = False) -> int:
     world, timing = step.world, step.schedule.timing
     if dst not in world.servers or world.standstill(dst) or (src, dst) in world.cuts:
         return _NEVER_US
-    usual_us = (timing.answer_us if is_answer and timing.answer_us else timing.latency_us)[0]
-    return step.schedule.latency_us(src, dst) or usual_us
+    if link_us := step.schedule.latency_us(src, dst):
+        return link_us
+    shortest_us, _ = timing.answer_us if is_answer and timing.answer_us else timing.latency_us
+    return shortest_us
