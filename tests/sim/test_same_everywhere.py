@@ -2,11 +2,13 @@
 
 import os
 import re
+import shutil
 import subprocess
 import sys
 from functools import cache
 from pathlib import Path
 
+import lazy_loader
 import pytest
 
 REPO = Path(__file__).parents[2]
@@ -27,8 +29,9 @@ def pythons() -> list[str]:
 
 
 @cache
-def run(python: str, hash_seed: str, seed: int) -> bytes:
-    environment = {"PYTHONPATH": str(REPO), "PYTHONHASHSEED": hash_seed, "PATH": os.environ.get("PATH", "")}
+def run(python: str, hash_seed: str, seed: int, *libraries: Path) -> bytes:
+    python_path = os.pathsep.join(map(str, (REPO, *libraries)))
+    environment = {"PYTHONPATH": python_path, "PYTHONHASHSEED": hash_seed, "PATH": os.environ.get("PATH", "")}
     done = subprocess.run([python, str(SCRIPT), str(seed)], capture_output=True, env=environment)
     assert done.returncode == 0, done.stderr.decode()
     assert len(done.stdout) > 10_000
@@ -42,8 +45,9 @@ def test_the_order_of_sets_in_memory_leaves_no_trace_in_a_run(seed, hash_seed):
 
 
 @pytest.mark.parametrize("python", pythons())
-def test_another_python_takes_the_same_run(python):
-    assert run(python, "7", 1) == run(sys.executable, "0", 1)
+def test_another_python_takes_the_same_run(python, tmp_path):
+    shutil.copytree(lazy_loader.__path__[0], tmp_path / "lazy_loader")  # the only library that a cluster needs
+    assert run(python, "7", 1, tmp_path) == run(sys.executable, "0", 1)
 
 
 def test_another_seed_takes_another_run():
