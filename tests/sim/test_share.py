@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import random
 
 import pytest
@@ -183,3 +184,19 @@ def test_a_line_opens_however_it_was_pasted(form):
 
 def test_one_server_may_be_called_like_a_number():
     assert Cluster.from_share(Cluster(["3"]).share()).servers == ("3",)
+
+
+def test_every_setting_of_the_timing_survives_in_a_line():
+    timing = Timing(
+        election_timeout_us=(400_000, 800_000),
+        heartbeat_us=60_000,
+        latency_us=(1_000, 2_000),
+        loss=0.25,
+        duplication=0.125,
+        disk_us=(2_000, 3_000),
+        speeds={"S1": 0.5},
+        answer_us=(3_000, 4_000),
+        regions={"S1": "Tokyo", "S2": "London", "S3": "London"},
+    )
+    assert timing.changes().keys() == {field.name for field in dataclasses.fields(Timing)}
+    assert Cluster.from_share(Cluster(3, timing=timing).share()).schedule.timing == timing

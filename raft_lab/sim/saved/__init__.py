@@ -1,1 +1,13 @@
-"""Runs outside a notebook: as files, and as one line of text."""
+"""Runs that outlive their notebook: as files, and as share lines that people can paste.
+
+trace.py            run files
+recorded.py         what each step in a run file did, and how it is played back
+outcomes.py         the short form of one server's step
+share.py            share lines
+share_settings.py   the part of a share line that creates the cluster
+pasted.py           finds a share line in an e-mail or a chat message
+action_text.py      one action as text, for files and lines
+values.py           values as JSON
+server_classes.py   the names of server classes
+our_classes.py      the classes of higher folders that a saved run can need
+"""

@@ -2,9 +2,17 @@
 
 import re
 
-_CLOSING = {'"': '"', "'": "'", "`": "`", "“": "”", "„": "“", "‘": "’", "«": "»"}  # quotation marks, by opening mark
-_OPENING = re.compile(f"([{''.join(_CLOSING)}])(?:(?<=```)\\w*)?[\\s>]*\\Z")  # a code block may name its language
-_QUOTED = re.compile(r"^[ \t]*(?:>[ \t]*)+", re.MULTILINE)
+_CLOSING_MARKS = {'"': '"', "'": "'", "`": "`", "“": "”", "„": "“", "‘": "’", "«": "»"}  # by opening quotation mark
+_OPENING_MARK_AT_END = re.compile(
+    rf"""
+    ([{"".join(_CLOSING_MARKS)}])
+    (?:(?<=```)\w*)?   # a block of code may name its language
+    [\s>]*\Z
+    """,
+    re.VERBOSE,
+)
+_EMAIL_QUOTE = re.compile(r"[ \t]*>")
+_PUNCTUATION_AFTER_END = re.compile(r"(;end=[0-9a-f]+)[.,!?)>*]+\Z")
 _LONGEST_INTRODUCTION = 1000  # characters before the line
 
 
@@ -13,15 +21,30 @@ def line_in(text: str, beginning: str) -> str:
 
     If there is no such line, return the whole text without white space.
     """
-    start = text.find(beginning, 0, _LONGEST_INTRODUCTION)
-    before, line = text[: max(start, 0)], text[max(start, 0) :]
-    if _QUOTED.match(before.rpartition("\n")[2]):
-        # Only then: in a line that was merely wrapped, ">" can be part of "S1>S2".
-        depth = before.rpartition("\n")[2].count(">")
-        line = re.sub(rf"\n(?:[ \t]*>){{1,{depth}}}", "", line)
+    start = max(text.find(beginning, 0, _LONGEST_INTRODUCTION), 0)
+    introduction, line = text[:start], text[start:]
+    line = _without_email_quotes(line, introduction)
     line = "".join(line.split())
-    if opening := _OPENING.search(before):
-        closing = _CLOSING[opening[1]]
-        line = re.sub(f"{closing}[+\\\\]?{opening[1]}(?=[^{closing}])(?<!```)", "", line)  # Python joins such strings
-        line = line.partition(closing)[0]
-    return re.sub(r"(;end=[0-9a-f]+)[.,!?)>*]+\Z", r"\1", line)  # the end of a sentence
+    if opening := _OPENING_MARK_AT_END.search(introduction):
+        line = _up_to_closing_mark(line, opening[1])
+    return _PUNCTUATION_AFTER_END.sub(r"\1", line)
+
+
+def _without_email_quotes(line: str, introduction: str) -> str:
+    """Remove the ">" after each line break, but only if the first row has them, too.
+
+    In a line that was merely wrapped, a ">" at the beginning of a row can be part of "S1>S2".
+    """
+    _, _, first_row = introduction.rpartition("\n")
+    if not _EMAIL_QUOTE.match(first_row):
+        return line
+    depth = first_row.count(">")
+    return re.sub(rf"\n(?:[ \t]*>){{1,{depth}}}", "", line)
+
+
+def _up_to_closing_mark(line: str, opening: str) -> str:
+    """Return what is inside the quotation marks. Join neighboring strings first, as Python does with "a" "b"."""
+    closing = _CLOSING_MARKS[opening]
+    # Between two strings, there may be a + or a backslash. Three marks in a row are an end, and not such a seam.
+    seam = rf"{closing}[+\\]?{opening}(?=[^{closing}])(?<!```)"
+    return re.sub(seam, "", line).partition(closing)[0]

@@ -6,128 +6,175 @@ Every value is written once, and steps refer to it by its number. So a log entry
 import json
 from collections.abc import Iterable
 from dataclasses import replace
-from types import SimpleNamespace
 from typing import Any, get_origin
 
 from raft_lab.base.values import FrozenMap
-from raft_lab.raft import AppendEntries, Command, Entry, Machine, Outcome, State
+from raft_lab.raft import AppendEntries, Command, Entry, Event, Log, Machine, Outcome, State
 from raft_lab.sim.actions import Action, Swap
 from raft_lab.sim.saved.outcomes import pack_outcome, unpack_outcome
 from raft_lab.sim.saved.values import decode, encode, encode_any
 from raft_lab.sim.tape import Step
-from raft_lab.sim.world import Transition
+from raft_lab.sim.world import Behaviour, Transition, World
 
-_PLAIN = (int, str | None)  # types of fields that are written in place
+_WRITTEN_IN_PLACE = (int, str | None)  # fields of these types contain their value, and not its number
 
 
 class Writer:
-    """Writes values, each of them once. `values` is what a `Reader` needs."""
+    """Writes values, each of them once.
+
+    Attributes:
+        values: all values so far, as JSON. A value's number is its position here.
+    """
 
     def __init__(self) -> None:
         self.values: list[Any] = []
-        self._numbers: dict[Any, int] = {}
+        self._numbers: dict[object, int] = {}
 
-    def __call__(self, value: Any) -> Any:
+    def __call__(self, value: object) -> int | str | None:
         """Return the number of a value. Numbers, names and None stand for themselves."""
         if value is None or isinstance(value, int | str):
             return value
-        # Maps that hold 1 and True are equal, but not the same.
-        data = encode_any(value) if isinstance(value, FrozenMap | Machine) else None
-        key = json.dumps(data) if data is not None else value
+        return self._number_of(value)
+
+    def _number_of(self, value: object) -> int:
+        # A map with 1 equals a map with True, but they are not the same. Their JSON tells them apart.
+        key = json.dumps(encode_any(value)) if isinstance(value, FrozenMap | Machine) else value
         if key not in self._numbers:
-            if isinstance(value, AppendEntries):
-                entries = _runs(self(entry) for entry in value.entries)
-                data = encode(replace(value, entries=())) | {"entries": entries}
-            self.values.append(encode(value) if data is None else data)
-            self._numbers[key] = len(self.values) - 1
+            data = self._encode(value)  # this can add other values first
+            self._numbers[key] = len(self.values)
+            self.values.append(data)
         return self._numbers[key]
 
+    def _encode(self, value: object) -> Any:
+        if isinstance(value, AppendEntries):
+            entries = _as_ranges(self._number_of(entry) for entry in value.entries)
+            return encode(replace(value, entries=())) | {"entries": entries}
+        if isinstance(value, FrozenMap):
+            return encode_any(value)
+        return encode(value)
 
-def _runs(numbers: Iterable[int]) -> list[list[int]]:
-    """Write 5, 6, 7, 9 as [[5, 3], [9, 1]]."""
-    runs: list[list[int]] = []
+
+def _as_ranges(numbers: Iterable[int]) -> list[tuple[int, int]]:
+    """Return consecutive numbers as pairs of the first one and their count: 5, 6, 7, 9 becomes (5, 3), (9, 1)."""
+    ranges: list[tuple[int, int]] = []
     for number in numbers:
-        if runs and sum(runs[-1]) == number:
-            runs[-1][1] += 1
-        else:
-            runs.append([number, 1])
-    return runs
+        if ranges:
+            first, count = ranges[-1]
+            if number == first + count:
+                ranges[-1] = (first, count + 1)
+                continue
+        ranges.append((number, 1))
+    return ranges
 
 
 class Reader:
-    """Reads what a `Writer` wrote."""
+    """Reads what a `Writer` wrote, given its `values`."""
 
     def __init__(self, values: list[Any]) -> None:
         self._values = values
-        self._known: dict[tuple[int, str], Any] = {}
+        self._decoded: dict[tuple[int, str], Any] = {}  # by number and type
 
     def __call__(self, data: Any, kind: Any) -> Any:
-        """Return the value of the type `kind`."""
-        if kind in _PLAIN:
+        """Return the value of the type `kind` for which the writer returned `data`."""
+        if kind in _WRITTEN_IN_PLACE:
             return decode(data, kind)
         if type(data) is not int or data < 0:
             raise TypeError(f"expected the number of a value, found {data!r}"[:200])
-        if (data, str(kind)) not in self._known:
-            self._known[data, str(kind)] = self._read(self._values[data], kind)
-        return self._known[data, str(kind)]
+        key = (data, str(kind))
+        if key not in self._decoded:
+            self._decoded[key] = self._decode(self._values[data], kind)
+        return self._decoded[key]
 
-    def _read(self, value: Any, kind: Any) -> Any:
+    def _decode(self, data: Any, kind: Any) -> Any:
         if get_origin(kind) is FrozenMap:
-            return decode(value, Any)
-        if not isinstance(value, dict) or value.get("is") != "AppendEntries":
-            return decode(value, kind)
+            return decode(data, Any)
+        if isinstance(data, dict) and data.get("is") == "AppendEntries":
+            entries = self._entries(data["entries"])
+            message: AppendEntries = decode({**data, "entries": []}, kind)
+            return replace(message, entries=entries)
+        return decode(data, kind)
+
+    def _entries(self, ranges: Iterable[tuple[int, int]]) -> tuple[Entry, ...]:
         entries: list[Entry] = []
-        for first, count in value["entries"]:
-            if count > len(self._values) or len(entries) > len(self._values):
+        for first, count in ranges:
+            if count > len(self._values) or len(entries) > len(self._values):  # a small file must not fill the memory
                 raise ValueError("a message has more entries than there are values")
             entries += (self(number, Entry) for number in range(first, first + count))
-        message: AppendEntries = decode({**value, "entries": []}, kind)
-        return replace(message, entries=tuple(entries))
+        return tuple(entries)
 
 
 def pack(step: Step, write: Writer) -> list[Any]:
-    """Return what a step did to its server, as JSON."""
+    """Return what a step did to its server, as JSON.
+
+    Returns:
+        `[]` if the step concerns no server, `[{"new": state}]` if it starts a new one, and otherwise the form of
+        outcomes.py. That leaves out the state machine if it follows from the log.
+    """
     assert step.parent is not None
-    done = step.transition
+    world, done = step.parent.world, step.transition
     name = step.action.actor if step.action else ""
-    before, after = step.parent.world.servers.get(name), done.world.servers.get(name)
-    if after is None:
+    if name not in done.world.servers:
         return []
-    if before is None:
+    after = done.world.servers[name]
+    if name not in world.servers:
         return [{"new": write(after)}]
+    before = world.servers[name]
     outcome = Outcome(after, done.sent, done.timer_reset == name, done.answers)
-    if after is not before and after.machine == _applied(step.parent.world.behaviour, before, after):
-        # What a command does to the state machine follows from the log, which is written already.
-        return pack_outcome(replace(before, machine=after.machine), outcome, write)
+    if after is not before and after.machine == _machine_from_log(world.behaviour, before, after):
+        return pack_outcome(replace(before, machine=after.machine), outcome, write)  # as if it had not changed
     changes, *rest = pack_outcome(before, outcome, write)
-    return [changes and {**changes, "machine": write(after.machine)}, *rest]
+    if changes:
+        changes["machine"] = write(after.machine)  # even if it is the same, so that the reader does not compute it
+    return [changes, *rest]
 
 
 def perform(before: Step, action: Action, data: Any, read: Reader, now_us: int) -> Transition:
-    """Do an action again, with the outcome that `pack` wrote."""
-    world, name = before.world, action.actor
+    """Do an action again, with the outcome that `pack` turned into `data`."""
+    world = before.world
     if isinstance(action, Swap) or not data:
         return action.perform(world, now_us)
-    if name not in world.servers:
-        outcome = Outcome(read(data[0]["new"], State))
-    else:
-        old = world.servers[name]
-        outcome = unpack_outcome(old, data, read)
-        if data[0] is not None and "machine" not in data[0]:
-            machine = _applied(world.behaviour, old, outcome.state) or old.machine
-            outcome = replace(outcome, state=replace(outcome.state, machine=machine))
-    recorded: Any = SimpleNamespace(  # handlers that do what the file says
-        behaviour=world.behaviour,
-        step=lambda *_: outcome,
-        initial=lambda *_: outcome.state,
-        crashed=lambda _: outcome.state,
-    )
-    done = action.perform(replace(world, behaviour=recorded), now_us)
+    playback = _Playback(world.behaviour, _unpack(world, action.actor, data, read))
+    done = action.perform(replace(world, behaviour=playback), now_us)
     return replace(done, world=replace(done.world, behaviour=world.behaviour))
 
 
-def _applied(behaviour: Any, before: State, after: State) -> Machine | None:
-    """Return the state machine after a step that applied entries of the log, or installed a snapshot."""
+def _unpack(world: World, name: str, data: Any, read: Reader) -> Outcome:
+    changes = data[0]
+    if name not in world.servers:
+        return Outcome(read(changes["new"], State))
+    before = world.servers[name]
+    outcome = unpack_outcome(before, data, read)
+    if changes is None or "machine" in changes:
+        return outcome
+    machine = _machine_from_log(world.behaviour, before, outcome.state) or before.machine
+    return replace(outcome, state=replace(outcome.state, machine=machine))
+
+
+class _Playback:
+    """Handlers that return one recorded outcome, whatever happens."""
+
+    def __init__(self, behaviour: Behaviour, outcome: Outcome) -> None:
+        self.behaviour = behaviour  # the real handlers: the ghosts need their state machine
+        self._outcome = outcome
+
+    def step(self, state: State, event: Event, now: int = 0) -> Outcome:
+        return self._outcome
+
+    def initial(self, id: str, log: Log, current_term: int = 0, voted_for: str | None = None) -> State:
+        return self._outcome.state
+
+    def crashed(self, state: State) -> State:
+        return self._outcome.state
+
+    def timers(self, state: State) -> tuple[str, ...]:
+        return self.behaviour.timers(state)
+
+
+def _machine_from_log(behaviour: Any, before: State, after: State) -> Machine | None:
+    """Return the state machine that follows from the entries or the snapshot that a step applied.
+
+    Return None if a user's handler fails on them.
+    """
     if after.last_applied == before.last_applied:
         return before.machine
     if after.last_applied <= after.log.snapshot.last_included_index:
@@ -139,6 +186,6 @@ def _applied(behaviour: Any, before: State, after: State) -> Machine | None:
             if isinstance(value, Command):
                 server.apply_command(value)
         machine: Machine = server.machine
-    except Exception:  # a user's handler failed
+    except Exception:
         return None
     return machine

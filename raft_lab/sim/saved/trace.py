@@ -9,7 +9,7 @@ be repeated, and `Cluster.differs` says so.
 import contextlib
 import hashlib
 import json
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import replace
 from os import PathLike
 from typing import Any
@@ -19,74 +19,130 @@ from raft_lab.base.file_kinds import RUN, kind_of
 from raft_lab.base.files import Unreadable, write_whole
 from raft_lab.base.values import Value
 from raft_lab.raft import Server, switched
-from raft_lab.sim.actions import Action, Instruct, Swap
-from raft_lab.sim.arguments import saved_name
-from raft_lab.sim.saved import share
+from raft_lab.sim.actions import Instruct, Swap
+from raft_lab.sim.saved.action_text import BY_VERB, FindAction, action_text, read_action
 from raft_lab.sim.saved.recorded import Writer, pack
+from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_named
 from raft_lab.sim.saved.values import decode, encode, fingerprint
 from raft_lab.sim.schedule import Schedule, Timing
 from raft_lab.sim.tape import Step, Tape, Violation
-from raft_lab.sim.world import World, behaviour_name
+from raft_lab.sim.world import Behaviour, World, behaviour_name
 
 FORMAT = "raft_lab trace"
-WITHOUT_CLIENTS, WITH_CLIENTS = 2, 3  # the versions that are written
+WITHOUT_CLIENTS = 2  # the two versions that are written
+WITH_CLIENTS = 3
 _BEGINNING = f'{{"format":"{FORMAT}"'  # of every file
 
 
 class Recorded(Value):
-    """One step in a file."""
+    """One step in a file.
 
-    parent: int  # the number of the step before it
-    action: Callable[[Step], Action]  # finds the action, given the step before it
-    timed: bool  # whether the clock chose the action
-    now_us: int  # the clock after the step
-    outcome: Any = None  # what the action did, for `perform` in recorded.py; None in version 1
-    violations: tuple[Violation, ...] = ()  # the invariants that it broke
+    Attributes:
+        parent: the number of the step before it.
+        action: finds the action, given the step before it.
+        timed: whether the clock chose the action.
+        now_us: the clock after the step.
+        outcome: what the action did, for `perform` in recorded.py. It is None in version 1.
+        violations: the invariants that the step broke.
+    """
+
+    parent: int
+    action: FindAction
+    timed: bool
+    now_us: int
+    outcome: Any = None
+    violations: tuple[Violation, ...] = ()
+
+
+# Writing
 
 
 def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_clients: bool = False) -> None:
-    """Write a tape, or raise a `TraceError`, also if it is too large for `load`. See `Step.moves` about clients."""
-    start, behaviour, write = tape.start, tape.start.world.behaviour, Writer()
-    kept = [step for step in tape.steps if with_clients or not isinstance(step.action, Instruct)]
-    number = {step.id: place for place, step in enumerate(kept)}
-    for step in tape.steps:  # a step that is left out has the number of its parent
-        number.setdefault(step.id, number[step.parent.id] if step.parent else 0)
-    if any(step.action is not None and step.action.verb == "record" for step in tape.steps[1:2]):
+    """Write a run to a file.
+
+    Args:
+        path: the file.
+        tape: all steps, with their branches and names.
+        cursor: the step that is shown when the file is opened.
+        origin: the Python code that created the cluster.
+        with_clients: whether to keep what users asked of clients; see `Step.moves`.
+
+    Raises:
+        TraceError: the run was read from logs, has a value that cannot be saved, or is too large to be loaded again.
+            Or the file cannot be written.
+    """
+    if _was_read_from_logs(tape):
         raise TraceError("this run was read from logs; keep those, or save a page with save_html(path) of its lab")
+    kept = [step for step in tape.steps if with_clients or not isinstance(step.action, Instruct)]
+    numbers = _numbers_in_file(tape, kept)
+    write = Writer()
     content = {
         "format": FORMAT,
         "version": WITH_CLIENTS if with_clients else WITHOUT_CLIENTS,
         "origin": origin,
-        "schedule": encode(start.schedule),
-        "behaviour": {
-            "class": saved_name(behaviour),
-            "rules": list(getattr(behaviour, "rules_on", ())),
-            "without": list(getattr(behaviour, "rules_off", ())),
-        },
-        "world": encode(start.world),
-        "steps": [_encode_step(step, number, write, with_clients) for step in kept[1:]],
+        "schedule": encode(tape.start.schedule),
+        "behaviour": _encode_behaviour(tape.start.world.behaviour),
+        "world": encode(tape.start.world),
+        "steps": [_encode_step(step, numbers, write, with_clients) for step in kept[1:]],
         "values": write.values,
-        "names": [[number[step.id], tape.names[step.id]] for step in tape.steps if step.id in tape.names],
-        "cursor": number[cursor.id],
-        "outcome": fingerprint(_thin(cursor.world) if tape.first else cursor.world),
+        "names": [[numbers[step.id], tape.names[step.id]] for step in tape.steps if step.id in tape.names],
+        "cursor": numbers[cursor.id],
+        "outcome": fingerprint(_without_old_history(cursor.world) if tape.first else cursor.world),
     }
     text = json.dumps({**content, "checksum": _checksum(content)}, separators=(",", ":"), ensure_ascii=False)
     write_whole(path, text + "\n")
 
 
+def _was_read_from_logs(tape: Tape) -> bool:
+    first_action = tape.steps[1].action if len(tape.steps) > 1 else None
+    return first_action is not None and first_action.verb == "record"
+
+
+def _numbers_in_file(tape: Tape, kept: list[Step]) -> dict[int, int]:
+    """Return each step's number in the file, by its id. A step that is left out has the number of its parent."""
+    numbers = {step.id: number for number, step in enumerate(kept)}
+    for step in tape.steps:
+        if step.id not in numbers:
+            numbers[step.id] = numbers[step.parent.id] if step.parent else 0
+    return numbers
+
+
+def _encode_behaviour(behaviour: Behaviour) -> dict[str, Any]:
+    return {
+        "class": saved_name(behaviour),
+        "rules": list(getattr(behaviour, "rules_on", ())),
+        "without": list(getattr(behaviour, "rules_off", ())),
+    }
+
+
+def _encode_step(step: Step, numbers: dict[int, int], write: Writer, with_clients: bool) -> list[Any]:
+    """Return a step as a list with the fields of `Recorded`."""
+    assert step.parent is not None
+    timed = step.timed if with_clients else step.is_by_servers
+    violations = [[violation.invariant, violation.reason] for violation in step.violations]
+    return [numbers[step.parent.id], action_text(step), timed, step.schedule.now_us, pack(step, write), violations]
+
+
+def _checksum(content: dict[str, Any]) -> str:
+    text = json.dumps(content, sort_keys=True, ensure_ascii=True, separators=(",", ":"))
+    return "sha256:" + hashlib.sha256(text.encode()).hexdigest()
+
+
+def _without_old_history(world: World) -> World:
+    """Leave out the history that long runs delete, because a run that starts in the middle lacks it, too."""
+    return replace(world, ghosts=world.ghosts.let_go(world))
+
+
+# Reading
+
+
 def content_of(text: str) -> dict[str, Any]:
-    """Return the content of a file with this text, if it is a run that is complete and unchanged."""
-    kind, advice = kind_of(text)
-    if kind not in ("", RUN):
-        raise Unreadable(f"it is {kind}, not {RUN}. {advice}")
-    if not text.strip():
-        raise Unreadable("it is empty")
-    try:
-        content = json.loads(text)
-    except json.JSONDecodeError as error:
-        if kind == RUN or _BEGINNING.startswith(text):
-            raise Unreadable(f"it is not valid JSON (line {error.lineno}: {error.msg}); was it cut short?") from None
-        content = None
+    """Return the JSON in a run file.
+
+    Raises:
+        Unreadable: the text is not a run, has a newer version, was cut short, or was changed.
+    """
+    content = _parse(text)
     if not isinstance(content, dict) or content.get("format") != FORMAT:
         raise Unreadable(f"it is not {RUN}. If it is a log, use raft-lab replay, or replay(path) in Python")
     version = content.get("version")
@@ -98,9 +154,25 @@ def content_of(text: str) -> dict[str, Any]:
     return content
 
 
-def start_of(content: dict[str, Any], known: dict[str, type[Server]]) -> tuple[World, Schedule, str]:
+def _parse(text: str) -> object:
+    """Return the JSON in a text, or None if it has none. If we can tell what the text is instead, say so."""
+    kind, advice = kind_of(text)
+    if kind not in ("", RUN):
+        raise Unreadable(f"it is {kind}, not {RUN}. {advice}")
+    if not text.strip():
+        raise Unreadable("it is empty")
+    try:
+        return json.loads(text)
+    except json.JSONDecodeError as error:
+        if kind == RUN or _BEGINNING.startswith(text):
+            raise Unreadable(f"it is not valid JSON (line {error.lineno}: {error.msg}); was it cut short?") from None
+        return None
+
+
+def start_of(content: dict[str, Any], known: ServerClasses) -> tuple[World, Schedule, str]:
     """Return the situation in which a saved run starts, and the Python code that created it."""
-    behaviour = _behaviour(content["behaviour"], known)  # it also knows how to read its commands and data
+    # The class comes first: importing it registers the types of its commands and data, which the world contains.
+    behaviour = _decode_behaviour(content["behaviour"], known)
     world = replace(decode(content["world"], World), behaviour=behaviour)
     if content["version"] > 1:
         schedule = decode(content["schedule"], Schedule)
@@ -109,70 +181,59 @@ def start_of(content: dict[str, Any], known: dict[str, type[Server]]) -> tuple[W
     return world, schedule, decode(content["origin"], str)
 
 
+def step_of(step: Any, number: int, known: ServerClasses) -> Recorded:
+    """Return a step of the file, which becomes the step `number` of the tape."""
+    recorded = _decode_step_of_version_1(step, number, known) if isinstance(step, dict) else _decode_step(step, known)
+    if not 0 <= recorded.parent < number:
+        raise Unreadable(f"its step {number} follows step {recorded.parent}, which is not before it")
+    return recorded
+
+
+def _decode_step(step: Any, known: ServerClasses) -> Recorded:
+    parent, text, timed, now_us, outcome, broken = step
+    action = read_action(decode(text, str), known)
+    violations = tuple(Violation(decode(name, str), decode(reason, str)) for name, reason in broken)
+    return Recorded(decode(parent, int), action, decode(timed, bool), decode(now_us, int), outcome, violations)
+
+
+def _decode_step_of_version_1(step: dict[str, Any], number: int, known: ServerClasses) -> Recorded:
+    verb = decode(step["verb"], str)
+    if verb not in BY_VERB:
+        raise Unreadable(f"its step {number} is {verb!r}, but there is no such action")
+    kind = BY_VERB[verb]
+    action = Swap(_decode_behaviour(step["action"], known)) if kind is Swap else decode(step["action"], kind)
+    return Recorded(
+        parent=decode(step["parent"], int),
+        action=lambda _: action,
+        timed=decode(step["timed"], bool),
+        now_us=decode(step["now_us"], int),
+    )
+
+
+def _decode_behaviour(data: Any, known: ServerClasses) -> type[Server]:
+    on = decode(data["rules"], tuple[str, ...])
+    off = decode(data["without"], tuple[str, ...])
+    return switched(server_named(decode(data["class"], str), known), on=on, off=off)
+
+
 def difference(world: World, outcome: str) -> str:
-    """Say how the present situation of a loaded run differs from the saved one, or ''."""
-    if outcome in (fingerprint(world), fingerprint(_thin(world))):
+    """Say that a loaded run has not led to the world whose fingerprint `outcome` was saved. Return '' if it has."""
+    if outcome in (fingerprint(world), fingerprint(_without_old_history(world))):
         return ""
     name = behaviour_name(world.behaviour)
     return f"This run no longer ends as it did when it was saved, so {name} has changed since."
 
 
-def _thin(world: World) -> World:
-    """Leave out the history that long runs delete, because a run that starts in the middle lacks it, too."""
-    return replace(world, ghosts=world.ghosts.let_go(world))
-
-
 @contextlib.contextmanager
 def explained(path: str | PathLike[str]) -> Iterator[None]:
-    """Turn every error about a file into one sentence that explains it."""
+    """Turn every error about a file into a `TraceError` that explains it in one sentence."""
     try:
         yield
     except FileNotFoundError:
         raise TraceError(f"there is no file {path}") from None
-    except Unreadable as wrong:
-        raise TraceError(f"{path} cannot be loaded: {wrong}") from None
+    except Unreadable as error:
+        raise TraceError(f"{path} cannot be loaded: {error}") from None
     except RaftLabError as error:
         raise TraceError(f"{path} cannot be loaded: its actions cannot be repeated: {error}") from error
     except (KeyError, TypeError, ValueError, IndexError, AttributeError, RecursionError, OverflowError) as error:
         raise TraceError(f"{path} cannot be loaded: it is damaged ({type(error).__name__}: {error})") from error
-
-
-def _checksum(content: dict[str, Any]) -> str:
-    text = json.dumps(content, sort_keys=True, ensure_ascii=True, separators=(",", ":"))
-    return "sha256:" + hashlib.sha256(text.encode()).hexdigest()
-
-
-def _encode_step(step: Step, number: dict[int, int], write: Writer, with_clients: bool) -> list[Any]:
-    assert step.parent is not None
-    broken = [[violation.invariant, violation.reason] for violation in step.violations]
-    action, outcome = share.action_text(step), pack(step, write)
-    is_due = step.timed if with_clients else step.is_by_servers
-    return [number[step.parent.id], action, is_due, step.schedule.now_us, outcome, broken]
-
-
-def step_of(step: Any, number: int, known: dict[str, type[Server]]) -> Recorded:
-    """Return a step of the file, which becomes the step `number` of the tape."""
-    if isinstance(step, dict):  # version 1
-        parent, timed, now_us, outcome, broken = step["parent"], step["timed"], step["now_us"], None, []
-        action = _decode_action(step, number, known)
-    else:
-        parent, text, timed, now_us, outcome, broken = step
-        action = share.read_action(decode(text, str), known)
-    if not 0 <= decode(parent, int) < number:
-        raise Unreadable(f"its step {number} follows step {parent}, which is not before it")
-    violations = tuple(Violation(decode(name, str), decode(reason, str)) for name, reason in broken)
-    return Recorded(parent, action, decode(timed, bool), decode(now_us, int), outcome, violations)
-
-
-def _decode_action(step: Any, number: int, known: dict[str, type[Server]]) -> Callable[[Step], Action]:
-    """Read the action of a step of version 1."""
-    verb = decode(step["verb"], str)
-    if (kind := share.BY_VERB.get(verb)) is None:
-        raise Unreadable(f"its step {number} is {verb!r}, but there is no such action")
-    action = Swap(_behaviour(step["action"], known)) if kind is Swap else decode(step["action"], kind)
-    return lambda _: action
-
-
-def _behaviour(data: Any, known: dict[str, type[Server]]) -> type[Server]:
-    on, off = (decode(data[switches], tuple[str, ...]) for switches in ("rules", "without"))
-    return switched(share.server_named(decode(data["class"], str), known), on=on, off=off)

@@ -1,4 +1,9 @@
-"""Values as JSON, and back. Decoding refuses all but the expected type, and never executes or unpickles anything."""
+"""Values as JSON, and back. Decoding refuses all but the expected type, and never executes or unpickles anything.
+
+A dataclass becomes an object with its fields and its name: `{"is": "Entry", "term": 1, "value": …}`. Tuples, sets and
+maps all become lists, because the type of their field says what they are. In a field of type `Any`, they say it
+themselves: `{"tuple": […]}`, `{"set": […]}` or `{"map": […]}`.
+"""
 
 import dataclasses
 import functools
@@ -7,7 +12,7 @@ import json
 import types
 import typing
 from collections.abc import Callable, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab.base.errors import TraceError
 from raft_lab.base.values import Chain, FrozenMap, extend
@@ -17,26 +22,62 @@ from raft_lab.sim.saved.our_classes import message_of_a_program
 LATER = {"later": True}
 """Metadata for a field that is added to a saved dataclass. Files leave it out while it is empty, as older files do."""
 
-_VALUES: dict[str, type] = {}  # classes of other folders, by name, for commands, replies and state machines
-_PLAIN: dict[type, Callable[[Any], Any]] = {}
-_WHOLE: dict[type, Callable[[Any], Any]] = {}
+_REGISTERED: dict[str, type] = {}  # classes of other folders, by name, for commands, replies and state machines
+_PLAIN: dict[type, Callable[[Any], Any]] = {}  # for a class of `register_as`, what converts it to its plain class
+_FROM_PLAIN: dict[type, Callable[[Any], Any]] = {}  # for such a plain class, what converts it back
 
 
 def register(*kinds: type) -> None:
-    """Allow values of these dataclasses in files. A file contains the names of their classes."""
+    """Allow values of these dataclasses in files, in fields of type `Any`.
+
+    Raises:
+        ValueError: another registered class has the same name. Files contain only the names.
+    """
     for kind in kinds:
-        if _VALUES.setdefault(kind.__name__, kind) is not kind:
+        if _REGISTERED.setdefault(kind.__name__, kind) is not kind:
             raise ValueError(f"there are two classes called {kind.__name__}, and files could not tell them apart")
 
 
 def register_as(kind: type, plain: type, write: Callable[[Any], Any], read: Callable[[Any], Any]) -> None:
     """Save values of `kind` as values of `plain`, a registered dataclass. `write` and `read` convert between them."""
     _PLAIN[kind] = write
-    _WHOLE[plain] = read
+    _FROM_PLAIN[plain] = read
+
+
+def fingerprint(value: object) -> str:
+    """Return a text that differs between different values and is the same on every machine."""
+    return hashlib.sha256(_canonical_text(encode(value)).encode()).hexdigest()
+
+
+def _canonical_text(data: object) -> str:
+    return json.dumps(data, sort_keys=True)
+
+
+class _SavedField(NamedTuple):
+    name: str
+    hint: Any  # its type
+    is_later: bool  # whether files can lack it; see `LATER`
+
+
+@functools.cache
+def _saved_fields(kind: type) -> tuple[_SavedField, ...]:
+    """Return the fields of a dataclass that files contain. A world's `behaviour` is a class, which is saved by name."""
+    hints = typing.get_type_hints(kind)
+    if kind is State:
+        hints["extra"] = Any  # the fields that a student's class declares can have any type
+    fields = [field for field in dataclasses.fields(kind) if field.name != "behaviour"]
+    return tuple(_SavedField(field.name, hints[field.name], "later" in field.metadata) for field in fields)
+
+
+# Encoding
 
 
 def encode(value: Any) -> Any:
-    """Return a value of the engine or the simulator as plain JSON. It is the same on every machine."""
+    """Return a value of the engine or the simulator as plain JSON. It is the same on every machine.
+
+    Raises:
+        TraceError: the value, or a part of it, cannot be saved.
+    """
     if value is None or isinstance(value, (bool, int, float, str)):
         return value
     if isinstance(value, bytes):
@@ -45,132 +86,151 @@ def encode(value: Any) -> Any:
         return {"json": value}
     if type(value) in _PLAIN:
         return encode(_PLAIN[type(value)](value))
+    if isinstance(value, (tuple, frozenset, FrozenMap, Chain)):
+        return _encode_collection(value)
     if isinstance(value, Log):
         return {"snapshot": encode(value.snapshot), "entries": [encode(entry) for _, entry in value]}
-    if isinstance(value, Chain):
-        return [encode(item) for item in value.backwards()][::-1]
-    if isinstance(value, FrozenMap):
-        pairs = [[encode(key), encode(item)] for key, item in value.items()]
-        return sorted(pairs, key=lambda pair: json.dumps(pair[0], sort_keys=True))
-    if isinstance(value, frozenset):
-        return sorted((encode(item) for item in value), key=lambda item: json.dumps(item, sort_keys=True))
-    if isinstance(value, tuple):
-        return [encode(item) for item in value]
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
-        hints = _hints(type(value))
-        fields = {}
-        for name, later in _fields(type(value)):
-            if not later or getattr(value, name):
-                write = encode_any if hints[name] is Any else encode
-                fields[name] = write(getattr(value, name))
-        return {"is": type(value).__name__, **fields}
-    function = getattr(value, "func", value)  # a client's program
-    what = f"the program {function.__name__}" if callable(function) else f"a {type(value).__name__}"
-    raise TraceError(f"{what} cannot be saved; a run can contain numbers, strings and similar values")
-
-
-@functools.cache
-def _fields(kind: type) -> tuple[tuple[str, bool], ...]:
-    """Return the names of the fields that files contain, and whether files can lack them because they are `LATER`."""
-    return tuple((f.name, "later" in f.metadata) for f in dataclasses.fields(kind) if f.name != "behaviour")
-
-
-@functools.cache
-def _hints(kind: type) -> dict[str, Any]:
-    """Return the types of a dataclass's fields. State that a student's class declares can have any type."""
-    hints = typing.get_type_hints(kind)
-    return hints | {"extra": Any} if kind is State else hints
-
-
-def decode(data: Any, hint: Any) -> Any:
-    """Return the value of type `hint` that `encode` turned into `data`."""
-    origin, arguments = typing.get_origin(hint), typing.get_args(hint)
-    if origin in (typing.Union, types.UnionType):
-        return decode(data, _choose(data, arguments))
-    if hint is Any or origin is dict:
-        return _decode_any(data)
-    if hint in (int, str, bool, float, type(None)):
-        if type(data) is not hint and not (hint is float and type(data) is int):
-            raise TypeError(f"expected {hint.__name__}, found {data!r}"[:200])
-        return data
-    if hint is bytes:
-        return str.encode(data["bytes"], "latin-1")
-    if hint is Log:
-        return Log(decode(data["snapshot"], Snapshot), decode(data["entries"], tuple[Entry, ...]))
-    if origin is Chain:
-        return extend(None, decode(data, tuple[arguments[0], ...]))  # type: ignore[valid-type]
-    if origin is tuple and len(arguments) == 2 and arguments[1] is Ellipsis:
-        return tuple(decode(item, arguments[0]) for item in _list(data))
-    if origin is tuple:
-        return tuple(decode(item, kind) for item, kind in zip(_list(data), arguments, strict=True))
-    if origin is frozenset:
-        return frozenset(decode(item, arguments[0]) for item in _list(data))
-    if origin is FrozenMap:
-        return FrozenMap({decode(key, arguments[0]): decode(item, arguments[1]) for key, item in _list(data)})
-    if isinstance(hint, type) and dataclasses.is_dataclass(hint):
-        if data["is"] != hint.__name__:
-            raise TypeError(f"expected {hint.__name__}, found {data['is']!r}"[:200])
-        hints = _hints(hint)
-        wanted = [name for name, later in _fields(hint) if name in data or not later]
-        if set(data) != {"is", *wanted}:
-            raise ValueError(f"a {hint.__name__} has the fields {', '.join(wanted)}, found {sorted(data)}"[:300])
-        return hint(**{name: decode(data[name], hints[name]) for name in wanted})
-    raise TypeError(f"cannot read a {hint}")
-
-
-def _choose(data: Any, kinds: Sequence[Any]) -> Any:
-    """Return the one of these types that `data` claims to have."""
-    if isinstance(data, dict) and "line" in data and AppendEntries in kinds:  # a message of a program
-        return message_of_a_program(data["is"])
-    for kind in kinds:
-        if kind in (type(None), int, str, bool) and type(data) is kind:
-            return kind
-        if kind is bytes and isinstance(data, dict) and "bytes" in data:
-            return kind
-        if isinstance(data, dict) and data.get("is") == getattr(kind, "__name__", None):
-            return kind
-        if typing.get_origin(kind) in (Chain, tuple) and isinstance(data, list):
-            return kind
-    raise TypeError(f"found {data!r}, which is none of the {len(kinds)} things that are possible here"[:200])
+        return _encode_dataclass(value)
+    raise TraceError(f"{_describe(value)} cannot be saved; a run can contain numbers, strings and similar values")
 
 
 def encode_any(value: Any) -> Any:
-    """Encode a value whose type is unknown when it is decoded, so that containers name their own type."""
+    """Encode a value whose type is unknown when it is decoded, so that collections name their own type."""
     if isinstance(value, FrozenMap):
-        return {"map": sorted(([encode_any(k), encode_any(v)] for k, v in value.items()), key=json.dumps)}
+        pairs = [[encode_any(key), encode_any(item)] for key, item in value.items()]
+        return {"map": sorted(pairs, key=json.dumps)}
     if isinstance(value, frozenset):
-        return {"set": sorted((encode_any(item) for item in value), key=json.dumps)}
+        return {"set": sorted(map(encode_any, value), key=json.dumps)}
     if isinstance(value, tuple):
         return {"tuple": [encode_any(item) for item in value]}
     return encode(value)
 
 
-def _decode_any(data: Any) -> Any:
-    match data:
-        case {"map": list(pairs), **rest} if not rest:
-            return FrozenMap({_decode_any(key): _decode_any(item) for key, item in pairs})
-        case {"set": list(items), **rest} if not rest:
-            return frozenset(_decode_any(item) for item in items)
-        case {"tuple": list(items), **rest} if not rest:
-            return tuple(_decode_any(item) for item in items)
-        case {"json": plain, **rest} if not rest:
-            return plain
-        case {"bytes": str(), **rest} if not rest:
-            return decode(data, bytes)
-        case {"is": str(name)} if name in _VALUES:
-            value = decode(data, _VALUES[name])
-            return _WHOLE[type(value)](value) if type(value) in _WHOLE else value
-        case None | bool() | int() | float() | str():
-            return data
-    raise TypeError(f"expected a value, found {data!r}"[:200])
+def _encode_collection(value: tuple[Any, ...] | frozenset[Any] | FrozenMap[Any, Any] | Chain[Any]) -> list[Any]:
+    """Return a collection as a list. Sets and maps are sorted, so that equal values give the same text."""
+    if isinstance(value, tuple):
+        return [encode(item) for item in value]
+    if isinstance(value, frozenset):
+        return sorted(map(encode, value), key=_canonical_text)
+    if isinstance(value, FrozenMap):
+        pairs = [[encode(key), encode(item)] for key, item in value.items()]
+        return sorted(pairs, key=lambda pair: _canonical_text(pair[0]))
+    return [encode(item) for item in value.shared[: value.length]]
 
 
-def _list(data: Any) -> list[Any]:
-    if not isinstance(data, list):
-        raise TypeError(f"expected a list, found {data!r}"[:200])
+def _encode_dataclass(value: Any) -> dict[str, Any]:
+    kind: type = type(value)
+    data = {"is": kind.__name__}
+    for name, hint, is_later in _saved_fields(kind):
+        item = getattr(value, name)
+        if is_later and not item:
+            continue
+        data[name] = encode_any(item) if hint is Any else encode(item)
     return data
 
 
-def fingerprint(value: Any) -> str:
-    """Return a text that differs between different values and is the same on every machine."""
-    return hashlib.sha256(json.dumps(encode(value), sort_keys=True).encode()).hexdigest()
+def _describe(value: object) -> str:
+    """Name a value that cannot be saved. Most often, it is a client's program."""
+    function: Any = getattr(value, "func", value)  # the function inside a `partial`
+    return f"the program {function.__name__}" if callable(function) else f"a {type(value).__name__}"
+
+
+# Decoding
+
+
+def decode(data: Any, hint: Any) -> Any:
+    """Return the value of type `hint` that `encode` turned into `data`.
+
+    If `data` is not such a value, this raises a `TypeError`, a `ValueError` or a `KeyError`.
+    """
+    if hint in (int, str, bool, float, type(None)):
+        return _decode_scalar(data, hint)
+    origin, arguments = typing.get_origin(hint), typing.get_args(hint)
+    if origin in (typing.Union, types.UnionType):
+        return decode(data, _choose(data, arguments))
+    if hint is Any or origin is dict:
+        return _decode_any(data)
+    if origin in (tuple, frozenset, FrozenMap, Chain):
+        return _decode_collection(_as_list(data), origin, arguments)
+    if hint is bytes:
+        return str.encode(data["bytes"], "latin-1")
+    if hint is Log:
+        return Log(decode(data["snapshot"], Snapshot), decode(data["entries"], tuple[Entry, ...]))
+    if isinstance(hint, type) and dataclasses.is_dataclass(hint):
+        return _decode_dataclass(data, hint)
+    raise TypeError(f"cannot read a {hint}")
+
+
+def _decode_scalar(data: object, kind: type) -> object:
+    if type(data) is kind or (kind is float and type(data) is int):
+        return data
+    raise TypeError(f"expected {kind.__name__}, found {data!r}"[:200])
+
+
+def _decode_collection(items: list[Any], kind: object, item_hints: tuple[Any, ...]) -> object:
+    if kind is FrozenMap:
+        key_hint, value_hint = item_hints
+        return FrozenMap({decode(key, key_hint): decode(value, value_hint) for key, value in items})
+    if kind is tuple and Ellipsis not in item_hints:  # each item has its own type, as in tuple[str, int]
+        return tuple(decode(item, hint) for item, hint in zip(items, item_hints, strict=True))
+    values = [decode(item, item_hints[0]) for item in items]
+    if kind is Chain:
+        return extend(None, values)
+    return frozenset(values) if kind is frozenset else tuple(values)
+
+
+def _decode_dataclass(data: Any, kind: type) -> object:
+    if data["is"] != kind.__name__:
+        raise TypeError(f"expected {kind.__name__}, found {data['is']!r}"[:200])
+    hints = {field.name: field.hint for field in _saved_fields(kind) if field.name in data or not field.is_later}
+    if set(data) != {"is", *hints}:
+        raise ValueError(f"a {kind.__name__} has the fields {', '.join(hints)}, found {sorted(data)}"[:300])
+    return kind(**{name: decode(data[name], hint) for name, hint in hints.items()})
+
+
+def _choose(data: Any, hints: Sequence[Any]) -> Any:
+    """Return the member of a union of types that `data` claims to be."""
+    if isinstance(data, dict) and "line" in data and AppendEntries in hints:  # a message with the line of a program
+        return message_of_a_program(data["is"])
+    for hint in hints:
+        if _looks_like(data, hint):
+            return hint
+    raise TypeError(f"found {data!r}, which is none of the {len(hints)} things that are possible here"[:200])
+
+
+def _looks_like(data: object, hint: Any) -> bool:
+    if isinstance(data, list):
+        return typing.get_origin(hint) in (Chain, tuple)
+    if not isinstance(data, dict):
+        return hint in (type(None), int, str, bool) and type(data) is hint
+    if hint is bytes and "bytes" in data:
+        return True
+    return data.get("is") == getattr(hint, "__name__", None)
+
+
+def _decode_any(data: Any) -> Any:
+    match data:
+        case None | bool() | int() | float() | str():
+            return data
+        case {"map": list(pairs)} if len(data) == 1:
+            return FrozenMap({_decode_any(key): _decode_any(item) for key, item in pairs})
+        case {"set": list(items)} if len(data) == 1:
+            return frozenset(_decode_any(item) for item in items)
+        case {"tuple": list(items)} if len(data) == 1:
+            return tuple(_decode_any(item) for item in items)
+        case {"json": plain} if len(data) == 1:
+            return plain
+        case {"bytes": str()} if len(data) == 1:
+            return decode(data, bytes)
+        case {"is": str(name)} if name in _REGISTERED:
+            kind = _REGISTERED[name]
+            value = decode(data, kind)
+            return _FROM_PLAIN[kind](value) if kind in _FROM_PLAIN else value
+    raise TypeError(f"expected a value, found {data!r}"[:200])
+
+
+def _as_list(data: object) -> list[Any]:
+    if not isinstance(data, list):
+        raise TypeError(f"expected a list, found {data!r}"[:200])
+    return data

@@ -1,0 +1,172 @@
+"""One action as a short text, such as `crash:S1` or `deliver:S3>S2`. Share lines and run files use these texts.
+
+The verb comes first, and then the action's fields, with `:` between them. A message is named by its two ends, and also
+by its number in the run (`S1>S2#12`) if several different messages are on that link. So a text has its meaning only
+together with the step before it.
+"""
+
+import dataclasses
+import json
+from collections.abc import Callable
+from typing import Any, cast
+from urllib.parse import unquote_plus
+
+from raft_lab.base.errors import TraceError
+from raft_lab.base.files import Unreadable
+from raft_lab.raft import Server
+from raft_lab.raft.messages import Envelope, Message
+from raft_lab.sim.actions import ACTIONS, Action, Instruct, Swap
+from raft_lab.sim.saved.our_classes import register_instructions
+from raft_lab.sim.saved.server_classes import ServerClasses
+from raft_lab.sim.saved.share_settings import escape, read_handlers, read_names, write_handlers, write_names
+from raft_lab.sim.saved.values import decode, encode
+from raft_lab.sim.tape import Step
+
+FindAction = Callable[[Step], Action]  # returns the action that a text means, given the step before it
+
+BY_VERB: dict[str, type[Action]] = {action.verb: action for action in ACTIONS} | {Swap.verb: Swap}
+
+_JSON_VALUE = '{"is":'  # how a command begins if it is a dataclass, and not text
+_MOST_DIGITS = 20
+
+
+# Writing
+
+
+def action_text(step: Step) -> str:
+    """Return the action of a step as text. The step must not be the first one."""
+    action, before = step.action, step.parent
+    assert action is not None
+    assert before is not None
+    if isinstance(action, Swap):
+        settings = write_handlers(cast("type[Server]", action.behaviour))
+        return ":".join([action.verb, *(f"{name}~{text}" for name, text in settings.items())])
+    fields = list(dataclasses.fields(action))
+    while fields and getattr(action, fields[-1].name) == fields[-1].default:
+        fields.pop()  # leave out the last fields if they have their defaults
+    return ":".join([action.verb, *(_write_field(getattr(action, field.name), before) for field in fields)])
+
+
+def _write_field(value: Any, before: Step) -> str:
+    match value:
+        case bool():
+            return "yes" if value else "no"
+        case int():
+            return str(value)
+        case str() if value.startswith(_JSON_VALUE):
+            return "{" + escape(value[1:])  # the unescaped bracket tells this text from a dataclass
+        case str():
+            return escape(value)
+        case frozenset():
+            return write_names(sorted(value))
+        case tuple():
+            return "|".join(_write_field(group, before) for group in value)
+        case Envelope():
+            return _write_message(cast("Message", value), before)
+        case _ if dataclasses.is_dataclass(value):
+            return escape(json.dumps(encode(value), separators=(",", ":")))
+    raise TraceError(f"a {type(value).__name__} cannot be saved; a command must be text or a dataclass")
+
+
+def _write_message(message: Message, before: Step) -> str:
+    ends = f"{escape(message.src)}>{escape(message.dst)}"
+    on_this_link = [m for m in before.world.network if (m.src, m.dst) == (message.src, message.dst)]
+    if len(on_this_link) > 1:
+        return f"{ends}#{before.schedule.first_flight(message).serial}"
+    return ends
+
+
+# Reading
+
+
+def read_action(text: str, known: ServerClasses) -> FindAction:
+    """Return a function that finds the action which `text` means, given the step before it.
+
+    Args:
+        text: what `action_text` wrote.
+        known: the classes that a swap may use.
+
+    Raises:
+        Unreadable: there is no such action, or it has other fields.
+    """
+    verb, *field_texts = text.split(":")
+    if verb not in BY_VERB:
+        raise Unreadable(f"there is no action {text!r}"[:100])
+    kind = BY_VERB[verb]
+    if kind is Swap:
+        swap = _read_swap(text, field_texts, known)
+        return lambda _: swap
+    if kind is Instruct:
+        register_instructions()
+    fields = dataclasses.fields(kind)
+    required = [field for field in fields if field.default is dataclasses.MISSING]
+    if not len(required) <= len(field_texts) <= len(fields):
+        raise Unreadable(f"{text!r} should say {', '.join(field.name for field in fields)}"[:200])
+
+    def find_action(before: Step) -> Action:
+        given = zip(field_texts, fields, strict=False)
+        return kind(*(_read_field(field_text, field.type, before) for field_text, field in given))
+
+    return find_action
+
+
+def _read_swap(text: str, field_texts: list[str], known: ServerClasses) -> Swap:
+    if not all("~" in field_text for field_text in field_texts):
+        raise Unreadable(f"{text!r} should say which rules are switched, as in swap:without~durable+vote"[:200])
+    settings = dict(field_text.split("~", 1) for field_text in field_texts)
+    return Swap(read_handlers(settings, known))
+
+
+def _read_field(text: str, field_type: object, before: Step) -> object:
+    if field_type == Message:
+        return _read_message(text, before)
+    return _READERS[field_type](text)
+
+
+def _read_message(text: str, before: Step) -> Message:
+    ends, _, serial = text.partition("#")
+    src, _, dst = map(unquote_plus, ends.partition(">"))
+    flights = [flight for flight in before.schedule.flights if (flight.message.src, flight.message.dst) == (src, dst)]
+    if serial:
+        flights = [flight for flight in flights if str(flight.serial) == serial]
+    if not flights:
+        raise Unreadable(f"no message {text!r} is in flight at step {before.id}")
+    if len({flight.message for flight in flights}) > 1:
+        raise Unreadable(f"more than one message {text!r} is in flight at step {before.id}")
+    return flights[0].message
+
+
+def _read_bool(text: str) -> bool:
+    if text not in ("yes", "no"):
+        raise Unreadable(f"expected yes or no, found {text[:40]!r}")
+    return text == "yes"
+
+
+def _read_number(text: str) -> int:
+    if not text.lstrip("-").isdecimal() or len(text) > _MOST_DIGITS:
+        raise Unreadable(f"expected a whole number, found {text[:40]!r}")
+    return int(text)
+
+
+def _read_command(text: str) -> object:
+    if text.startswith(escape(_JSON_VALUE)):
+        return decode(json.loads(unquote_plus(text)), Any)
+    return unquote_plus(text)
+
+
+def _read_set(text: str) -> frozenset[str]:
+    return frozenset(read_names(text))
+
+
+def _read_groups(text: str) -> tuple[frozenset[str], ...]:
+    return tuple(map(_read_set, text.split("|")))
+
+
+_READERS: dict[object, Callable[[str], object]] = {  # how to read a field of an action, by its type
+    str: unquote_plus,
+    int: _read_number,
+    bool: _read_bool,
+    Any: _read_command,
+    frozenset[str]: _read_set,
+    tuple[frozenset[str], ...]: _read_groups,
+}

@@ -1,0 +1,176 @@
+"""The part of a share line that says how the cluster was created.
+
+    3;seed=7;latency_us=1000-2000;speeds=S1:0.5;rules=pre-vote;logs=S1:1.set+x+1,2.no-op|S2:1.set+x+1
+
+The number of servers, or their names, comes first. Apart from the seed, settings that have their defaults are left out.
+"""
+
+import dataclasses
+from collections.abc import Iterable, Sequence
+from typing import Any
+from urllib.parse import quote_plus, unquote_plus
+
+from raft_lab.base.errors import RaftLabError, TraceError
+from raft_lab.base.files import Unreadable
+from raft_lab.base.values import FrozenMap
+from raft_lab.raft import Server, base, switched
+from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_named
+from raft_lab.sim.schedule import Timing
+from raft_lab.sim.start import first_world, logs_argument, servers_argument
+from raft_lab.sim.tape import Step
+from raft_lab.sim.world import World
+
+Settings = dict[str, str]  # the text of each setting, by its name
+
+
+def escape(text: str) -> str:
+    """Write spaces as `+`, and characters with a meaning as in web addresses."""
+    return quote_plus(text, safe=" ")
+
+
+def write_names(names: Iterable[str]) -> str:
+    """Return names with commas between them."""
+    return ",".join(map(escape, names))
+
+
+def read_names(text: str) -> list[str]:
+    """Return the names that `write_names` wrote."""
+    return [unquote_plus(name) for name in text.split(",") if name]
+
+
+# Writing
+
+
+def write_start(start: Step) -> list[str]:
+    """Return the parts that describe the cluster at its first step.
+
+    Raises:
+        TraceError: no call of `Cluster(…)` starts in this situation.
+    """
+    world, schedule = start.world, start.schedule
+    server = world.behaviour
+    if not (isinstance(server, type) and issubclass(server, Server) and _is_new_cluster(world, server)):
+        raise TraceError(
+            "this run does not begin with a new cluster, and its first situation is too much for a short string: "
+            "save it as a file instead, cluster.save('run.json')"
+        )
+    settings = {"seed": str(schedule.seed)}
+    settings |= {name: _write_value(value) for name, value in schedule.timing.changes().items()}
+    settings |= write_handlers(server)
+    if logs := logs_argument(world):
+        settings["logs"] = "|".join(_write_log(name, entries) for name, entries in logs.items())
+    return [_write_servers(servers_argument(world)), *(f"{name}={text}" for name, text in settings.items())]
+
+
+def write_handlers(server: type[Server]) -> Settings:
+    """Return the settings that name a class and its switched rules. Plain Raft needs none."""
+    settings = {}
+    if base(server) is not Server:
+        settings["server"] = escape(saved_name(server))
+    if server is base(server):  # any rules that it has are part of the class itself
+        return settings
+    if server.rules_on:
+        settings["rules"] = write_names(server.rules_on)
+    if server.rules_off:
+        settings["without"] = write_names(server.rules_off)
+    return settings
+
+
+def _is_new_cluster(world: World, server: type[Server]) -> bool:
+    """Return whether `Cluster(…)` with the servers and logs of this world starts in this very world."""
+    try:
+        return first_world(tuple(world.servers), server, logs_argument(world)) == world
+    except (RaftLabError, ValueError):
+        return False
+
+
+def _write_servers(servers: int | Sequence[str]) -> str:
+    if isinstance(servers, int):
+        return str(servers)
+    text = write_names(servers)
+    if text.isdecimal():  # escape the first digit, so that one server called "3" is not read as three servers
+        return f"%{ord(text[0]):X}{text[1:]}"
+    return text
+
+
+def _write_value(value: object) -> str:
+    if isinstance(value, tuple):
+        return "-".join(map(str, value))
+    if isinstance(value, FrozenMap):
+        return ",".join(f"{escape(server)}:{item}" for server, item in value.items())
+    return str(value)
+
+
+def _write_log(server: str, entries: list[tuple[int, str]]) -> str:
+    return f"{escape(server)}:" + ",".join(f"{term}.{escape(op)}" for term, op in entries)
+
+
+# Reading. Each function removes the settings that it has read, so that unknown ones remain.
+
+
+def read_start(servers: str, settings: Settings, known: ServerClasses) -> dict[str, Any]:
+    """Return the arguments of `Cluster` that `write_start` described.
+
+    Args:
+        servers: the first part, with the number or the names of the servers.
+        settings: the other parts.
+        known: the classes that the line may use.
+
+    Raises:
+        Unreadable: a setting is unknown, or its value is malformed.
+    """
+    arguments: dict[str, Any] = {
+        "servers": int(servers) if servers.isdecimal() else tuple(map(unquote_plus, servers.split(","))),
+        "seed": _read_value("seed", settings.pop("seed", "0"), example=0),
+        "timing": _read_timing(settings),
+        "server": read_handlers(settings, known),
+    }
+    if logs := settings.pop("logs", ""):
+        arguments["logs"] = dict(map(_read_log, logs.split("|")))
+    if settings:
+        raise Unreadable(f"there is no setting {min(settings)!r}")
+    return arguments
+
+
+def read_handlers(settings: Settings, known: ServerClasses) -> type[Server]:
+    """Return the class that `write_handlers` described."""
+    server = server_named(unquote_plus(settings.pop("server", "Server")), known)
+    return switched(server, on=read_names(settings.pop("rules", "")), off=read_names(settings.pop("without", "")))
+
+
+def _read_timing(settings: Settings) -> Timing:
+    examples = Timing(answer_us=Timing().latency_us)  # by default, answer_us is None, which does not show its type
+    given = [field.name for field in dataclasses.fields(Timing) if field.name in settings]
+    return Timing(**{name: _read_value(name, settings.pop(name), getattr(examples, name)) for name in given})
+
+
+def _read_value(name: str, text: str, example: Any) -> Any:
+    """Return the value of a setting. It has the same type as `example`."""
+    try:
+        if isinstance(example, tuple):
+            return tuple(map(int, text.split("-")))
+        if isinstance(example, FrozenMap):
+            return _read_map(text, str if name == "regions" else float)
+        return type(example)(text)
+    except ValueError:
+        example_text = _write_value(example) or "S1:0.5"
+        raise Unreadable(f"{name} is {text!r}, which is not a number as in {name}={example_text}") from None
+
+
+def _read_map(text: str, item_type: type) -> FrozenMap[str, Any]:
+    items = {}
+    for pair in text.split(","):
+        server, _, item = pair.partition(":")
+        items[unquote_plus(server)] = item_type(item)
+    return FrozenMap(items)
+
+
+def _read_log(text: str) -> tuple[str, list[tuple[int, str]]]:
+    server, _, entries = text.partition(":")
+    log = []
+    for entry in entries.split(","):
+        term, dot, op = entry.partition(".")
+        if not dot or not term.isdecimal():
+            raise Unreadable(f"a log looks like S1:1.set+x+1,2.set+y+2, not {text!r}"[:200])
+        log.append((int(term), unquote_plus(op)))
+    return unquote_plus(server), log

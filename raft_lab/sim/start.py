@@ -1,0 +1,130 @@
+"""The world in which a new cluster starts: from the arguments of `Cluster` to that world, and back."""
+
+from collections.abc import Mapping, Sequence
+from itertools import combinations
+from typing import Any
+
+from raft_lab.base.authorship import is_all_ours
+from raft_lab.base.values import FrozenMap
+from raft_lab.raft import Command, Configuration, Entry, Log, Machine, Noop, Server, Snapshot, base
+from raft_lab.raft.guard.overrides import check_overrides
+from raft_lab.sim.actions.requests import can_be_written
+from raft_lab.sim.errors import UnknownName
+from raft_lab.sim.schedule import Schedule
+from raft_lab.sim.world import Ghosts, World
+
+EntryLike = Entry | tuple[int, Any]  # an entry in `Cluster(logs=…)`: an `Entry`, or a term and a command
+
+
+def first_world(names: tuple[str, ...], server: type[Server], logs: Mapping[str, Sequence[EntryLike]]) -> World:
+    """Return the world in which a cluster starts. All servers are followers in the latest term of any log.
+
+    Args:
+        names: the names of the servers.
+        server: the class with their handlers.
+        logs: the entries that some of the servers have at the start.
+
+    Raises:
+        UnknownName: `logs` names a server that does not exist.
+        ValueError: `logs` has the wrong form, or no run of Raft can produce these logs.
+    """
+    check_handlers(server)
+    _check_form(logs, names)
+    empty = Log(Snapshot(Configuration(frozenset(names)), machine=Machine(server.first_data)))
+    first_logs = {}
+    for name in names:
+        entries = [_as_entry(entry, server) for entry in logs.get(name, ())]
+        first_logs[name] = empty.append(*entries)
+    _check_terms_never_decrease(first_logs)
+    _check_log_matching(first_logs)
+    term = max(log.last_term for log in first_logs.values())
+    states = {name: server.initial(name, log, term) for name, log in first_logs.items()}
+    return World(FrozenMap(states), Ghosts(empty), behaviour=server)
+
+
+def check_handlers(server: type[Server]) -> None:
+    """Check that the methods of a user's class really replace Raft's; see `raft/guard/overrides.py`."""
+    if not is_all_ours(server):  # type: ignore[arg-type]
+        check_overrides(server)
+
+
+def _check_form(logs: object, names: tuple[str, ...]) -> None:
+    if not (isinstance(logs, Mapping) and all(isinstance(log, Sequence) for log in logs.values())):
+        raise ValueError(f"logs must map servers to lists of (term, command) pairs, not {logs!r}")
+    for name in logs:
+        if name not in names:
+            raise UnknownName(f"there is no server {name!r}; the servers are {', '.join(names)}")
+
+
+def _as_entry(entry: EntryLike, server: type[Server]) -> Entry:
+    if isinstance(entry, Entry):
+        return entry
+    if isinstance(entry, tuple | list) and len(entry) == 2:
+        term, op = entry
+        is_term = type(term) is int and term >= 1
+        if is_term and isinstance(op, server.commands) and can_be_written(f"{op}"):
+            return Entry(term, Noop() if op == "no-op" else Command(op))
+    raise ValueError(f"a log entry is a (term, command) pair such as (1, 'set x 1'), not {entry!r}"[:200])
+
+
+def _check_terms_never_decrease(logs: Mapping[str, Log]) -> None:
+    for name, log in logs.items():
+        terms = [entry.term for _, entry in log]
+        if terms != sorted(terms):
+            raise ValueError(f"terms never decrease within a log, but those of {name} are {terms}")
+
+
+def _check_log_matching(logs: Mapping[str, Log]) -> None:
+    for a, b in combinations(logs, 2):
+        shared_indexes = range(1, min(logs[a].last_index, logs[b].last_index) + 1)
+        index = max((n for n in shared_indexes if logs[a].term(n) == logs[b].term(n)), default=0)
+        if not logs[a].same_prefix(logs[b], index):
+            raise ValueError(
+                f"no run can produce these logs: entry {index} has the same term in {a} and {b}, "
+                "so all entries before it must be the same, too"
+            )
+
+
+# From a world back to the arguments
+
+
+def servers_argument(world: World) -> int | tuple[str, ...]:
+    """Return the argument `servers` for this world: their number if they are S1, S2, …, and otherwise their names."""
+    names = tuple(world.servers)
+    has_default_names = all(name == f"S{number}" for number, name in enumerate(names, start=1))
+    return len(names) if has_default_names else names
+
+
+def logs_argument(world: World) -> dict[str, list[tuple[int, Any]]]:
+    """Return the argument `logs` for this world. It leaves out the empty logs."""
+    logs = {}
+    for name, state in world.servers.items():
+        if state.log.last_index:
+            logs[name] = [(entry.term, _op_of(entry)) for _, entry in state.log]
+    return logs
+
+
+def _op_of(entry: Entry) -> Any:
+    """Return the command of an entry, or the text of a no-op or a configuration.
+
+    `first_world` turns the text of a no-op into a no-op again. It cannot do that for a configuration.
+    """
+    return entry.value.op if isinstance(entry.value, Command) else str(entry.value)
+
+
+def origin_code(world: World, schedule: Schedule) -> str:
+    """Return the Python code that creates a cluster which starts in this world, with this schedule."""
+    server: Any = world.behaviour
+    servers = servers_argument(world)
+    arguments = [str(servers) if isinstance(servers, int) else repr(list(servers)), f"seed={schedule.seed}"]
+    if schedule.timing.changes():
+        arguments.append(f"timing={schedule.timing!r}")
+    if base(server) is not Server:
+        arguments.append(f"server={server.__name__}")
+    if server.rules_on:
+        arguments.append(f"rules={list(server.rules_on)!r}")
+    if server.rules_off:
+        arguments.append(f"without={list(server.rules_off)!r}")
+    if logs := logs_argument(world):
+        arguments.append(f"logs={logs!r}")
+    return f"cluster = Cluster({', '.join(arguments)})"
