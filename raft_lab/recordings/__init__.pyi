@@ -1,3 +1,4 @@
-from .judging import Problem as Problem
-from .replaying import Replay as Replay, replay as replay
+from .problems import Problem as Problem
+from .replaying import replay as replay
+from .result import Replay as Replay
 from .seen import ReplayError as ReplayError

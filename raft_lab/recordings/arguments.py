@@ -25,9 +25,15 @@ def files_in(arguments: Iterable[object]) -> list[Path]:
     files: dict[Path, Path] = {}
     for argument in arguments:
         for path in _paths(argument):
-            inside = filter(Path.is_file, sorted(path.iterdir())) if path.is_dir() else [path]
-            files.update((file.resolve(), file) for file in inside)
+            for file in _files_at(path):
+                files[file.resolve()] = file
     return list(files.values())
+
+
+def _files_at(path: Path) -> list[Path]:
+    if path.is_dir():
+        return [file for file in sorted(path.iterdir()) if file.is_file()]
+    return [path]
 
 
 def _paths(argument: object) -> Iterator[Path]:

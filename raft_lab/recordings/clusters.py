@@ -1,38 +1,75 @@
 """Tell clusters apart whose logs are replayed together, such as those before and after a restore."""
 
 from collections import defaultdict
+from itertools import chain
 
-from raft_lab.recordings.seen import Seen
+from raft_lab.recordings.seen import LoggedRole, Seen
+
+Logs = list[list[Seen]]
 
 
-def clusters_in(logs: list[list[Seen]]) -> list[list[list[Seen]]]:
-    """Return the logs of each cluster, latest first.
+def clusters_in(logs: Logs) -> list[Logs]:
+    """Return the logs of each cluster, the latest cluster first.
 
     Members of etcd and Consul mention each other. Missing lines can hide that, so logs are only kept apart if they name
     different leaders of the same term. All logs of other programs belong together.
     """
-    known: dict[str, str] = {}
+    groups = _Groups()
+    for line in chain.from_iterable(logs):
+        for member in _members_in(line):
+            groups.join(member, line.writer)
+    if not _have_rival_leaders(logs, groups):
+        return [logs]
 
-    def first_of(member: str) -> str:
-        """Return the member that stands for all members of its cluster."""
-        while (other := known.setdefault(member, member)) != member:
-            member = other
+    by_group: dict[str, Logs] = defaultdict(list)
+    for log in logs:
+        if log:
+            by_group[groups.representative(log[0].writer)].append(log)
+    clusters = []
+    of_unknown_writers: Logs = []
+    for group in by_group.values():
+        if any(line.says for line in chain.from_iterable(group)):
+            clusters.append(group)
+        else:
+            of_unknown_writers += group
+    latest, *earlier = sorted(clusters, key=_begin_us, reverse=True)
+    return [latest + of_unknown_writers, *earlier]
+
+
+class _Groups:
+    """Groups of members that mention each other, directly or through others (a union-find structure)."""
+
+    def __init__(self) -> None:
+        self._parent: dict[str, str] = {}
+
+    def representative(self, member: str) -> str:
+        """Return the same member for all members of a group."""
+        while member in self._parent:
+            member = self._parent[member]
         return member
 
-    leaders: dict[tuple[int, int], set[str]] = defaultdict(set)
-    for one in (one for log in logs for one in log):
-        messages = [name.split("\t")[1:3] for name in (*one.sent, *one.received)]
-        for member in (one.server, one.says.get("vote"), *(member for pair in messages for member in pair)):
-            if member:
-                known[first_of(member)] = first_of(one.writer)
-        if one.says.get("role") == "lead" and "term" in one.says:
-            leaders[one.run, one.says["term"]].add(one.server)
-    if all(len({first_of(leader) for leader in some}) == 1 for some in leaders.values()):
-        return [logs]
-    clusters: dict[str, list[list[Seen]]] = defaultdict(list)
-    for log in filter(None, logs):
-        clusters[first_of(log[0].writer)].append(log)
-    led = [some for some in clusters.values() if any(one.says for log in some for one in log)]
-    unclear = [log for some in clusters.values() if some not in led for log in some]  # nobody knows who wrote these
-    latest, *others = sorted(led, key=lambda some: -min(log[0].time_us or 0 for log in some))
-    return [latest + unclear, *others]
+    def join(self, first: str, second: str) -> None:
+        """Merge the groups of two members."""
+        first, second = self.representative(first), self.representative(second)
+        if first != second:
+            self._parent[first] = second
+
+
+def _members_in(line: Seen) -> list[str]:
+    members = [line.server, line.says.vote]
+    for message in (*line.sent, *line.received):
+        members += [message.sender, message.receiver]
+    return [member for member in members if member]
+
+
+def _have_rival_leaders(logs: Logs, groups: _Groups) -> bool:
+    """Return whether two groups have a leader in the same term."""
+    groups_with_leader: dict[tuple[int, int], set[str]] = defaultdict(set)  # by run and term
+    for line in chain.from_iterable(logs):
+        if line.says.role is LoggedRole.LEADER and line.says.term is not None:
+            groups_with_leader[line.run, line.says.term].add(groups.representative(line.server))
+    return any(len(rivals) > 1 for rivals in groups_with_leader.values())
+
+
+def _begin_us(logs: Logs) -> int:
+    return min(log[0].sort_time_us for log in logs)

@@ -1,243 +1,334 @@
 """Read etcd's own log, and that of other programs that use its Raft: who started elections, and who led."""
 
-import re
-import tomllib
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from functools import partial
-from pathlib import Path
-from typing import Any
+from typing import NamedTuple
 
-from raft_lab.recordings.order import Moment, by_clock
-from raft_lab.recordings.seen import LogLine, Seen
-from raft_lab.recordings.signs import signs_in
+from raft_lab.recordings.etcd_lines import EtcdLine, LineKind, parse
+from raft_lab.recordings.order import by_clock
+from raft_lab.recordings.seen import NOTHING, Clue, LoggedRole, MessageId, Says, Seen
+from raft_lab.recordings.sign_kinds import SignKind
+from raft_lab.recordings.signs import VOTE_REQUEST
 
-_MATTERS = re.compile(r"at term \d|\[term|newRaft|starting (?:local )?member|vote rejections")
-"""Most lines match nothing here, and can be skipped."""
-_WRITER = r'(?:\b(?=[0-9a-f]{6,16}\b)|^|(?<=INFO: )|(?<=raft\.node: )|(?<=newRaft )|(?<=msg="))([0-9a-f]{1,16})\b'
-"""Members of etcd have long ids. Other programs often choose 1, 2 and 3, which count only where a message begins."""
-_ID, _TERM = r"\b([0-9a-f]{1,16})\b", r"(?P<term>\d+)"
-_GROUPS = {"channel", "region_id", "group", "group_id", "shard", "range"}
-"""Programs with many Raft groups name the group of each line. Their leaders do not belong together."""
-_LINES = {
-    name: re.compile(pattern.replace("ID", _WRITER, 1).replace("ID", _ID).replace("TERM", _TERM))
-    for name, pattern in tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8")).items()
-}
-_FROM_LEADERS = ("MsgApp", "MsgHeartbeat", "MsgSnap")
-_PLACES = {"candidate": 1, "leader": 2, "follower": 3}
-_AT_ONCE_US = 1_000_000  # some logs have whole seconds only
-_SAVED_AFTER_US = 10_000_000  # a server that has run for so long in a term has it on its disk
+__all__ = ["parse", "read_logs"]
 
+# Names in a `MessageId`. "leads" is no real message: it stands for whatever told a member about the new leader.
+_VOTE = "vote"
+_REFUSAL = "refusal"
+_LEADS = "leads"
 
-@dataclass(slots=True)
-class EtcdLine(LogLine):
-    """A line, and what it says."""
-
-    kind: str  # its name in `etcd_log.toml`, or "trouble" for a line that only has signs of trouble
-    said: tuple[Any, ...]  # the groups of its pattern, or the signs
-    member: str = ""  # the member that wrote it
-    term: int | None = None  # that member's term, if the line names it
-
-    @property
-    def moment(self) -> Moment | None:
-        """Where it belongs among the lines of its member."""
-        if self.term is None:
-            return None
-        place = _PLACES.get(self.said[1], 0) if self.kind == "became" else 0
-        return self.member, self.term, place, self.kind == "starts"
-
-
-def parse(line: LogLine) -> EtcdLine | None:
-    """Return what a line says about elections or trouble, or None if it says nothing."""
-    saying = partial(EtcdLine, line.text, line.fields, line.source, line.time_us, line.stream)
-    matters = _MATTERS.search(line.text) and not line.fields.keys() & _GROUPS
-    text = line.text
-    if text == "starting local member":
-        text += f" {line.fields.get('local-member-id')}"
-    for kind, pattern in _LINES.items() if matters else ():
-        if found := pattern.search(text):
-            said = found.groupdict()
-            return saying(kind, found.groups(), found[1], int(said["term"]) if "term" in said else None)
-    signs = signs_in(line)
-    return saying("trouble", (signs,)) if signs else None
+_SENT_BY_LEADERS = ("MsgApp", "MsgHeartbeat", "MsgSnap")
+_SAME_TIME_US = 1_000_000  # some logs have whole seconds only
+_SAVED_AFTER_US = 10_000_000  # a member that has run for this long in a term has the term on its disk
 
 
 def read_logs(lines: Sequence[EtcdLine]) -> Iterator[list[Seen]]:
-    """Yield what the log of each member says, in order. Its parts may come from several files."""
-    writers: dict[str, set[str]] = defaultdict(set)  # the members that wrote a stream
+    """Yield what the log of each member says, in order. The parts of a log may come from several files."""
+    logs = _logs_by_member(lines)
+    heard_of = _what_others_heard(lines)
+    for member, log in logs.items():
+        yield _MemberLog(member, heard_of[member]).read(_in_written_order(log))
+
+
+def _logs_by_member(lines: Sequence[EtcdLine]) -> dict[str, list[EtcdLine]]:
+    """Sort the lines by their writers. If a line's writer is unknown, the name of its stream is used instead."""
+    writers: dict[str, set[str]] = defaultdict(set)
     for line in lines:
-        writers[line.stream].update([line.member] if line.member else [])
+        if line.member:
+            writers[line.stream].add(line.member)
+    only_writer = {stream: members.pop() for stream, members in writers.items() if len(members) == 1}
+
     logs: dict[str, list[EtcdLine]] = defaultdict(list)
     for line in lines:
-        there = writers[line.stream]
-        logs[line.member or (min(there) if len(there) == 1 else line.stream)].append(line)
-    heard = _heard(logs)
-    for member, log in logs.items():
-        yield list(_Member(member, log, heard[member]).read())
+        writer = line.member or only_writer.get(line.stream, line.stream)
+        logs[writer].append(line)
+    return logs
+
+
+def _in_written_order(log: list[EtcdLine]) -> list[EtcdLine]:
+    """Return the lines of one member in order, and each only once: saved parts of a log may overlap."""
+    distinct = {(line.time_us, line.text, tuple(line.signs.items())): line for line in log}
+    lines = by_clock(list(distinct.values()), lambda line: line.moment)
+    # etcd logs "became follower" just before the start that causes it.
+    for index in range(1, len(lines)):
+        before, line = lines[index - 1], lines[index]
+        if line.kind is LineKind.STARTS and before.parts.get("role") == "follower" and before.term == line.term:
+            lines[index - 1], lines[index] = line, before
+    return lines
 
 
 @dataclass
-class _Heard:
-    """What others have heard of a member. It saves its term and its vote before it sends anything."""
+class _HeardByOthers:
+    """What others have heard from a member. This was on its disk: it saves its term and vote before it sends anything.
 
-    terms: dict[int, int] = field(default_factory=dict)  # its terms, and when others first heard of them
-    elections: set[int] = field(default_factory=set)  # the terms in which it asked for votes
+    Attributes:
+        first_heard_us: for each of its terms, when another member first heard of it.
+        elections: the terms in which its requests for votes arrived.
+    """
 
+    first_heard_us: dict[int, int] = field(default_factory=dict)
+    elections: set[int] = field(default_factory=set)
 
-def _heard(logs: dict[str, list[EtcdLine]]) -> dict[str, _Heard]:
-    heard: dict[str, _Heard] = defaultdict(_Heard)
-    for line in (line for log in logs.values() for line in log):
-        terms: list[tuple[str, str]] = []
-        candidate = ""
-        match line.kind, line.said:
-            case "got_vote", (candidate, _, voter, term) if candidate != voter:
-                terms = [(candidate, term), (voter, term)]
-            case "voted", (_, candidate, term):
-                terms = [(candidate, term)]
-            case "elected", (member, leader, term) if member != leader:
-                terms = [(leader, term)]
-            case "heard", (_, _, kind, _, sender, term):
-                terms = [(sender, term)]
-                candidate = sender if kind == "MsgVote" else ""
-        for member, term in terms:
-            known = heard[member]
-            known.terms[int(term)] = min(known.terms.get(int(term), line.time_us or 0), line.time_us or 0)
-            if member == candidate:
-                known.elections.add(int(term))
-    return heard
+    def add(self, term: int, line: EtcdLine, *, asked_for_votes: bool = False) -> None:
+        """Record a line that shows the member in this term."""
+        time_us = line.time_us or 0
+        self.first_heard_us[term] = min(time_us, self.first_heard_us.get(term, time_us))
+        if asked_for_votes:
+            self.elections.add(term)
 
 
-class _Member:
+def _what_others_heard(lines: Sequence[EtcdLine]) -> dict[str, _HeardByOthers]:
+    heard_of: dict[str, _HeardByOthers] = defaultdict(_HeardByOthers)
+    for line in lines:
+        if line.term is None:
+            continue
+        match line.kind:
+            case LineKind.GOT_ANSWER if line.other != line.member:
+                heard_of[line.member].add(line.term, line, asked_for_votes=True)
+                heard_of[line.other].add(line.term, line)
+            case LineKind.VOTED:
+                heard_of[line.other].add(line.term, line, asked_for_votes=True)
+            case LineKind.FOUND_LEADER if line.other != line.member:
+                heard_of[line.other].add(line.term, line)
+            case LineKind.HEARD_OTHER_TERM:
+                is_vote_request = line.parts["message"] == "MsgVote"
+                heard_of[line.other].add(int(line.parts["other_term"]), line, asked_for_votes=is_vote_request)
+    return heard_of
+
+
+class _TermChange(NamedTuple):
+    """A step in which a member gives up its leader, which led `old_term`. For a pre-vote, both terms are the same."""
+
+    old_term: int
+    new_term: int
+    time_us: int
+
+
+_NO_CHANGE = _TermChange(0, 0, 0)
+
+
+class _MemberLog:
     """Reads the log of one member."""
 
-    def __init__(self, member: str, log: list[EtcdLine], heard: _Heard) -> None:
-        each_once = {(line.time_us, line.text, str(line.said)): line for line in log}
-        lines = by_clock(list(each_once.values()), lambda one: one.moment)
-        for number in range(1, len(lines)):  # the start is logged just after the role with which the member starts
-            before, line = lines[number - 1 : number + 1]
-            if line.kind == "starts" and before.said[1:] == ("follower", str(line.term)):
-                lines[number - 1 : number + 1] = line, before
-        self._member, self._lines, self._heard = member, lines, heard
+    def __init__(self, member: str, heard_by_others: _HeardByOthers) -> None:
+        self._member = member
+        self._heard_by_others = heard_by_others
         self._seen: list[Seen] = []
+        self._run = 0  # grows when the member begins again without its data
         self._term = 0
-        self._reached_us = 0  # when it reached this term
-        self._life = 0
-        self._had_leader = (0, 0, 0)  # the term of the leader that it loses now, its own term after that, and the time
-        self._lost_election = False
-        self._has_no_data = False  # whether its log said so when it last started
+        self._term_began_us = 0
+        self._last_change = _NO_CHANGE
+        self._was_rejected = False  # whether others have refused to vote for it
+        self._starts_without_data = False  # whether its log has said so since its last start
 
-    def read(self) -> list[Seen]:
-        for number, line in enumerate(self._lines):
-            if line.kind == "starts":
-                self._start(line, self._lines[number + 1 : number + 3])
-            elif seen := self._read(line):
+    def read(self, lines: list[EtcdLine]) -> list[Seen]:
+        """Return what the lines say. They are in the order in which they were written."""
+        for index, line in enumerate(lines):
+            if line.kind is LineKind.STARTS:
+                self._read_start(line, next_lines=lines[index + 1 : index + 3])
+            elif seen := self._read_line(line):
                 if line.term is not None and line.term < self._term:
-                    # The lines about a restart are missing, or its clock was set back. Nobody knows what this proves.
-                    seen = replace(seen, server=self._member, says={}, signs={"gap": f"{self._term} {line.term}"})
+                    # The lines about a restart are missing, or the clock was set back. So this line proves nothing.
+                    seen = replace(seen, server=self._member, says=NOTHING, signs={SignKind.GAP: Clue()})
                 self._seen.append(seen)
             if line.term is not None and line.term > self._term:
-                self._term, self._reached_us = line.term, line.time_us or 0
+                self._enter_term(line.term, line)
         return self._seen
 
-    def _start(self, line: EtcdLine, following: list[EtcdLine]) -> None:
-        """Read that the member starts, and which term is on its disk."""
-        member, members, _, commit, last_index = line.said
-        assert line.term is not None
-        is_restored = line.term == 1 and members and int(commit) == len(members.split(","))  # from a snapshot
-        is_new = last_index == "0" and any(after.kind == "became" and after.term == 1 for after in following)
-        begins_anew = is_restored or is_new
-        lost_data = line.term < self._term
-        has_lived = any(seen.says and seen.run == self._life for seen in self._seen)
-        if has_lived and begins_anew:
-            lost_data = False
-            self._life += 1
-            self._term = 0
-        elif lost_data and not self._has_saved(line):
-            for seen in self._seen:
-                if seen.run == self._life and seen.says.get("term", 0) > line.term and seen.server == member:
-                    seen.says = {}  # it never had an effect
-            lost_data = False
-        says = {"term": line.term, "restarts": has_lived and not begins_anew}
-        signs = {"starts": member} | ({"backwards": member} if lost_data else {})
-        self._seen.append(Seen(member, line.source, line.time_us, says, signs=signs, writer=member, run=self._life))
-        self._term, self._reached_us = line.term, line.time_us or 0
-        self._has_no_data = False
+    def _enter_term(self, term: int, line: EtcdLine) -> None:
+        self._term = term
+        self._term_began_us = line.time_us or 0
 
-    def _has_saved(self, start: EtcdLine) -> bool:
-        """Return whether a term after that of this start has certainly been on the disk."""
+    # --- Starts ---
+
+    def _read_start(self, start: EtcdLine, next_lines: list[EtcdLine]) -> None:
+        """Read the line in which the member starts, and says which term is on its disk."""
         assert start.term is not None
-        # Other lines may already be about this start.
-        latest_us = max((seen.time_us or 0 for seen in self._seen if seen.says or "stops" in seen.signs), default=0)
-        ran_long = latest_us - self._reached_us >= _SAVED_AFTER_US
-        was_heard = (term for term, heard_us in self._heard.terms.items() if heard_us < (start.time_us or 0))
-        return self._has_no_data or ran_long or any(start.term < term <= self._term for term in was_heard)
+        signs = {SignKind.STARTS: Clue()}
+        restarts = any(seen.says and seen.run == self._run for seen in self._seen)
+        if restarts and _begins_new_cluster(start, next_lines):
+            self._run += 1
+            restarts = False
+        elif start.term < self._term:
+            if self._had_saved_term_after(start.term, start):
+                signs[SignKind.BACKWARDS] = Clue()
+            else:
+                self._forget_terms_after(start.term)
+        self._seen.append(self._about(self._member, start, Says(term=start.term, restarts=restarts), signs=signs))
+        self._enter_term(start.term, start)
+        self._starts_without_data = False
 
-    def _read(self, line: EtcdLine) -> Seen | None:
-        time_us = line.time_us or 0
-        about = partial(Seen, source=line.source, time_us=line.time_us, writer=self._member, run=self._life)
+    def _had_saved_term_after(self, term: int, start: EtcdLine) -> bool:
+        """Return whether a later term was certainly on the disk before this start, and not only in a log line."""
+        if self._starts_without_data:
+            return True
+        # Only these lines are certainly from before the start. Other lines may be from the new process.
+        old_lines = (seen for seen in self._seen if seen.says or SignKind.STOPS in seen.signs)
+        ran_until_us = max((seen.sort_time_us for seen in old_lines), default=0)
+        if ran_until_us - self._term_began_us >= _SAVED_AFTER_US:
+            return True
+        return any(
+            term < heard_term <= self._term and heard_us < (start.time_us or 0)
+            for heard_term, heard_us in self._heard_by_others.first_heard_us.items()
+        )
 
-        def message(name: str, sender: str, receiver: str, term: str) -> str:
-            """Name a message so that both servers' lines give it the same name."""
-            return "\t".join((name, sender, receiver, term, *["new"] * self._life))
+    def _forget_terms_after(self, term: int) -> None:
+        """Discard what the member logged about later terms. It had not saved them, so they never had an effect."""
+        for seen in self._seen:
+            if seen.run == self._run and seen.server == self._member and seen.says.term_or(0) > term:
+                seen.says = NOTHING
 
-        match line.kind, line.said:
-            case "trouble", (signs,):
-                return about("", signs=signs)
-            case "became", (server, role, number):
-                term = int(number)
-                says: dict[str, Any] = {"role": "foll" if role == "pre-candidate" else role[:4], "term": term}
-                if role == "candidate":
-                    self._had_leader = (term - 1, term, time_us)
-                    if term in self._heard.elections:
-                        says["vote"] = server
-                elif role == "pre-candidate":
-                    self._had_leader = (term, term, time_us)
-                    says["asks"] = True
-                return about(server, says=says, sent=(message("leads", server, "", number),) * (role == "leader"))
-            case "asked", (candidate, voter, term):
-                return about(candidate, sent=(message("vote request", candidate, voter, term),))
-            case "voted", (voter, candidate, term):
-                received = (message("vote request", candidate, voter, term),)
-                sent = (message("vote", voter, candidate, term),)
-                return about(voter, says={"vote": candidate, "term": int(term)}, received=received, sent=sent)
-            case "got_vote", (candidate, answer, voter, term):
-                return about(candidate, received=(message("refusal" if answer else "vote", voter, candidate, term),))
-            case "elected", (_, leader, term):
-                self._had_leader = (0, 0, 0)
-                return about(leader, says=_leads(term), received=(message("leads", leader, "", term),), is_hearsay=True)
-            case "lost_leader", (_, leader, _):
-                # The line names the term after the loss. Only lines just before it name that of the leader.
-                led, then, left_us = self._had_leader
-                is_known = then == line.term and time_us - left_us <= _AT_ONCE_US
-                says = _leads(led) if is_known else {}
-                return about(leader, says=says, signs={"leaderless": leader}, is_hearsay=bool(says))
-            case "heard", (server, own, kind, compared, sender, term):
-                if kind in _FROM_LEADERS:
-                    # This server's own election failed, and it now disturbs the leader that it hears from.
-                    signs = {"disturbs": server} if compared == "lower" and self._lost_election else {}
-                    return about(sender, says=_leads(term), signs=signs, is_hearsay=True)
-                if compared == "higher":
-                    self._had_leader = (int(own), int(term), time_us)
-                    says = {"role": "cand", "term": int(term), "vote": sender} if kind == "MsgVote" else {}
-                    return about(sender, says=says, signs={"outbid": f"{server} {sender}"}, is_hearsay=bool(says))
-            case "refused", (voter, log_term, index, vote, candidate, its_term, its_index, term):
-                is_behind = vote == "0" and (int(its_term), int(its_index)) < (int(log_term), int(index))
-                received = (message("vote request", candidate, voter, term),)
-                sent = (message("refusal", voter, candidate, term),)
-                return about(voter, signs={"behind": candidate} if is_behind else {}, received=received, sent=sent)
-            case "has_no_data", _:
-                self._has_no_data = True
-            case "lost", (server,):
-                self._lost_election = True
-                return about(server, signs={"lost": server})
-            case "tries", (server, _):
-                return about(server, signs={"tries": server})
-            case "told_to_lead", (server, term, leader):
-                self._had_leader = (int(term), int(term) + 1, time_us)
-                return about(leader, says=_leads(term), signs={"handover": f"{leader} {server}"}, is_hearsay=True)
+    # --- All other lines ---
+
+    def _read_line(self, line: EtcdLine) -> Seen | None:
+        member = self._member
+        match line.kind:
+            case LineKind.TROUBLE:
+                return self._about("", line, signs=line.signs)
+            case LineKind.HAS_NO_DATA:
+                self._starts_without_data = True
+                return None
+            case LineKind.WAS_REJECTED:
+                self._was_rejected = True
+                return self._about(member, line, signs={SignKind.LOST: Clue()})
+            case LineKind.STARTS_ELECTION:
+                return self._about(member, line, signs={SignKind.TRIES: Clue()})
+        assert line.term is not None
+        match line.kind:
+            case LineKind.BECAME:
+                return self._read_new_role(line, line.term)
+            case LineKind.ASKED_FOR_VOTE | LineKind.VOTED | LineKind.REFUSED_VOTE | LineKind.GOT_ANSWER:
+                return self._read_voting(line, line.term)
+            case LineKind.HEARD_OTHER_TERM:
+                return self._read_other_term(line, line.term)
+            case LineKind.FOUND_LEADER:
+                return self._read_new_leader(line, line.term)
+            case LineKind.LOST_LEADER:
+                return self._read_lost_leader(line)
+            case LineKind.WAS_ASKED_TO_LEAD:
+                return self._read_handover(line, line.term)
         return None
 
+    def _read_new_role(self, line: EtcdLine, term: int) -> Seen:
+        member = self._member
+        match line.parts["role"]:
+            case "leader":
+                return self._about(member, line, _leads(term), sent=self._message(_LEADS, member, "", term))
+            case "candidate":
+                self._last_change = _TermChange(term - 1, term, line.time_us or 0)
+                has_saved_vote = term in self._heard_by_others.elections
+                says = Says(term=term, role=LoggedRole.CANDIDATE, vote=member if has_saved_vote else None)
+            case "pre-candidate":
+                self._last_change = _TermChange(term, term, line.time_us or 0)
+                says = Says(term=term, role=LoggedRole.FOLLOWER, asks_for_votes=True)
+            case _:
+                says = Says(term=term, role=LoggedRole.FOLLOWER)
+        return self._about(member, line, says)
 
-def _leads(term: int | str) -> dict[str, Any]:
-    return {"role": "lead", "term": int(term)}
+    def _read_voting(self, line: EtcdLine, term: int) -> Seen:
+        """Read a line in which the member sends or receives a request for a vote, or the answer to one."""
+        member, other = self._member, line.other
+        if line.kind is LineKind.ASKED_FOR_VOTE:
+            return self._about(member, line, sent=self._message(VOTE_REQUEST, member, other, term))
+        if line.kind is LineKind.GOT_ANSWER:
+            answer = _REFUSAL if line.parts["rejection"] else _VOTE
+            return self._about(member, line, received=self._message(answer, other, member, term))
+
+        request = self._message(VOTE_REQUEST, other, member, term)
+        if line.kind is LineKind.VOTED:
+            vote = self._message(_VOTE, member, other, term)
+            return self._about(member, line, Says(term=term, vote=other), received=request, sent=vote)
+        refusal = self._message(_REFUSAL, member, other, term)
+        signs = {SignKind.BEHIND: Clue(other)} if _is_refused_for_its_log(line) else {}
+        return self._about(member, line, signs=signs, received=request, sent=refusal)
+
+    def _read_other_term(self, line: EtcdLine, own_term: int) -> Seen | None:
+        """Read a line about a message whose term is higher or lower than the member's own."""
+        sender = line.other
+        senders_term = int(line.parts["other_term"])
+        if line.parts["message"] in _SENT_BY_LEADERS:
+            # If this member's own election failed, its higher term now makes the leader step down.
+            disturbs = self._was_rejected and line.parts["higher_or_lower"] == "lower"
+            signs = {SignKind.DISTURBS: Clue()} if disturbs else {}
+            return self._about(sender, line, _leads(senders_term), signs=signs, is_hearsay=True)
+        if line.parts["higher_or_lower"] != "higher":
+            return None
+
+        self._last_change = _TermChange(own_term, senders_term, line.time_us or 0)
+        signs = {SignKind.OUTBID: Clue(detail=sender)}
+        if line.parts["message"] == "MsgVote":
+            says = Says(term=senders_term, role=LoggedRole.CANDIDATE, vote=sender)
+            return self._about(sender, line, says, signs=signs, is_hearsay=True)
+        return self._about(sender, line, signs=signs)
+
+    def _read_new_leader(self, line: EtcdLine, term: int) -> Seen:
+        self._last_change = _NO_CHANGE
+        news = self._message(_LEADS, line.other, "", term)
+        return self._about(line.other, line, _leads(term), received=news, is_hearsay=True)
+
+    def _read_lost_leader(self, line: EtcdLine) -> Seen:
+        """Read that the leader is lost. The line names only the term after the loss, not the leader's term."""
+        leader = line.other
+        signs = {SignKind.LEADERLESS: Clue(detail=leader)}
+        change = self._last_change
+        if change.new_term == line.term and (line.time_us or 0) - change.time_us <= _SAME_TIME_US:
+            return self._about(leader, line, _leads(change.old_term), signs=signs, is_hearsay=True)
+        return self._about(leader, line, signs=signs)
+
+    def _read_handover(self, line: EtcdLine, term: int) -> Seen:
+        leader = line.other
+        self._last_change = _TermChange(term, term + 1, line.time_us or 0)
+        signs = {SignKind.HANDOVER: Clue(leader, detail=self._member)}
+        return self._about(leader, line, _leads(term), signs=signs, is_hearsay=True)
+
+    def _message(self, name: str, sender: str, receiver: str, term: int) -> MessageId:
+        return MessageId(name, sender, receiver, term, self._run)
+
+    def _about(
+        self,
+        server: str,
+        line: EtcdLine,
+        says: Says = NOTHING,
+        *,
+        sent: MessageId | None = None,
+        received: MessageId | None = None,
+        signs: dict[SignKind, Clue] | None = None,
+        is_hearsay: bool = False,
+    ) -> Seen:
+        """Return a `Seen` for a line in this member's log. `server` is the member whose state it describes."""
+        return Seen(
+            server,
+            line.source,
+            line.time_us,
+            says,
+            sent=(sent,) if sent else (),
+            received=(received,) if received else (),
+            signs=signs or {},
+            is_hearsay=is_hearsay,
+            writer=self._member,
+            run=self._run,
+        )
+
+
+def _leads(term: int) -> Says:
+    return Says(term=term, role=LoggedRole.LEADER)
+
+
+def _begins_new_cluster(start: EtcdLine, next_lines: list[EtcdLine]) -> bool:
+    """Return whether a member starts in a cluster that was just created, or restored from a snapshot."""
+    # A restored member is in term 1, and its log has one committed entry for each member.
+    peers = start.parts["peers"]
+    if start.term == 1 and peers and int(start.parts["commit"]) == len(peers.split(",")):
+        return True
+    # A founding member has an empty log, and moves to term 1 at once.
+    has_empty_log = start.parts["last_index"] == "0"
+    return has_empty_log and any(line.kind is LineKind.BECAME and line.term == 1 for line in next_lines)
+
+
+def _is_refused_for_its_log(refusal: EtcdLine) -> bool:
+    """Return whether the voter had not voted yet, and refused because the candidate's log was behind its own."""
+    parts = refusal.parts
+    voters_log = (int(parts["log_term"]), int(parts["index"]))
+    candidates_log = (int(parts["other_log_term"]), int(parts["other_index"]))
+    return parts["vote"] == "0" and candidates_log < voters_log

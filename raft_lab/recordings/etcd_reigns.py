@@ -1,105 +1,207 @@
-"""Find out who led a cluster of etcd, and why each reign ended."""
+"""Find out who led a cluster of etcd, and why each reign ended. A reign is the time in which one leader leads."""
 
 import math
 from bisect import bisect_left
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
+from itertools import zip_longest
 
 from raft_lab.recordings.seen import Seen
+from raft_lab.recordings.sign_kinds import SignKind
 from raft_lab.recordings.signs import Sign
 
-_SOON_US = 1_000_000
-_NOTICED_US = 10_000_000  # members check their connections every five seconds
-_TIMEOUT_S = 1  # etcd's usual election timeout
-_REASONS = ("stops", "handover", "removed", "paused", "killed", "cut_off", "outbid", "unreached", "silent")
-"""If several signs are there, the first of these counts."""
-_SHOWS_LIFE = ("leads", "led", "leaderless", "hears", "late")
+_SECOND_US = 1_000_000
+_TOLERANCE_US = _SECOND_US  # times may be in whole seconds, and clocks differ a little
+_NOTICED_WITHIN_US = 10_000_000  # members check their connections every five seconds
+_ELECTION_TIMEOUT_S = 1  # etcd's default
+
+_REASONS = (
+    SignKind.STOPS,
+    SignKind.HANDOVER,
+    SignKind.REMOVED,
+    SignKind.PAUSED,
+    SignKind.KILLED,
+    SignKind.CUT_OFF,
+    SignKind.OUTBID,
+    SignKind.UNREACHED,
+    SignKind.SILENT,
+)
+"""Why a reign can end. If the logs show several of these signs, the first one counts."""
+_NAME_A_LEADER = (SignKind.LEADS, SignKind.LED, SignKind.LEADERLESS)
+_SHOW_THAT_WRITER_RUNS = (*_NAME_A_LEADER, SignKind.HEARS, SignKind.LATE)
+_MAY_BE_WRITTEN_BY_OTHERS = (SignKind.UNREACHED, SignKind.LATE, SignKind.HANDOVER, SignKind.OUTBID)
 
 
 @dataclass(slots=True)
 class Reign:
-    """The time in which a member led."""
+    """The time in which a member led.
 
-    leader: str  # its id
-    begins: Seen  # the first line that names it
-    missed: dict[str, Seen] = field(default_factory=dict)  # by member: the line in which it lost the leader for good
-    why: Sign | None = None  # the sign that proves why it ended
+    Attributes:
+        leader: the member's id.
+        begins: the line in which it says that it was elected, or else the first line that calls it the leader.
+        lost_by: for each member that lost this leader and did not find it again, the line that says so.
+        reason: the sign that proves why the reign ended, if there is one.
+    """
+
+    leader: str
+    begins: Seen
+    lost_by: dict[str, Seen] = field(default_factory=dict)
+    reason: Sign | None = None
 
     @property
     def is_exact(self) -> bool:
         """Whether the leader's own log says when it was elected. Others may learn it much later."""
-        return bool(self.begins.sent)
+        return _is_leaders_own_line(self.begins)
 
 
-def reigns_of(signs: Iterable[Sign]) -> list[Reign]:
+def _is_leaders_own_line(election: Seen) -> bool:
+    """Return whether the new leader wrote this line. It sends the news of its election, and the others receive it."""
+    return bool(election.sent)
+
+
+def reigns_of(signs: Sequence[Sign]) -> list[Reign]:
     """Return the reigns in the order of their beginnings. The signs are in the order of their times."""
-    reigns: list[Reign] = []
-    latest: dict[int, Reign] = {}  # of each run
-    terms: dict[int, int] = defaultdict(int)
-    signs_about: dict[str, list[Sign]] = defaultdict(list)  # and those that a member wrote itself
+    succession = _Succession()
+    signs_about: dict[str, list[Sign]] = defaultdict(list)
     for sign in signs:
-        line = sign.at
-        signs_about[sign.who if sign.kind in ("unreached", "late", "handover", "outbid") else line.writer].append(sign)
-        if sign.kind == "starts" and line.run in latest:
-            latest[line.run].missed.setdefault(line.writer, line)  # until it finds the leader again
-        if sign.kind not in ("leads", "led", "leaderless"):
-            continue
-        leader, term = sign.said, line.says.get("term", 0)
-        reign = latest.get(line.run)
-        before = reigns[-1] if reigns and reign is None else None
-        if before and (before.leader, before.begins.says.get("term", 0)) == (leader, term) and not line.sent:
-            reign = before  # a member without its old data joins the others again
-        elif reign is None or term > terms[line.run]:
-            reign = Reign(leader, line)
-            reigns.append(reign)
-        latest[line.run], terms[line.run] = reign, max(term, terms[line.run])
-        if sign.kind == "leads":
-            reign.missed.pop(line.writer, None)
-        if reign.leader != leader:
-            continue
-        if sign.kind == "leaderless":
-            reign.missed.setdefault(line.writer, line)
-        elif line.sent and not reign.is_exact:
-            reign.begins = line
-    for number, reign in enumerate(reigns):
-        following = reigns[number + 1].begins if number + 1 < len(reigns) else None
-        reign.why = _reason(reign, signs_about[reign.leader], following)
+        succession.add(sign)
+        member = sign.member if sign.kind in _MAY_BE_WRITTEN_BY_OTHERS else sign.writer
+        signs_about[member].append(sign)
+
+    reigns = succession.reigns
+    for reign, next_reign in zip_longest(reigns, reigns[1:]):
+        reign.reason = _reason_for_end(reign, next_reign, signs_about[reign.leader])
     return reigns
 
 
-def _reason(reign: Reign, signs: list[Sign], following: Seen | None) -> Sign | None:
-    """Return the sign that proves why a reign ended, if there is one. `signs` are those of the leader."""
-    begin = bisect_left(signs, reign.begins.time_us or 0, key=lambda sign: sign.time_us)
-    ends = [following, reign.missed.get(reign.leader)]
-    end_us = min((line.time_us or 0 for line in ends if line), default=math.inf)
-    reasons: dict[str, Sign] = {}
-    back_us = math.inf  # when the leader's own log goes on after the next election
-    for sign in (signs[place] for place in range(begin, len(signs))):  # without a copy: there may be many reigns
-        now_us, silent_us = sign.time_us, sign.seconds * 1e6
-        if now_us > min(back_us, end_us + _NOTICED_US) + _SOON_US and sign.kind != "killed":
+class _Succession:
+    """Takes signs in the order of their times, and lists the reigns."""
+
+    def __init__(self) -> None:
+        self.reigns: list[Reign] = []
+        # Terms begin again at 1 when a member begins without its data, so both of these are kept for each `Seen.run`.
+        self._current: dict[int, Reign] = {}
+        self._highest_term: dict[int, int] = defaultdict(int)
+
+    def add(self, sign: Sign) -> None:
+        """Take the next sign."""
+        line = sign.line
+        if sign.kind is SignKind.STARTS and line.run in self._current:
+            self._current[line.run].lost_by.setdefault(line.writer, line)  # until it finds the leader again
+        if sign.kind not in _NAME_A_LEADER:
+            return
+
+        leader = sign.detail
+        reign = self._advance(leader, line)
+        if sign.kind is SignKind.LEADS:
+            reign.lost_by.pop(line.writer, None)
+        if reign.leader != leader:
+            return  # the line is about an earlier reign
+        if sign.kind is SignKind.LEADERLESS:
+            reign.lost_by.setdefault(line.writer, line)
+        elif _is_leaders_own_line(line) and not reign.is_exact:
+            reign.begins = line
+
+    def _advance(self, leader: str, line: Seen) -> Reign:
+        """Begin a new reign if the line shows one, and return the current reign."""
+        term = line.says.term_or(0)
+        reign = self._current.get(line.run)
+        if reign is None and self._joins_last_reign(leader, line):
+            reign = self.reigns[-1]
+        elif reign is None or term > self._highest_term[line.run]:
+            reign = Reign(leader, line)
+            self.reigns.append(reign)
+        self._current[line.run] = reign
+        self._highest_term[line.run] = max(term, self._highest_term[line.run])
+        return reign
+
+    def _joins_last_reign(self, leader: str, line: Seen) -> bool:
+        """Return whether a member without its old data has found the leader that the others already have."""
+        if not self.reigns or _is_leaders_own_line(line):
+            return False
+        last = self.reigns[-1]
+        return last.leader == leader and last.begins.says.term_or(0) == line.says.term_or(0)
+
+
+def _reason_for_end(reign: Reign, next_reign: Reign | None, leaders_signs: list[Sign]) -> Sign | None:
+    """Return the sign that proves why a reign ended, if there is one."""
+    end_us = math.inf
+    if next_reign:
+        end_us = next_reign.begins.sort_time_us
+    if reign.leader in reign.lost_by:
+        end_us = min(end_us, reign.lost_by[reign.leader].sort_time_us)
+
+    evidence = _Evidence(reign.leader, end_us)
+    first = bisect_left(leaders_signs, reign.begins.sort_time_us, key=lambda sign: sign.time_us)
+    for index in range(first, len(leaders_signs)):  # a slice would copy the signs once for each reign
+        sign = leaders_signs[index]
+        if evidence.comes_too_late(sign):
             break
-        is_after, is_own = now_us > end_us, sign.at.writer == reign.leader
+        evidence.add(sign)
+    return evidence.best_reason()
+
+
+class _Evidence:
+    """Collects the signs about a leader that may explain why its reign ended at `end_us`."""
+
+    def __init__(self, leader: str, end_us: float) -> None:
+        self._leader = leader
+        self._end_us = end_us
+        self._back_us = math.inf  # when the leader's own log continues after the end of its reign
+        self._reasons: dict[SignKind, Sign] = {}
+
+    def comes_too_late(self, sign: Sign) -> bool:
+        """Return whether a sign is too long after the end to explain it."""
+        if sign.kind is SignKind.KILLED:
+            return False  # only the next start shows a crash, however late that is
+        return sign.time_us > min(self._back_us, self._end_us + _NOTICED_WITHIN_US) + _TOLERANCE_US
+
+    def add(self, sign: Sign) -> None:
+        """Take the next sign about the leader."""
+        reasons = self._reasons
+        is_after_end = sign.time_us > self._end_us
+        is_well_after_end = sign.time_us > self._end_us + _TOLERANCE_US
+        is_own_line = sign.writer == self._leader
         match sign.kind:
-            case "stops" | "handover" | "removed" if sign.who == reign.leader and now_us <= end_us + _SOON_US:
+            case SignKind.STOPS | SignKind.HANDOVER | SignKind.REMOVED:
+                if sign.member == self._leader and not is_well_after_end:
+                    reasons.setdefault(sign.kind, sign)
+            case SignKind.CUT_OFF:
                 reasons.setdefault(sign.kind, sign)
-            case "cut_off":
-                reasons.setdefault("cut_off", sign)
-            case "outbid" if not is_after:
-                reasons["outbid"] = sign
-            case "unreached" if sign.said or "unreached" not in reasons:
-                reasons["unreached"] = sign
-            case "killed" if back_us == math.inf:
-                reasons["killed"] = sign
-            case "late" if sign.seconds >= _TIMEOUT_S and now_us - silent_us - _SOON_US <= end_us <= now_us + _SOON_US:
-                reasons.setdefault("paused", replace(sign, kind="paused"))
-            case "leads" if is_own and sign.said != reign.leader and now_us > end_us + _SOON_US:
-                span = f"{(now_us - end_us) / 1e6:.1f}s"
-                reasons.setdefault("silent", Sign("silent", reign.leader, span, sign.at))
-        if is_after and is_own and sign.kind in _SHOWS_LIFE:
-            back_us = min(back_us, now_us)
-    handed_us = reasons["handover"].time_us if "handover" in reasons else 0
-    # etcd 3.4 writes whole seconds for some lines. They do not show what came first.
-    if "stops" in reasons and handed_us % _SOON_US and handed_us < reasons["stops"].time_us:
-        del reasons["stops"]
-    return next((reasons[kind] for kind in _REASONS if kind in reasons), None)
+            case SignKind.OUTBID if not is_after_end:
+                reasons[sign.kind] = sign
+            case SignKind.UNREACHED if sign.detail or sign.kind not in reasons:  # prefer a line that names the error
+                reasons[sign.kind] = sign
+            case SignKind.KILLED if self._back_us == math.inf:
+                reasons[sign.kind] = sign
+            case SignKind.LATE if self._ended_during(sign):
+                reasons.setdefault(SignKind.PAUSED, replace(sign, kind=SignKind.PAUSED))
+            case SignKind.LEADS if is_own_line and is_well_after_end and sign.detail != self._leader:
+                silence_s = (sign.time_us - self._end_us) / 1e6
+                reasons.setdefault(SignKind.SILENT, Sign(SignKind.SILENT, self._leader, f"{silence_s:.1f}s", sign.line))
+        if is_after_end and is_own_line and sign.kind in _SHOW_THAT_WRITER_RUNS:
+            self._back_us = min(self._back_us, sign.time_us)
+
+    def _ended_during(self, delay: Sign) -> bool:
+        """Return whether the reign ended during a delay of heartbeats that was long enough to cause an election."""
+        if delay.seconds < _ELECTION_TIMEOUT_S:
+            return False
+        delay_began_us = delay.time_us - delay.seconds * 1e6
+        return delay_began_us - _TOLERANCE_US <= self._end_us <= delay.time_us + _TOLERANCE_US
+
+    def best_reason(self) -> Sign | None:
+        """Return the sign that explains the end best, if there is one."""
+        if self._handed_over_before_shutdown():
+            return self._reasons[SignKind.HANDOVER]
+        return next((self._reasons[kind] for kind in _REASONS if kind in self._reasons), None)
+
+    def _handed_over_before_shutdown(self) -> bool:
+        """Return whether the handover came first. Otherwise, it was only a part of the shutdown."""
+        handover = self._reasons.get(SignKind.HANDOVER)
+        shutdown = self._reasons.get(SignKind.STOPS)
+        if handover is None or shutdown is None:
+            return False
+        # etcd 3.4 writes whole seconds in some lines, and those do not show what came first.
+        has_precise_time = handover.time_us % _SECOND_US != 0
+        return has_precise_time and handover.time_us < shutdown.time_us

@@ -1,117 +1,209 @@
-"""Decide which signs of trouble matter. A healthy cluster shows some of them, too."""
+"""Decide which signs of trouble matter. A healthy cluster shows some of them, too, and some trouble passes."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from raft_lab.recordings.signs import IS_ID, TABLE, Sign
+from raft_lab.recordings.finding_rules import FINDING_RULES, Severity, Subject
+from raft_lab.recordings.sign_kinds import SignKind
+from raft_lab.recordings.signs import Sign, is_member_id
 
-_SAME_US = 100_000  # a leader writes a line about each follower; those about the same delay are this close
-_LATE_S = 0.2  # shorter delays are harmless: etcd's usual election timeout is one second
-_PAUSED_S = 2
-_OLD_PROBE_US = 5_000_000  # etcd checks its connections every few seconds, and may log a result later
-_ENDS = {end for row in TABLE.values() for end in row.get("until", ())}
-_REASONS = ("handover", "stops", "cut_off", "outbid", "silent", "unexplained")  # only explain new leaders
-_SOLVES = {end: [kind for kind, row in TABLE.items() if end in row.get("until", ())] for end in _ENDS}
-_Found = dict[str, dict[str, list[Sign]]]  # by kind, and by the member that they are about
+_SAME_DELAY_US = 100_000  # a leader writes a line about each follower; the lines about one delay are this close
+_HARMLESS_DELAY_S = 0.2  # etcd's usual election timeout is one second
+_PAUSE_S = 2  # a longer delay means that the process did not run at all
+_OLD_PROBE_US = 5_000_000  # etcd checks its connections every few seconds, and may log a result this much later
+
+_ONLY_AS_REASONS = frozenset(
+    (SignKind.HANDOVER, SignKind.STOPS, SignKind.CUT_OFF, SignKind.OUTBID, SignKind.SILENT, SignKind.UNEXPLAINED)
+)
+"""These signs are reported only if they explain a change of leader."""
+_ENDED_BY = {end: [kind for kind, rule in FINDING_RULES.items() if end in rule.until] for end in SignKind}
+_ENDED_BY_LEADING = [kind for kind, rule in FINDING_RULES.items() if rule.until_it_leads]
+
+_SignsByMember = dict[str, list[Sign]]
+_SignsByKind = dict[SignKind, _SignsByMember]
 
 
 class Finding(NamedTuple):
-    """Signs of one kind. They are about one member, if the text begins with it."""
+    """Signs of one kind that are reported together."""
 
-    kind: str
+    kind: SignKind
     signs: list[Sign]
 
+    @property
+    def severity(self) -> Severity:
+        """How serious it is."""
+        return FINDING_RULES[self.kind].severity
 
-def findings_in(signs: Iterable[Sign], reasons: Iterable[Sign]) -> list[Finding]:
-    """Return what matters, in the order of importance, and then of time. `reasons` explain the new leaders."""
-    signs = list(signs)
-    found = _unsolved(signs)
-    began_anew = found.pop("anew", {})
-    for who, some in began_anew.items():
-        found[_compared(some[0], signs, {*began_anew})][who] = some
-    if 1 < len(found["killed"]) > len({sign.at.writer for sign in signs if IS_ID.fullmatch(sign.at.writer)}) / 2:
-        found["outage"] = found.pop("killed")
-    for sign in reasons:
-        if sign.kind in _REASONS:
-            found[sign.kind][sign.who].append(sign)
+
+def findings_in(signs: Sequence[Sign], reasons: Iterable[Sign]) -> list[Finding]:
+    """Return what matters, ordered by importance and then by time. `reasons` explain the changes of leader."""
+    trouble = _Trouble()
+    for sign in signs:
+        trouble.add(sign)
+    unsolved = trouble.unsolved
+    _classify_new_beginnings(unsolved, signs)
+    _recognize_outage(unsolved, signs)
+    for reason in reasons:
+        if reason.kind in _ONLY_AS_REASONS:
+            unsolved[reason.kind][reason.member].append(reason)
+    return _findings(unsolved)
+
+
+def _classify_new_beginnings(unsolved: _SignsByKind, signs: Sequence[Sign]) -> None:
+    """For each member that began again without its data, find out whether the others did so, too."""
+    began_anew = unsolved.pop(SignKind.ANEW, {})
+    from_others = [sign for sign in signs if sign.writer not in began_anew and is_member_id(sign.writer)]
+    for member, beginnings in began_anew.items():
+        if not from_others:
+            kind = SignKind.RESTORED
+        elif from_others[-1].time_us > beginnings[0].time_us:
+            kind = SignKind.ALONE
+        else:
+            kind = SignKind.ANEW  # the logs of the others end too early to tell
+        unsolved[kind][member] = beginnings
+
+
+def _recognize_outage(unsolved: _SignsByKind, signs: Sequence[Sign]) -> None:
+    """Report one outage instead of single crashes if most members were killed."""
+    members = {sign.writer for sign in signs if is_member_id(sign.writer)}
+    killed = len(unsolved[SignKind.KILLED])
+    if killed > 1 and killed > len(members) / 2:
+        unsolved[SignKind.OUTAGE] = unsolved.pop(SignKind.KILLED)
+
+
+def _findings(unsolved: _SignsByKind) -> list[Finding]:
     findings = []
-    topics = set()
-    for kind, row in TABLE.items():
-        if "means" not in row or any(found.get(other) for other in row.get("unless", ())):
+    failed_members: set[str] = set()  # members whose failure a more important finding has explained
+    for kind, rule in FINDING_RULES.items():
+        if any(unsolved.get(other) for other in rule.unless):
             continue
-        grouped: dict[str, list[Sign]] = defaultdict(list)
-        files = {sign.at.file for who, some in found[kind].items() if IS_ID.fullmatch(who) for sign in some}
-        for who, some in found[kind].items():
-            if "{who}" in row["means"] and not IS_ID.fullmatch(who) and some and some[0].at.file in files:
-                continue  # the same again, in a line that does not show whose log it is from
-            if len(some) > row.get("usual", 0) and (topic := (row.get("topic", kind), who)) not in topics:
-                grouped[who if row["means"].startswith("{who}") else ""] += some
-                topics.add(topic)
-        findings += sorted((Finding(kind, some) for some in grouped.values()), key=lambda one: one.signs[0].time_us)
+        by_member = unsolved[kind]
+        if rule.subject is not Subject.CLUSTER:
+            by_member = _without_anonymous_repeats(by_member)
+        by_member = {member: signs for member, signs in by_member.items() if len(signs) > rule.usual_count}
+        if rule.is_member_failure:
+            by_member = {member: signs for member, signs in by_member.items() if member not in failed_members}
+            failed_members.update(by_member)
+        if not by_member:
+            continue
+
+        if rule.subject is Subject.EACH_MEMBER:
+            in_order_of_time = sorted(by_member.values(), key=lambda signs: signs[0].time_us)
+            findings += [Finding(kind, signs) for signs in in_order_of_time]
+        else:
+            findings.append(Finding(kind, [sign for signs in by_member.values() for sign in signs]))
     return findings
 
 
-def _compared(anew: Sign, signs: list[Sign], began_anew: set[str]) -> str:
-    """Return which kind of sign it is that a member began again without its old data: did the others, too?"""
-    kept = [sign for sign in signs if sign.at.writer not in began_anew and IS_ID.fullmatch(sign.at.writer)]
-    return "restored" if not kept else "alone" if kept[-1].time_us > anew.time_us else "anew"
+def _without_anonymous_repeats(by_member: _SignsByMember) -> _SignsByMember:
+    """Leave out signs about an unknown member if the same file has such a sign about a known one."""
+    files_with_known_member: set[str] = set()
+    for member, signs in by_member.items():
+        if is_member_id(member):
+            files_with_known_member.update(sign.line.source.file for sign in signs)
+    return {
+        member: signs
+        for member, signs in by_member.items()
+        if is_member_id(member) or signs[0].line.source.file not in files_with_known_member
+    }
 
 
-def _unsolved(signs: Iterable[Sign]) -> _Found:
-    """Return the signs that still matter at the end."""
-    found: _Found = defaultdict(lambda: defaultdict(list))
-    latest: dict[tuple[str, str, str], int] = {}  # when a member wrote about another one last, by kind
-    new: set[str] = set()  # members without data that have not found a leader yet
-    is_replacing = False  # whether a damaged member was removed, and no new one has joined yet
-    down: set[str] = set()
-    gone: set[str] = set()  # removed members; their ids never return
-    leader = ""
-    for sign in signs:
-        writer = sign.at.writer
-        solved = [*_solved(found, sign)]
-        for kind, who in solved:
-            del found[kind][who]
-        if sign.kind == "leads":
-            leader = sign.said
-            for kind in _SOLVES["wins"]:
-                found[kind].pop(leader, None)
-            if is_replacing and writer in new:
-                found["repaired"][writer] = [sign]
-                is_replacing = False
-            new.discard(writer)
-        elif sign.kind == "gone":
-            gone.add(sign.who)
-            is_replacing |= any(TABLE[kind].get("is") == "damage" for kind, _ in solved)
-        elif sign.kind == "starts":
-            down.discard(writer)
-            new |= {writer} if sign.at.says["term"] == 0 else set()
-        elif sign.kind in ("stops", "removed"):
-            down.add(writer)
-        before_us = latest.get((sign.kind, writer, sign.who), -_SAME_US)
-        latest[sign.kind, writer, sign.who] = sign.time_us
-        if sign.kind == "late":
-            if sign.time_us - before_us < _SAME_US or sign.seconds < _LATE_S:
-                continue
-            sign = replace(sign, kind="paused") if sign.seconds > _PAUSED_S else sign
-        if sign.kind == "unreached":
-            since_us = sign.time_us - latest.get(("reached", writer, sign.who), -_OLD_PROBE_US)
-            if sign.who in down or (sign.said and not found["unreached"].get(sign.who) and since_us < _OLD_PROBE_US):
-                continue
-        is_over = sign.who == leader if sign.kind in _SOLVES["wins"] else sign.who in gone and sign.kind != "removed"
-        if sign.kind not in _REASONS and not is_over:
-            found[sign.kind][sign.who].append(sign)
-    return found
+class _Trouble:
+    """Takes signs in the order of their times, and keeps those that no later sign has solved."""
+
+    def __init__(self) -> None:
+        self.unsolved: _SignsByKind = defaultdict(lambda: defaultdict(list))
+        self._leader = ""
+        self._down: set[str] = set()
+        self._gone: set[str] = set()  # removed members; their ids never return
+        self._newcomers: set[str] = set()  # members without data that have not found a leader yet
+        self._awaits_replacement = False  # whether a damaged member was removed, and no new one has joined yet
+        self._last_time_us: dict[tuple[SignKind, str, str], int] = {}  # by kind, writer and member
+
+    def add(self, sign: Sign) -> None:
+        """Take the next sign."""
+        solved_kinds = self._drop_solved_by(sign)
+        self._update_members(sign, solved_kinds)
+        is_harmless = self._is_harmless(sign)
+        self._last_time_us[sign.kind, sign.writer, sign.member] = sign.time_us
+        if is_harmless or sign.kind in _ONLY_AS_REASONS or self._is_already_over(sign):
+            return
+        if sign.kind is SignKind.LATE and sign.seconds > _PAUSE_S:
+            sign = replace(sign, kind=SignKind.PAUSED)
+        self.unsolved[sign.kind][sign.member].append(sign)
+
+    def _drop_solved_by(self, end: Sign) -> set[SignKind]:
+        """Forget the signs that no longer matter after this one, and return their kinds."""
+        solved_kinds = set()
+        for kind in _ENDED_BY[end.kind]:
+            by_member = self.unsolved[kind]
+            for member, signs in list(by_member.items()):
+                if _solves(end, signs[-1]):
+                    del by_member[member]
+                    solved_kinds.add(kind)
+        return solved_kinds
+
+    def _update_members(self, sign: Sign, solved_kinds: set[SignKind]) -> None:
+        match sign.kind:
+            case SignKind.LEADS:
+                self._note_leader(sign)
+            case SignKind.GONE:
+                self._gone.add(sign.member)
+                if any(FINDING_RULES[kind].severity is Severity.DAMAGE for kind in solved_kinds):
+                    self._awaits_replacement = True
+            case SignKind.STARTS:
+                self._down.discard(sign.writer)
+                if sign.line.says.term == 0:
+                    self._newcomers.add(sign.writer)
+            case SignKind.STOPS | SignKind.REMOVED:
+                self._down.add(sign.writer)
+
+    def _note_leader(self, election: Sign) -> None:
+        self._leader = election.detail
+        for kind in _ENDED_BY_LEADING:
+            self.unsolved[kind].pop(self._leader, None)
+        if self._awaits_replacement and election.writer in self._newcomers:
+            self.unsolved[SignKind.REPAIRED][election.writer] = [election]
+            self._awaits_replacement = False
+        self._newcomers.discard(election.writer)
+
+    def _is_harmless(self, sign: Sign) -> bool:
+        """Return whether a sign is to be expected, or only repeats what is known."""
+        if sign.kind is SignKind.LATE:
+            return sign.seconds < _HARMLESS_DELAY_S or self._comes_soon_after(SignKind.LATE, sign, _SAME_DELAY_US)
+        if sign.kind is SignKind.UNREACHED:
+            return sign.member in self._down or self._is_old_probe(sign)
+        return False
+
+    def _is_old_probe(self, sign: Sign) -> bool:
+        """Return whether a failed health check is from the time before the connection came back."""
+        is_health_check = bool(sign.detail)
+        is_known_to_be_unreached = sign.member in self.unsolved[SignKind.UNREACHED]
+        if not is_health_check or is_known_to_be_unreached:
+            return False
+        return self._comes_soon_after(SignKind.REACHED, sign, _OLD_PROBE_US)
+
+    def _comes_soon_after(self, kind: SignKind, sign: Sign, within_us: int) -> bool:
+        """Return whether the writer of a sign has just written a sign of this kind about the same member."""
+        last_us = self._last_time_us.get((kind, sign.writer, sign.member))
+        return last_us is not None and sign.time_us - last_us < within_us
+
+    def _is_already_over(self, sign: Sign) -> bool:
+        """Return whether what solves this sign has come before it."""
+        if sign.kind in _ENDED_BY_LEADING:
+            return sign.member == self._leader
+        return sign.member in self._gone and sign.kind is not SignKind.REMOVED
 
 
-def _solved(found: _Found, end: Sign) -> Iterator[tuple[str, str]]:
-    """Yield the kinds and members whose signs no longer matter after this one."""
-    for kind in _SOLVES.get(end.kind, ()):
-        for who, some in found[kind].items():
-            # A log begins again when its member starts, and a removed member has closed its own connections.
-            is_same_log = end.kind in ("starts", "removed") and some[-1].at.file == end.at.file
-            is_same = is_same_log or who == end.who or "{who}" not in TABLE[kind]["means"]
-            is_later = some[-1].time_us < end.time_us  # not always visible, since times may be in seconds
-            if is_same and (is_later or TABLE[kind].get("is") != "damage"):
-                yield kind, who
+def _solves(end: Sign, trouble: Sign) -> bool:
+    """Return whether `end` shows that the trouble is over. Its kind is one that can do so."""
+    rule = FINDING_RULES[trouble.kind]
+    if rule.severity is Severity.DAMAGE and end.time_us <= trouble.time_us:
+        return False  # times may be in whole seconds, so the damage may have come last
+    if rule.subject is Subject.CLUSTER or end.member == trouble.member:
+        return True
+    # A log begins again when its member starts, and a removed member has closed its own connections.
+    is_same_file = end.line.source.file == trouble.line.source.file
+    return is_same_file and end.kind in (SignKind.STARTS, SignKind.REMOVED)

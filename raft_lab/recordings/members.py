@@ -1,37 +1,77 @@
 """Find the names of etcd's members. Most lines of its log contain only their ids."""
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Sequence
 from itertools import pairwise
+from typing import NamedTuple
 
-from raft_lab.recordings.signs import IS_ID, Sign
+from raft_lab.recordings.sign_kinds import SignKind
+from raft_lab.recordings.signs import Sign, is_member_id
 
 
-def names_of(signs: Iterable[Sign]) -> dict[str, str]:
-    """Return the members' names by their ids, as far as the logs tell them, and by files that contain one log."""
+class _Lifetime(NamedTuple):
+    """The times of the first and the last line that a member wrote."""
+
+    first_us: int
+    last_us: int
+
+
+_NO_LINES = _Lifetime(0, 0)
+
+
+def names_of(signs: Sequence[Sign]) -> dict[str, str]:
+    """Return the members' names by their ids, and also by the streams that only one member wrote."""
+    known = _names_by_address(signs) | _stated_names(signs)
+    lifetimes = _lifetimes(signs)
+    names = {stream: name for stream, name in known.items() if name and not is_member_id(stream)}
+
+    ids_by_name: dict[str, list[str]] = defaultdict(list)
+    for member in sorted(filter(is_member_id, known), key=lambda member: lifetimes.get(member, _NO_LINES)):
+        ids_by_name[known[member]].append(member)
+    for name, ids in ids_by_name.items():
+        # A member that joins again gets a new id. But ids that run at the same time are different members, which their
+        # common name cannot tell apart.
+        if _run_one_after_another(ids, lifetimes):
+            *old_ids, current_id = ids
+            names.update(dict.fromkeys(old_ids, f"{name} (old id)"))
+            names[current_id] = name
+    return names
+
+
+def _stated_names(signs: Sequence[Sign]) -> dict[str, str]:
+    """Return the names that members call themselves. The name is empty for a stream that several members wrote."""
     names: dict[str, str] = {}
-    ids: dict[str, str] = {}  # by address
-    names_at: dict[str, str] = {}
-    lives: dict[str, tuple[int, int]] = {}  # the first and the last line of each member
     for sign in signs:
-        writer = sign.at.writer
-        lives[writer] = (lives.get(writer, (sign.time_us, 0))[0], sign.time_us)
-        match sign.kind:
-            case "named":
-                is_unclear = names.get(sign.who, sign.said) != sign.said and not IS_ID.fullmatch(sign.who)
-                names[sign.who] = "" if is_unclear else sign.said  # several members have written this file
-            case "address":
-                ids[sign.said] = sign.who
-            case "cluster":
-                pairs = [pair.partition("=") for pair in sign.said.split(",")]
-                names_at |= {address: name for name, _, address in pairs}
-    known = {ids[address]: name for address, name in names_at.items() if address in ids} | names
-    members: dict[str, list[str]] = defaultdict(list)
-    for member in sorted(filter(IS_ID.fullmatch, known), key=lambda member: lives.get(member, (0, 0))):
-        members[known[member]].append(member)
-    found = {writer: name for writer, name in known.items() if name and not IS_ID.fullmatch(writer)}
-    for name, some in members.items():
-        # A member that joins again gets a new id. Different members can have the same name, too.
-        if all(lives[before][1] <= lives[after][0] for before, after in pairwise(some) if before in lives):
-            found |= dict.fromkeys(some, f"{name} (old id)") | {some[-1]: name}
-    return found
+        if sign.kind is not SignKind.NAMED:
+            continue
+        has_other_name = sign.member in names and names[sign.member] != sign.detail
+        if has_other_name and not is_member_id(sign.member):
+            names[sign.member] = ""
+        else:
+            names[sign.member] = sign.detail
+    return names
+
+
+def _names_by_address(signs: Sequence[Sign]) -> dict[str, str]:
+    """Return names by ids, where one line gives the id for an address, and `--initial-cluster` gives the name."""
+    id_at: dict[str, str] = {}
+    name_at: dict[str, str] = {}
+    for sign in signs:
+        if sign.kind is SignKind.ADDRESS:
+            id_at[sign.detail] = sign.member
+        elif sign.kind is SignKind.CLUSTER:
+            for pair in sign.detail.split(","):
+                name, _, address = pair.partition("=")
+                name_at[address] = name
+    return {id_at[address]: name for address, name in name_at.items() if address in id_at}
+
+
+def _lifetimes(signs: Sequence[Sign]) -> dict[str, _Lifetime]:
+    first_us = {sign.writer: sign.time_us for sign in reversed(signs)}
+    last_us = {sign.writer: sign.time_us for sign in signs}
+    return {writer: _Lifetime(first_us[writer], last_us[writer]) for writer in first_us}
+
+
+def _run_one_after_another(ids: list[str], lifetimes: dict[str, _Lifetime]) -> bool:
+    with_lines = [lifetimes[member] for member in ids if member in lifetimes]
+    return all(earlier.last_us <= later.first_us for earlier, later in pairwise(with_lines))

@@ -1,188 +1,283 @@
-"""Say why nothing happens: times without a leader, and errors of the program.
+"""Say why a cluster made no progress: times without a leader, and errors of the program.
 
-Silence proves nothing: many programs write only about changes. So a time without a leader begins with an election.
+Silence proves nothing, because many programs write only about changes. So a time without a leader counts only from an
+election on.
 """
 
-import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
-from itertools import islice
+from enum import Enum, auto
+from typing import NamedTuple
 
 from raft_lab.base.words import names
-from raft_lab.recordings.seen import Seen
-from raft_lab.recordings.tests_in_one_file import line_number
+from raft_lab.recordings.seen import LoggedRole, Seen
+from raft_lab.recordings.sign_kinds import SignKind
 
 _LONG_US = 5_000_000
-_GAP_US = 60_000_000  # candidates of etcd and Consul write more often; if they do not, lines are missing
-_MANY = 20  # elections without a leader; a working Raft rarely needs more than three
-_SHORT_US = 100_000  # between two elections; usual election timeouts are longer
-_ASKING = ("cand", "asks")  # "asks" is for programs that ask for votes before they begin a new term
-_DEADLOCK = "is there a deadlock, such as a lock that is held during an RPC?"
-
-ERROR = re.compile(
-    r"^(panic: .+|fatal error: .+|WARNING: DATA RACE|thread '.*' panicked at .+"
-    r"|(?:Exception in thread \"[^\"]*\" )?(?:\w+\.)*[A-Z]\w*(?:Error|Exception)(?:: .*)?)\s*$"
-)
-"""What Go, Rust, Python and Java print when a program fails."""
+_MISSING_LINES_US = 60_000_000  # candidates of etcd and Consul write more often than this, unless lines are missing
+_MANY_ELECTIONS = 20  # in a row without a leader; a working Raft rarely needs more than three
+_SHORTEST_TIMEOUT_US = 100_000  # usual election timeouts are longer
+_MOST_ERRORS = 3
+_ASK_ABOUT_DEADLOCK = "is there a deadlock, such as a lock that is held during an RPC?"
 
 
-def pauses(seen: Sequence[Seen]) -> Iterator[str]:
+def pauses(lines: Sequence[Seen]) -> Iterator[str]:
     """Yield the reasons why the cluster made no progress. The lines are in the order of their times."""
-    yield from _errors(seen)
-    if found := [*_without_leader(seen)]:
-        more = f" This was the longest of {len(found)} such times." if len(found) > 1 else ""
-        yield f"! {max(found)[1]}{more}"
+    yield from _errors(lines)
+    outages = list(_outages(lines))
+    if len(outages) == 1:
+        yield f"! {outages[0].description}"
+    elif outages:
+        yield f"! {max(outages).description} This was the longest of {len(outages)} such times."
 
 
-def _errors(seen: Sequence[Seen]) -> Iterator[str]:
-    ends = {one.file: line_number(one) for one in sorted(seen, key=line_number) if one.says}
-    first = {one.signs["error"]: one for one in sorted(seen, key=line_number, reverse=True) if "error" in one.signs}
-    for text, one in islice(reversed(first.items()), 3):
-        is_last = line_number(one) > ends.get(one.file, 0)
-        end = "" if text.endswith((".", "?", "!")) else "."
-        yield f"! {one.source}: {text}{end}" + (" After that, this file says nothing about Raft." if is_last else "")
+def _errors(lines: Sequence[Seen]) -> Iterator[str]:
+    """Describe a few errors of the program, each with the first line that has it."""
+    by_number = sorted(lines, key=lambda line: line.source.line)
+    last_about_raft = {line.source.file: line.source.line for line in by_number if line.says}
+    first_lines: dict[str, Seen] = {}
+    for line in by_number:
+        if line.error:
+            first_lines.setdefault(line.error, line)
+    for error, line in list(first_lines.items())[:_MOST_ERRORS]:
+        sentence = error if error.endswith((".", "?", "!")) else f"{error}."
+        if line.source.line > last_about_raft.get(line.source.file, 0):
+            yield f"! {line.source}: {sentence} After that, this file says nothing about Raft."
+        else:
+            yield f"! {line.source}: {sentence}"
+
+
+class _Activity(Enum):
+    FOLLOWS = auto()
+    ASKS = auto()  # for votes, in a program that can do so without beginning a new term
+    IS_CANDIDATE = auto()
+    LEADS = auto()
+
+
+_ACTIVITY_OF_ROLE = {
+    None: _Activity.FOLLOWS,
+    LoggedRole.FOLLOWER: _Activity.FOLLOWS,
+    LoggedRole.CANDIDATE: _Activity.IS_CANDIDATE,
+    LoggedRole.LEADER: _Activity.LEADS,
+}
 
 
 class _Servers:
-    """What the lines so far show about the servers."""
+    """What the lines so far show about the servers.
 
-    def __init__(self, seen: Sequence[Seen]) -> None:
-        self.writers = {one.server for one in seen if one.says and not one.is_hearsay}
-        self.named = {one.server for one in seen if one.says} | {one.says.get("vote") or one.server for one in seen}
+    Attributes:
+        with_logs: the servers whose own lines we have.
+        named: all servers that any line names.
+        terms: the term of each server.
+        votes: for each term, whom each server voted for.
+        commit_index: the highest commit index of any server.
+        has_leader: whether there is a leader that most servers accept.
+    """
+
+    def __init__(self, lines: Sequence[Seen]) -> None:
+        self.with_logs = {line.server for line in lines if line.says and not line.is_hearsay}
+        self.named = {line.server for line in lines if line.says}
+        self.named |= {line.says.vote or line.server for line in lines}
         self.named.discard("")
-        self.roles: dict[str, str] = {}
         self.terms: Counter[str] = Counter()
         self.votes: defaultdict[int, dict[str, str]] = defaultdict(dict)
-        self.commit = 0
-        self.leader: str | None = None
+        self.commit_index = 0
+        self.has_leader = False
+        self._activities: dict[str, _Activity] = {}
 
-    def add(self, one: Seen) -> None:
-        says, server = one.says, one.server
-        if not says or "leaderless" in one.signs or (one.is_hearsay and server in self.writers):
+    def candidates(self) -> list[str]:
+        """Return the servers that are waiting for votes."""
+        waiting = (_Activity.ASKS, _Activity.IS_CANDIDATE)
+        return [server for server, activity in self._activities.items() if activity in waiting]
+
+    def add(self, line: Seen) -> None:
+        """Take the next line."""
+        says, server = line.says, line.server
+        if not says or SignKind.LEADERLESS in line.signs:
             return
-        if leader := says.get("leader"):
-            self.terms[leader] = max(self.terms.values(), default=0)
-            self._elect(leader)
-        term = says.get("term", self.terms[server])
-        if "asks" in says:
-            self.roles[server] = "asks"
-        elif says.get("restarts") or says.get("is_down"):
-            self.roles[server] = "foll"
-        elif "role" in says or term != self.terms[server]:
-            self.roles[server] = says.get("role", "foll")
+        if line.is_hearsay and server in self.with_logs:
+            return
+        if says.leader:  # the line does not name the term, so assume the latest one
+            self.terms[says.leader] = max(self.terms.values(), default=0)
+            self._note_leader(says.leader)
+        self._update_activity_and_term(line)
+        if self._activities.get(server) is _Activity.LEADS:
+            self._note_leader(server)
+        if says.vote:
+            self.votes[self.terms[server]][server] = says.vote
+        self.commit_index = max(self.commit_index, says.commit_index_or(0))
+        self.has_leader = any(map(self._is_accepted_leader, self._activities))
+
+    def _update_activity_and_term(self, line: Seen) -> None:
+        says, server = line.says, line.server
+        term = says.term_or(self.terms[server])
+        if says.asks_for_votes:
+            self._activities[server] = _Activity.ASKS
+        elif says.restarts or says.is_down:
+            self._activities[server] = _Activity.FOLLOWS
+        elif says.role is not None or term != self.terms[server]:
+            self._activities[server] = _ACTIVITY_OF_ROLE[says.role]
         self.terms[server] = term
-        if self.roles.get(server) == "lead":
-            self._elect(server)
-        if vote := says.get("vote"):
-            self.votes[term][server] = vote
-        self.commit = max(self.commit, says.get("commit", 0))
-        self.leader = next(filter(self._leads, self.roles), None)
 
-    def _elect(self, leader: str) -> None:
-        """Note a leader. Candidates of its term or older ones have lost, even if they do not say so."""
-        lost = {name for name, role in self.roles.items() if role in _ASKING and self.terms[name] <= self.terms[leader]}
-        self.roles |= dict.fromkeys(lost, "foll") | {leader: "lead"}
+    def _note_leader(self, leader: str) -> None:
+        """Record a leader. Candidates of its term or of older ones have lost, even if they do not say so."""
+        for candidate in self.candidates():
+            if self.terms[candidate] <= self.terms[leader]:
+                self._activities[candidate] = _Activity.FOLLOWS
+        self._activities[leader] = _Activity.LEADS
 
-    def _leads(self, server: str) -> bool:
-        """Return whether a server leads, and most servers whose logs we have are not looking for another leader."""
-        term = self.terms[server]
-        left = [name for name in self.writers if self.roles.get(name) == "asks" or self.terms[name] > term]
-        return self.roles[server] == "lead" and 2 * len(left) <= len(self.writers)
+    def _is_accepted_leader(self, server: str) -> bool:
+        """Return whether a server leads, and no majority of the servers with logs is looking for another leader."""
+        if self._activities[server] is not _Activity.LEADS:
+            return False
+        looking_for_another = [
+            other
+            for other in self.with_logs
+            if self._activities.get(other) is _Activity.ASKS or self.terms[other] > self.terms[server]
+        ]
+        return len(looking_for_another) <= len(self.with_logs) / 2
+
+
+class _Silence(NamedTuple):
+    """A time in which no server wrote anything, although `candidate` was waiting for votes."""
+
+    length_us: int
+    after: str  # the source of the line before it
+    candidate: str
 
 
 @dataclass(slots=True)
-class _Search:
-    """A time without a leader."""
+class _LeaderlessTime:
+    """A time in which servers asked for votes and nobody led.
 
-    begin: Seen  # its first line
-    end: Seen  # the last line before which a server was still asking for votes
-    terms: set[int] = field(default_factory=set)  # those of its elections
-    requests: int = 0  # how often servers asked for votes, if the program can do so several times in one term
-    # The longest time in which no server wrote anything, the line before it, and who had asked for votes.
-    silence: tuple[int, str, str] = (0, "", "")
+    Attributes:
+        begin: its first line.
+        end: the last line before which a server was still waiting for votes.
+        terms: the terms of its elections.
+        requests: how often servers asked for votes, in programs that can do so several times in one term.
+        longest_silence: the longest time between two of its lines.
+    """
+
+    begin: Seen
+    end: Seen
+    terms: set[int] = field(default_factory=set)
+    requests: int = 0
+    longest_silence: _Silence = field(default=_Silence(0, "", ""))
 
     @property
     def elections(self) -> int:
         return self.requests or len(self.terms)
 
+    @property
+    def length_us(self) -> int:
+        return _between_us(self.begin, self.end)
 
-def _searches(seen: Sequence[Seen], servers: _Servers) -> Iterator[_Search]:
-    """Yield each time in which servers asked for votes and nobody led."""
-    search, before = None, seen[0]
-    for one in seen:
-        asked = [name for name, role in servers.roles.items() if role in _ASKING]
-        if search and asked and (_is_own(one) or _us(before, one) < _GAP_US):
-            search.silence = max(search.silence, (_us(before, one), before.source, asked[0]))
-            search.end = one
-        elif search and _us(search.end, one) >= _LONG_US:  # somebody must have led since then, or lines are missing
-            yield search
-            search = None
-        commit = servers.commit
-        servers.add(one)
-        if servers.leader or servers.commit > commit:  # the leader's own log may be missing
-            if search:
-                yield search
-            search = None
-        elif one.says.get("role") == "cand" or "asks" in one.says:
-            search = search or _Search(one, one)
-            search.terms.add(servers.terms[one.server])
-            search.requests += "asks" in one.says
-        before = one
-    if search:
-        yield search
+    def extend(self, previous: Seen, line: Seen, candidate: str) -> None:
+        """Record that a candidate was still waiting between two lines."""
+        silence = _Silence(_between_us(previous, line), str(previous.source), candidate)
+        self.longest_silence = max(self.longest_silence, silence)
+        self.end = line
+
+    def count_election(self, line: Seen, term: int) -> None:
+        """Record a line in which a server asks for votes."""
+        self.terms.add(term)
+        if line.says.asks_for_votes:
+            self.requests += 1
 
 
-def _without_leader(seen: Sequence[Seen]) -> Iterator[tuple[int, str]]:
-    """Yield the length of each long time without a leader, and what happened in it."""
-    servers = _Servers(seen)
-    has_led = any(one.says.get("role") == "lead" for one in seen)
-    has_failed = any("FAIL" in one.signs.get("test", "") or "timed out" in one.signs.get("error", "") for one in seen)
-    for search in _searches(seen, servers):
-        length_us = _us(search.begin, search.end)
-        if length_us >= _LONG_US or search.elections >= _MANY:
-            yield length_us, _describe(search, length_us, servers)
-        elif has_failed and not has_led and servers.named == servers.writers:
-            yield length_us, f"The test failed during an election, and these logs show no leader: {_DEADLOCK}"
+def _leaderless_times(lines: Sequence[Seen], servers: _Servers) -> Iterator[_LeaderlessTime]:
+    """Add each line to `servers`, and yield each time without a leader when it ends."""
+    current: _LeaderlessTime | None = None
+    previous = lines[0]
+    for line in lines:
+        if current:
+            candidates = servers.candidates()
+            lines_are_missing = not line.says.is_from_own_program and _between_us(previous, line) >= _MISSING_LINES_US
+            if candidates and not lines_are_missing:
+                current.extend(previous, line, candidates[0])
+            elif _between_us(current.end, line) >= _LONG_US:  # there may have been a leader since then
+                yield current
+                current = None
+
+        old_commit_index = servers.commit_index
+        servers.add(line)
+        has_committed = servers.commit_index > old_commit_index  # this proves a leader, even if its log is missing
+        if servers.has_leader or has_committed:
+            if current:
+                yield current
+            current = None
+        elif line.says.role is LoggedRole.CANDIDATE or line.says.asks_for_votes:
+            current = current or _LeaderlessTime(line, line)
+            current.count_election(line, servers.terms[line.server])
+        previous = line
+    if current:
+        yield current
 
 
-def _describe(search: _Search, length_us: int, servers: _Servers) -> str:
-    count = search.elections
-    span = f" for {_span(length_us)}" if length_us else ""  # lines may have no times
-    said = f"These logs show no leader{span} after {search.begin.source}: "
-    said += f"{count} election{'s' * (count > 1)}{_split(search, servers)}."
-    if count >= _MANY and 0 < length_us < count * _SHORT_US:
-        said += " Is the election timeout shorter than a round trip?"
-    silent_us, source, candidate = search.silence
-    if _is_own(search.begin) and silent_us >= _LONG_US:
-        said += f" {candidate} had asked for votes, and then nobody wrote anything for {_span(silent_us)} ({source}):"
-        said += f" {_DEADLOCK}"
-    if missing := servers.named - servers.writers:
-        said += f" The log of {names(sorted(missing))} is missing, and may show a leader."
-    elif len(servers.writers) < 3:
-        said += " Logs of other servers may show one."
-    return said
+class _Outage(NamedTuple):
+    """A time without a leader that is worth a report."""
+
+    length_us: int
+    description: str
 
 
-def _split(search: _Search, servers: _Servers) -> str:
-    """Say how the votes were split, if these logs show every vote."""
-    shapes: Counter[str] = Counter()
-    for term in search.terms:
-        votes = Counter(servers.votes[term].values()).most_common()
-        if votes and sum(count for _, count in votes) == len(servers.named) >= 2 * votes[0][1]:
-            shapes["-".join(str(count) for _, count in votes)] += 1
-    times = "each time" if shapes.total() == search.elections else f"in {shapes.total()} of them"
-    return f", and the votes were split {times} ({shapes.most_common(1)[0][0]})" if shapes else ""
+def _outages(lines: Sequence[Seen]) -> Iterator[_Outage]:
+    servers = _Servers(lines)
+    had_leader = any(line.says.role is LoggedRole.LEADER for line in lines)
+    test_failed = any("FAIL" in line.test_marker or "timed out" in line.error for line in lines)
+    has_all_logs = servers.named == servers.with_logs
+    for time in _leaderless_times(lines, servers):
+        if time.length_us >= _LONG_US or time.elections >= _MANY_ELECTIONS:
+            yield _Outage(time.length_us, " ".join(_describe(time, servers)))
+        elif test_failed and has_all_logs and not had_leader:
+            description = f"The test failed during an election, and these logs show no leader: {_ASK_ABOUT_DEADLOCK}"
+            yield _Outage(time.length_us, description)
 
 
-def _is_own(one: Seen) -> bool:
-    """Return whether a line is from somebody's own program, not from etcd or Consul."""
-    return "is_down" in one.says
+def _describe(time: _LeaderlessTime, servers: _Servers) -> Iterator[str]:
+    """Yield sentences about a time without a leader, and about its likely causes."""
+    elections = "1 election" if time.elections == 1 else f"{time.elections} elections"
+    if split_votes := _split_votes(time, servers):
+        elections += f", and {split_votes}"
+    if time.length_us:
+        yield f"These logs show no leader for {_duration(time.length_us)} after {time.begin.source}: {elections}."
+    else:  # the lines have no times
+        yield f"These logs show no leader after {time.begin.source}: {elections}."
+
+    if time.elections >= _MANY_ELECTIONS and 0 < time.length_us < time.elections * _SHORTEST_TIMEOUT_US:
+        yield "Is the election timeout shorter than a round trip?"
+    silence = time.longest_silence
+    if time.begin.says.is_from_own_program and silence.length_us >= _LONG_US:
+        yield (
+            f"{silence.candidate} had asked for votes, and then nobody wrote anything for "
+            f"{_duration(silence.length_us)} ({silence.after}): {_ASK_ABOUT_DEADLOCK}"
+        )
+    if without_logs := servers.named - servers.with_logs:
+        yield f"The log of {names(sorted(without_logs))} is missing, and may show a leader."
+    elif len(servers.with_logs) < 3:
+        yield "Logs of other servers may show one."
 
 
-def _us(begin: Seen, end: Seen) -> int:
-    return (end.time_us or 0) - (begin.time_us or 0)
+def _split_votes(time: _LeaderlessTime, servers: _Servers) -> str:
+    """Say how often all servers voted and nobody got a majority, and the most common result, such as 2-2-1."""
+    cluster_size = len(servers.named)
+    results: Counter[str] = Counter()
+    for term in time.terms:
+        counts = sorted(Counter(servers.votes[term].values()).values(), reverse=True)
+        if counts and sum(counts) == cluster_size and counts[0] <= cluster_size / 2:
+            results["-".join(map(str, counts))] += 1
+    if not results:
+        return ""
+    [(most_common, _)] = results.most_common(1)
+    if results.total() == time.elections:
+        return f"the votes were split each time ({most_common})"
+    return f"the votes were split in {results.total()} of them ({most_common})"
 
 
-def _span(time_us: int) -> str:
+def _between_us(earlier: Seen, later: Seen) -> int:
+    return later.sort_time_us - earlier.sort_time_us
+
+
+def _duration(time_us: int) -> str:
     return f"{time_us / 1e6:.0f} s" if time_us >= 2_000_000 else f"{time_us / 1000:.0f} ms"

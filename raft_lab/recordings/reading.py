@@ -4,172 +4,231 @@ These kinds of lines are supported: JSON from any program, the logs of etcd and 
 the state traces of etcd-io/raft. All other lines are skipped.
 """
 
-import gzip
-import io
 import json
 import re
-import sys
-import zlib
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
-from contextlib import suppress
-from itertools import chain, islice, pairwise
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain, pairwise
 from pathlib import Path
-from types import ModuleType
-from typing import Any
+from typing import Any, NamedTuple, Protocol
 
 from raft_lab.recordings import etcd_log, hashicorp_log
 from raft_lab.recordings.json_lines import fields_of, read_fields, read_trace
+from raft_lab.recordings.log_files import lines_of
 from raft_lab.recordings.order import Moment, by_clock
-from raft_lab.recordings.seen import LogLine, ReplayError, Seen
-from raft_lab.recordings.tests_in_one_file import marker_in
+from raft_lab.recordings.seen import LogLine, Seen, Source
+from raft_lab.recordings.separate_runs import begins_go_test, marker_in
 from raft_lab.recordings.times import add_years, time_of
 
-_PROGRAMS: tuple[ModuleType, ...] = (hashicorp_log, etcd_log)
-"""A module for each program that writes for people: `parse` finds the lines that matter, and `read_logs` reads them."""
-Text = tuple[ModuleType, LogLine]  # one of these modules, and a line that it has parsed
-LONGEST_LINE = 10_000_000
-_MOST_TRIES = 20  # how many braces in a line may turn out not to begin JSON
-_MOST_STREAMS = 100  # if lines begin in more ways, their beginnings do not name the programs that wrote them
-_TAB, _COLOUR = r"(?:\s|#011)", r"(?:\x1b\[[\d;]*m)?"  # syslog writes tabs as #011
-_CONSOLE = re.compile(
+
+class Reader(Protocol):
+    """A module that reads the log of one program, which writes its lines for people."""
+
+    def parse(self, line: LogLine) -> LogLine | None:
+        """Return the line, or a subclass that says more, if it is from this program and matters. Otherwise None."""
+
+    def read_logs(self, lines: Sequence[Any]) -> Iterator[list[Seen]]:
+        """Take all lines that `parse` has returned, and yield what they say: one list for each clock, in order."""
+
+
+READERS: tuple[Reader, ...] = (hashicorp_log, etcd_log)
+"""The first reader that accepts a line gets it."""
+
+LONGEST_LINE = 10_000_000  # characters
+_MOST_FALSE_BRACES = 20  # in one line, this many braces may turn out not to begin JSON
+_MOST_STREAMS = 100  # if lines begin in more ways than this, their prefixes are not the names of processes
+
+_LOOKS_LIKE_OUR_JSON = re.compile(r'\{\s*"(server|term|role|vote|log|commit|time)"\s*:')
+# Docker, journald and stores of logs wrap each line in JSON. These fields have the line, and the name of its writer.
+_WRAPPED_LINE_FIELDS = ("log", "MESSAGE", "message", "line")
+_WRITER_FIELDS = ("_HOSTNAME", "hostname", "host", "instance", "pod", "container_name", "container")
+
+_PREFIX = re.compile(
+    r"(?P<prefix>\"\{[^}]*\}\",|.{0,100}?)(?:raft)?"  # Grafana's labels in quotes, or any short text
+    r"(?:\{"  # followed by JSON,
+    r"|\d{4}[-/]\d\d[-/]\d\d"  # by a date,
+    r"|[A-Z][a-z]{2} +\d+ \d\d:\d\d:\d\d(?:\.\d+)? (?P<host>\S+) )"  # or by syslog's time and host
+)
+_TAB = r"(?:\s|#011)"  # syslog writes tabs as #011
+_COLOUR = r"(?:\x1b\[[\d;]*m)?"
+_CONSOLE_FORMAT = re.compile(
     rf"(?P<ts>\d{{4}}-\d\d-\d\dT\S+?){_TAB}+{_COLOUR}(?P<level>[A-Za-z]+){_COLOUR}{_TAB}+(?:[^\s{{]+?{_TAB}+)?"
     rf"[^\s{{]+\.go:\d+{_TAB}+(?P<msg>[^{{]*?){_TAB}*(?P<fields>{{\".*}})?\s*$"
 )
-"""How etcd writes its log with `--log-format console`."""
-_AT_END = re.compile(r"(?<![\w-])[\da-f]+(?:…|\.\.\.|>)?\s*$")
-_FIRST_LINES = 200  # they show whether lines were cut off
-_LOOKS_LIKE_JSON = re.compile(r'\{\s*"(server|term|role|vote|log|commit|time)"\s*:')
-_INNER = ("log", "MESSAGE", "message", "line")  # where Docker, journald and stores of logs put the program's own line
-_WRITERS = ("_HOSTNAME", "hostname", "host", "instance", "pod", "container_name", "container")
-_BEGINS = re.compile(
-    r"(?P<before>\"\{[^}]*\}\",|.{0,100}?)(?:raft)?"  # Grafana puts labels into quotes
-    r"(?:\{|\d{4}[-/]\d\d[-/]\d\d|[A-Z][a-z]{2} +\d+ \d\d:\d\d:\d\d(?:\.\d+)? (?P<host>\S+) )"
-)
+"""How etcd writes with `--log-format console`: time, level, logger, place in the code, message and further fields."""
+
+
+class _Accepted(NamedTuple):
+    """A line that a reader has accepted. The reader says what it means when all files have been read."""
+
+    reader: Reader
+    line: LogLine
 
 
 def read_logs(files: Iterable[tuple[Path, str]]) -> list[list[Seen]]:
-    """Return what the lines of the files say: a list for each clock, in the order of its times."""
-    clocks: dict[str, list[Seen]] = defaultdict(list)
-    texts: dict[ModuleType, list[LogLine]] = {program: [] for program in _PROGRAMS}
+    """Return what the lines of the files say: a list for each clock, in the order in which they were written.
+
+    Args:
+        files: the path of each file, and the name that messages use for it.
+
+    Raises:
+        ReplayError: a file cannot be read.
+    """
+    by_file: dict[str, list[Seen]] = defaultdict(list)
+    by_reader: dict[Reader, list[LogLine]] = {reader: [] for reader in READERS}
     for path, name in files:
-        for one in read(path, name):
-            if isinstance(one, Seen):
-                clocks[one.clock].append(one)
+        for result in _read_file(path, name):
+            if isinstance(result, Seen):
+                by_file[name].append(result)
             else:
-                texts[one[0]].append(one[1])
-    add_years([*chain(*clocks.values()), *chain(*texts.values())])
-    logs = [[*chain(*(by_clock(test, _moment) for test in _tests(log)))] for log in clocks.values()]
-    return logs + [log for program, lines in texts.items() for log in program.read_logs(lines)]
+                by_reader[result.reader].append(result.line)
+    add_years(chain(*by_file.values(), *by_reader.values()))
+
+    logs = [_sorted_within_each_test(log) for log in by_file.values()]
+    for reader, lines in by_reader.items():
+        logs += reader.read_logs(lines)
+    return logs
 
 
-def _tests(log: list[Seen]) -> Iterator[list[Seen]]:
-    """Yield the lines of each test, since their times may begin at 0 again."""
-    begins = [number for number, one in enumerate(log) if one.signs.get("test", "").startswith("=== RUN")]
-    return (log[begin:end] for begin, end in pairwise([0, *begins, len(log)]))
+def _sorted_within_each_test(log: list[Seen]) -> list[Seen]:
+    """Put the lines in order, but keep the tests apart: their times may begin at 0 again."""
+    beginnings = [index for index, line in enumerate(log) if begins_go_test(line)]
+    lines = []
+    for begin, end in pairwise([0, *beginnings, len(log)]):
+        lines += by_clock(log[begin:end], _moment_of)
+    return lines
 
 
-def _moment(one: Seen) -> Moment | None:
-    says = one.says
-    if "term" not in says:
+def _moment_of(line: Seen) -> Moment | None:
+    says = line.says
+    if says.term is None:
         return None
-    progress = 2 * says["commit"] + bool(says.get("vote")) if "commit" in says else 0
-    return one.server, says["term"], progress, bool(says.get("restarts"))
+    # Within a term, the commit index only grows. While it stays the same, the server may cast its vote.
+    progress = 0
+    if says.commit_index is not None:
+        progress = 2 * says.commit_index + (1 if says.vote else 0)
+    return Moment(line.server, says.term, progress, says.restarts)
 
 
-def read(path: Path, name: str) -> Iterator[Seen | Text]:
-    """Yield what a file says, line by line, even if it is compressed; `-` is stdin. Messages call the file `name`."""
-    try:
-        with sys.stdin.buffer if str(path) == "-" else path.open("rb") as file:
-            opened: Any = file if hasattr(file, "peek") else io.BufferedReader(file)
-            if opened.peek(2)[:2] == b"\x1f\x8b":
-                opened = io.BufferedReader(gzip.GzipFile(fileobj=opened))
-            encoding = "utf-16" if opened.peek(2)[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig"
-            with io.TextIOWrapper(opened, encoding=encoding, errors="replace") as lines:
-                streams = {"": name}  # by what stands before the time
-                first = [*islice(lines, _FIRST_LINES)]
-                width = _width(first)
-                for number, line in enumerate(chain(first, lines), start=1):
-                    if len(line) == width or line.rstrip().endswith(("…", "...", ">")):
-                        line = _AT_END.sub("", line)  # an id or a term that was cut off names another one
-                    if begins := _BEGINS.match(line):
-                        writer = (begins["before"] + (begins["host"] or "")).rstrip()
-                        if len(streams) < _MOST_STREAMS:
-                            streams.setdefault(writer, f"{name} {writer}")
-                    else:  # such as "panic: …"
-                        writer = max(filter(line.startswith, streams), key=len)
-                    yield from _read_line(line, f"{name}, line {number}", streams.get(writer, name))
-    except (EOFError, zlib.error):
-        raise ReplayError(f"{name} cannot be read: the compressed file is damaged or incomplete") from None
-    except OSError as error:
-        raise ReplayError(f"{path} cannot be read: {error.strerror or error}") from None
+def _read_file(path: Path, name: str) -> Iterator[Seen | _Accepted]:
+    streams = _Streams(name)
+    for number, text in enumerate(lines_of(path, name), start=1):
+        yield from _read_line(text, Source(name, number), streams.of(text))
 
 
-def _width(lines: list[str]) -> int:
-    """Return the length at which a terminal has cut off the lines, or 0. Then different lines are equally long."""
-    longest = max(map(len, lines), default=0)
-    different = {re.sub(r"[\da-f]+", "", line) for line in lines if len(line) == longest}
-    return longest if len(different) > 2 else 0
+class _Streams:
+    """Tells apart the processes that write to one file, by the prefixes that tools such as Docker Compose add."""
+
+    def __init__(self, file: str) -> None:
+        self._file = file
+        self._by_prefix = {"": file}
+
+    def of(self, text: str) -> str:
+        """Return the name of the stream that a line belongs to."""
+        match = _PREFIX.match(text)
+        if match is None:  # a line without a time, such as "panic: …"
+            longest_known_prefix = max(filter(text.startswith, self._by_prefix), key=len)
+            return self._by_prefix[longest_known_prefix]
+        prefix = (match["prefix"] + (match["host"] or "")).rstrip()
+        if len(self._by_prefix) < _MOST_STREAMS:
+            self._by_prefix.setdefault(prefix, f"{self._file} {prefix}")
+        return self._by_prefix.get(prefix, self._file)
 
 
-def _read_line(line: str, source: str, stream: str, written_us: int | None = None) -> Iterator[Seen | Text]:
-    """Yield what a line says. `written_us` is the time of the line that contains it."""
-    if len(line) > LONGEST_LINE:
-        yield _unread(source)
-        return
-
-    def read_text(text: str, fields: dict[str, Any], time_us: int | None) -> Text | None:
-        words = LogLine(text, fields, source, written_us if time_us is None else time_us, stream)
-        for program in _PROGRAMS:
-            if said := program.parse(words):
-                return program, said
-        return None
-
-    objects = _json(line)
-    for data in objects:
-        event = data.get("event")
-        if isinstance(event, dict) and "nid" in event:
-            try:
-                yield read_trace(event, source, time_of(data.get("ts")))
-            except (KeyError, TypeError, ValueError, AttributeError):
-                yield _unread(source)
-            continue
-        given = fields_of(data)
-        time_us = time_of(given["time"] if "time" in given else line[: line.find("{")])
-        inner = next((data[key] for key in _INNER if isinstance(data.get(key), str)), None)
-        if inner:
-            writer = " ".join(str(data[key]) for key in _WRITERS if key in data)
-            if found := list(_read_line(inner, source, f"{stream} {writer}", time_us)):
-                yield from found
-                continue
-        message = str(data.get("msg", data.get("@message", "")))
-        if seen := (message and read_text(message, data, time_us)) or read_fields(given, source, time_us):
-            yield seen
-    if not objects and (marker := marker_in(line)):
-        yield Seen("", source, None, signs={"test": marker})
-    elif not objects:
-        said = read_text(line, {}, time_of(line))
-        if said or _LOOKS_LIKE_JSON.search(line):
-            yield said or _unread(source)
+def _read_line(text: str, source: Source, stream: str, wrapper_time_us: int | None = None) -> list[Seen | _Accepted]:
+    """Return what a line says. If it was wrapped in another line, `wrapper_time_us` is the time of that line."""
+    if len(text) > LONGEST_LINE:
+        return [_damaged(source)]
+    if objects := _json_objects(text):
+        results = []
+        for data in objects:
+            results += _read_object(data, text, source, stream, wrapper_time_us)
+        return results
+    if marker := marker_in(text):
+        return [Seen("", source, None, test_marker=marker)]
+    if accepted := _offer_to_readers(LogLine(text, {}, source, time_of(text), stream), wrapper_time_us):
+        return [accepted]
+    if _LOOKS_LIKE_OUR_JSON.search(text):
+        return [_damaged(source)]
+    return []
 
 
-def _unread(source: str) -> Seen:
-    return Seen("", source, None, signs={"unread": source})
-
-
-def _json(line: str) -> list[dict[str, Any]]:
-    """Return the JSON objects in a line, which may have text around them. Incomplete objects are left out."""
-    if ".go:" in line and not line.startswith("{") and (console := _CONSOLE.search(line)):
-        with suppress(ValueError):
-            parts = console.groupdict()
-            return [json.loads(parts.pop("fields") or "{}") | parts | {"level": parts["level"].lower()}]
-    found = []
-    start, tries = line.find("{"), 0
-    while start >= 0 and tries < _MOST_TRIES:
+def _read_object(
+    data: dict[str, Any], text: str, source: Source, stream: str, wrapper_time_us: int | None
+) -> list[Seen | _Accepted]:
+    """Return what a JSON object says. `text` is the whole line that contains it."""
+    event = data.get("event")
+    if isinstance(event, dict) and "nid" in event:
         try:
-            value, end = json.JSONDecoder().raw_decode(line, start)
-            found.append(value)
+            return [read_trace(event, source, time_of(data.get("ts")))]
+        except (KeyError, TypeError, ValueError, AttributeError):
+            return [_damaged(source)]
+
+    fields = fields_of(data)
+    text_before_json = text[: text.find("{")]
+    time_us = time_of(fields.get("time", text_before_json))
+    if results := _read_wrapped_line(data, source, stream, time_us):
+        return results
+    if message := str(data.get("msg", data.get("@message", ""))):
+        accepted = _offer_to_readers(LogLine(message, data, source, time_us, stream), wrapper_time_us)
+        if accepted:
+            return [accepted]
+    seen = read_fields(fields, source, time_us)
+    return [seen] if seen else []
+
+
+def _read_wrapped_line(
+    data: dict[str, Any], source: Source, stream: str, time_us: int | None
+) -> list[Seen | _Accepted]:
+    """Return what the line inside of a JSON object says, if there is one."""
+    wrapped = next((data[key] for key in _WRAPPED_LINE_FIELDS if isinstance(data.get(key), str)), "")
+    if not wrapped:
+        return []
+    writer = " ".join(str(data[key]) for key in _WRITER_FIELDS if key in data)
+    return _read_line(wrapped, source, f"{stream} {writer}", time_us)
+
+
+def _offer_to_readers(line: LogLine, wrapper_time_us: int | None) -> _Accepted | None:
+    if line.time_us is None:
+        line.time_us = wrapper_time_us
+    for reader in READERS:
+        if parsed := reader.parse(line):
+            return _Accepted(reader, parsed)
+    return None
+
+
+def _damaged(source: Source) -> Seen:
+    return Seen("", source, None, is_damaged=True)
+
+
+def _json_objects(text: str) -> list[dict[str, Any]]:
+    """Return the JSON objects in a line, which may have text around them. Incomplete objects are left out."""
+    if console_line := _console_line_as_json(text):
+        return [console_line]
+    objects = []
+    false_braces = 0
+    start = text.find("{")
+    while start >= 0 and false_braces < _MOST_FALSE_BRACES:
+        try:
+            data, end = json.JSONDecoder().raw_decode(text, start)
         except (ValueError, RecursionError):
-            end, tries = start + 1, tries + 1
-        start = line.find("{", end)
-    return found
+            false_braces += 1
+            end = start + 1
+        else:
+            objects.append(data)
+        start = text.find("{", end)
+    return objects
+
+
+def _console_line_as_json(text: str) -> dict[str, Any] | None:
+    """If a line has etcd's console format, return the object that etcd would have written as JSON."""
+    if ".go:" not in text or text.startswith("{"):  # a quick test, because the pattern is slow
+        return None
+    match = _CONSOLE_FORMAT.search(text)
+    if match is None:
+        return None
+    try:
+        fields: dict[str, Any] = json.loads(match["fields"] or "{}")
+    except ValueError:
+        return None
+    return fields | {"ts": match["ts"], "level": match["level"].lower(), "msg": match["msg"]}

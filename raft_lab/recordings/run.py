@@ -1,12 +1,14 @@
 """Build a run from log lines: the states of the servers, and the messages between them."""
 
 from collections import deque
+from collections.abc import Iterable
 from itertools import groupby
 
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Configuration, Log, Snapshot, State
-from raft_lab.recordings.judging import Judge, behaviour_of
-from raft_lab.recordings.seen import ReplayError, Seen
+from raft_lab.recordings.checkable import behaviour_of, in_natural_order
+from raft_lab.recordings.judging import Doubt, Judge
+from raft_lab.recordings.seen import MessageId, ReplayError, Seen
 from raft_lab.recordings.states import check_log, next_state, words_for
 from raft_lab.sim import Cluster
 from raft_lab.sim.recording import Arrive, Record, RecordedMessage
@@ -15,90 +17,115 @@ from raft_lab.sim.world import Ghosts, World
 MOST_STEPS = 100_000  # lines that change a server; others, such as most lines of etcd, do not count
 
 
-def run_of(seen: list[Seen]) -> tuple[Cluster, list[str]]:
-    """Return the run that these lines describe, and questions about it. The lines are in the order of their times."""
-    if without_terms := next((one for one in seen if one.says.get("log", ()) is None), None):
-        raise ReplayError(
-            f"{without_terms.source}: the entries in this log have no terms. Write each one as [term, command]. (Go "
-            "leaves out fields whose names begin with a small letter.)"
-        )
-    run = _Run(seen)
-    for _, at_once in groupby(seen, key=lambda one: one.time_us):
-        logs: dict[str, deque[Seen]] = {}
-        for one in at_once:
-            logs.setdefault(one.clock, deque()).append(one)
-        # Lines of different files with the same time may be in any order. We take one that breaks no rule.
-        while logs:
-            clock = next((one for one, log in logs.items() if len(logs) == 1 or run.is_right(log[0])), next(iter(logs)))
-            run.add(logs[clock].popleft())
-            if not logs[clock]:
-                del logs[clock]
-    return run.cluster, [f"{doubt} ({source})" for doubt, source in run.judge.doubts.items()]
+def run_of(lines: list[Seen]) -> tuple[Cluster, list[Doubt]]:
+    """Return the run that these lines describe, and doubts about it. The lines are in the order of their times.
+
+    Raises:
+        ReplayError: the lines do not show the servers' logs correctly, or there are too many of them.
+    """
+    for line in lines:
+        if line.says.log is not None and not line.says.log.has_terms:
+            raise ReplayError(
+                f"{line.source}: the entries in this log have no terms. Write each one as [term, command]. (Go "
+                "leaves out fields whose names begin with a small letter.)"
+            )
+    builder = _RunBuilder(lines)
+    for _, simultaneous in groupby(lines, key=lambda line: line.time_us):
+        builder.add_simultaneous(simultaneous)
+    return builder.cluster, builder.judge.doubts
 
 
-class _Run:
-    def __init__(self, seen: list[Seen]) -> None:
-        self._have_lines = {one.server for one in seen if not one.is_hearsay}
-        votes = {one.says["vote"] for one in seen if one.says.get("vote")}
-        servers = sorted({one.server for one in seen} | votes, key=lambda name: (len(name), name))
-        members: frozenset[str] = next((one.says["members"] for one in seen if one.says.get("members")), frozenset())
-        size = max(one.says.get("servers", 0) for one in seen) or len(members)
-        start = Log(Snapshot(Configuration(members or frozenset(servers))))
-        states = {name: State(name, 0, None, start) for name in servers}
-        world = World(FrozenMap(states), Ghosts(start), behaviour=behaviour_of(seen, servers, members, size))
+class _RunBuilder:
+    """Adds lines to a cluster as recorded steps."""
+
+    def __init__(self, lines: list[Seen]) -> None:
+        got_votes = {line.says.vote for line in lines if line.says.vote}
+        servers = in_natural_order({line.server for line in lines} | got_votes)
+        members = next((line.says.members for line in lines if line.says.members), frozenset[str]())
+        size = max(line.says.cluster_size or 0 for line in lines) or len(members)
+
+        empty_log = Log(Snapshot(Configuration(members or frozenset(servers))))
+        states = {name: State(name, 0, None, empty_log) for name in servers}
+        world = World(FrozenMap(states), Ghosts(empty_log), behaviour=behaviour_of(lines, servers, members, size))
         self.cluster = Cluster.at(world, origin="run = replay(…)  # these states were recorded")
-        self._begin_us = seen[0].time_us or 0
-        self._receivers = {name: one.server for one in reversed(seen) for name in one.received}
-        self._to_leave = {name for one in seen for name in one.sent}
-        self._in_flight: dict[str, RecordedMessage] = {}
-        self.judge = Judge(seen, servers, size > 0)
+        self.judge = Judge(lines, servers, knows_size=size > 0)
 
-    def is_right(self, one: Seen) -> bool:
-        """Return whether this line can come next: its messages have been sent, and it breaks no further rule."""
-        if not self._to_leave.isdisjoint(one.received):
+        self._begin_us = lines[0].sort_time_us
+        self._with_own_lines = {line.server for line in lines if not line.is_hearsay}
+        self._in_flight: dict[MessageId, RecordedMessage] = {}
+        self._not_yet_sent: set[MessageId] = set()
+        self._receivers: dict[MessageId, str] = {}
+        for line in lines:
+            self._not_yet_sent.update(line.sent)
+            for message in line.received:
+                self._receivers.setdefault(message, line.server)
+
+    def add_simultaneous(self, lines: Iterable[Seen]) -> None:
+        """Add lines with the same time. Different clocks leave their order open, so prefer one that breaks no rule."""
+        by_clock: dict[str, deque[Seen]] = {}
+        for line in lines:
+            by_clock.setdefault(line.clock, deque()).append(line)
+        queues = list(by_clock.values())
+        while queues:
+            self._add(self._best_queue(queues).popleft())
+            queues = [queue for queue in queues if queue]
+
+    def _best_queue(self, queues: list[deque[Seen]]) -> deque[Seen]:
+        if len(queues) > 1:
+            for queue in queues:
+                if self._can_come_next(queue[0]):
+                    return queue
+        return queues[0]
+
+    def _can_come_next(self, line: Seen) -> bool:
+        """Return whether the messages that a line receives have been sent, and it breaks no further rule."""
+        if not self._not_yet_sent.isdisjoint(line.received):
             return False
-        action = self._action(one)
-        if action is None:
+        record = self._record_of(line)
+        if record is None:
             return True
         cluster = self.cluster
-        step = cluster._after(cluster.now, action, True, cluster.schedule.now_us, len(cluster.tape))
-        return not self.judge.newly_broken(step)
+        trial_step = cluster._after(cluster.now, record, True, cluster.schedule.now_us, len(cluster.tape))
+        return not self.judge.newly_broken(trial_step)
 
-    def add(self, one: Seen) -> None:
+    def _add(self, line: Seen) -> None:
         cluster = self.cluster
-        before = cluster.world
-        action = self._action(one)
-        self._to_leave.difference_update(one.sent)
-        now_us = max(cluster.schedule.now_us, (one.time_us or 0) - self._begin_us)
-        for name in one.received:
-            if name in self._in_flight:
-                cluster._do(Arrive(self._in_flight.pop(name), one.source), timed=True, now_us=now_us)
-        if action:
+        old_state = cluster.world.servers[line.server]
+        record = self._record_of(line)
+        now_us = max(cluster.schedule.now_us, line.sort_time_us - self._begin_us)
+        self._not_yet_sent.difference_update(line.sent)
+        for message in line.received:
+            if message in self._in_flight:
+                cluster._do(Arrive(self._in_flight.pop(message), str(line.source)), timed=True, now_us=now_us)
+        if record:
             if len(cluster.tape) > MOST_STEPS:
                 raise ReplayError(f"these logs have more than {MOST_STEPS:,} steps; replay only the part that matters")
-            self._in_flight |= zip((name for name in one.sent if self._arrives(one, name)), action.sent, strict=True)
-            step = cluster._do(action, timed=True, now_us=now_us)
-            object.__setattr__(step, "violations", self.judge.verdict(one, step))
-        self.judge.hear(one, before)
+            self._in_flight.update(zip(self._messages_that_arrive(line), record.sent, strict=True))
+            step = cluster._do(record, timed=True, now_us=now_us)
+            # A step is frozen, but its violations must be replaced: the lines do not prove all of them.
+            object.__setattr__(step, "violations", self.judge.verdict(line, step))
+        self.judge.note(line, old_state)
 
-    def _arrives(self, one: Seen, name: str) -> bool:
-        return self._receivers.get(name, one.server) != one.server
+    def _messages_that_arrive(self, line: Seen) -> list[MessageId]:
+        """Return the messages that a line sends and that another server's line receives."""
+        return [message for message in line.sent if self._receivers.get(message, line.server) != line.server]
 
-    def _action(self, one: Seen) -> Record | None:
-        """Return what a line adds to the run, or None if it adds nothing."""
+    def _record_of(self, line: Seen) -> Record | None:
+        """Return the action that a line adds to the run, or None if it adds nothing."""
         world = self.cluster.world
-        old = world.servers[one.server]
-        if one.is_hearsay and (one.server in self._have_lines or one.says["term"] < old.current_term):
+        old = world.servers[line.server]
+        if line.is_hearsay and (line.server in self._with_own_lines or line.says.term_or(0) < old.current_term):
             return None
-        if not self.judge.known and one.server not in self.judge.restarted:  # after a broken rule, it does not matter
-            check_log(old, one)
-        new, restarts = next_state(old, one, world)
+        if self.judge.expects_sound_log(line.server):
+            check_log(old, line)
+
+        new, restarts = next_state(old, line.says, world)
         sent = tuple(
-            RecordedMessage(one.server, self._receivers[name], new.current_term, name.partition("\t")[0])
-            for name in one.sent
-            if self._arrives(one, name)
+            RecordedMessage(line.server, self._receivers[message], new.current_term, message.name)
+            for message in self._messages_that_arrive(line)
         )
-        is_down = bool(one.says.get("is_down"))
-        if new == old and not restarts and not sent and is_down == (old.id in world.crashed):
+        is_down = line.says.is_down
+        was_down = old.id in world.crashed
+        if new == old and is_down == was_down and not restarts and not sent:
             return None
-        return Record(new, words_for(old, new, restarts, is_down, sent), one.source, sent, restarts, is_down)
+        return Record(new, words_for(old, new, restarts, is_down, sent), str(line.source), sent, restarts, is_down)

@@ -1,53 +1,234 @@
-"""What one line of a log says about a Raft server."""
+"""What one line of a log says about a Raft server. Every reader of logs produces these values."""
 
 from dataclasses import dataclass, field
-from typing import Any
+from datetime import datetime
+from enum import Enum
+from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import Value
+from raft_lab.raft import Entry
+from raft_lab.recordings.sign_kinds import SignKind
+
+NOBODY = ""
+"""The vote of a server whose line says that it has not voted. None means that the line does not mention the vote."""
 
 
 class ReplayError(RaftLabError):
-    """These logs cannot be replayed."""
+    """These logs cannot be replayed. The message says why, and names the file or the line."""
 
     exit_code = 2  # 1 means that a rule of Raft was broken
 
 
+class Source(NamedTuple):
+    """Where a line is, so that the user can find it.
+
+    Attributes:
+        file: the name of the file.
+        line: the number of the line, from 1.
+        time: the date and time that the line shows, if any. `in_order` sets it before it corrects the clocks.
+    """
+
+    file: str
+    line: int
+    time: datetime | None = None
+
+    def __str__(self) -> str:
+        if self.time is None:
+            return f"{self.file}, line {self.line}"
+        return f"{self.file}, line {self.line}, {self.time:%b %d %H:%M:%S}"
+
+
 @dataclass(slots=True)
 class LogLine:
-    """A line that a program wrote for people."""
+    """A line that a program wrote for people to read.
 
-    text: str  # its message, or the whole line
-    fields: dict[str, Any]  # the other fields, if it is JSON
-    source: str  # the file and the number of the line
-    time_us: int | None  # when it was written, by that machine's clock; None if the line has no time
-    stream: str  # the file, and what stands before the time, such as a container's name; it has one writer
+    Attributes:
+        text: its message if the line is JSON, or else the whole line.
+        fields: all fields of the line, if it is JSON.
+        source: the file and the number of the line.
+        time_us: when it was written, by that machine's clock. None if the line has no time.
+        stream: the file, plus the prefix before the time, such as a container's name. One process writes a stream.
+    """
+
+    text: str
+    fields: dict[str, Any]
+    source: Source
+    time_us: int | None
+    stream: str
+
+
+class LoggedRole(Enum):
+    """The role that a line gives a server. A pre-candidate counts as a follower, because it has begun no new term."""
+
+    FOLLOWER = "follower"
+    CANDIDATE = "candidate"
+    LEADER = "leader"
+
+
+class LoggedEntries(NamedTuple):
+    """The entries of a server's Raft log that a line shows.
+
+    Attributes:
+        first_index: the index of the first of these entries.
+        entries: the entries, up to the end of the log.
+        keeps_earlier: whether the server still has the entries before them. If not, they are in a snapshot.
+        has_terms: whether the line gives the term of each entry. If not, the run cannot be replayed.
+    """
+
+    first_index: int
+    entries: list[Entry]
+    keeps_earlier: bool = False
+    has_terms: bool = True
+
+    @property
+    def is_empty_log(self) -> bool:
+        """Whether the server has no entries at all, not even in a snapshot."""
+        return self.first_index == 1 and not self.entries
+
+
+class Says(Value):
+    """What a line says about a server's state. A field is None if the line does not mention it.
+
+    A `Says` is false if the line says nothing at all.
+
+    Attributes:
+        term: the server's current term.
+        role: its role.
+        vote: the candidate that it voted for in this term, or `NOBODY`.
+        log: entries of its log.
+        last_index: the index of its last entry, for lines that do not show the entries.
+        commit_index: the index of the last entry that it knows to be committed.
+        last_applied: the index of the last entry that it has applied.
+        members: the voting members of the cluster.
+        cluster_size: how many servers the cluster has.
+        leader: who leads, for logs that do not name the leader's term.
+        unknown_role: a role that the reader did not understand, as the line spells it.
+        asks_for_votes: whether the server asks for votes now, in programs that can do so several times in one term.
+        restarts: whether the server has just restarted.
+        is_down: whether the server has just crashed or stopped.
+        is_alive: whether the line states that it is not from a killed instance of the server.
+        is_from_own_program: whether the line is from the user's own Raft, and not from a product such as etcd.
+
+    Raises:
+        TypeError: `role` is not a `LoggedRole`.
+    """
+
+    term: int | None = None
+    role: LoggedRole | None = None
+    vote: str | None = None
+    log: LoggedEntries | None = None
+    last_index: int | None = None
+    commit_index: int | None = None
+    last_applied: int | None = None
+    members: frozenset[str] | None = None
+    cluster_size: int | None = None
+    leader: str | None = None
+    unknown_role: str | None = None
+    asks_for_votes: bool = False
+    restarts: bool = False
+    is_down: bool = False
+    is_alive: bool = False
+    is_from_own_program: bool = False
+
+    def __post_init__(self) -> None:
+        # If an unknown role were ignored, a log with two leaders would look correct.
+        if self.role is not None and not isinstance(self.role, LoggedRole):
+            raise TypeError(f"the role must be a LoggedRole, such as LoggedRole.LEADER, not {self.role!r}")
+
+    def __bool__(self) -> bool:
+        return self is not NOTHING and self != NOTHING
+
+    def term_or(self, default: int) -> int:
+        """Return the term, or `default` if the line does not mention it."""
+        return default if self.term is None else self.term
+
+    def commit_index_or(self, default: int) -> int:
+        """Return the commit index, or `default` if the line does not mention it."""
+        return default if self.commit_index is None else self.commit_index
+
+
+NOTHING = Says()
+
+
+class MessageId(NamedTuple):
+    """Identifies a message. The lines of its sender and of its receiver have equal ids, which shows their order.
+
+    The lab shows `name`. The other fields only make the id unique: users' own programs may add a `suffix`, and the
+    reader of etcd's log fills in the rest.
+    """
+
+    name: str
+    sender: str = ""
+    receiver: str = ""
+    term: int = 0
+    run: int = 0
+    suffix: str = ""
+
+
+class Clue(NamedTuple):
+    """What a line says about a sign of trouble, besides its kind.
+
+    Attributes:
+        member: the member that the sign is about. Empty if it is about the writer of the line.
+        detail: for example a duration, an error message or the id of a second member.
+    """
+
+    member: str = ""
+    detail: str = ""
 
 
 @dataclass(slots=True)
 class Seen:
-    """What a line says about one server.
+    """What one line of a log shows about one server.
 
-    `says` has the fields that the line mentions: term, role, vote, last, commit, members, restarts, is_down; log (the
-    index of the first entry, and the entries), keeps_earlier (whether the entries before them stay), asks (whether the
-    server asks for votes, perhaps several times in one term), and leader (who leads, in a term that no line names).
+    Attributes:
+        server: the server's name. Empty if the line is not about a server's state.
+        source: the file and the number of the line.
+        time_us: when it was written, by that machine's clock. None if the line has no time.
+        says: what it says about the server's state.
+        sent: the messages that the server had sent before this line.
+        received: the messages that it had received.
+        signs: the signs of trouble in the line.
+        is_hearsay: whether the line is from another server's log. It may be out of date, so the server's own lines win.
+        writer: the server whose log has the line, or the line's stream if that server is unknown.
+        run: a number that grows when the servers begin again without their data.
+        test_marker: the text of the line, if it reports the start or the result of a test.
+        is_damaged: whether the line looks important, but could not be read.
+
+    Raises:
+        TypeError: `says` is not a `Says`.
     """
 
-    server: str  # its name
-    source: str  # the file and the number of the line
-    time_us: int | None  # when it was written, by that machine's clock; None if the line has no time
-    says: dict[str, Any] = field(default_factory=dict)
-    sent: tuple[str, ...] = ()  # names of messages that were sent before this line, and of other causes
-    received: tuple[str, ...] = ()  # names of messages that had arrived
-    signs: dict[str, str] = field(default_factory=dict)  # signs of trouble; see `incidents.toml`
-    is_hearsay: bool = False  # whether another server's log says this, perhaps too late: the server's own lines win
-    writer: str = ""  # the server whose log has the line, or its stream if the line does not name the server
-    run: int = 0  # grows when the servers begin again without their data
+    server: str
+    source: Source
+    time_us: int | None
+    says: Says = NOTHING
+    sent: tuple[MessageId, ...] = ()
+    received: tuple[MessageId, ...] = ()
+    signs: dict[SignKind, Clue] = field(default_factory=dict)
+    is_hearsay: bool = False
+    writer: str = ""
+    run: int = 0
+    test_marker: str = ""
+    is_damaged: bool = False
 
-    @property
-    def file(self) -> str:
-        return self.source.partition(", line ")[0]
+    def __post_init__(self) -> None:
+        if not isinstance(self.says, Says):
+            raise TypeError(f"says must be a Says, such as Says(term=1, role=LoggedRole.LEADER), not {self.says!r}")
 
     @property
     def clock(self) -> str:
-        """The server or file whose clock its time is from."""
-        return self.writer or self.file
+        """The server or file whose clock gave the line its time."""
+        return self.writer or self.source.file
+
+    @property
+    def sort_time_us(self) -> int:
+        """The time, or 0 if the line has none."""
+        return self.time_us or 0
+
+    @property
+    def error(self) -> str:
+        """The error that the program reports in this line, such as a panic. Empty if there is none."""
+        clue = self.signs.get(SignKind.ERROR)
+        return clue.detail if clue else ""

@@ -1,129 +1,203 @@
 """Work out a server's next state from what a line of its log says, and put the change into words."""
 
+from collections.abc import Iterator
 from dataclasses import replace
+from typing import NamedTuple
 
 from raft_lab.base.words import names
 from raft_lab.raft import Configuration, Entry, Log, Noop, Snapshot
-from raft_lab.raft.state import Candidate, Follower, Leader, State
-from raft_lab.recordings.seen import ReplayError, Seen
+from raft_lab.raft.state import Candidate, Follower, Leader, Role, State
+from raft_lab.recordings.seen import LoggedEntries, LoggedRole, ReplayError, Says, Seen
 from raft_lab.sim import World
 from raft_lab.sim.recording import RecordedMessage
 from raft_lab.sim.wording import Entries
 
 
-def next_state(old: State, one: Seen, world: World) -> tuple[State, bool]:
-    """Return the state after a line, and whether the server must have restarted before."""
-    says, ghosts = one.says, world.ghosts
-    term = says.get("term", old.current_term)
-    vote = says.get("vote", old.voted_for if term == old.current_term else None)
-    commit = says.get("commit", old.commit_index)
-    log, in_snapshot = old.log, 0
-    if "log" in says:
-        first, entries = says["log"]
-        if says.get("keeps_earlier") and first <= log.last_index + 1:
-            log = with_end(log, first, entries)
-        else:
-            log, in_snapshot = _whole_log(log, first, entries, commit, world)
-    elif "last" in says:  # what the entries are is unknown
-        log = Log(Snapshot(Configuration(says["members"] or old.configuration.voters), says["last"]))
-    restarts = bool(says.get("restarts")) or (commit < old.commit_index and commit in (0, in_snapshot))
-    role = old.role if term == old.current_term and not restarts else Follower()
-    match says.get("role"):
-        case "lead":
-            role = Leader()
-        case "cand":
-            voters = (name for (name, in_term), to in ghosts.votes.items() if (in_term, to) == (term, old.id))
-            role = Candidate(frozenset((old.id, *voters)))
-        case "foll":
-            role = Follower()
-    commit = max(commit, in_snapshot, log.snapshot.last_included_index)
-    applied = max(says.get("applied", min(old.last_applied, commit)), log.snapshot.last_included_index)
-    changes = {"current_term": term, "voted_for": vote, "role": role, "log": log}
-    return replace(old, **changes, commit_index=commit, last_applied=applied), restarts
+class NextState(NamedTuple):
+    """A server's state after a line, and whether the server must have restarted to get there."""
+
+    state: State
+    restarts: bool
 
 
-def check_log(old: State, one: Seen) -> None:
-    """Raise a `ReplayError` if the log in a line seems to begin elsewhere than the line says."""
-    says = one.says
-    first, entries = says.get("log", (0, []))
-    if first != 1 or old.commit_index == 0 or old.log.first_index > 1:
+def next_state(old: State, says: Says, world: World) -> NextState:
+    """Return a server's state after a line. What the line does not mention stays as it was, as far as Raft allows."""
+    term = says.term_or(old.current_term)
+    commit_index = says.commit_index_or(old.commit_index)
+    log, snapshot_index = _next_log(old, says, commit_index, world)
+    # The commit index is not on disk. A restart sets it back to 0, or to the end of the snapshot.
+    has_forgotten_commits = commit_index < old.commit_index and commit_index in (0, snapshot_index)
+    restarts = says.restarts or has_forgotten_commits
+
+    commit_index = max(commit_index, snapshot_index, log.snapshot.last_included_index)
+    last_applied = min(old.last_applied, commit_index) if says.last_applied is None else says.last_applied
+    new = replace(
+        old,
+        current_term=term,
+        voted_for=_next_vote(old, says, term),
+        role=_next_role(old, says, term, restarts, world),
+        log=log,
+        commit_index=commit_index,
+        last_applied=max(last_applied, log.snapshot.last_included_index),
+    )
+    return NextState(new, restarts)
+
+
+def _next_vote(old: State, says: Says, term: int) -> str | None:
+    if says.vote is not None:
+        return says.vote or None
+    return old.voted_for if term == old.current_term else None
+
+
+def _next_role(old: State, says: Says, term: int, restarts: bool, world: World) -> Role:
+    match says.role:
+        case LoggedRole.LEADER:
+            return Leader()
+        case LoggedRole.CANDIDATE:
+            votes = world.ghosts.votes
+            voters = [voter for voter in world.servers if votes.get((voter, term)) == old.id]
+            return Candidate(frozenset((old.id, *voters)))
+        case None if term == old.current_term and not restarts:
+            return old.role
+    return Follower()
+
+
+# --- Logs ---
+
+
+def _next_log(old: State, says: Says, commit_index: int, world: World) -> tuple[Log, int]:
+    """Return the log after a line, and the index at which the line says that a snapshot ends (0 if it does not)."""
+    if says.log is not None:
+        if says.log.keeps_earlier and says.log.first_index <= old.log.last_index + 1:
+            return with_end(old.log, says.log.first_index, says.log.entries), 0
+        return _whole_log(old.log, says.log, commit_index, world)
+    if says.last_index is not None:  # the entries are unknown, so a snapshot takes their place
+        members = Configuration(says.members or old.configuration.voters)
+        return Log(Snapshot(members, says.last_index)), 0
+    return old.log, 0
+
+
+def _whole_log(old: Log, logged: LoggedEntries, commit_index: int, world: World) -> tuple[Log, int]:
+    """Return the log that has these entries after a snapshot, and the index at which the snapshot ends."""
+    first_index, entries = logged.first_index, logged.entries
+    if first_index > 1 and entries and _stands_for_snapshot(entries[0], first_index, commit_index, world):
+        beginning = _log_in_snapshot(old, first_index, entries[0].term, world)
+        return with_end(beginning, first_index + 1, entries[1:]), first_index
+    beginning = _log_in_snapshot(old, first_index - 1, None, world)
+    return with_end(beginning, first_index, entries), first_index - 1
+
+
+def _stands_for_snapshot(entry: Entry, index: int, commit_index: int, world: World) -> bool:
+    """Return whether this is not a real entry, but only gives the term of the last entry in a snapshot.
+
+    Such an entry has no command. But neither has the real entry with which some leaders begin their term, so we compare
+    it with the logs that we know.
+    """
+    if entry.value != Noop():
+        return False
+    for log in (world.ghosts.committed, *(server.log for server in world.servers.values())):
+        if log.first_index <= index <= log.last_index and log.term(index) == entry.term:
+            return log.entry(index) != entry
+    return index <= commit_index
+
+
+def _log_in_snapshot(own: Log, index: int, term: int | None, world: World) -> Log:
+    """Return a log with the entries of a snapshot that ends at `index`, in `term` if that is known.
+
+    A line does not show these entries. But they are committed, so we can take them from a log that we know.
+    """
+    committed = world.ghosts.committed
+    own_agrees = own.same_prefix(committed, min(index, committed.last_index, own.last_index))
+    of_others = [server.log for server in world.servers.values() if server.commit_index >= index]
+    best_first = [own, committed, *of_others] if own_agrees else [committed, *of_others, own]
+    for log in best_first:
+        reaches_index = log.snapshot.last_included_index <= index <= log.last_index
+        if reaches_index and (term is None or term == log.term(index)):
+            return own if log is own else log.truncate(index + 1)
+    return Log(Snapshot(own.configuration, index, term or 0))
+
+
+def with_end(log: Log, first_index: int, entries: list[Entry]) -> Log:
+    """Return the log with these entries from `first_index` on, and nothing after them."""
+    start = max(first_index, log.first_index)  # entries before this are in the snapshot
+    old_end = log.after(start - 1)
+    new_end = tuple(entries[start - first_index :])
+    # Keep the entries that are the same, so that the old and the new log share their memory.
+    kept = min(len(old_end), len(new_end))
+    if old_end[:kept] != new_end[:kept]:
+        kept = next(offset for offset in range(kept) if old_end[offset] != new_end[offset])
+    if kept < len(old_end):
+        log = log.truncate(start + kept)
+    if kept < len(new_end):
+        log = log.append(*new_end[kept:])
+    return log
+
+
+def check_log(old: State, line: Seen) -> None:
+    """Check that a line which shows a log from index 1 really does so.
+
+    Raises:
+        ReplayError: committed entries are missing at its beginning. Probably, the line fails to mention a restart or a
+            snapshot, and no rule of Raft is broken.
+    """
+    says = line.says
+    if says.log is None or says.log.first_index != 1 or old.commit_index == 0 or old.log.first_index > 1:
         return
-    if not entries and says.get("commit") == 0 and not says.get("restarts"):
+    entries = says.log.entries
+    if not entries and says.commit_index == 0 and not says.restarts:
         raise ReplayError(
-            f"{one.source}: {old.id} starts again with an empty log. If a new run begins here, put each run in "
+            f"{line.source}: {old.id} starts again with an empty log. If a new run begins here, put each run in "
             'its own file. If the server restarted, log the event "restart".'
         )
     if not entries or not old.log.last_index or entries[0] == old.log.entry(1):
         return
     if entries[0].value == Noop() or entries[0] in old.log.after(0, old.commit_index):
         raise ReplayError(
-            f"{one.source}: the log of {old.id} no longer begins at index 1. After a snapshot, also write the index of "
-            'the first entry in "log" as "from".'
+            f"{line.source}: the log of {old.id} no longer begins at index 1. After a snapshot, also write the index "
+            'of the first entry in "log" as "from".'
         )
 
 
-def _whole_log(log: Log, first: int, entries: list[Entry], commit: int, world: World) -> tuple[Log, int]:
-    """Return the log that has these entries after a snapshot, and the index at which the snapshot ends."""
-    if first > 1 and entries and _stands_for_snapshot(entries[0], first, commit, world):
-        log = _with_snapshot(log, first, entries[0].term, world)
-        return with_end(log, first + 1, entries[1:]), first
-    return with_end(_with_snapshot(log, first - 1, None, world), first, entries), first - 1
-
-
-def _stands_for_snapshot(entry: Entry, index: int, commit: int, world: World) -> bool:
-    """Return whether this is not a real entry, but only says in which term the last entry in a snapshot was written.
-
-    Such an entry has no command. Neither has the real entry with which some leaders begin their term.
-    """
-    logs = (world.ghosts.committed, *(server.log for server in world.servers.values()))
-    known = (log for log in logs if log.first_index <= index <= log.last_index and log.term(index) == entry.term)
-    real = next((log.entry(index) for log in known), None)
-    return entry.value == Noop() and (index <= commit if real is None else real != entry)
-
-
-def _with_snapshot(log: Log, index: int, term: int | None, world: World) -> Log:
-    """Return the log up to `index`, where a snapshot ends. Everything in a snapshot is committed."""
-    committed = world.ghosts.committed
-    agrees = log.same_prefix(committed, min(index, committed.last_index, log.last_index))
-    others = (server.log for server in world.servers.values() if server.commit_index >= index)
-    for known in (log if agrees else committed, committed, *others, log):
-        if known.snapshot.last_included_index <= index <= known.last_index and term in (None, known.term(index)):
-            return known if known is log else known.truncate(index + 1)
-    return Log(Snapshot(log.configuration, index, term or 0))
-
-
-def with_end(log: Log, first: int, entries: list[Entry]) -> Log:
-    """Return the log with these entries from the index `first` on, and nothing after them."""
-    index = max(first, log.first_index)
-    old, new = log.after(index - 1), tuple(entries[index - first :])
-    same = min(len(old), len(new))
-    if old[:same] != new[:same]:
-        same = next(place for place, entry in enumerate(new) if entry != old[place])
-    if same < len(old):
-        log = log.truncate(index + same)
-    return log.append(*new[same:]) if same < len(new) else log
+# --- Words ---
 
 
 def words_for(old: State, new: State, restarts: bool, is_down: bool, sent: tuple[RecordedMessage, ...]) -> str:
-    """Say what changed."""
-    said = ["stops"] if is_down else ["restarts"] if restarts else []
-    if new.is_leader and (not old.is_leader or new.current_term != old.current_term):
-        said.append(f"becomes leader of term {new.current_term}")
-    elif isinstance(new.role, Candidate) and new.current_term != old.current_term:
-        said.append(f"starts an election for term {new.current_term}")
-    elif new.current_term != old.current_term:
-        said.append(f"moves to term {new.current_term}")
+    """Say in one sentence what a server did between two states."""
+    phrases = []
+    if is_down:
+        phrases.append("stops")
+    elif restarts:
+        phrases.append("restarts")
+    phrases += _about_elections(old, new)
+    phrases += _about_entries(old, new)
+    if phrases:
+        return f"{new.id} {names(phrases)}."
+    if sent:
+        messages = list(dict.fromkeys(f"“{message.name}”" for message in sent))
+        receivers = [message.dst for message in sent]
+        return f"{new.id} sends {names(messages)} to {names(receivers)}."
+    return f"{new.id} reports its state."
+
+
+def _about_elections(old: State, new: State) -> Iterator[str]:
+    is_new_term = new.current_term != old.current_term
+    if new.is_leader and (is_new_term or not old.is_leader):
+        yield f"becomes leader of term {new.current_term}"
+    elif is_new_term and isinstance(new.role, Candidate):
+        yield f"starts an election for term {new.current_term}"
+    elif is_new_term:
+        yield f"moves to term {new.current_term}"
     elif old.is_leader and not new.is_leader:
-        said.append("no longer leads")
-    if new.voted_for != old.voted_for and new.voted_for not in (None, new.id):
-        said.append(f"votes for {new.voted_for}")
-    same = new.log.common_with(old.log)
-    if same < old.log.last_index:
-        said.append(f"deletes {Entries(same + 1, old.log.last_index)}")
-    if same < new.log.last_index:
-        said.append(f"stores {Entries(same + 1, new.log.last_index)}")
+        yield "no longer leads"
+    if new.voted_for not in (old.voted_for, None, new.id):
+        yield f"votes for {new.voted_for}"
+
+
+def _about_entries(old: State, new: State) -> Iterator[str]:
+    last_common = new.log.common_with(old.log)
+    if last_common < old.log.last_index:
+        yield f"deletes {Entries(last_common + 1, old.log.last_index)}"
+    if last_common < new.log.last_index:
+        yield f"stores {Entries(last_common + 1, new.log.last_index)}"
     if new.commit_index > old.commit_index:
-        said.append(f"commits up to entry {new.commit_index}")
-    if sent and not said:
-        said.append(f"sends {names([*dict.fromkeys(f'“{m.name}”' for m in sent)])} to {names([m.dst for m in sent])}")
-    return f"{new.id} {names(said) if said else 'reports its state'}."
+        yield f"commits up to entry {new.commit_index}"

@@ -18,7 +18,7 @@ from random import Random
 import pytest
 
 from raft_lab import replay
-from raft_lab.recordings.replaying import Replay, ReplayError
+from raft_lab.recordings import Replay, ReplayError
 from recordings.variants import Logs, Variant, console, recorded, rewritten
 
 COUNT = int(os.environ.get("RAFT_LAB_VARIANTS", "100"))

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from raft_lab import replay
-from raft_lab.recordings.replaying import Replay
+from raft_lab.recordings import Replay
 from raft_lab.sim.recording import Arrive
 
 pytestmark = pytest.mark.skipif(shutil.which("go") is None, reason="the program needs Go")

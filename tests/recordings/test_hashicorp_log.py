@@ -9,9 +9,10 @@ from pathlib import Path
 import pytest
 
 from raft_lab import replay
+from raft_lab.recordings import Replay
 from raft_lab.recordings.hashicorp_log import HashicorpLog, parse
-from raft_lab.recordings.replaying import Replay
-from raft_lab.recordings.seen import LogLine
+from raft_lab.recordings.seen import Clue, LoggedRole, LogLine, Source
+from raft_lab.recordings.sign_kinds import SignKind
 from raft_lab.recordings.times import time_of
 
 A, B = "10.9.0.1:8300", "10.9.0.2:8300"
@@ -71,8 +72,8 @@ def test_missing_lines_never_lead_to_a_wrong_term():
     lines = [*election("00:01", A, 4), *election("09:01", B, 5), *election("09:59", A, 7)]
     for rest in combinations(lines, len(lines) - 4):
         reader = HashicorpLog()
-        seen = [reader.read(LogLine(line, {}, "", time_of(line), "")) for line in rest]
-        named = {(one.says["term"], one.server) for one in seen if one and one.says.get("role") == "lead"}
+        seen = [reader.read(LogLine(line, {}, Source("consul.log", 1), time_of(line), "")) for line in rest]
+        named = {(one.says.term, one.server) for one in seen if one and one.says.role is LoggedRole.LEADER}
         assert named <= {(4, A), (5, B), (7, A)}
 
 
@@ -105,18 +106,21 @@ def test_a_server_that_never_wins(tmp_path):
     [
         (
             f'failed to make requestVote RPC: target="{{Voter 5f1c {B}}}" error="dial tcp {A}: refused"',
-            {"unreachable": B},
+            {SignKind.UNREACHABLE: Clue(B)},
         ),
-        (f"Failed to make RequestVote RPC to {{Voter {B} {B}}}: dial tcp {A}: refused", {"unreachable": B}),
-        (f'failed to heartbeat to: peer={B} error="dial tcp {A}: refused"', {"unreachable": B}),
-        (f"Failed to AppendEntries to {B}: dial tcp {A}: refused", {"unreachable": B}),
-        ("failed to contact quorum of nodes, stepping down", {"steps_down": "quorum"}),
-        ("not part of stable configuration, aborting election", {"not_a_member": "not part of stable configuration"}),
-        ("EnableSingleNode disabled, and no known peers. Aborting election.", {"not_a_member": "no known peers"}),
+        (
+            f"Failed to make RequestVote RPC to {{Voter {B} {B}}}: dial tcp {A}: refused",
+            {SignKind.UNREACHABLE: Clue(B)},
+        ),
+        (f'failed to heartbeat to: peer={B} error="dial tcp {A}: refused"', {SignKind.UNREACHABLE: Clue(B)}),
+        (f"Failed to AppendEntries to {B}: dial tcp {A}: refused", {SignKind.UNREACHABLE: Clue(B)}),
+        ("failed to contact quorum of nodes, stepping down", {SignKind.STEPS_DOWN: Clue()}),
+        ("not part of stable configuration, aborting election", {SignKind.NOT_A_MEMBER: Clue()}),
+        ("EnableSingleNode disabled, and no known peers. Aborting election.", {SignKind.NOT_A_MEMBER: Clue()}),
     ],
 )
 def test_signs_of_trouble(line, signs):
-    matters = parse(LogLine(f"2024-03-02T10:00:00.102Z [WARN]  raft: {line}", {}, "", 0, ""))
+    matters = parse(LogLine(f"2024-03-02T10:00:00.102Z [WARN]  raft: {line}", {}, Source("consul.log", 1), 0, ""))
     assert matters is not None
     seen = HashicorpLog().read(matters)
     assert seen
@@ -125,6 +129,6 @@ def test_signs_of_trouble(line, signs):
 
 def test_json_fields_may_name_the_error_before_the_server():
     fields = {"error": f"dial tcp {A}: refused", "target": {"Suffrage": 0, "ID": "5f1c", "Address": B}}
-    seen = HashicorpLog().read(LogLine("failed to make requestVote RPC", fields, "", 0, ""))
+    seen = HashicorpLog().read(LogLine("failed to make requestVote RPC", fields, Source("consul.log", 1), 0, ""))
     assert seen
-    assert seen.signs == {"unreachable": B}
+    assert seen.signs == {SignKind.UNREACHABLE: Clue(B)}

@@ -330,3 +330,12 @@ def test_usual_events_are_no_incidents(explained):
     found = explained(quiet)
     assert found.summary == f"When these logs end, {A} leads (since 09:00:01). These logs show no trouble."
     assert not list(chain(found.explain(), found.unread))
+
+
+def test_a_member_may_start_twice_in_quick_succession_with_a_lower_term(explained):
+    """The log does not show that it had saved the first term, so the first start is discarded."""
+    starts = [
+        text(second, f"I | raft: newRaft {A} [peers: [], term: {term}, commit: 9, applied: 0, lastindex: 9]")
+        for second, term in ((1, 5), (2, 4))
+    ]
+    assert explained(starts).summary == ""

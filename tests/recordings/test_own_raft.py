@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from raft_lab import replay
-from raft_lab.recordings.replaying import Replay, ReplayError
+from raft_lab.recordings import Replay, ReplayError
 
 
 def written(path: Path, *lines: str | dict[str, object]) -> Path:

@@ -5,8 +5,10 @@ from __future__ import annotations
 import pytest
 
 from raft_lab.raft.log import Command, Entry
-from raft_lab.recordings.progress import ERROR, pauses
-from raft_lab.recordings.seen import Seen
+from raft_lab.recordings.progress import pauses
+from raft_lab.recordings.seen import Clue, LoggedEntries, LoggedRole, Says, Seen, Source
+from raft_lab.recordings.sign_kinds import SignKind
+from raft_lab.recordings.sign_patterns import PROGRAM_ERROR
 
 SERVERS = ("S1", "S2", "S3")
 
@@ -14,28 +16,28 @@ SERVERS = ("S1", "S2", "S3")
 def log(*lines: tuple[float, str, dict]) -> list[Seen]:
     """Return lines of a program of one's own: the second, the server, and what the line says."""
     return [
-        Seen(server, f"run.log, line {number}", round(second * 1e6), {"is_down": False, **says})
+        Seen(server, Source("run.log", number), round(second * 1e6), Says(is_from_own_program=True, **says))
         for number, (second, server, says) in enumerate(lines, start=1)
     ]
 
 
 def asks(server: str, term: int) -> dict:
-    return {"role": "cand", "term": term, "vote": server}
+    return {"role": LoggedRole.CANDIDATE, "term": term, "vote": server}
 
 
 def leads(server: str, term: int, entries: int = 0, commit: int = 0) -> dict:
-    return {"role": "lead", "term": term, "vote": server, "commit": commit, **has(term, entries)}
+    return {"role": LoggedRole.LEADER, "term": term, "vote": server, "commit_index": commit, **has(term, entries)}
 
 
 def follows(leader: str, term: int) -> dict:
-    return {"role": "foll", "term": term, "vote": leader}
+    return {"role": LoggedRole.FOLLOWER, "term": term, "vote": leader}
 
 
 def has(term: int, entries: int) -> dict:
-    return {"log": (1, [Entry(term, Command("x"))] * entries)}
+    return {"log": LoggedEntries(1, [Entry(term, Command("x"))] * entries)}
 
 
-START = [(0, name, {"role": "foll", "term": 0}) for name in SERVERS]
+START = [(0, name, {"role": LoggedRole.FOLLOWER, "term": 0}) for name in SERVERS]
 ELECTION = [(1, "S1", asks("S1", 1)), (1, "S2", follows("S1", 1)), (1, "S3", follows("S1", 1))]
 
 
@@ -55,7 +57,7 @@ def test_a_deadlock_is_a_question_where_an_election_was_open():
         "S1 had asked for votes, and then nobody wrote anything for 15 s (run.log, line 4): is there a deadlock" in said
     )
     assert not [*pauses(silent[:4])]
-    [said] = pauses([*silent[:4], Seen("", "run.log, line 5", None, {}, signs={"test": "--- FAIL: TestA (5.1s)"})])
+    [said] = pauses([*silent[:4], Seen("", Source("run.log", 5), None, test_marker="--- FAIL: TestA (5.1s)")])
     assert "The test failed during an election, and these logs show no leader: is there a deadlock" in said
 
 
@@ -105,8 +107,8 @@ def test_a_missing_log_may_show_the_leader():
     ],
 )
 def test_errors_of_the_program_are_named(text):
-    found = ERROR.search(text + "\n")
-    error = Seen("", "run.log, line 9", None, {}, signs={"error": found[1]})
+    found = PROGRAM_ERROR.search(text + "\n")
+    error = Seen("", Source("run.log", 9), None, signs={SignKind.ERROR: Clue(detail=found[1])})
     [said] = pauses([error, *log(*START)])
     assert said.startswith(f"! run.log, line 9: {text}")
     assert said.endswith("After that, this file says nothing about Raft.")
@@ -114,4 +116,4 @@ def test_errors_of_the_program_are_named(text):
 
 @pytest.mark.parametrize("text", ["Error: 3 retries left", "10:00:01 no panic: all is well", "S1 got an IndexError"])
 def test_other_lines_are_no_errors(text):
-    assert not ERROR.search(text)
+    assert not PROGRAM_ERROR.search(text)

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from raft_lab import ActionRefused, Cluster, TraceError, replay
-from raft_lab.recordings.replaying import ReplayError
+from raft_lab.recordings import ReplayError
 
 
 def written(path: Path, *lines: object) -> Path:

@@ -1,0 +1,209 @@
+"""What `replay` returns: the recorded run, and a report about it."""
+
+from collections.abc import Iterator
+from typing import Any, cast, overload
+
+from raft_lab.base.words import printable
+from raft_lab.recordings.incidents import Incidents
+from raft_lab.recordings.judging import Doubt
+from raft_lab.recordings.problems import problems_in
+from raft_lab.recordings.progress import pauses
+from raft_lab.recordings.run import run_of
+from raft_lab.recordings.seen import LoggedRole, Seen
+from raft_lab.recordings.signs import while_running
+from raft_lab.sim.cluster.cluster import Cluster
+from raft_lab.sim.recording import Arrive, Record, Recorded
+
+Reigns = dict[tuple[int, str], str]
+"""For each term and its leader, the source of a line that shows it."""
+
+_TERMS_AT_EACH_END = 10  # a long list of leaders is shortened in the middle
+
+
+class Replay:
+    r"""A recorded run, as `replay` returns it. Print it for a report, or call `lab()` to step through it.
+
+    You rarely need to make one yourself. There are two ways:
+
+    - `Replay(about, seen, all_runs)` takes lines of logs.
+    - `Replay(cluster, incidents, heard_of)` takes a run that is already built.
+
+    Args:
+        about: the lines of this run that describe a server, in order.
+        seen: all lines of this run.
+        all_runs: the lines in which to look for incidents. They may include earlier runs.
+        cluster: a cluster whose steps were recorded.
+        incidents: what went wrong in it.
+        heard_of: leaders that only other servers have mentioned: the source of a line, by term and leader.
+
+    Attributes:
+        cluster: the run, as a cluster that you can inspect and step through. Nothing new can happen to it.
+        violations: a `Problem` for each broken rule of Raft, in the order in which they broke.
+        others: other runs in the same logs. In each of them, the servers began without the data of the others.
+        test: if the logs contain several tests, a few sentences that say which one this is. Otherwise empty.
+
+    Example:
+        >>> import json, pathlib, tempfile
+        >>> from raft_lab import replay
+        >>> lines = [
+        ...     {"time": 10, "server": "S1", "term": 1, "role": "leader"},
+        ...     {"time": 20, "server": "S2", "term": 1, "role": "leader"},
+        ... ]
+        >>> with tempfile.TemporaryDirectory() as folder:
+        ...     _ = pathlib.Path(folder, "run.log").write_text("\n".join(map(json.dumps, lines)))
+        ...     run = replay(folder)
+        >>> run.reigns()
+        [(1, 'S1', 'run.log, line 1'), (1, 'S2', 'run.log, line 2')]
+        >>> run.violations[0].invariant
+        'Election Safety'
+    """
+
+    @overload
+    def __init__(self, about: list[Seen], seen: list[Seen], all_runs: list[Seen]) -> None: ...
+
+    @overload
+    def __init__(self, cluster: Cluster, incidents: Incidents, heard_of: Reigns) -> None: ...
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        first = args[0] if args else kwargs.get("cluster")
+        if isinstance(first, Cluster):
+            self._init_from_run(*args, **kwargs)
+        else:
+            self._init_from_lines(*args, **kwargs)
+
+    def _init_from_run(self, cluster: Cluster, incidents: Incidents, heard_of: Reigns) -> None:
+        self.cluster = cluster
+        self.violations = problems_in(cluster)
+        self.others: list[Replay] = []
+        self.test = ""
+        self._incidents = incidents
+        self._heard_of = heard_of
+        self._other_clusters: list[Replay] = []
+        # Only the lines themselves show the rest.
+        self._extent = ""
+        self._doubts: list[Doubt] = []
+        self._pauses: list[str] = []
+        self._leaders_without_term: dict[str, str] = {}
+
+    def _init_from_lines(self, about: list[Seen], seen: list[Seen], all_runs: list[Seen]) -> None:
+        cluster, doubts = run_of(about)
+        # Both dicts are built backwards, so that they keep the first line about each leader.
+        heard_of = {
+            (line.says.term_or(0), line.server): str(line.source)
+            for line in reversed(about)
+            if line.is_hearsay and line.says.role is LoggedRole.LEADER
+        }
+        self._init_from_run(cluster, Incidents(all_runs), heard_of)
+        self._leaders_without_term = {line.says.leader: str(line.source) for line in reversed(seen) if line.says.leader}
+        self._extent = f"{about[0].source} to {about[-1].source}"
+        self._doubts = doubts
+        self._pauses = list(pauses(list(while_running(seen))))
+
+    def _add_other_cluster(self, other: "Replay") -> None:
+        """Add a run whose members never mention those of this run."""
+        self.others.append(other)
+        self._other_clusters.append(other)
+
+    @property
+    def tables(self) -> Any:
+        """The run as pandas DataFrames, like `Cluster.tables`."""
+        return self.cluster.tables
+
+    def lab(self, **options: Any) -> Any:
+        """Show the run in the lab, at the first broken rule or else at its end.
+
+        Args:
+            **options: the options of `Cluster.lab`, such as `show` and `title`.
+        """
+        last_step = len(self.cluster.tape) - 1
+        self.cluster.goto(self.violations[0].step if self.violations else last_step)
+        knows_logs = any(server.log.last_index for server in self.cluster.world.servers.values())
+        options.setdefault("title", "A recorded run")
+        options.setdefault("show", ["logs", "timeline"] if knows_logs else ["space-time", "timeline"])
+        lab = self.cluster.lab(**options)
+        lab.options = {**lab.options, "names": self._incidents.names}
+        lab.account = str(self)
+        return lab
+
+    @property
+    def members(self) -> frozenset[str]:
+        """The members at the end of the run, as far as the logs say who they are."""
+        servers = self.cluster.tape.steps[-1].world.servers.values()
+        most_up_to_date = max(servers, key=lambda server: (server.commit_index, server.current_term))
+        return most_up_to_date.configuration.voters
+
+    def reigns(self) -> list[tuple[int, str, str]]:
+        """Return the term, the server and the log line for each time that a server became leader."""
+        own_lines: Reigns = {}
+        for step in self.cluster.tape.steps[1:]:
+            assert isinstance(step.action, Record | Arrive)
+            state = step.world.servers[step.action.actor]
+            if state.is_leader:
+                own_lines.setdefault((state.current_term, state.id), step.action.source)
+        reigns = self._heard_of | own_lines
+        return sorted((term, leader, source) for (term, leader), source in reigns.items())
+
+    # --- The report ---
+
+    def __str__(self) -> str:
+        paragraphs = [
+            self.test,
+            self._incidents.summary,
+            *self._about_leaders(),
+            *self._about_rules(),
+            *self._incidents.explain(),
+            *map(self._about_other_run, self.others),
+        ]
+        text = "\n".join(filter(None, paragraphs))
+        for member_id, name in self._incidents.names.items():
+            text = text.replace(member_id, name)
+        return "\n".join(map(printable, text.split("\n")))
+
+    __repr__ = __str__
+
+    def _about_leaders(self) -> list[str]:
+        reigns = self.reigns() or [(0, leader, source) for leader, source in self._leaders_without_term.items()]
+        if not reigns:
+            return ["These logs do not show a leader."]
+        sentences = []
+        for term, leader, source in reigns:
+            if term:
+                sentences.append(f"Term {term}: {leader} led ({source}).")
+            else:
+                sentences.append(f"{leader} led ({source}). No line names the term.")
+        left_out = len(sentences) - 2 * _TERMS_AT_EACH_END
+        if left_out > 0:
+            sentences[_TERMS_AT_EACH_END:-_TERMS_AT_EACH_END] = [f"… {left_out} more terms …"]
+        return sentences
+
+    def _about_rules(self) -> Iterator[str]:
+        """Yield the verdict, the other problems, and what the verdict does not cover."""
+        behaviour = cast(type[Recorded], self.cluster.world.behaviour)
+        checked = len(behaviour.promises)
+        broken = {problem.invariant for problem in self.violations}
+        doubt = next((doubt for doubt in self._doubts if doubt.invariant not in broken), None)
+
+        if self.violations:
+            yield f"✗ {self.violations[0]}"
+        elif doubt:
+            yield f"? {doubt}"
+        elif self._pauses:
+            yield f"No rule of Raft was broken ({checked} rules checked), but these logs show other problems:"
+        else:
+            yield f"✓ No rule of Raft was broken. These logs are enough to check {checked} rules."
+        yield from self._pauses
+
+        if self.violations and doubt:
+            yield f"? {doubt}"
+        if behaviour.note:
+            yield f"  {behaviour.note}"
+        if len(self.violations) > 1:
+            yield f"  Problems after this one: {len(self.violations) - 1}. run.violations lists them all."
+        if unread := self._incidents.unread:
+            yield f"  Damaged lines that were skipped: {len(unread)}. The first is {unread[0]}."
+
+    def _about_other_run(self, other: "Replay") -> str:
+        heading = f"These logs also contain another run, from {other._extent}."
+        if other in self._other_clusters:
+            heading += " Its members never mention those above. Are they another cluster?"
+        return f"{heading}\n{other}"

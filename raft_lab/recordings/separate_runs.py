@@ -1,0 +1,201 @@
+"""Separate the runs in one set of logs: runs that have a file each, and the tests in `go test > out.log`."""
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from enum import StrEnum
+from itertools import pairwise
+from typing import NamedTuple
+
+from raft_lab.recordings.order import in_order
+from raft_lab.recordings.seen import Says, Seen
+
+_MARKER = re.compile(
+    r"\s*(?:=== RUN +(?P<started>\S+)"  # Go, at the start of a test
+    r"|Test (?P<title>\(\w+\): .*?)[ .]*$"  # MIT's tests, at the start
+    r"|--- (?P<result>PASS|FAIL): (?P<ended>\S+)"  # Go, at the end
+    r"|\.\.\. (?P<passed>Passed))"  # MIT's tests, at the end
+)
+_ENDS_GO_PROGRAM = ("panic:", "fatal error:")
+
+
+def marker_in(text: str) -> str:
+    """Return the line if it reports the start or the result of a test, or else ''."""
+    return text.strip() if _MARKER.match(text) else ""
+
+
+def begins_go_test(line: Seen) -> bool:
+    """Return whether Go reports the start of a test in this line."""
+    return line.test_marker.startswith("=== RUN")
+
+
+# --- Runs that have a file each ---
+
+
+def runs_in(logs: list[list[Seen]]) -> list[list[Seen]]:
+    """Return the lines of each run, in order. Usually, all logs together are one run."""
+    own_logs = [log for log in logs if any(line.says.is_from_own_program for line in log)]
+    for log in logs:
+        _put_errors_in_place(log, own_logs)
+    if _is_each_a_whole_run(own_logs):
+        return [in_order([log]) for log in own_logs]
+    return [in_order(logs)]
+
+
+def _put_errors_in_place(log: list[Seen], own_logs: list[list[Seen]]) -> None:
+    """Move each error without a time, such as a panic, to its place among the lines of the program that wrote it.
+
+    An error is plain text, so it was read apart from the program's lines of JSON. Only its line number shows its place.
+    """
+    errors = [line for line in log if line.error and line.time_us is None]
+    for error in errors:
+        from_same_file = (own_log for own_log in own_logs if own_log[0].source.file == error.source.file)
+        destination = next(from_same_file, log)
+        log.remove(error)
+        earlier = [index for index, line in enumerate(destination) if line.source.line < error.source.line]
+        destination.insert(earlier[-1] + 1 if earlier else 0, error)
+
+
+def _is_each_a_whole_run(logs: list[list[Seen]]) -> bool:
+    """Return whether each log begins in the first term and has several servers, and the logs share a server."""
+    if len(logs) < 2 or not all(map(_begins_in_first_term, logs)):
+        return False
+    servers_of_logs = [{line.server for line in log if line.says} for log in logs]
+    in_all_logs = set.intersection(*servers_of_logs)
+    return bool(in_all_logs) and all(len(servers) > 1 for servers in servers_of_logs)
+
+
+def _begins_in_first_term(log: list[Seen]) -> bool:
+    for line in log:
+        if line.says.term is not None:
+            return line.says.term <= 1
+    return False
+
+
+# --- Tests in one file ---
+
+
+class Outcome(StrEnum):
+    """How a test ended."""
+
+    PASSED = "passed"
+    FAILED = "failed"
+    UNKNOWN = "unknown"
+
+
+@dataclass(slots=True)
+class TestRun:
+    """What the servers of one test have written.
+
+    Attributes:
+        name: the name of the test. Empty if the logs do not name it.
+        outcome: how it ended.
+        lines: its lines, in order.
+    """
+
+    name: str = ""
+    outcome: Outcome = Outcome.UNKNOWN
+    lines: list[Seen] = field(default_factory=list)
+
+    def __str__(self) -> str:
+        name = self.name or f"the run that begins in {self.lines[0].source}"
+        return name if self.outcome is Outcome.UNKNOWN else f"{name} ({self.outcome})"
+
+
+def tests_in(lines: Sequence[Seen]) -> list[TestRun]:
+    """Return what each test has written. The lines are in order.
+
+    If no line reports the start or the result of a test, a new test begins where all servers begin again with nothing.
+    """
+    has_markers = any(line.test_marker for line in lines)
+    beginnings = set() if has_markers else set(_new_beginnings(lines))
+    tests = [TestRun()]
+    for index, line in enumerate(lines):
+        if marker := _MARKER.match(line.test_marker):
+            _read_marker(marker, line, tests)
+            continue
+        if index in beginnings:
+            tests.append(TestRun())
+        if line.error.startswith(_ENDS_GO_PROGRAM):
+            tests[-1].outcome = Outcome.FAILED
+        tests[-1].lines.append(line)
+
+    for previous, test in pairwise(tests):
+        test.lines = list(_without_late_lines(test.lines, previous.lines))
+    return [test for test in tests if any(line.says for line in test.lines)]
+
+
+def _read_marker(marker: re.Match[str], line: Seen, tests: list[TestRun]) -> None:
+    """Begin a new test, or record the result of the last one."""
+    is_start = bool(marker["started"] or marker["title"])
+    if is_start and tests[-1].lines:  # without lines, Go and MIT's tests have announced the same test
+        tests.append(TestRun())
+    test = tests[-1]
+    if go_name := marker["started"] or marker["ended"]:
+        test.name = go_name
+    elif marker["title"] and not test.name:
+        test.name = marker["title"]
+    if not is_start:
+        test.outcome = Outcome.FAILED if marker["result"] == "FAIL" else Outcome.PASSED
+        test.lines.append(line)
+
+
+def _without_late_lines(lines: Sequence[Seen], previous_test: Sequence[Seen]) -> Iterator[Seen]:
+    """Leave out the lines that servers of the previous test wrote after this test had begun.
+
+    Such a line comes before the new server of the same name reports term 0, and is in the old server's term or later.
+    """
+    old_terms = {line.server: line.says.term for line in previous_test if line.says.term is not None}
+    not_yet_started = {line.server for line in lines if line.says.term == 0}
+    for line in lines:
+        if line.says.term == 0:
+            not_yet_started.discard(line.server)
+        is_late = line.server in not_yet_started and line.says.term_or(0) >= old_terms.get(line.server, 0)
+        if not is_late:
+            yield line
+
+
+class _Reached(NamedTuple):
+    """How far a server has come."""
+
+    term: int
+    commit_index: int
+
+
+_AT_START = _Reached(0, 0)
+
+
+def _new_beginnings(lines: Sequence[Seen]) -> Iterator[int]:
+    """Yield the indexes of the lines at which all servers go back to an empty log, or to term 0."""
+    reached: dict[str, _Reached] = {}
+    for index, line in enumerate(lines):
+        if line.writer or not line.says:  # only the readers of etcd and Consul name writers; they find new runs, too
+            continue
+        before = reached.get(line.server, _AT_START)
+        if before != _AT_START and _begins_again(line.says, before) and _all_begin_again(lines[index:], reached):
+            yield index
+            reached.clear()
+            before = _AT_START
+        reached[line.server] = _Reached(line.says.term_or(before.term), line.says.commit_index_or(before.commit_index))
+
+
+def _begins_again(says: Says, before: _Reached) -> bool:
+    term = says.term_or(before.term)
+    if term == 0:
+        return True
+    is_back_in_first_term = term == 1 and before.term > 1
+    has_lost_commits = says.commit_index_or(before.commit_index) < before.commit_index
+    has_empty_log = says.log is not None and says.log.is_empty_log
+    return has_empty_log and (is_back_in_first_term or has_lost_commits)
+
+
+def _all_begin_again(coming: Sequence[Seen], reached: dict[str, _Reached]) -> bool:
+    """Return whether each known server begins again in its next line. If only one of several does, it lost its data."""
+    next_says: dict[str, Says] = {}
+    for line in coming:
+        if line.server in reached and (line.says.term is not None or line.says.log is not None):
+            next_says.setdefault(line.server, line.says)
+    if not all(_begins_again(says, reached[server]) for server, says in next_says.items()):
+        return False
+    is_only_server = len(reached) == 1
+    return len(next_says) > 1 or (is_only_server and coming[0].says.term == 0)

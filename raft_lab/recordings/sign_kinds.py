@@ -1,0 +1,81 @@
+"""The kinds of signs: things that a log shows about the health of a cluster.
+
+`sign_patterns.py` recognizes most of them in etcd's lines. `finding_rules.py` says when they matter, and
+`incidents.toml` explains them to the user, under their names in lowercase.
+"""
+
+from enum import StrEnum, auto
+
+
+class SignKind(StrEnum):
+    """What a sign shows. "It" is the member that the sign is about."""
+
+    # Lost or damaged data, and members that do not start
+    WIPED = auto()  # its log lacks entries that it had confirmed
+    BACKWARDS = auto()  # it started with an older term than it had saved
+    BOOTSTRAPPED = auto()  # its data directory is empty, but the others know it
+    ALONE = auto()  # it began again without its data, and others kept theirs
+    ANEW = auto()  # it began again without its data, and the logs do not show what the others did
+    RESTORED = auto()  # all members began again without their data
+    REPAIRED = auto()  # it joined in place of a damaged member
+    MISMATCH = auto()  # members have different cluster ids
+    UNINVITED = auto()  # its list of members differs from the cluster's
+    CORRUPT = auto()  # members have different data
+    FORCED = auto()  # it started with --force-new-cluster
+    FULL = auto()  # the database has reached its size limit
+
+    # Members that stop
+    FATAL = auto()  # it stopped with an error
+    STOPS = auto()  # it was shut down
+    REMOVED = auto()  # it stopped because it was removed from the cluster
+    KILLED = auto()  # it started again, without a shutdown before that
+    OUTAGE = auto()  # most members were killed
+
+    # Elections that fail
+    UNANSWERED = auto()  # it asked for votes; a later sign shows whether it got an answer
+    TRIES = auto()  # it started an election
+    LOST = auto()  # others refused to vote for it
+    BEHIND = auto()  # a member refused to vote for it because its log was behind
+    DISTURBS = auto()  # it lost an election, and its higher term makes the leader step down
+
+    # Why a leader lost its leadership
+    HANDOVER = auto()  # it handed the leadership over on purpose
+    PAUSED = auto()  # it sent no heartbeats for a long time
+    CUT_OFF = auto()  # it did not hear from a majority
+    OUTBID = auto()  # another member was in a higher term
+    SILENT = auto()  # it noticed only much later that there was a new leader
+    UNEXPLAINED = auto()  # the logs do not show why
+
+    # Networks and machines
+    UNREACHED = auto()  # others could not reach it
+    CERTIFICATE = auto()  # others refuse its certificate
+    CERTIFICATES = auto()  # a TLS connection was refused, and the line names no member
+    LATE = auto()  # it sent heartbeats late
+    DISK = auto()  # its disk is slow
+    CLOCKS = auto()  # the clocks of members disagree
+    LEARNER = auto()  # a learner is too far behind to be promoted
+    FULL_BUFFERS = auto()  # it dropped messages
+
+    # Consul, Nomad and Vault
+    UNREACHABLE = auto()  # a request to it failed
+    STEPS_DOWN = auto()  # a leader could not reach a majority
+    NOT_A_MEMBER = auto()  # a server started no election because it may not vote
+
+    # Who leads. The leader's id is the detail of the sign.
+    LEADS = auto()  # it learns who has become leader
+    LED = auto()  # it mentions a member that is or was the leader
+    LEADERLESS = auto()  # it has lost its leader
+
+    # Signs that only help to understand the others
+    BEGINS = auto()  # its process starts
+    STARTS = auto()  # its Raft starts, with the term that is on its disk
+    BLANK = auto()  # its data directory is empty
+    NAMED = auto()  # the line gives its name
+    ADDRESS = auto()  # the line gives its address
+    CLUSTER = auto()  # the line gives the names and addresses of all members
+    REACHED = auto()  # another member can reach it again
+    HEARS = auto()  # it received a message from another member
+    GONE = auto()  # the cluster has removed it
+    DISARMED = auto()  # the alarm about a full database was switched off
+    GAP = auto()  # its term went down, so lines are missing or out of order
+    ERROR = auto()  # the program printed a panic or an exception
