@@ -1,4 +1,9 @@
-"""The command `raft-lab`. Each subcommand has a file, and the other folders do the work."""
+"""The command `raft-lab`. The other folders do the work.
+
+Each subcommand has a file with two functions: `add_command` declares its arguments and their help, and `run` carries it
+out and returns the exit code. `dispatch.py` lists these files. They import heavy folders only inside of their
+functions, so that `raft-lab --help` is quick and needs no optional package.
+"""
 
 import lazy_loader
 

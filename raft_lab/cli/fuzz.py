@@ -1,115 +1,313 @@
-"""The command `raft-lab fuzz`: its arguments and its output."""
+"""`raft-lab fuzz`: make random runs with many faults, of a class in Python or of a program in any language."""
 
 import argparse
+import contextlib
+import importlib
+import importlib.util
 import re
 import signal
 import sys
-from collections.abc import Sequence
-from concurrent.futures import ProcessPoolExecutor
+from collections.abc import Iterator, Sequence
+from concurrent.futures import Executor
 from dataclasses import replace
-from importlib import import_module, util
 from pathlib import Path
+from types import ModuleType
+from typing import TYPE_CHECKING
 
-from raft_lab.base.errors import RaftLabError
+from raft_lab.base.errors import HandlerError, RaftLabError
 from raft_lab.base.terminal import own_command
-from raft_lab.check.fuzz.runs import FuzzReport, fuzz
+from raft_lab.check.fuzz.mixes import MIXES
+from raft_lab.cli.argument_types import Commands, whole_number
+from raft_lab.cli.output import INTERRUPTED, refuse_to_overwrite, say
 from raft_lab.raft import Server, switched
 
+if TYPE_CHECKING:
+    from raft_lab.check.counterexample import Counterexample
+    from raft_lab.check.fuzz.runs import FuzzReport
 
-def run(options: argparse.Namespace) -> tuple[int, str]:
-    """Return the exit code and the text to print."""
-    count = options.seeds if options.seeds is not None else 1 if options.seed is not None else 100
+_DEFAULT_RUNS = 100
+_DEFAULT_ACTIONS = 400
+_DEFAULT_FINDINGS = 5
+_DEFAULT_WORKERS = 1
+
+# Exit codes
+_NOTHING_FOUND = 0
+_RUN_WENT_WRONG = 1
+_ONLY_A_STEP_DIFFERS = 3
+
+
+def add_command(commands: Commands) -> None:
+    """Declare the command and its arguments."""
+    parser = commands.add_parser(
+        "fuzz",
+        help="make random runs with many faults, to find bugs",
+        epilog=(
+            "Each finding includes the command that repeats its run. Exit codes: 0 if nothing went wrong, 1 if a "
+            "run broke a promise of Raft, 3 if a single step differs from Raft but no run shows harm, 130 after "
+            "Ctrl-C."
+        ),
+    )
+    parser.set_defaults(run=run)
+    parser.add_argument(
+        "--seeds",
+        type=int,
+        metavar="N",
+        help=f"how many runs (default: {_DEFAULT_RUNS}, or 1 with --seed; for a program, 50 per level)",
+    )
+    parser.add_argument(
+        "--seed",
+        type=int,
+        metavar="K",
+        help="the seed of the first run; for a program, that of the levels (default: 0)",
+    )
+    parser.add_argument(
+        "--actions", type=int, default=_DEFAULT_ACTIONS, metavar="N", help="actions per run (default: %(default)s)"
+    )
+    parser.add_argument(
+        "--server",
+        metavar="CLASS|PROGRAM",
+        help=(
+            "your own server: a class, as module:Class or file.py:Class, or a program in any language, such as "
+            "./my-raft (see lessons/write-your-own-raft.md)"
+        ),
+    )
+    parser.add_argument(
+        "--level",
+        type=whole_number(1, 6),
+        metavar="N",
+        help="for a program: try only this level (default: one after the other)",
+    )
+    parser.add_argument("--without", action="append", default=[], metavar="RULE", help="turn this rule off")
+    parser.add_argument("--rules", action="append", default=[], metavar="RULE", help="turn this optional rule on")
+    parser.add_argument("--mix", choices=sorted(MIXES), help="the kind of runs (default: each run picks one)")
+    parser.add_argument(
+        "--findings",
+        type=int,
+        default=_DEFAULT_FINDINGS,
+        metavar="N",
+        help="stop after this many findings (default: %(default)s)",
+    )
+    parser.add_argument(
+        "--workers", type=int, default=_DEFAULT_WORKERS, metavar="N", help="number of processes (default: %(default)s)"
+    )
+    parser.add_argument(
+        "--save",
+        type=Path,
+        metavar="RUN.json",
+        help="save the shortest run that goes wrong; for a program, also as PAGE.html",
+    )
+
+
+def run(options: argparse.Namespace) -> int:
+    """Test our own Raft, or the class or program that `--server` names."""
+    if options.server:
+        file, _, _ = options.server.rpartition(":")  # without the name of a class
+        refuse_to_overwrite(Path(file or options.server), options.save)
+        if not _names_a_class(options.server):
+            return _fuzz_program(options)
+    if options.level:
+        raise RaftLabError("--level is for programs, as in --server ./my-raft --level 1")
+    return _fuzz_class(options)
+
+
+def _names_a_class(server: str) -> bool:
+    """Return whether this is meant as the name of a class, and not as a program."""
+    looks_like_a_class = re.search(r":\w*$|^[A-Z]\w*$", server) is not None
+    return looks_like_a_class and not Path(server).is_file()
+
+
+# --- Classes ---
+
+
+def _fuzz_class(options: argparse.Namespace) -> int:
+    report = _random_runs(options)
+    findings = tuple(replace(finding, code=_command_to_repeat(options, finding.seed)) for finding in report.findings)
+    text = str(replace(report, findings=findings))
+    if report.difference and _shows_progress():
+        text = text.removeprefix(f"{report.difference.in_a_report()}\n")  # `fuzz` has printed it with its progress bar
+    if options.save and report.counterexample is not None:
+        report.counterexample.cluster().save(options.save)
+        text += f"\nThe shortest run is saved in {options.save}. Open it with Cluster.load."
+    say(text)
+    return _exit_code(report)
+
+
+def _random_runs(options: argparse.Namespace) -> "FuzzReport":
+    from raft_lab.check.fuzz.runs import fuzz
+
+    count = _number_of_runs(options)
     if count < 1 or options.workers < 1:
         raise RaftLabError("--seeds and --workers must be at least 1")
-    places = [] if options.server is None else [options.server]
-    server = switched(load_server(options.server) if places else Server, off=options.without, on=options.rules)
     seeds = count if options.seed is None else range(options.seed, options.seed + count)
-    has_bar = sys.stderr.isatty()
-    pool = None
-    if options.workers > 1:
-        pool = ProcessPoolExecutor(options.workers, initializer=prepare_worker, initargs=(places,))
+    server = Server if options.server is None else load_server(options.server)
+    server = switched(server, off=options.without, on=options.rules)
+    with _worker_pool(options) as pool:
+        try:
+            return fuzz(
+                server,
+                seeds,
+                options.actions,
+                mix=options.mix,
+                findings=options.findings,
+                executor=pool,
+                progress=_shows_progress(),
+            )
+        except ValueError as error:
+            raise RaftLabError(str(error)) from None
+
+
+def _number_of_runs(options: argparse.Namespace) -> int:
+    if options.seeds is not None:
+        return int(options.seeds)
+    return _DEFAULT_RUNS if options.seed is None else 1
+
+
+def _shows_progress() -> bool:
+    return sys.stderr.isatty()
+
+
+@contextlib.contextmanager
+def _worker_pool(options: argparse.Namespace) -> Iterator[Executor | None]:
+    """Yield the worker processes, or None if this process makes all runs itself."""
+    from concurrent.futures import ProcessPoolExecutor
+
+    if options.workers == 1:
+        yield None
+        return
+    classes = [] if options.server is None else [options.server]
+    pool = ProcessPoolExecutor(options.workers, initializer=prepare_worker, initargs=(classes,))
     try:
-        report = fuzz(
-            server, seeds, options.actions, mix=options.mix, findings=options.findings, executor=pool, progress=has_bar
-        )
-    except ValueError as error:
-        raise RaftLabError(str(error)) from None
+        yield pool
     finally:
-        if pool:
-            pool.shutdown(cancel_futures=True)
-    findings = tuple(replace(finding, code=_again(options, finding.seed)) for finding in report.findings)
-    told = str(replace(report, findings=findings))
-    if report.difference and has_bar:
-        told = told.removeprefix(f"{report.difference.in_a_report()}\n")  # `fuzz` has printed it already
-    small = report.counterexample
-    if options.save and small is not None:
-        small.cluster().save(options.save)
-        told += f"\nThe shortest run is saved in {options.save}. Open it with Cluster.load."
-    return _exit_code(report), told
+        pool.shutdown(cancel_futures=True)
 
 
-def _exit_code(report: FuzzReport) -> int:
-    """Return the code that `raft-lab fuzz --help` explains. After Ctrl-C, it is the same as for all other commands."""
-    if report.interrupted:
-        return 130
-    if report.findings or report.failure or report.counterexample is not None:
-        return 1
-    if report.difference:
-        return 3
-    return 0
+def prepare_worker(classes: Sequence[str]) -> None:
+    """Import the classes that a worker will need, and let only the parent process react to Ctrl-C."""
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    for place in classes:
+        load_server(place)
 
 
-def _again(options: argparse.Namespace, seed: int) -> str:
-    """Return the command that repeats one run."""
+def _command_to_repeat(options: argparse.Namespace, seed: int) -> str:
     words = ["fuzz", "--seed", str(seed), "--actions", str(options.actions)]
-    for name in ("server", "mix"):
-        words += [f"--{name}", getattr(options, name)] if getattr(options, name) else []
-    for name in ("without", "rules"):
-        words += [word for rule in getattr(options, name) for word in (f"--{name}", rule)]
+    if options.server:
+        words += ["--server", options.server]
+    if options.mix:
+        words += ["--mix", options.mix]
+    for rule in options.without:
+        words += ["--without", rule]
+    for rule in options.rules:
+        words += ["--rules", rule]
     return own_command(*words)
 
 
-def names_a_class(place: str) -> bool:
-    """Return whether this is meant as the name of a class, and not as a program."""
-    return bool(re.search(r":\w*$|^[A-Z]\w*$", place)) and not Path(place).is_file()
+def _exit_code(report: "FuzzReport") -> int:
+    if report.interrupted:
+        return INTERRUPTED
+    if report.findings or report.failure or report.counterexample is not None:
+        return _RUN_WENT_WRONG
+    if report.difference:
+        return _ONLY_A_STEP_DIFFERS
+    return _NOTHING_FOUND
 
 
 def load_server(place: str) -> type[Server]:
-    """Return the class at "module:Class" or "file.py:Class", or raise a `RaftLabError`. This runs the code there."""
+    """Return the class at "module:Class" or "file.py:Class". This runs the code in that module or file.
+
+    Raises:
+        RaftLabError: the code cannot be imported, or has no such subclass of `Server`.
+    """
     where, _, name = place.rpartition(":")
     if not where or not name:
         raise RaftLabError(f"name a server as module:Class or file.py:Class, not {place!r}")
     if where.lower().endswith(".ipynb"):
         raise RaftLabError(f"copy the class from {where} into a file such as mine.py, and name it mine.py:{name}")
     try:
-        module = _file(Path(where)) if where.lower().endswith(".py") else import_module(where)
+        module = _import_file(Path(where)) if where.lower().endswith(".py") else importlib.import_module(where)
     except (Exception, SystemExit) as error:
         raise RaftLabError(f"{where} cannot be imported ({type(error).__name__}: {error})") from error
-    found = getattr(module, name, None)
-    if not (isinstance(found, type) and issubclass(found, Server)):
+    server = getattr(module, name, None)
+    if not (isinstance(server, type) and issubclass(server, Server)):
         raise RaftLabError(f"{where} has no subclass of Server called {name}")
-    return found
+    return server
 
 
-def prepare_worker(places: Sequence[str]) -> None:
-    """Import the classes that a worker will need, and let only the parent process react to Ctrl-C."""
-    signal.signal(signal.SIGINT, signal.SIG_IGN)
-    for place in places:
-        load_server(place)
-
-
-def _file(path: Path) -> object:
-    """Import a file as a module. Its name allows workers to find it when they unpickle a class from it."""
+def _import_file(path: Path) -> ModuleType:
+    """Import a file as a module. Its name is the same in each process, so that workers can unpickle its classes."""
     name = f"raft_lab_file_{path.stem}"
     if name in sys.modules and getattr(sys.modules[name], "__file__", None) == str(path.resolve()):
         return sys.modules[name]
-    spec = util.spec_from_file_location(name, path.resolve())
+    spec = importlib.util.spec_from_file_location(name, path.resolve())
     assert spec is not None
     assert spec.loader is not None
-    module = sys.modules[name] = util.module_from_spec(spec)
+    module = importlib.util.module_from_spec(spec)
+    sys.modules[name] = module
     try:
         spec.loader.exec_module(module)
     except BaseException:
         del sys.modules[name]
         raise
     return module
+
+
+# --- Programs ---
+
+
+def _fuzz_program(options: argparse.Namespace) -> int:
+    """Try one level after the other, until the program fails one."""
+    from raft_lab.programs.levels import LEVELS, RUNS, attempt, supported
+    from raft_lab.programs.starting import program
+
+    if _has_options_for_classes(options):
+        raise RaftLabError("for a program, the only options are --level, --seed, --seeds and --save")
+    if options.seeds is not None and options.seeds < 1:
+        raise RaftLabError("--seeds must be at least 1")
+    try:
+        server = program(options.server)
+    except HandlerError as error:
+        advice = "lessons/write-your-own-raft.md says what a program must do."
+        if options.server.endswith(".py"):
+            advice += f" To test a class instead, write {options.server}:Class."
+        raise RaftLabError(f"{error}\n{advice}") from None
+
+    levels = [LEVELS[options.level - 1]] if options.level else supported(server)
+    for level in levels:
+        result = attempt(server, level, options.seed or 0, options.seeds or RUNS)
+        say(str(result))
+        if result.whole_run and options.save:
+            _save_run_of_program(result.whole_run, server, options.save)
+        elif result.whole_run:
+            say(f"To watch this run in a browser: {_command_to_watch(options, level.number)}")
+        if not result.passed:
+            return _RUN_WENT_WRONG
+    return _NOTHING_FOUND
+
+
+def _has_options_for_classes(options: argparse.Namespace) -> bool:
+    return bool(
+        options.mix
+        or options.rules
+        or options.without
+        or options.workers != _DEFAULT_WORKERS
+        or options.actions != _DEFAULT_ACTIONS
+        or options.findings != _DEFAULT_FINDINGS
+    )
+
+
+def _save_run_of_program(failed_run: "Counterexample", server: type[Server], file: Path) -> None:
+    if file.suffix.lower() == ".html":
+        page = failed_run.lab(title=str(failed_run.violation)).save_html(file)
+        say(f"The page that plays this run is {page}.")
+    else:
+        failed_run.cluster().save(file)
+        say(f"Open this run with Cluster.load({str(file)!r}, {server.__name__}).")
+
+
+def _command_to_watch(options: argparse.Namespace, level: int) -> str:
+    words = ["fuzz", "--server", options.server, "--level", str(level)]
+    if options.seed:
+        words.append(f"--seed={options.seed}")
+    if options.seeds:
+        words.append(f"--seeds={options.seeds}")
+    return own_command(*words, "--save", "run.html")

@@ -1,4 +1,4 @@
-"""The command `raft-lab serve`: serve a cluster, or the Kubernetes API on top of an etcd, until Ctrl-C."""
+"""`raft-lab serve`: serve etcd's API or the Kubernetes API on a simulated cluster, until Ctrl-C."""
 
 import argparse
 import contextlib
@@ -9,69 +9,147 @@ import sys
 import threading
 import warnings
 from collections.abc import Callable, Iterator
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import TYPE_CHECKING
 
-from raft_lab import Cluster, RaftLabError, Timing
+from raft_lab.base.errors import RaftLabError
 from raft_lab.base.terminal import shell_command
-from raft_lab.serve.commands import etcdctl
+from raft_lab.cli.argument_types import Commands, whole_number
+from raft_lab.cli.output import complain, say
+from raft_lab.sim.schedule import Timing
 
 if TYPE_CHECKING:
+    from raft_lab import Cluster
     from raft_lab.kv.client import KV
     from raft_lab.serve.live import Live
 
+AS_ETCD = Timing(election_timeout_us=(1_000_000, 2_000_000), heartbeat_us=100_000, latency_us=(100, 300))
+"""Timing like that of an etcd in one data center."""
 
-def run(options: argparse.Namespace) -> None:
-    """Serve until Ctrl-C."""
-    serve = {"etcd": _etcd, "kubernetes": _kubernetes}[options.protocol]
-    with contextlib.suppress(KeyboardInterrupt), _at_stop(signal.default_int_handler), warnings.catch_warnings():
-        warnings.showwarning = _warn
-        serve(options)
+_PORT = whole_number(0, 65_535)
+_POLL_INTERVAL_S = 0.1
+_IN_ANOTHER_TERMINAL = "In another terminal, run:\n"
 
 
-def _etcd(options: argparse.Namespace) -> None:
+def add_command(commands: Commands) -> None:
+    """Declare the command, and its two protocols with their arguments."""
+    serve = commands.add_parser("serve", help="run a cluster for etcdctl, kubectl and other clients")
+    serve.set_defaults(run=run)
+    protocols = serve.add_subparsers(dest="protocol", required=True)
+
+    etcd = protocols.add_parser("etcd", help="serve etcd's API (gRPC and HTTP), for etcdctl and other clients")
+    _add_common_arguments(etcd, default_port=2379, port_help="the first server's port (%(default)s; 0: any)")
+    etcd.add_argument("--data-dir", type=Path, metavar="FOLDER", help="store all data here (default: in memory)")
+
+    kubernetes = protocols.add_parser("kubernetes", help="serve the Kubernetes API, for kubectl and other clients")
+    _add_common_arguments(kubernetes, default_port=0, port_help="the port (default: any)")
+    kubernetes.add_argument(
+        "--etcd", default="", metavar="HOST:PORT", help="store objects in this etcd, not a new cluster"
+    )
+    kubernetes.add_argument(
+        "--kubeconfig", type=Path, metavar="FILE", help="the configuration file to write for kubectl"
+    )
+
+
+def _add_common_arguments(parser: argparse.ArgumentParser, default_port: int, port_help: str) -> None:
+    parser.add_argument(
+        "--servers", type=whole_number(1, 9), default=3, metavar="N", help="number of servers (default: %(default)s)"
+    )
+    parser.add_argument("--port", type=_PORT, default=default_port, metavar="N", help=port_help)
+    parser.add_argument("--host", default="127.0.0.1", metavar="ADDRESS", help="where to listen (default: %(default)s)")
+
+
+def run(options: argparse.Namespace) -> int:
+    """Serve until Ctrl-C or SIGTERM, which are the normal ways to end this command."""
+    with contextlib.suppress(KeyboardInterrupt), _on_stop_signal(signal.default_int_handler), warnings.catch_warnings():
+        warnings.showwarning = _warn_in_one_line
+        if options.protocol == "etcd":
+            _serve_etcd(options)
+        elif options.etcd:
+            _serve_kubernetes_on_etcd(options)
+        else:
+            _serve_kubernetes_on_new_cluster(options)
+    return 0
+
+
+def _serve_etcd(options: argparse.Namespace) -> None:
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")  # we report a port that is taken ourselves, in one line
+    from raft_lab.serve.commands import etcdctl
     from raft_lab.serve.etcd_api.endpoints import etcd
     from raft_lab.serve.journal import Journal
 
-    cluster, journal = _cluster(options), None
+    cluster = _new_cluster(options.servers)
     with contextlib.ExitStack() as stack:
+        journal = None
         if options.data_dir is not None:
             journal = stack.enter_context(Journal(options.data_dir))
-            cluster = journal.open(cluster)
+            cluster = journal.open(cluster)  # this can take long, so Ctrl-C still interrupts it
             if len(cluster.servers) != options.servers:
                 say(f"This continues the cluster of {len(cluster.servers)} servers in {options.data_dir}.")
-        stop = threading.Event()  # from now on, only `wait` reacts, so that everything closes in order
-        stack.enter_context(_at_stop(lambda *_: stop.set()))
+        stop = stack.enter_context(_orderly_stop())
         endpoints = stack.enter_context(etcd(cluster, port=options.port, host=options.host, journal=journal))
-        # Like an etcd that joins a cluster, it answers only once there is a leader.
-        wait(stop, endpoints.live, lambda: _has_leader(endpoints.live))
-        kept = f"with data in {options.data_dir}" if options.data_dir is not None else "with data in memory"
-        say(f"A Raft cluster of {len(cluster.servers)} servers is running, {kept}. In another terminal, run:\n")
-        _invite(etcdctl(endpoints, "put", "greeting", "hello"), "ETCDCTL_ENDPOINTS", str(endpoints))
+        _wait_for_leader(stop, endpoints.live)
+
+        place = options.data_dir or "memory"
+        say(
+            f"A Raft cluster of {len(cluster.servers)} servers is running, with data in {place}. {_IN_ANOTHER_TERMINAL}"
+        )
+        _suggest(etcdctl(endpoints, "put", "greeting", "hello"), "ETCDCTL_ENDPOINTS", str(endpoints))
         wait(stop, endpoints.live)
 
 
-def _kubernetes(options: argparse.Namespace) -> None:
+def _serve_kubernetes_on_new_cluster(options: argparse.Namespace) -> None:
     from raft_lab.serve.kubernetes_api.apiserver import Kubernetes
     from raft_lab.serve.live import living
 
-    with contextlib.ExitStack() as stack:
-        store: Any = _connected(options.etcd) if options.etcd else _cluster(options)
-        stop = threading.Event()  # from now on, only `wait` reacts, so that everything closes in order
-        stack.enter_context(_at_stop(lambda *_: stop.set()))
-        live = None if options.etcd else stack.enter_context(living(store))
-        api = Kubernetes(live or store, port=options.port, host=options.host, kubeconfig=options.kubeconfig)
-        k8s = stack.enter_context(api)
-        if live is not None:
-            wait(stop, live, lambda: _has_leader(live))
-        over = f"the etcd at {options.etcd}" if options.etcd else f"a Raft cluster of {options.servers} servers"
-        say(f"The Kubernetes API is at {k8s.url}, on top of {over}. In another terminal, run:\n")
-        watching = shell_command("kubectl", "--kubeconfig", k8s.kubeconfig, "get", "leases", "--watch")
-        _invite(watching, "KUBECONFIG", str(k8s.kubeconfig))
+    with (
+        _orderly_stop() as stop,
+        living(_new_cluster(options.servers)) as live,
+        Kubernetes(live, port=options.port, host=options.host, kubeconfig=options.kubeconfig) as api,
+    ):
+        _wait_for_leader(stop, live)
+        _announce_kubernetes(api.url, api.kubeconfig, store=f"a Raft cluster of {options.servers} servers")
         wait(stop, live)
 
 
-def _invite(command: str, variable: str, value: str) -> None:
+def _serve_kubernetes_on_etcd(options: argparse.Namespace) -> None:
+    from raft_lab.serve.kubernetes_api.apiserver import Kubernetes
+
+    client = _connect(options.etcd)
+    with (
+        _orderly_stop() as stop,
+        Kubernetes(client, port=options.port, host=options.host, kubeconfig=options.kubeconfig) as api,
+    ):
+        _announce_kubernetes(api.url, api.kubeconfig, store=f"the etcd at {options.etcd}")
+        wait(stop, None)
+
+
+def _new_cluster(servers: int) -> "Cluster":
+    from raft_lab import Cluster
+    from raft_lab.kv.server import KVServer
+
+    return Cluster(servers, server=KVServer, timing=AS_ETCD)
+
+
+def _connect(address: str) -> "KV":
+    from raft_lab.kv.client import KV
+
+    try:
+        return KV.connect(address)
+    except ValueError as error:
+        raise RaftLabError(f"--etcd: {error}") from None
+
+
+# --- Messages ---
+
+
+def _announce_kubernetes(url: str, kubeconfig: Path | None, store: str) -> None:
+    say(f"The Kubernetes API is at {url}, on top of {store}. {_IN_ANOTHER_TERMINAL}")
+    command = shell_command("kubectl", "--kubeconfig", kubeconfig, "get", "leases", "--watch")
+    _suggest(command, "KUBECONFIG", str(kubeconfig))
+
+
+def _suggest(command: str, variable: str, value: str) -> None:
     """Print a command to try. If a script reads the output, also print the variable that tells clients where we are.
 
     Scripts wait for that line, and parse or evaluate it, so its form must not change.
@@ -83,67 +161,53 @@ def _invite(command: str, variable: str, value: str) -> None:
     say("Press Ctrl-C to stop.")
 
 
-def _connected(address: str) -> "KV":
-    from raft_lab.kv.client import KV
-
-    try:
-        return KV.connect(address)
-    except ValueError as error:
-        raise RaftLabError(f"--etcd: {error}") from None
+def _warn_in_one_line(message: Warning | str, *_: object, **__: object) -> None:
+    complain(str(message))
 
 
-AS_ETCD = Timing(election_timeout_us=(1_000_000, 2_000_000), heartbeat_us=100_000, latency_us=(100, 300))
-"""Timing like that of an etcd in one data center."""
+# --- Waiting and stopping ---
 
 
-def _cluster(options: argparse.Namespace) -> Cluster:
-    from raft_lab.kv.server import KVServer
+def _wait_for_leader(stop: threading.Event, live: "Live") -> None:
+    """Wait until all running servers know a leader. A real etcd, too, reports that it is ready only then."""
 
-    return Cluster(options.servers, server=KVServer, timing=AS_ETCD)
+    def all_know_a_leader() -> bool:
+        world = live.world
+        return all(state.leader_id for name, state in world.servers.items() if name not in world.crashed)
 
-
-def _has_leader(live: "Live") -> bool:
-    """Return whether all running servers know a leader."""
-    return all(state.leader_id for name, state in live.world.servers.items() if name not in live.world.crashed)
-
-
-def whole_number(least: int, most: int) -> Callable[[str], int]:
-    """Return an argument type for numbers in a range."""
-
-    def number(text: str) -> int:
-        if not text.isdecimal() or not least <= int(text) <= most:
-            raise argparse.ArgumentTypeError(f"it must be a number from {least} to {most}, not {text!r}")
-        return int(text)
-
-    return number
+    wait(stop, live, all_know_a_leader)
 
 
-@contextlib.contextmanager
-def _at_stop(react: Callable[..., Any]) -> Iterator[None]:
-    """React in this way to Ctrl-C and SIGTERM. Only a main thread can."""
-    numbers = (signal.SIGINT, signal.SIGTERM) if threading.current_thread() is threading.main_thread() else ()
-    before = {number: signal.signal(number, react) for number in numbers}
-    try:
-        yield
-    finally:
-        for number, handler in before.items():
-            signal.signal(number, handler)
+def wait(stop: threading.Event, live: "Live | None", until: Callable[[], bool] = lambda: False) -> None:
+    """Wait until a condition is true. If the live cluster fails before that, raise its error.
 
-
-def wait(stop: threading.Event, live: "Live | None", so: Callable[[], bool] = lambda: False) -> None:
-    """Wait until a condition holds. Raise `KeyboardInterrupt` at `stop`, or the error that stops the live cluster."""
-    while not so():
-        if stop.wait(0.1):
+    Raises:
+        KeyboardInterrupt: `stop` was set.
+    """
+    while not until():
+        if stop.wait(_POLL_INTERVAL_S):
             raise KeyboardInterrupt
         if live is not None and live.trouble is not None:
             raise live.trouble
 
 
-def _warn(message: Warning | str, *_: Any, **__: Any) -> None:
-    sys.stderr.write(f"raft-lab: {message}\n")
+@contextlib.contextmanager
+def _orderly_stop() -> Iterator[threading.Event]:
+    """Let Ctrl-C and SIGTERM only set an event, to which `wait` reacts. So nothing is interrupted while it closes."""
+    stop = threading.Event()
+    with _on_stop_signal(lambda *_: stop.set()):
+        yield stop
 
 
-def say(text: str) -> None:
-    """Write lines to the terminal at once. Control characters, which a file may contain, could clear the screen."""
-    sys.stdout.write("".join(char if char.isprintable() or char == "\n" else "\ufffd" for char in text) + "\n")
-    sys.stdout.flush()
+@contextlib.contextmanager
+def _on_stop_signal(handler: Callable[..., object]) -> Iterator[None]:
+    """Use this handler for Ctrl-C and SIGTERM. In other threads than the main one, Python does not allow that."""
+    old_handlers = {}
+    if threading.current_thread() is threading.main_thread():
+        for number in (signal.SIGINT, signal.SIGTERM):
+            old_handlers[number] = signal.signal(number, handler)
+    try:
+        yield
+    finally:
+        for number, old_handler in old_handlers.items():
+            signal.signal(number, old_handler)

@@ -13,7 +13,7 @@ import pytest
 
 import raft_lab
 from raft_lab import Cluster
-from raft_lab.cli import dispatch as cli
+from raft_lab.cli import dispatch as cli, lessons
 
 ROOT = Path(__file__).parents[2]
 FIRST_LESSON = "--LabApp.default_url=/lab/workspaces/raft-lab/tree/00-start-here.ipynb"
@@ -31,7 +31,7 @@ def workspaces(monkeypatch: pytest.MonkeyPatch, tmp_path_factory: pytest.TempPat
 def opened(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, workspaces: Path) -> list[list[str]]:
     """The JupyterLabs that would have been opened, in an empty current directory, by an ordinary user."""
     commands: list[list[str]] = []
-    monkeypatch.setattr(cli, "_become", lambda command: commands.append(command) or 0)
+    monkeypatch.setattr(lessons, "_become", lambda command: commands.append(command) or 0)
     monkeypatch.setattr(os, "geteuid", lambda: 1000, raising=False)
     monkeypatch.chdir(tmp_path)
     return commands
@@ -44,7 +44,7 @@ def installed(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
     (package / "_lessons" / "images").mkdir(parents=True)
     (package / "_lessons" / "00-start.ipynb").write_text("start", encoding="utf-8")
     (package / "_lessons" / "images" / "lab.png").write_bytes(b"lab")
-    monkeypatch.setattr(cli, "_PACKAGE", package)
+    monkeypatch.setattr(lessons, "_PACKAGE", package)
     return package
 
 
@@ -92,7 +92,7 @@ def test_options_and_everything_after_two_dashes_reach_jupyterlab(opened: list[l
 
 def test_terminals_in_jupyterlab_find_the_command_and_all_that_was_on_the_path(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", "before")
-    assert cli.jupyterlab_environment()["PATH"] == os.pathsep.join([sysconfig.get_path("scripts"), "before"])
+    assert lessons.jupyterlab_environment()["PATH"] == os.pathsep.join([sysconfig.get_path("scripts"), "before"])
 
 
 def test_root_is_allowed_and_told_so(
@@ -116,7 +116,7 @@ def test_a_destination_that_is_a_file_is_refused_in_one_line(
 def test_without_jupyterlab_it_says_how_to_get_it_and_copies_nothing(
     opened: list[list[str]], installed: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    monkeypatch.setattr(cli, "find_spec", lambda name: None)
+    monkeypatch.setattr(lessons, "find_spec", lambda name: None)
     assert cli.main(["lessons"]) == 1
     told = capsys.readouterr().err
     assert told.startswith("raft-lab: JupyterLab is not installed")
@@ -196,3 +196,11 @@ def test_a_damaged_run_is_no_page(tmp_path: Path, capsys: pytest.CaptureFixture[
     assert cli.main(["export", str(tmp_path / "run.json")]) == 1
     assert "is not valid JSON" in capsys.readouterr().err
     assert [path.name for path in tmp_path.iterdir()] == ["run.json"]
+
+
+def test_the_help_imports_none_of_the_heavy_folders() -> None:
+    program = "import sys; from raft_lab.cli.dispatch import build_parser; build_parser(); print(*sys.modules)"
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=True)
+    folders = {module.split(".")[1] for module in done.stdout.split() if module.startswith("raft_lab.")}
+    assert "cli" in folders
+    assert folders.isdisjoint({"kv", "kube", "recordings", "programs", "view", "course", "grading", "website", "serve"})

@@ -156,7 +156,7 @@ def test_ctrl_c_is_looked_at_while_a_large_folder_is_read(tmp_path: Path) -> Non
 def test_kubernetes_runs_on_a_cluster_that_keeps_time_as_etcd_does(monkeypatch: pytest.MonkeyPatch) -> None:
     seen = {}
 
-    def waits(stop: Any, live: Any, so: Any = None) -> None:
+    def waits(stop: Any, live: Any, until: Any = None) -> None:
         seen[protocol] = live.cluster
 
     monkeypatch.setattr(command, "wait", waits)

@@ -1,0 +1,29 @@
+"""Kinds of arguments that several subcommands take."""
+
+import argparse
+from collections.abc import Callable
+from typing import TypeAlias
+
+Commands: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
+"""What `add_subparsers` returns. Each subcommand adds its parser to it."""
+
+
+def whole_number(least: int, most: int) -> Callable[[str], int]:
+    """Return an argument type for the numbers from `least` to `most`."""
+
+    def number(text: str) -> int:
+        if not text.isdecimal() or not least <= int(text) <= most:
+            raise argparse.ArgumentTypeError(f"it must be a number from {least} to {most}, not {text!r}")
+        return int(text)
+
+    return number
+
+
+def comma_separated(text: str) -> list[str]:
+    """Return the words between the commas in a text."""
+    return [word.strip() for word in text.split(",") if word.strip()]
+
+
+def lesson_numbers(text: str) -> list[str]:
+    """Read the numbers of lessons, with commas between them. 1 is the same as 01."""
+    return [word.zfill(2) if word.isdigit() else word for word in comma_separated(text)]

@@ -1,0 +1,37 @@
+"""`raft-lab export`: turn a saved run into a web page."""
+
+import argparse
+from pathlib import Path
+
+from raft_lab.cli.argument_types import Commands
+from raft_lab.cli.output import refuse_to_overwrite, say
+
+
+def add_command(commands: Commands) -> None:
+    """Declare the command and its arguments."""
+    parser = commands.add_parser(
+        "export",
+        help="turn a saved run into a web page that plays offline",
+        epilog=(
+            "FILE is a run saved with cluster.save(FILE), or a file that contains a share line. If the run uses "
+            "your own handlers, export it in Python instead: Cluster.load(FILE, Mine).lab().save_html(PAGE)."
+        ),
+    )
+    parser.set_defaults(run=run)
+    parser.add_argument("file", type=Path, metavar="FILE")
+    parser.add_argument(
+        "-o", "--output", type=Path, metavar="PAGE.html", help="the page to write (default: next to FILE)"
+    )
+    parser.add_argument("--title", default="", help="a title above the picture")
+
+
+def run(options: argparse.Namespace) -> int:
+    """Load the run, and write its page."""
+    from raft_lab import Cluster
+    from raft_lab.view.lab import page
+
+    output = options.output or options.file.with_suffix(".html")
+    refuse_to_overwrite(options.file, output)
+    written = page.save(output, Cluster.load(options.file), title=options.title)
+    say(f"The page is {written}.")
+    return 0

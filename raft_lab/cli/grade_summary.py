@@ -1,0 +1,96 @@
+"""The summary that `raft-lab grade` prints at the end."""
+
+from collections.abc import Collection, Iterator
+
+from raft_lab.grading.deadlines import has_uncounted_files
+from raft_lab.grading.register import GRADED
+from raft_lab.grading.results import TOO_LATE, Mark, Result, Results
+from raft_lab.grading.similar import BY_CHANCE, equal_to_published
+
+
+def summary(results: Results, unmatched: bool = False, lost: Collection[str] = ()) -> str:
+    """Say which students need the instructor's attention, and how many passed each exercise.
+
+    Args:
+        results: the results of the class.
+        unmatched: whether some submissions match no student on the class list. They may belong to students who seem to
+            have handed in nothing.
+        lost: students without a submission, although Moodle's worksheet says that they handed in.
+    """
+    count = sum(map(_has_submission, results.results))
+    lines = [
+        "1 submission." if count == 1 else f"{count} submissions.",
+        *_about_uncounted_work(results),
+        *_about_missing_work(results, unmatched, lost),
+        *results.to_check(),
+        *_about_exercises(results),
+    ]
+    return "\n".join(lines)
+
+
+def _has_submission(result: Result) -> bool:
+    """Return whether a student handed in anything. The others have a result only because they are on the class list."""
+    return bool(result.key)
+
+
+def _about_uncounted_work(results: Results) -> Iterator[str]:
+    unreadable = []
+    too_late = []
+    partly_late = []
+    for result in results.results:
+        if result.unread:
+            unreadable.append(result.student)
+        if any(mark.summary == TOO_LATE for mark in result.marks):
+            too_late.append(result.student)
+        elif has_uncounted_files(result.remarks):
+            partly_late.append(result.student)
+    if unreadable:
+        yield f"Ask these students to hand in again, because a notebook could not be read: {', '.join(unreadable)}."
+    if too_late:
+        yield f"These students handed in work too late to count: {', '.join(too_late)}."
+    if partly_late:
+        yield f"These students have late files that were not graded, and may be better: {', '.join(partly_late)}."
+
+
+def _about_missing_work(results: Results, unmatched: bool, lost: Collection[str]) -> Iterator[str]:
+    if lost:
+        yield (
+            f"Moodle's worksheet has a time for these students, but no file matches them: {', '.join(lost)}. "
+            "Look at their submissions in Moodle."
+        )
+    without_submission = [result.student for result in results.results if not _has_submission(result)]
+    absent = ", ".join(student for student in without_submission if student not in lost)
+    if absent and unmatched:
+        yield f"No submission matches these students, but one of those named above may be theirs: {absent}."
+    elif absent:
+        yield f"These students handed in nothing: {absent}."
+
+
+def _about_exercises(all_results: Results) -> Iterator[str]:
+    """Yield a line for each exercise, except for the lessons that nobody handed in."""
+    results = all_results.handed_in()
+    like_published = {equal.task: equal for equal in equal_to_published(results)}
+    for exercise in results.exercises:
+        marks = list(_marks_that_count(results, exercise))
+        passed = sum(mark.passed for mark in marks)
+        not_started = sum(not mark.started for mark in marks)
+        line = f"  {exercise}: {passed} of {len(marks)} passed"
+        if not_started:
+            line += f", {not_started} not started"
+        if exercise in like_published:
+            line += f", {like_published[exercise]}"
+        yield line
+    if like_published:
+        yield BY_CHANCE
+    if results is not all_results:
+        lesson_numbers = dict.fromkeys(GRADED[exercise].lesson[:2] for exercise in results.exercises)
+        option = f"--lessons {','.join(lesson_numbers)}"
+        yield f"Nobody handed in the other lessons. To remove them from the table, add {option}."
+
+
+def _marks_that_count(results: Results, exercise: str) -> Iterator[Mark]:
+    """Yield the marks of the students who handed in work, and those that the instructor has corrected."""
+    for result in results.results:
+        for mark in result.marks:
+            if mark.exercise == exercise and (_has_submission(result) or mark.corrected):
+                yield mark

@@ -1,0 +1,58 @@
+"""`raft-lab site`: build a static website on which the lessons run in the reader's browser."""
+
+import argparse
+import sys
+from pathlib import Path
+
+from raft_lab.base.terminal import shell_command
+from raft_lab.cli.argument_types import Commands, lesson_numbers
+from raft_lab.cli.lessons import original_lessons
+from raft_lab.cli.output import say
+
+
+def add_command(commands: Commands) -> None:
+    """Declare the command and its arguments."""
+    parser = commands.add_parser(
+        "site",
+        help="build a static website on which the lessons run in the reader's browser",
+        epilog="You can put the folder on any web server or on GitHub Pages. lessons/for-instructors.md explains how.",
+    )
+    parser.set_defaults(run=run)
+    parser.add_argument("folder", type=Path, metavar="FOLDER", help="a new or empty folder")
+    parser.add_argument(
+        "--lessons", type=lesson_numbers, default=[], metavar="01,02", help="the lessons to include (default: all)"
+    )
+    parser.add_argument(
+        "--from",
+        dest="notebooks",
+        type=Path,
+        metavar="NOTEBOOKS",
+        help=(
+            "use other notebooks, such as the students' copies from raft-lab assign; they are run to record their "
+            "results"
+        ),
+    )
+    parser.add_argument(
+        "--pyodide",
+        type=Path,
+        metavar="FOLDER",
+        help="include this copy of Pyodide (default: browsers load it from its CDN)",
+    )
+    parser.add_argument(
+        "--repository",
+        default="",
+        metavar="OWNER/REPO",
+        help="the repository on GitHub, for links to Binder and for link previews",
+    )
+
+
+def run(options: argparse.Namespace) -> int:
+    """Build the site, and say how to view it."""
+    from raft_lab.website.publishing import publish
+
+    source = options.notebooks or original_lessons()
+    notebooks = publish(source, options.folder, options.lessons, options.pyodide, options.repository)
+    lessons = "lessons" if len(notebooks) > 1 else "lesson"
+    say(f"{options.folder} has a site with {len(notebooks)} {lessons}. To view it:")
+    say(shell_command(sys.executable, "-m", "http.server", "--bind", "127.0.0.1", "--directory", options.folder))
+    return 0
