@@ -99,17 +99,18 @@ def test_a_difference_that_does_no_harm_is_told_but_has_its_own_exit_code(tmp_pa
     assert "No run has shown any harm" in said
 
 
-@pytest.mark.parametrize("step", ["fuzz.single_step_difference", "explore.search.Search._expand", "fuzz.play"])
+@pytest.mark.parametrize(
+    "step", ["check.fuzz.runs.single_step_difference", "search.search.Search._expand", "check.fuzz.runs.play"]
+)
 def test_after_ctrl_c_there_is_no_verdict_and_the_exit_code_is_130(step, tmp_path, monkeypatch, capsys):
     def ctrl_c(*_):
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(f"raft_lab.check.{step}", ctrl_c)
+    monkeypatch.setattr(f"raft_lab.{step}", ctrl_c)
     file = tmp_path / "own.py"
     file.write_text("from raft_lab import Server\nclass Own(Server): ...\n", encoding="utf-8")
-    server = (
-        [] if step == "fuzz.play" else ["--server", f"{file}:Own"]
-    )  # only such a class is compared and explored first
+    # Only a user's own class is compared and explored before the random runs.
+    server = [] if step.endswith(".play") else ["--server", f"{file}:Own"]
 
     assert cli.main(["fuzz", *server]) == 130
     assert capsys.readouterr().out == (
