@@ -16,28 +16,33 @@ def sign(cls: type, depth: int) -> None:
     _SIGNED[cls] = _module_of(sys._getframe(depth).f_globals)
 
 
-def home(thing: Any) -> str:
-    """Return the module that created a class or function, or '' if no module verifiably did."""
+def home(thing: object) -> str:
+    """Return the name of the module that created a class or function, or '' if that cannot be verified."""
     if isinstance(thing, FunctionType):
         return _module_of(thing.__globals__)
     if not isinstance(thing, type):
         return ""
     if thing in _SIGNED:
         return _SIGNED[thing]
-    found: Any = sys.modules.get(thing.__module__)
-    for name in thing.__qualname__.split("."):
-        found = getattr(found, name, None)
-    return thing.__module__ if found is thing else ""
+    return thing.__module__ if _is_where_it_claims(thing) else ""
 
 
-def is_ours(thing: Any) -> bool:
-    """Whether this package, or Python itself, created a class or function. Base classes do not matter."""
+def _is_where_it_claims(cls: type) -> bool:
+    """Return whether the module and the name that a class gives for itself really lead to it."""
+    value: object = sys.modules.get(cls.__module__)
+    for name in cls.__qualname__.split("."):
+        value = getattr(value, name, None)
+    return value is cls
+
+
+def is_ours(thing: object) -> bool:
+    """Return whether this package, or Python itself, created a class or function. Base classes do not matter."""
     return home(thing).partition(".")[0] in (_PACKAGE, "builtins")
 
 
 @functools.lru_cache(maxsize=256)
 def is_all_ours(cls: type) -> bool:
-    """Whether a class and all its base classes belong to this package. Every step of a server asks this."""
+    """Return whether a class and all its base classes belong to this package. Every step of a server asks this."""
     return all(map(is_ours, cls.__mro__))
 
 

@@ -1,4 +1,4 @@
-"""Run in a browser tab, where Python is Pyodide: load the rest while people read, and say what a browser cannot do."""
+"""Help for a browser tab, where Python is Pyodide: load packages in the background, and say what a tab cannot do."""
 
 import asyncio
 import sys
@@ -25,10 +25,11 @@ def load_the_rest() -> None:
     import pyodide_js  # type: ignore[import-not-found]
     from IPython.core.getipython import get_ipython
 
-    known = pyodide_js.lockfile.packages
-    loading = asyncio.ensure_future(pyodide_js.loadPackage([name for name in LOADED_LATER if hasattr(known, name)]))
+    available = [name for name in LOADED_LATER if hasattr(pyodide_js.lockfile.packages, name)]
+    loading = asyncio.ensure_future(pyodide_js.loadPackage(available))
 
     async def wait(lines: list[str]) -> list[str]:
+        """Leave a cell's lines as they are. The kernel awaits such a function before it runs each cell."""
         await loading
         return lines
 

@@ -1,6 +1,7 @@
 """Recognize what a file contains, so that a refusal can say what the user has opened by mistake."""
 
 import re
+from typing import NamedTuple
 
 _PACKED = {  # how packed files begin
     rb"\x1f\x8b": "compressed with gzip",
@@ -15,19 +16,31 @@ _NOT_TEXT = {rb"%PDF-": "a PDF document", rb"\x89PNG|\xff\xd8\xff": "a picture",
 
 RUN = "a run saved by raft_lab"
 SHARE_LINE = "a share line"
-_TEXTS = {  # how texts begin, what they are, and what to do with them
-    r'\{\s*"format":\s*"raft_lab trace"': (
-        RUN,
-        "Open it with Cluster.load(path); check_linearizable(cluster) then checks its history",
+
+
+class Kind(NamedTuple):
+    """A kind of text.
+
+    Attributes:
+        description: what it is, such as "a notebook".
+        advice: a sentence on how to open it.
+    """
+
+    description: str
+    advice: str
+
+
+_TEXTS = {  # by how they begin
+    r'\{\s*"format":\s*"raft_lab trace"': Kind(
+        RUN, "Open it with Cluster.load(path); check_linearizable(cluster) then checks its history"
     ),
-    r'\{\s*"format":\s*"raft_lab history"': (
-        "a history of clients' operations",
-        "Check it with raft-lab check-history, or open it with History.load(path)",
+    r'\{\s*"format":\s*"raft_lab history"': Kind(
+        "a history of clients' operations", "Check it with raft-lab check-history, or open it with History.load(path)"
     ),
-    r"[\s>`'\"]*raft-lab:\d": (SHARE_LINE, "Open it with Cluster.from_share(line)"),
-    r"[\s>`'\"]*raft-lab-way:\d": ("the answer to a puzzle", "Paste it into the puzzle's answer cell"),
-    r"(?i)<!doctype html|<html": ("a web page", "Open it in a browser"),
-    r'\{\s*"cells":': ("a notebook", "Open it in Jupyter"),
+    r"[\s>`'\"]*raft-lab:\d": Kind(SHARE_LINE, "Open it with Cluster.from_share(line)"),
+    r"[\s>`'\"]*raft-lab-way:\d": Kind("the answer to a puzzle", "Paste it into the puzzle's answer cell"),
+    r"(?i)<!doctype html|<html": Kind("a web page", "Open it in a browser"),
+    r'\{\s*"cells":': Kind("a notebook", "Open it in Jupyter"),
 }
 
 
@@ -42,7 +55,10 @@ def why_not_text(data: bytes) -> str:
     return ""
 
 
-def kind_of(text: str) -> tuple[str, str]:
-    """Return what a text is, and a sentence on how to open it. Both are '' if its format is not known."""
+def kind_of(text: str) -> Kind:
+    """Return what a text is, and how to open it. Both are '' if its format is not known."""
     beginning = text[:1000].lstrip()
-    return next((found for pattern, found in _TEXTS.items() if re.match(pattern, beginning)), ("", ""))
+    for pattern, kind in _TEXTS.items():
+        if re.match(pattern, beginning):
+            return kind
+    return Kind("", "")

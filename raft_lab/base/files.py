@@ -14,14 +14,14 @@ from pathlib import Path
 from raft_lab.base.errors import TraceError
 from raft_lab.base.file_kinds import SHARE_LINE, kind_of, why_not_text
 
-LARGEST = 512 * 2**20  # Larger files are neither read nor written. In bytes.
+LARGEST = 512 * 2**20  # larger files are neither read nor written (in bytes)
 
-_DRAFT_S = 24 * 3600  # Older drafts were abandoned. In seconds.
-_RANDOM = 8  # How many random letters the name of a draft has.
+_OLDEST_DRAFT_S = 24 * 3600  # an older draft was abandoned
+_DRAFT_SUFFIX_LENGTH = 8  # how many random characters the name of a draft has
 
 
 class Unreadable(Exception):
-    """Why a file cannot be read, in words."""
+    """A file cannot be read. The message says why, and the caller adds which file it is."""
 
 
 def file_named(path: object) -> Path:
@@ -45,7 +45,7 @@ def file_named(path: object) -> Path:
 
 
 def read_whole(path: str | PathLike[str]) -> str:
-    """Return the text in a file."""
+    """Return the text in a file. It raises the same errors as `read_bytes` and `as_text`."""
     return as_text(read_bytes(path))
 
 
@@ -104,7 +104,15 @@ def _refuse_large(size: int) -> None:
 
 
 def as_text(data: bytes, encoding: str = "") -> str:
-    """Return a file's content as text, with Unix line ends. By default, it must be UTF-8, or UTF-16 with a mark."""
+    """Return a file's content as text, with Unix line ends.
+
+    Args:
+        data: the content.
+        encoding: its encoding. By default, it is UTF-8, or UTF-16 if it begins with a byte order mark.
+
+    Raises:
+        Unreadable: it is not text in that encoding.
+    """
     if not encoding:
         is_utf_16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))  # PowerShell's > writes it
         encoding = "utf-16" if is_utf_16 else "utf-8-sig"
@@ -118,38 +126,50 @@ def write_whole(path: str | PathLike[str], text: str) -> Path:
     """Write `text` to `path` and return the path. If that fails, an earlier file stays as it was.
 
     A symbolic link stays, and the file that it points to is written. An earlier file keeps its permissions.
+
+    Raises:
+        TraceError: the text is too large, or the file cannot be written.
     """
     path = file_named(path)
     target = Path(os.path.realpath(path))
-    draft = None
+    data = text.encode(errors="backslashreplace")  # names of files in another encoding can contain half a character
     try:
-        data = text.encode(errors="backslashreplace")  # half a character, as in names of files in another encoding
-        if len(data) > LARGEST:
-            raise TraceError(f"{path} cannot be written: it would be larger than {LARGEST // 2**20} MiB")
-        if target.is_dir():
-            raise TraceError(f"{path} cannot be written: it is a folder; name a file in it")
-        if target.exists() and not (target.is_file() and os.access(target, os.W_OK)):
-            taken = "something is there that must not be replaced"
-            raise TraceError(f"{path} cannot be written: {taken}; name another file")
-        mode = target.stat().st_mode & 0o777 if target.exists() else None
-        prefix = f".{target.name[:40]}."
-        _remove_old_drafts(target.parent, prefix)
-        draft = target.with_name(prefix + os.urandom(_RANDOM // 2).hex())
+        if why := _why_not_written(target, len(data)):
+            raise TraceError(f"{path} cannot be written: {why}")
+        _write_through_draft(target, data)
+    except (OSError, UnicodeEncodeError) as error:
+        cause = getattr(error, "strerror", None) or error
+        raise TraceError(f"{path} cannot be written: {cause} ({target.parent})"[:600]) from None
+    return path
+
+
+def _why_not_written(target: Path, size: int) -> str:
+    """Return why a file of `size` bytes must not be written to `target`, or ''."""
+    if size > LARGEST:
+        return f"it would be larger than {LARGEST // 2**20} MiB"
+    if target.is_dir():
+        return "it is a folder; name a file in it"
+    if target.exists() and not (target.is_file() and os.access(target, os.W_OK)):
+        return "something is there that must not be replaced; name another file"
+    return ""
+
+
+def _write_through_draft(target: Path, data: bytes) -> None:
+    """Write a hidden file beside `target`, and rename it once it is on disk. So the target is never half written."""
+    prefix = f".{target.name[:40]}."
+    _remove_old_drafts(target.parent, prefix)
+    draft = target.with_name(prefix + os.urandom(_DRAFT_SUFFIX_LENGTH // 2).hex())
+    try:
         with draft.open("xb") as file:
-            if mode is not None:
-                draft.chmod(mode)
+            if target.exists():
+                draft.chmod(target.stat().st_mode & 0o777)
             file.write(data)
             file.flush()
             os.fsync(file.fileno())
         _replace(draft, target)
-    except (OSError, UnicodeEncodeError) as error:
-        why = getattr(error, "strerror", None) or error
-        raise TraceError(f"{path} cannot be written: {why} ({target.parent})"[:600]) from None
     finally:
-        if draft is not None:
-            with contextlib.suppress(OSError):
-                draft.unlink()
-    return path
+        with contextlib.suppress(OSError):  # after a success, it is already gone
+            draft.unlink()
 
 
 def _replace(draft: Path, target: Path) -> None:
@@ -165,18 +185,27 @@ def _replace(draft: Path, target: Path) -> None:
 def _remove_old_drafts(folder: Path, prefix: str) -> None:
     """Remove drafts that a process left behind when it was killed while writing the same file."""
     with contextlib.suppress(OSError):
-        for draft in folder.glob(glob.escape(prefix) + "?" * _RANDOM):
-            if time.time() - draft.stat().st_mtime > _DRAFT_S:
+        for draft in folder.glob(glob.escape(prefix) + "?" * _DRAFT_SUFFIX_LENGTH):
+            if time.time() - draft.stat().st_mtime > _OLDEST_DRAFT_S:
                 draft.unlink()
 
 
 def refuse_unwritable(path: str | PathLike[str], folder: bool = False) -> None:
-    """Check that a file, or a folder with its files, can be written. Call this before hours of work."""
+    """Check that a file can be written. Call this before hours of work.
+
+    Args:
+        path: the file. It need not exist yet, and neither do its folders.
+        folder: whether `path` is a folder, whose files will be written.
+
+    Raises:
+        TraceError: it cannot be written.
+    """
     target = Path(os.path.realpath(path))
     if target.is_dir() and not folder:
         raise TraceError(f"{path} cannot be written: it is a folder; name a file in it")
-    there = next(place for place in (target, *target.parents) if place.exists())
-    if not there.is_dir() and (folder or there != target):
-        raise TraceError(f"{path} cannot be written: {there} is a file; name another place")
-    if not os.access(there, os.W_OK):
-        raise TraceError(f"{path} cannot be written: you may not write to {there}; name another place")
+    existing = next(place for place in (target, *target.parents) if place.exists())
+    must_be_folder = folder or existing != target
+    if must_be_folder and not existing.is_dir():
+        raise TraceError(f"{path} cannot be written: {existing} is a file; name another place")
+    if not os.access(existing, os.W_OK):
+        raise TraceError(f"{path} cannot be written: you may not write to {existing}; name another place")

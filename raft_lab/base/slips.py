@@ -46,8 +46,9 @@ def warn_if_compared(kind: type, advice: Callable[[Any], str]) -> None:
     def compare(self: object, other: object) -> Any:
         if type(other) is type(self):
             return are_equal(self, other)
-        if isinstance(other, str | bytes | type) and is_called_by_user() and (text := advice(other)):
-            warn(text)
+        is_suspicious = isinstance(other, str | bytes | type) and is_called_by_user()
+        if is_suspicious and (warning := advice(other)):
+            warn(warning)
         return NotImplemented
 
     kind.__eq__ = compare  # type: ignore[assignment,method-assign]
@@ -72,7 +73,8 @@ class _Constructor(classmethod):  # type: ignore[type-arg]
         @functools.wraps(method)
         def create_and_warn(*by_place: Any, **by_name: Any) -> Any:
             created = method(*by_place, **by_name)
-            kind, name = type(instance).__name__, method.__name__
+            kind = type(instance).__name__
+            name = method.__name__
             warn(
                 f"{name}() returns a new {kind}, and does not change the one that you called it on. "
                 f"Call it on the class, and keep the result: new = {kind}.{name}(…)"

@@ -8,7 +8,7 @@ import sys
 from importlib.util import find_spec
 from pathlib import Path
 
-_PLAIN = re.compile(r"[\w:./+-][\w=:./+-]*", re.ASCII)
+_PLAIN = re.compile(r"[\w:./+-][\w=:./+-]*", re.ASCII)  # a word that needs no quotes in any shell
 _SPECIAL = re.compile(r'[$`"\\!%]')  # some Unix shells replace these even in double quotes
 _PLAIN_ON_WINDOWS = re.compile(r"[\w:./\\][\w:./\\~+-]*")  # the path of a program that needs no quotes there
 _SPECIAL_IN_POWERSHELL = re.compile(r"[$`]")  # it replaces these even in double quotes
@@ -21,13 +21,19 @@ def shell_command(*words: object) -> str:
     `$` in double quotes. In these cases, a second line has the command for PowerShell.
     """
     program, *arguments = map(str, words)
-    if os.name != "nt":
-        return " ".join(map(_quoted, [program, *arguments]))
-    is_plain = _PLAIN_ON_WINDOWS.fullmatch(program)
-    line = " ".join([program if is_plain else _quoted(program), *map(_quoted, arguments)])
-    if is_plain and not _SPECIAL_IN_POWERSHELL.search(line):
+    if os.name == "nt":
+        return _windows_command(program, arguments)
+    return " ".join(map(_quoted, [program, *arguments]))
+
+
+def _windows_command(program: str, arguments: list[str]) -> str:
+    needs_quotes = not _PLAIN_ON_WINDOWS.fullmatch(program)
+    first_word = _quoted(program) if needs_quotes else program
+    line = " ".join([first_word, *map(_quoted, arguments)])
+    if not needs_quotes and not _SPECIAL_IN_POWERSHELL.search(line):
         return line
-    return f"{line}\nIn PowerShell: & {' '.join(map(_for_powershell, [program, *arguments]))}"
+    powershell_line = " ".join(map(_for_powershell, [program, *arguments]))
+    return f"{line}\nIn PowerShell: & {powershell_line}"
 
 
 def _for_powershell(word: str) -> str:
@@ -47,7 +53,7 @@ def _quoted(word: str) -> str:
 
 
 def own_command(*words: object) -> str:
-    """Return a command of ours. Its short name works only where its environment is activated."""
+    """Return a `raft-lab` command. Where the shell would not find that name, use `python -m raft_lab`."""
     name = ["raft-lab"] if shutil.which("raft-lab") else [sys.executable, "-m", "raft_lab"]
     return shell_command(*name, *words)
 
@@ -76,8 +82,8 @@ def _packages_of(extra: str) -> list[str]:
     from importlib import metadata
 
     try:
-        known = metadata.requires("raft_lab") or []
-        wanted = [line for line in known if re.search(f"extra == ['\"]{extra}['\"]", line)]
+        requirements = metadata.requires("raft_lab") or []
+        wanted = [line for line in requirements if re.search(f"extra == ['\"]{extra}['\"]", line)]
     except metadata.PackageNotFoundError:
         project = tomllib.loads((Path(__file__).parents[2] / "pyproject.toml").read_text(encoding="utf-8"))
         wanted = project["project"]["optional-dependencies"][extra]

@@ -17,37 +17,75 @@ NEVER = -(1 << 62)  # A local time before all others
 
 @dataclass_transform(frozen_default=True, field_specifiers=(field,))
 class _Frozen(type):
+    """Turns each class into a frozen dataclass. With `class A(Value, repr=False)`, it inherits its `repr`."""
+
     def __new__(mcs, name: str, bases: tuple[type, ...], body: dict[str, Any], repr: bool | None = None) -> Any:
-        made: Any = super().__new__(mcs, name, bases, body)
-        if "__slots__" in body:  # `Value` itself, or the copy with slots that `dataclass` makes in the last line
-            return made
-        return dataclass(frozen=True, slots=True, repr=made.shows_all_fields if repr is None else repr)(made)
+        cls: Any = super().__new__(mcs, name, bases, body)
+        # To add slots, `dataclass` creates the class a second time, and so calls this method again.
+        if "__slots__" in body:
+            return cls
+        if repr is None:
+            repr = cls.shows_all_fields  # noqa: A001  the name is that of the option of `dataclass`
+        return dataclass(frozen=True, slots=True, repr=repr)(cls)
 
 
 class Value(metaclass=_Frozen):
-    """An immutable value. Every subclass is a frozen dataclass with slots."""
+    """An immutable value. Every subclass is a frozen dataclass with slots.
+
+    Attributes:
+        shows_all_fields: whether subclasses get the `repr` of a dataclass by default.
+
+    Example:
+        >>> from dataclasses import replace
+        >>> from raft_lab.raft import Value
+        >>> class Point(Value):
+        ...     x: int
+        ...     y: int = 0
+        >>> replace(Point(1), y=2)
+        Point(x=1, y=2)
+    """
 
     __slots__ = ()
-    shows_all_fields: ClassVar[bool] = True  # whether subclasses get the `repr` of a dataclass by default
+    shows_all_fields: ClassVar[bool] = True
 
 
 class FrozenMap(dict[K, V]):
     """A dict that cannot change. `with_item` and `without` return a changed copy.
 
     Iteration follows insertion order. Equality and hash ignore the order.
+
+    Example:
+        >>> from raft_lab.raft import FrozenMap
+        >>> data = FrozenMap({"x": "1"})
+        >>> data.with_item("y", "2")
+        {'x': '1', 'y': '2'}
+        >>> data
+        {'x': '1'}
     """
 
     __slots__ = ("_hash",)
     _hash: int
 
     def with_item(self, key: K, value: V) -> FrozenMap[K, V]:
-        """Return a copy in which `key` maps to `value`."""
+        """Return a copy with one item added or replaced.
+
+        Args:
+            key: the item's key.
+            value: its value in the copy.
+        """
         copy = FrozenMap(self)
         dict.__setitem__(copy, key, value)
         return copy
 
     def without(self, key: K) -> FrozenMap[K, V]:
-        """Return a copy without `key`, which must exist."""
+        """Return a copy without one item.
+
+        Args:
+            key: the item's key.
+
+        Raises:
+            KeyError: there is no such item.
+        """
         copy = FrozenMap(self)
         dict.__delitem__(copy, key)
         return copy
@@ -70,10 +108,13 @@ class FrozenMap(dict[K, V]):
 
 
 class Chain(Generic[T]):
-    """An immutable sequence that is cheap to extend or shorten.
+    """An immutable sequence that is cheap to extend or shorten. None stands for the empty chain.
 
-    A chain and its extensions share one list, and `length` says how many of its items belong to each. Items are copied
-    only if the same chain is extended in two different ways.
+    A chain and its extensions share one list. Items are copied only if a chain is extended in two different ways.
+
+    Attributes:
+        shared: a list that begins with this chain's items. Longer chains may append to it.
+        length: how many items of that list belong to this chain.
     """
 
     __slots__ = ("length", "shared")
@@ -81,12 +122,16 @@ class Chain(Generic[T]):
     shared: list[T]
 
     def __init__(self, item: T, previous: Chain[T] | None) -> None:
-        before, items = (previous.length, previous.shared) if previous else (0, list[T]())
-        if len(items) == before:
+        """Create the chain that consists of `previous` and then `item`."""
+        position = previous.length if previous else 0
+        items = previous.shared if previous else []
+        if len(items) == position:
             items.append(item)
-        if item not in items[before : before + 1]:  # another chain or thread has put a different item there
-            items = [*items[:before], item]
-        self.length, self.shared = before + 1, items
+        # Check even after appending: another thread may have been quicker.
+        if item not in items[position : position + 1]:  # a longer chain has a different item there
+            items = [*items[:position], item]
+        self.shared = items
+        self.length = position + 1
 
     @property
     def item(self) -> T:
@@ -96,7 +141,8 @@ class Chain(Generic[T]):
     def prefix(self, length: int) -> Chain[T]:
         """Return the chain of the first `length` items, 1 <= length <= self.length."""
         cut: Chain[T] = Chain.__new__(Chain)
-        cut.length, cut.shared = length, self.shared
+        cut.shared = self.shared
+        cut.length = length
         return cut
 
     def backwards(self) -> Iterator[T]:
@@ -108,13 +154,14 @@ class Chain(Generic[T]):
 
         If so, a chain of exactly this length then shares the other's list, which makes the next comparison quick.
         """
-        if self.shared is not other.shared:
-            if self.shared[:length] != other.shared[:length]:
-                return False
-            if self.length == length:
-                self.shared = other.shared
-            elif other.length == length:
-                other.shared = self.shared
+        if self.shared is other.shared:
+            return True
+        if self.shared[:length] != other.shared[:length]:
+            return False
+        if self.length == length:
+            self.shared = other.shared
+        elif other.length == length:
+            other.shared = self.shared
         return True
 
     def __eq__(self, other: object) -> bool:
@@ -137,18 +184,20 @@ def extend(chain: Chain[T] | None, items: Iterable[T]) -> Chain[T] | None:
 def freeze(value: Any) -> Any:
     """Return `value` with tuples for lists, frozensets for sets, and FrozenMaps for dicts, at every depth.
 
-    If some part of it cannot be hashed or compared, raise a `HandlerError`.
+    Raises:
+        HandlerError: some part of it cannot be hashed or compared.
     """
     if isinstance(value, (list, tuple)):
         items = tuple(freeze(item) for item in value)
-        return type(value)(*items) if hasattr(value, "_fields") else items
+        is_named_tuple = hasattr(value, "_fields")
+        return type(value)(*items) if is_named_tuple else items
     if isinstance(value, (set, frozenset)):
         return frozenset(freeze(item) for item in value)
     if isinstance(value, Mapping):
         return FrozenMap({freeze(key): freeze(item) for key, item in value.items()})
     try:
         hash(value)
-        bool(value == value)
+        bool(value == value)  # fails if == gives an array instead of a truth value
     except RecursionError:
         raise
     except Exception:

@@ -5,7 +5,9 @@ from collections.abc import Sequence
 
 def names(servers: Sequence[str]) -> str:
     """Join names: `S1`, `S1 and S2`, `S1, S2 and S3`."""
-    return " and ".join([", ".join(servers[:-1]), servers[-1]] if len(servers) > 1 else servers)
+    if len(servers) <= 1:
+        return "".join(servers)
+    return f"{', '.join(servers[:-1])} and {servers[-1]}"
 
 
 def printable(text: str) -> str:
