@@ -8,32 +8,69 @@ from typing import Any, ClassVar
 from raft_lab.base.authorship import is_all_ours, is_ours, sign
 from raft_lab.base.errors import HandlerError
 from raft_lab.raft.clients import Clients
+from raft_lab.raft.guard.checks import check_declaration
 from raft_lab.raft.guard.overrides import refuse_suspended
-from raft_lab.raft.guard.step import check_declaration, step as guarded_step
+from raft_lab.raft.guard.step import step as guarded_step
 from raft_lab.raft.messages import Message
 from raft_lab.raft.state import Event, Follower, Leader, Outcome, Receive, State
 
 
 class Server(Clients):
-    """The working copy of one server while it handles one event.
+    """The working copy of one server while it handles one event. To change how servers behave, override a method.
 
-    It has the fields of `State`, and `now`, its local clock in microseconds. Handlers can also call `send(message)`,
-    `reset_election_timer()` and, to answer a client, `answer(…)`.
+    For each event, the lab creates a `Server` from the server's `State`, and calls one handler, such as
+    `on_request_vote` or `on_election_timeout`. The handler assigns to the fields below. It can also call
+    `send(message)`, `reset_election_timer()` and, to answer a client, `answer(…)`. A subclass has no `__init__`: if it
+    needs more fields, it declares them in `durable` or `volatile`.
 
-    A subclass that needs more fields declares them with their initial values. Those in `durable` survive a crash:
+    Attributes:
+        id: the server's name. Handlers must not change it.
+        current_term: the latest term that it has seen.
+        voted_for: the candidate that it has voted for in that term, or None.
+        log: its `Log`, which is immutable. To change it, assign a new one.
+        commit_index: the index of the last entry that it knows to be committed.
+        last_applied: the index of the last entry that it has applied to its state machine.
+        machine: its state machine.
+        role: a `Follower`, `PreCandidate`, `Candidate` or `Leader`. To change it, assign a new one.
+        now: its local clock, in microseconds.
+        durable: the fields that a subclass adds and that survive a crash, with their first values.
+        volatile: the same for fields that a crash resets.
+        max_entries_per_message: how many entries one `AppendEntries` carries at most.
+        compact_above: take a snapshot when the log has more applied entries than this. None means never.
+        commands: the types of `Command.op` that `apply` accepts.
+        first_data: the state machine's data before the first command.
+        another_machine: whether a subclass changes only the state machine, and so still counts as Raft.
+        session_timeout_us: how long a client's session lasts after its last command, in log time.
+        lease_us: how long a leader's lease lasts.
+        rules_off: the names of the rules that `without` has turned off.
+        rules_on: the names of the optional rules that `with_rules` has turned on.
+        switched_from: the class from which one of those two functions made this one, or None.
 
-        class Counting(Server):
-            volatile = {"elections": 0}
+    Example:
+        >>> from raft_lab import Cluster, Server
+        >>> class Counting(Server):
+        ...     volatile = {"elections": 0}
+        ...
+        ...     def on_election_timeout(self):
+        ...         self.elections += 1
+        ...         super().on_election_timeout()
+        >>> cluster = Cluster(3, server=Counting)
+        >>> step = cluster.timeout("S1")
+        >>> cluster["S1"].extra
+        {'elections': 1}
     """
 
     rules_off: ClassVar[tuple[str, ...]] = ()
     rules_on: ClassVar[tuple[str, ...]] = ()
     switched_from: "ClassVar[type[Server] | None]" = None
-    """Set by switching.py: the rules that it turned off and on, and the class from which it made this one."""
 
     @classmethod
     def timers(cls, state: State) -> tuple[str, ...]:
-        """Return the names of the timers that run on a server in this state."""
+        """Return the names of the timers that run on a server: "election", "heartbeat", "quorum", "silence", "disk".
+
+        Args:
+            state: the server's state.
+        """
         server, role, wanted = cls(state), state.role, []
         if isinstance(role, Leader):
             wanted.append("heartbeat")
@@ -76,10 +113,22 @@ class Server(Clients):
 
     @classmethod
     def step(cls, state: State, event: Event, now: int = 0) -> Outcome:
-        """Handle one event. The same arguments always give the same outcome.
+        """Handle one event, and return its outcome. The same arguments always give the same outcome.
 
-        `state` is the server's state before the event, and does not change. `now` is its local clock, in microseconds.
-        If a student's handler fails, takes too long, or stores or sends something invalid, raise a `HandlerError`.
+        Args:
+            state: the server's state before the event. It does not change.
+            event: what happens, such as `ElectionTimeout()` or `Receive(message)`.
+            now: the server's local clock, in microseconds.
+
+        Raises:
+            HandlerError: a student's handler fails, takes too long, or stores or sends something invalid.
+
+        Example:
+            >>> from raft_lab import Cluster, Server
+            >>> from raft_lab.raft.state import ElectionTimeout
+            >>> outcome = Server.step(Cluster(3)["S1"], ElectionTimeout())
+            >>> outcome.state.current_term, [message.dst for message in outcome.messages]
+            (1, ['S2', 'S3'])
         """
         if is_all_ours(cls):  # type: ignore[arg-type]
             return super().step(state, event, now)

@@ -14,7 +14,7 @@ import re
 import sys
 from collections.abc import Iterable, Iterator
 from types import CodeType, FrameType, FunctionType
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError
@@ -42,8 +42,8 @@ def check_overrides(server: type) -> None:
 
 def refuse_suspended(server: type) -> None:
     """Raise a `HandlerError` if this class overrides a method of Raft with `async` or `yield`."""
-    inherited = _inherited(server)
-    own = {name: value for cls in reversed(_own_classes(server)) for name, value in vars(cls).items()}
+    inherited = _members(_our_classes(server))
+    own = _members(_own_classes(server))
     for name in sorted(own.keys() & inherited.keys()):
         method = _function_of(own[name])
         where = f"{server.__name__}.{name}"
@@ -61,19 +61,7 @@ def refuse_suspended(server: type) -> None:
 
 def misspellings(server: type) -> list[str]:
     """Return a sentence for each method or setting of a class that nothing uses, and that resembles one of Raft's."""
-    inherited = _inherited(server)
-    methods = frozenset(name for name, value in inherited.items() if _is_method(value))
-    settings = frozenset(inherited.keys() - methods)
-    suspects: list[tuple[type, str, str]] = []
-    overridden: set[str] = set()
-    for cls in _own_classes(server):
-        overridden |= vars(cls).keys()
-        for name, value in vars(cls).items():
-            if name in inherited or name.startswith("_"):
-                continue
-            meant = _resembled(name, methods if _is_method(value) else settings)
-            if meant and meant not in overridden:
-                suspects.append((cls, name, meant))
+    suspects = list(_suspects(server))
     if not suspects:
         return []
     used = _used_names(server)
@@ -86,15 +74,44 @@ def misspellings(server: type) -> list[str]:
     ]
 
 
+class _Suspect(NamedTuple):
+    cls: type  # the student's class that defines the name
+    name: str
+    meant: str  # the name of Raft that it resembles
+
+
+def _suspects(server: type) -> Iterator[_Suspect]:
+    """Yield the new names in a class that resemble a name of Raft which the class does not override."""
+    inherited = _members(_our_classes(server))
+    methods = frozenset(name for name, value in inherited.items() if _is_method(value))
+    settings = frozenset(inherited.keys() - methods)
+    overridden: set[str] = set()
+    for cls in _own_classes(server):
+        overridden |= vars(cls).keys()
+        for name, value in vars(cls).items():
+            if name in inherited or name.startswith("_"):
+                continue
+            meant = _resembled(name, methods if _is_method(value) else settings)
+            if meant and meant not in overridden:
+                yield _Suspect(cls, name, meant)
+
+
 def _own_classes(server: type) -> list[type]:
     """Return the class and its base classes, without those of this package."""
     return [cls for cls in server.__mro__ if not is_ours(cls)]
 
 
-def _inherited(server: type) -> dict[str, Any]:
-    """Return the public methods and settings that a class inherits from this package, by name."""
-    ours = [cls for cls in reversed(server.__mro__) if is_ours(cls)]
-    return {name: value for cls in ours for name, value in vars(cls).items() if not name.startswith("_")}
+def _our_classes(server: type) -> list[type]:
+    """Return the base classes that belong to this package."""
+    return [cls for cls in server.__mro__ if is_ours(cls)]
+
+
+def _members(classes: list[type]) -> dict[str, Any]:
+    """Return the public methods and settings of these classes, by name. Earlier classes override later ones."""
+    members: dict[str, Any] = {}
+    for cls in reversed(classes):
+        members |= vars(cls)
+    return {name: value for name, value in members.items() if not name.startswith("_")}
 
 
 def _function_of(value: Any) -> Any:
@@ -119,21 +136,42 @@ def _returns_several(method: Any) -> bool:
 @functools.lru_cache(maxsize=1000)
 def _resembled(name: str, known: frozenset[str]) -> str:
     """Return the known name that is most like `name`, or '' if none is close."""
-    words = re.sub(r"(?<=[a-z])(?=[A-Z])", "_", name).lower()  # onRequestVote becomes on_request_vote
-    as_handler = "on_" + _HANDLER_PREFIX.sub("", words)  # so do request_vote and handle_request_vote
-    for spelling in (words, as_handler, _USUAL_NAMES.get(words, "")):
+    in_snake_case = re.sub(r"(?<=[a-z])(?=[A-Z])", "_", name).lower()  # onRequestVote becomes on_request_vote
+    for spelling in (in_snake_case, _as_handler(in_snake_case), _USUAL_NAMES.get(in_snake_case)):
         if spelling in known:
             return spelling
-    if close := difflib.get_close_matches(words, known, n=1, cutoff=SIMILAR):
-        return close[0]
-    if _HANDLER_PREFIX.match(words):
-        handlers = [other for other in known if other.startswith("on_")]
-        # Nothing but the engine calls a method named on_…, so it needs less resemblance.
-        cutoff = SIMILAR / 2 if words.startswith("on_") else SIMILAR
-        if close := difflib.get_close_matches(as_handler, handlers, n=1, cutoff=cutoff):
-            return close[0]
-    shortened = [other for other in known if "_" in words and other.startswith(f"{words}_")]
-    return min(shortened, default="")
+    return (
+        _closest(in_snake_case, known, SIMILAR)
+        or _closest_handler(in_snake_case, known)
+        or _longer_name(in_snake_case, known)
+    )
+
+
+def _as_handler(name: str) -> str:
+    """Return `on_request_vote` for `request_vote`, `handle_request_vote` and the like."""
+    return "on_" + _HANDLER_PREFIX.sub("", name)
+
+
+def _closest(name: str, known: Iterable[str], cutoff: float) -> str:
+    matches = difflib.get_close_matches(name, known, n=1, cutoff=cutoff)
+    return matches[0] if matches else ""
+
+
+def _closest_handler(name: str, known: frozenset[str]) -> str:
+    """Return the handler that is most like `name`, if that name looks like a handler's. Otherwise, return ''."""
+    if not _HANDLER_PREFIX.match(name):
+        return ""
+    handlers = [other for other in known if other.startswith("on_")]
+    # Nothing but the engine calls a method named on_…, so it needs less resemblance.
+    cutoff = SIMILAR / 2 if name.startswith("on_") else SIMILAR
+    return _closest(_as_handler(name), handlers, cutoff)
+
+
+def _longer_name(name: str, known: frozenset[str]) -> str:
+    """Return `may_vote_for` for `may_vote`. Return '' for a single word, which is too little evidence."""
+    if "_" not in name:
+        return ""
+    return min((other for other in known if other.startswith(f"{name}_")), default="")
 
 
 def _used_names(server: type) -> set[str]:
@@ -148,6 +186,7 @@ def _used_names(server: type) -> set[str]:
 
 
 def _names_in(codes: Iterable[CodeType]) -> set[str]:
+    """Return the names that the code mentions, also those in strings."""
     names: set[str] = set()
     for code in codes:
         names.update(code.co_names)
@@ -167,20 +206,18 @@ def _functions(server: type) -> Iterator[FunctionType]:
     yield from student_code(server).functions
     for cls in _own_classes(server):
         for value in vars(cls).values():
-            function = inspect.unwrap(_function_of(getattr(value, "func", value)))
+            wrapped = getattr(value, "func", value)  # as in `partialmethod` and `cached_property`
+            function = inspect.unwrap(_function_of(wrapped))
             if isinstance(function, FunctionType):
                 yield function
 
 
 def _code_around(server: type) -> Iterator[CodeType]:
-    """Yield the code of the user's lines that are running now, and of the functions in the class's notebook or file."""
+    """Yield the code of the functions in the class's notebook or file, and of its lines that are running now."""
     namespaces = {id(function.__globals__): function.__globals__ for function in _functions(server)}
     for namespace in namespaces.values():
-        for value in list(namespace.values()):
-            members = vars(value).values() if isinstance(value, type) else [value]
-            for function in map(_function_of, members):
-                if isinstance(function, FunctionType) and function.__globals__ is namespace:
-                    yield from nested_code(function.__code__, "").values()
+        for function in _functions_defined_in(namespace):
+            yield from nested_code(function.__code__, "").values()
     frame: FrameType | None = sys._getframe()
     while frame is not None:
         if id(frame.f_globals) in namespaces:
@@ -188,21 +225,33 @@ def _code_around(server: type) -> Iterator[CodeType]:
         frame = frame.f_back
 
 
+def _functions_defined_in(namespace: dict[str, Any]) -> Iterator[FunctionType]:
+    """Yield the functions of a notebook or file, and the methods of its classes. Leave out what it has imported."""
+    for value in list(namespace.values()):
+        members = vars(value).values() if isinstance(value, type) else [value]
+        for function in map(_function_of, members):
+            if isinstance(function, FunctionType) and function.__globals__ is namespace:
+                yield function
+
+
 def _without_class_bodies(code: CodeType) -> Iterator[CodeType]:
     """Yield code and the functions inside it. The body of a class is left out: it names each method that it defines."""
     yield code
     for constant in code.co_consts:
-        if isinstance(constant, CodeType) and constant.co_flags & inspect.CO_OPTIMIZED:
+        if isinstance(constant, CodeType) and constant.co_flags & inspect.CO_OPTIMIZED:  # only functions have this flag
             yield from _without_class_bodies(constant)
 
 
 def _has_another_name(cls: type, name: str) -> bool:
     """Return whether the class keeps a method under a second name, or in a table, through which it may be called."""
     method = vars(cls)[name]
-    for other, value in vars(cls).items():
-        if isinstance(value, dict):
-            value = list(value.values())
-        parts = value if isinstance(value, list | tuple) else [value]
-        if other != name and _is_method(method) and any(part is method for part in parts):
-            return True
-    return False
+    others = [value for other_name, value in vars(cls).items() if other_name != name]
+    return _is_method(method) and any(_is_or_contains(other, method) for other in others)
+
+
+def _is_or_contains(value: object, method: object) -> bool:
+    if isinstance(value, dict):
+        return any(item is method for item in value.values())
+    if isinstance(value, list | tuple):
+        return any(item is method for item in value)
+    return value is method

@@ -15,18 +15,21 @@ AND_SO_ON = "… and so on. A check calls your code thousands of times.\n"
 
 
 class FirstLines(io.TextIOBase):
-    """A stream that passes on the first lines, and then says that there are more."""
+    """A stream that passes the first `shown` lines on to `out`, and then says that there are more."""
 
     def __init__(self, out: TextIO, shown: int = SHOWN) -> None:
-        self._out, self._left = out, shown
+        self._out = out
+        self._lines_left = shown
 
     def write(self, text: str) -> int:
         for line in text.splitlines(keepends=True):
-            if self._left > 0:
-                self._out.write(line)
-                self._left -= line.endswith("\n")
-                if not self._left:
-                    self._out.write(AND_SO_ON)
+            if self._lines_left <= 0:
+                break
+            self._out.write(line)
+            if line.endswith("\n"):
+                self._lines_left -= 1
+            if self._lines_left == 0:
+                self._out.write(AND_SO_ON)
         return len(text)
 
 
@@ -62,8 +65,10 @@ def _first_lines_of(name: str) -> Iterator[None]:
 @contextlib.contextmanager
 def _few_log_records() -> Iterator[None]:
     """Turn logging off after the answer's first records. Its handlers keep their own streams and files."""
-    make_record, disabled_before = logging.getLogRecordFactory(), logging.root.manager.disable
-    out, count = sys.stderr, 0
+    make_record = logging.getLogRecordFactory()
+    disabled_before = logging.root.manager.disable
+    out = sys.stderr
+    count = 0
 
     def counted(*arguments: Any, **options: Any) -> logging.LogRecord:
         nonlocal count

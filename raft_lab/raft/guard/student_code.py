@@ -7,23 +7,42 @@ import contextlib
 import dis
 import functools
 import sys
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from types import CodeType, FunctionType, ModuleType
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import home
 from raft_lab.base.values import Value
 
-Meaning = tuple[Mapping[str, Any], str, Any]  # A namespace, a name in it, and the value that the name had
+
+class Binding(NamedTuple):
+    """The value that a name had when the code was examined. A notebook may give it another one at any time.
+
+    Attributes:
+        namespace: the module, class or enclosing function that has the name.
+        name: the name.
+        value: its value at that time.
+    """
+
+    namespace: Mapping[str, Any]
+    name: str
+    value: Any
 
 
 class StudentCode(Value):
-    """The code that can run when a function or the methods of a class are called."""
+    """The code that can run when a function or the methods of a class are called.
 
-    functions: tuple[FunctionType, ...]  # the functions that it defines or uses by name
-    codes: Mapping[str, CodeType]  # their code objects, inner functions included, each with a readable name
-    meanings: tuple[Meaning, ...]  # the values of the names that they use, which a notebook may redefine at any time
-    uses_numpy: bool  # whether it uses numpy or pandas, whose numbers and truth values are not Python's own
+    Attributes:
+        functions: the functions that it defines or uses by name.
+        codes: their code objects, inner functions included, each under a readable name.
+        bindings: the names that they use, with their values.
+        uses_numpy: whether it uses numpy or pandas, whose numbers and truth values are not Python's own.
+    """
+
+    functions: tuple[FunctionType, ...]
+    codes: Mapping[str, CodeType]
+    bindings: tuple[Binding, ...]
+    uses_numpy: bool
 
     @property
     def names(self) -> frozenset[str]:
@@ -32,96 +51,115 @@ class StudentCode(Value):
 
     def is_current(self) -> bool:
         """Return whether all names still have the same values."""
-        for space, name, value in self.meanings:  # noqa: SIM110  this runs before every step, and all(…) is slower
-            if space.get(name) is not value:
+        for namespace, name, value in self.bindings:  # noqa: SIM110  this runs before every step, and all(…) is slower
+            if namespace.get(name) is not value:
                 return False
         return True
 
 
 def student_code(definition: Any) -> StudentCode:
     """Return the code that can run when `definition`, a class, a function or another callable, is used."""
-    if definition.__hash__ is None:  # an instance of a dataclass, for example
+    if definition.__hash__ is None:  # the cache cannot hold it. An instance of a dataclass is an example.
         definition = type(definition)
-    found = _find(definition)
-    if not found.is_current():
-        _find.cache_clear()
-        found = _find(definition)
-    return found
+    code = _examine(definition)
+    if not code.is_current():
+        _examine.cache_clear()
+        code = _examine(definition)
+    return code
 
 
 @functools.lru_cache(maxsize=256)
-def _find(definition: Any) -> StudentCode:
+def _examine(definition: Any) -> StudentCode:
+    functions: list[FunctionType] = []
+    bindings: list[Binding] = []
+    codes: dict[str, CodeType] = {}
+    for value, used in _reachable_from(definition):
+        bindings += used
+        if isinstance(value, FunctionType):
+            functions.append(value)
+            codes |= nested_code(value.__code__, value.__qualname__)
+    packages = {package_of(binding.value) for binding in bindings}
+    packages |= {module.partition(".")[0] for module in imports_in(codes)}
+    uses_numpy = "numpy" in packages or "pandas" in packages
+    return StudentCode(tuple(functions), codes, tuple(bindings), uses_numpy)
+
+
+def _reachable_from(definition: Any) -> Iterator[tuple[Any, list[Binding]]]:
+    """Follow all names from a definition. Yield each of the student's values once, with the names that it uses."""
     own_package = package_of(definition)
-    functions: dict[int, FunctionType] = {}
-    meanings: list[Meaning] = []
     seen: set[int] = set()
-    waiting: list[Any] = [*definition.__mro__] if isinstance(definition, type) else [definition]
+    waiting = list(definition.__mro__) if isinstance(definition, type) else [definition]
     while waiting:
         value = waiting.pop()
-        package = package_of(value)
-        if id(value) in seen or package == "raft_lab" or (package != own_package and _is_library(package)):
+        if id(value) in seen or not _is_written_by_student(value, own_package):
             continue
         seen.add(id(value))
-        if isinstance(value, FunctionType):
-            if value.__code__.co_filename == "<string>":
-                continue  # a method that `dataclass` generated
-            functions[id(value)] = value
-        uses = _uses(value)
-        meanings += uses
-        waiting += (part for _, _, used in uses for part in functions_in(used) or (used,))
-    codes: dict[str, CodeType] = {}
-    for function in functions.values():
-        codes |= nested_code(function.__code__, function.__qualname__)
-    packages = {package_of(value) for _, _, value in meanings} | {name.split(".")[0] for name in imports_in(codes)}
-    uses_numpy = not packages.isdisjoint({"numpy", "pandas"})
-    return StudentCode(tuple(functions.values()), codes, tuple(meanings), uses_numpy)
+        used = _bindings_of(value)
+        yield value, used
+        for binding in used:
+            waiting += functions_in(binding.value) or [binding.value]
 
 
-def imports_in(codes: Mapping[str, CodeType]) -> set[str]:
-    """Return the modules that these functions import when they run."""
-    steps = (step for code in codes.values() for step in dis.get_instructions(code))
-    return {step.argval for step in steps if step.opname == "IMPORT_NAME"}
+def _is_written_by_student(value: Any, own_package: str) -> bool:
+    if isinstance(value, FunctionType) and value.__code__.co_filename == "<string>":
+        return False  # a method that `dataclass` generated
+    package = package_of(value)
+    if package == "raft_lab":
+        return False
+    return package == own_package or not _is_library(package)
 
 
-def _uses(value: Any) -> list[Meaning]:
-    """Return what a function, a class or another object uses by name."""
+def _bindings_of(value: Any) -> list[Binding]:
+    """Return what a function or a class uses by name. Any other object uses only its class."""
     if isinstance(value, FunctionType):
-        names = global_names(value.__code__)
-        found: list[Meaning] = [(value.__globals__, name, value.__globals__.get(name)) for name in names]
-        around = enclosing_variables(value)
-        found += ((around, name, used) for name, used in around.items())
-        for _, _, module in tuple(found):
-            if isinstance(module, ModuleType) and not _is_library(package_of(module)):
-                parts = {name for code in nested_code(value.__code__, "").values() for name in code.co_names}
-                found += ((vars(module), name, vars(module)[name]) for name in sorted(parts) if name in vars(module))
-        return found
+        return _bindings_of_function(value)
     if isinstance(value, type):
-        own = vars(value)
-        return [(own, name, part) for name, part in own.items() if functions_in(part) or not name.startswith("__")]
-    return [({"": type(value)}, "", type(value))]
+        members = vars(value)
+        return [
+            Binding(members, name, member)
+            for name, member in members.items()
+            if functions_in(member) or not name.startswith("__")
+        ]
+    return [Binding({"__class__": type(value)}, "__class__", type(value))]
 
 
-def nested_code(code: CodeType, name: str) -> dict[str, CodeType]:
-    """Return `code` and all code inside it: inner functions, lambdas and generator expressions."""
-    found = {f"{name}:{code.co_firstlineno}:{code.co_name}": code}
-    for constant in code.co_consts:
-        if isinstance(constant, CodeType):
-            found |= nested_code(constant, name)
-    return found
+def _bindings_of_function(function: FunctionType) -> list[Binding]:
+    notebook, enclosing = function.__globals__, enclosing_variables(function)
+    bindings = [Binding(notebook, name, notebook.get(name)) for name in global_names(function.__code__)]
+    bindings += [Binding(enclosing, name, value) for name, value in enclosing.items()]
+    modules = [binding.value for binding in bindings if isinstance(binding.value, ModuleType)]
+    for module in modules:
+        if not _is_library(package_of(module)):
+            bindings += _bindings_in_module(module, function)
+    return bindings
+
+
+def _bindings_in_module(module: ModuleType, function: FunctionType) -> list[Binding]:
+    """Return what a function may use from a student's own module, as in `helpers.majority`."""
+    mentioned = {name for code in nested_code(function.__code__, "").values() for name in code.co_names}
+    members = vars(module)
+    return [Binding(members, name, members[name]) for name in sorted(mentioned) if name in members]
+
+
+# Packages
 
 
 def package_of(thing: Any) -> str:
     """Return the top-level package that created a module, a class, a function, or the class of another object."""
     if isinstance(thing, ModuleType):
         return thing.__name__.partition(".")[0]
-    return home(thing if isinstance(thing, type | FunctionType) else type(thing)).partition(".")[0]
+    definition = thing if isinstance(thing, type | FunctionType) else type(thing)
+    return home(definition).partition(".")[0]
 
 
 @functools.cache
 def _is_library(package: str) -> bool:
-    if package in ("raft_lab", *sys.stdlib_module_names):
+    if package == "raft_lab" or package in sys.stdlib_module_names:
         return True
-    return "-packages" in str(getattr(sys.modules.get(package), "__file__", ""))
+    return "-packages" in str(getattr(sys.modules.get(package), "__file__", ""))  # site-packages or dist-packages
+
+
+# What one function contains and uses
 
 
 def functions_in(value: Any) -> tuple[FunctionType, ...]:
@@ -140,29 +178,53 @@ def functions_in(value: Any) -> tuple[FunctionType, ...]:
         case dict():
             return functions_in(tuple(value.values()))
         case list() | tuple():
-            return tuple(value_part for part in value if callable(part) for value_part in functions_in(part))
+            callables = filter(callable, value)
+            return tuple(function for item in callables for function in functions_in(item))
     return ()
+
+
+def nested_code(code: CodeType, name: str) -> dict[str, CodeType]:
+    """Return `code` and all code inside it: inner functions, lambdas and generator expressions.
+
+    The keys begin with `name`, and go on with the line number and the name of the inner code.
+    """
+    codes = {f"{name}:{code.co_firstlineno}:{code.co_name}": code}
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            codes |= nested_code(constant, name)
+    return codes
+
+
+def imports_in(codes: Mapping[str, CodeType]) -> set[str]:
+    """Return the modules that these functions import when they run."""
+    return {instruction.argval for instruction in _instructions(codes) if instruction.opname == "IMPORT_NAME"}
+
+
+@functools.lru_cache(maxsize=1000)
+def global_names(code: CodeType) -> tuple[str, ...]:
+    """Return the global names in `code` and in all code inside it, in the order of their first use."""
+    instructions = _instructions(nested_code(code, ""))
+    uses_global = ("LOAD_GLOBAL", "LOAD_NAME", "STORE_GLOBAL")
+    return tuple(dict.fromkeys(instruction.argval for instruction in instructions if instruction.opname in uses_global))
+
+
+def _instructions(codes: Mapping[str, CodeType]) -> Iterator[dis.Instruction]:
+    for code in codes.values():
+        yield from dis.get_instructions(code)
 
 
 def outside_values(function: FunctionType) -> dict[str, Any]:
     """Return what `function` uses from outside itself: global names, and variables of enclosing functions."""
-    outside = function.__globals__
-    used = {name: outside[name] for name in global_names(function.__code__) if name in outside}
+    notebook = function.__globals__
+    used = {name: notebook[name] for name in global_names(function.__code__) if name in notebook}
     return used | enclosing_variables(function)
 
 
 def enclosing_variables(function: FunctionType) -> dict[str, Any]:
     """Return the variables of enclosing functions that `function` uses."""
-    found = {}
+    variables = {}
     for name, cell in zip(function.__code__.co_freevars, function.__closure__ or (), strict=False):
-        if name != "__class__":
-            with contextlib.suppress(ValueError):  # it has no value yet
-                found[name] = cell.cell_contents
-    return found
-
-
-@functools.lru_cache(maxsize=1000)
-def global_names(code: CodeType) -> tuple[str, ...]:
-    """Return the global names in `code` and in all code inside it."""
-    steps = (step for one in nested_code(code, "").values() for step in dis.get_instructions(one))
-    return tuple(dict.fromkeys(s.argval for s in steps if s.opname in ("LOAD_GLOBAL", "LOAD_NAME", "STORE_GLOBAL")))
+        if name != "__class__":  # Python adds this one for `super()`
+            with contextlib.suppress(ValueError):  # the variable has no value yet
+                variables[name] = cell.cell_contents
+    return variables

@@ -26,11 +26,13 @@ from raft_lab.base.authorship import home
 from raft_lab.base.errors import HandlerError
 
 MOST_WORK = 100_000  # loop rounds and calls that a handler may use in one step; a correct one needs a few dozen
-_DEPTH_CHECKED_EVERY = 50
-_NEARLY = 100
+_ENDLESS_LOOP = f"after {MOST_WORK:,} loop iterations and calls in one step. Which loop never ends?"
+_ENDLESS_RECURSION = "because it calls itself again and again. Which call never returns?"
+_DEPTH_CHECKED_EVERY = 50  # loop rounds and calls
+_RECURSION_MARGIN = 100
 """A handler is stopped this many calls before the recursion limit. Otherwise, one that catches RecursionError and
 calls itself again would need hours to use up its budget."""
-_OURS = (
+_UNCOUNTED_PATHS = (
     *(sysconfig.get_path(name) for name in ("stdlib", "platstdlib")),
     str(Path(contextlib.__file__).parent),  # in Pyodide, the standard library is a zip file in another place
     *raft_lab.__path__,
@@ -44,31 +46,50 @@ class _Exhausted(BaseException):
 
 
 class _Budget(threading.local):
-    """The work that the handler running in this thread may still do."""
+    """The work that the handler running in this thread may still do.
 
-    left: int | None = None  # the remaining loop rounds and calls; None while no handler runs
-    stopped_in: CodeType  # the code that used up the budget
-    stopped_at: int  # the offset in that code
-    why: str  # what the code did too often
-    spent = 0  # the work of all handlers of this thread so far
+    Attributes:
+        left: the remaining loop rounds and calls. It is negative once the handler must stop, and None while none runs.
+        spent: the work of all handlers of this thread so far.
+        stopped_in: the code that used up the budget.
+        stopped_at: the offset in that code.
+        why: what the code did too often, as the end of an error message.
+    """
+
+    left: int | None = None
+    spent = 0
+    stopped_in: CodeType
+    stopped_at: int
+    why: str
 
     def charge(self, code: CodeType, offset: int) -> bool:
         """Count one loop round or call at an offset in `code`. Return whether the budget is used up."""
         if self.left is None:
             return False
         self.left -= 1
-        if self.left >= 0 and self.left % _DEPTH_CHECKED_EVERY == 0:
-            frame: FrameType | None = sys._getframe()
-            above = sys.getrecursionlimit() - _NEARLY
-            while frame is not None and above:
-                frame, above = frame.f_back, above - 1
-            if frame is not None:
-                self.stopped_in, self.stopped_at, self.left = code, offset, -1
-                self.why = "because it calls itself again and again. Which call never returns?"
-        elif self.left == -1:
-            self.stopped_in, self.stopped_at = code, offset
-            self.why = f"after {MOST_WORK:,} loop iterations and calls in one step. Which loop never ends?"
+        if self.left == -1:
+            self._stop(code, offset, _ENDLESS_LOOP)
+        elif self.left >= 0 and self.left % _DEPTH_CHECKED_EVERY == 0 and _is_near_recursion_limit():
+            self._stop(code, offset, _ENDLESS_RECURSION)
         return self.left < 0
+
+    def _stop(self, code: CodeType, offset: int, why: str) -> None:
+        self.left = -1
+        self.stopped_in = code
+        self.stopped_at = offset
+        self.why = why
+
+    def stopped_line(self) -> int | None:
+        """Return the number of the line in which the handler was stopped."""
+        return next((line for start, end, line in self.stopped_in.co_lines() if start <= self.stopped_at < end), None)
+
+
+def _is_near_recursion_limit() -> bool:
+    try:
+        sys._getframe(sys.getrecursionlimit() - _RECURSION_MARGIN)
+    except ValueError:  # the stack is not that deep
+        return False
+    return True
 
 
 _budget = _Budget()
@@ -80,22 +101,33 @@ def work_done() -> int:
 
 
 def limited(definition: Any, where: str, call: Callable[..., Any], *arguments: Any) -> Any:
-    """Call a student's function or method within the budget. `where` names the server and event in error messages."""
+    """Call a student's function or method within the budget, and return its result.
+
+    Args:
+        definition: the student's class or function.
+        where: the server and the event, for the error message.
+        call: what to call.
+        *arguments: its arguments.
+
+    Raises:
+        HandlerError: the call used up the budget.
+    """
     _count_package(home(definition).partition(".")[0])
-    around = _budget.left
+    outer_budget = _budget.left  # calls can be nested
     _budget.left = MOST_WORK
     try:
         with contextlib.suppress(_Exhausted):
-            given = _counted(call, *arguments)
-        if _budget.left >= 0:
-            return given
+            result = _counted(call, *arguments)
+        if _budget.left >= 0:  # ask the budget, because a handler can catch `_Exhausted` with a bare `except`
+            return result
     finally:
         _budget.spent += min(MOST_WORK, MOST_WORK - _budget.left)
-        _budget.left = around
-    code, offset = _budget.stopped_in, _budget.stopped_at
-    line = next((line for start, end, line in code.co_lines() if start <= offset < end), None)
-    who = getattr(definition, "__name__", type(definition).__name__)
-    raise HandlerError(f"{who} takes too long: {code.co_name} on {where} was stopped in line {line}, {_budget.why}")
+        _budget.left = outer_budget
+    name = getattr(definition, "__name__", type(definition).__name__)
+    raise HandlerError(
+        f"{name} takes too long: {_budget.stopped_in.co_name} on {where} "
+        f"was stopped in line {_budget.stopped_line()}, {_budget.why}"
+    )
 
 
 _installed: set[str] = set()  # the folders of installed packages that contain handlers
@@ -117,21 +149,23 @@ def is_students_file(file: str) -> bool:
     """Return whether a file belongs to no library, so that the work of its code is counted."""
     if "-packages" in file:
         return str(Path(file).parent) in _installed
-    return not file.startswith(_OURS)
+    return not file.startswith(_UNCOUNTED_PATHS)
 
 
 if sys.version_info >= (3, 12):
     _events = sys.monitoring.events
+    _FREE_TOOL_IDS = (4, 3)  # Python reserves the others for debuggers, coverage tools, profilers and optimizers
 
     def _charge(code: CodeType, offset: int) -> None:
         if _budget.charge(code, offset):
             raise _Exhausted
 
     def _on_jump(code: CodeType, offset: int, destination: int) -> None:
-        if destination <= offset:
+        if destination <= offset:  # a jump backwards begins a loop round
             _charge(code, offset)
 
     def _on_start(code: CodeType, offset: int) -> Any:
+        """Count a call of a student's function, and ask Python to report that function's jumps from now on."""
         if not is_students_file(code.co_filename):
             return sys.monitoring.DISABLE
         if _budget.left is not None:
@@ -144,7 +178,7 @@ if sys.version_info >= (3, 12):
     @functools.cache
     def _tool() -> int | None:
         """Start monitoring. Return our tool ID in `sys.monitoring`, or None if other tools have taken all IDs."""
-        number = next((number for number in (4, 3) if sys.monitoring.get_tool(number) is None), None)
+        number = next((number for number in _FREE_TOOL_IDS if sys.monitoring.get_tool(number) is None), None)
         if number is not None:
             sys.monitoring.use_tool_id(number, __name__)
             sys.monitoring.register_callback(number, _events.JUMP, _on_jump)
@@ -171,22 +205,25 @@ else:
         return any(step.opcode in _BACKWARD for step in dis.get_instructions(code))
 
     def _on_instruction(frame: FrameType, kind: str, _: Any) -> Any:
+        """Count each jump backwards, which begins a loop round."""
         is_jump = kind == "opcode" and frame.f_code.co_code[frame.f_lasti] in _BACKWARD
         if is_jump and _budget.charge(frame.f_code, frame.f_lasti):
             [_] = map(_raise_soon, (threading.get_ident(),), (_Exhausted,))
         return _on_instruction
 
     def _on_call(frame: FrameType, *_: Any) -> Any:
+        """Count a call of a student's function. If it has a loop, return the function that traces its instructions."""
         code = frame.f_code
         if not is_students_file(code.co_filename):
             return None
-        local = None
+        tracer = None
         if _has_loop(code):
-            frame.f_trace_lines, frame.f_trace_opcodes = False, True
-            local = _on_instruction
+            frame.f_trace_lines = False
+            frame.f_trace_opcodes = True
+            tracer = _on_instruction
         if _budget.charge(code, frame.f_lasti):
             [_] = map(_raise_soon, (threading.get_ident(),), (_Exhausted,))
-        return local
+        return tracer
 
     def _counted(call: Callable[..., Any], *arguments: Any) -> Any:
         if sys.gettrace() is not None:  # a debugger, a coverage tool or an outer call of ours is tracing

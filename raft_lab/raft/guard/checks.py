@@ -1,0 +1,117 @@
+"""Check what a student's class declares, and what its handlers leave behind after a step."""
+
+import difflib
+import re
+import tomllib
+from dataclasses import fields
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from raft_lab.base.errors import HandlerError
+from raft_lab.base.values import freeze
+from raft_lab.raft.core import Core
+from raft_lab.raft.log import Entry, Log
+from raft_lab.raft.machine import Machine
+from raft_lab.raft.messages import MESSAGE_TYPES
+from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate
+
+FIELD_TYPES: dict[str, tuple[type, ...]] = {  # the fields of a server that handlers may set
+    "current_term": (int,),
+    "voted_for": (str, type(None)),
+    "log": (Log,),
+    "commit_index": (int,),
+    "last_applied": (int,),
+    "machine": (Machine,),
+    "role": (Follower, PreCandidate, Candidate, Leader),
+}
+_OTHER_FIELDS = ("id", "now", "_on_disk", "_waiting", "_released", "_outbox", "_timer_reset", "_answers")
+FIELDS = frozenset({*FIELD_TYPES, *_OTHER_FIELDS})  # all attributes that a server has while it handles an event
+
+
+class _Expected(NamedTuple):
+    kind: type  # the exact class of the value
+    name: str  # how an error message calls it
+
+
+_MESSAGE_FIELD_TYPES: dict[object, _Expected] = {  # by the annotation of a message's field. Others are not checked.
+    str: _Expected(str, "str"),
+    int: _Expected(int, "int"),
+    bool: _Expected(bool, "bool"),
+    tuple[Entry, ...]: _Expected(tuple, "tuple[Entry, ...]"),
+}
+_BEYOND_64_BITS = 2**63
+_MISTAKES: dict[str, str] = tomllib.loads(Path(__file__).with_name("mistakes.toml").read_text(encoding="utf-8"))
+
+
+def mistake(kind: str, cls: Any, /, **gaps: object) -> str:
+    """Explain a mistake of a class. `kind` is a key in mistakes.toml, and `gaps` fills the gaps in its text."""
+    return _MISTAKES[kind].format(name=cls.__name__, **gaps)
+
+
+def check_declaration(cls: type[Core]) -> None:
+    """Check a class as soon as it is defined.
+
+    Raises:
+        HandlerError: it overrides `step` or `initial`, has an `__init__`, declares a field under a name that is
+            already taken, or gives a field a first value that cannot be frozen.
+    """
+    own = vars(cls)
+    for name in ("step", "initial"):
+        if name in own:
+            raise HandlerError(mistake("no handler", cls, method=name))
+    if "__init__" in own:
+        raise HandlerError(mistake("has an __init__", cls))
+    for name, first_value in (*own.get("durable", {}).items(), *own.get("volatile", {}).items()):
+        if name in FIELDS or any(name in vars(base) for base in cls.__mro__):
+            raise HandlerError(
+                f"{cls.__name__} declares {name!r}, but every server already has a {name}: choose another name"
+            )
+        freeze(first_value)  # raises if it is not a value
+
+
+def check_results(server: Core, name_before: str) -> None:
+    """Raise a `HandlerError` if a handler has left a field of `server` invalid, or has sent an invalid message."""
+    if server.id != name_before:
+        raise HandlerError(f"{type(server).__name__} changed self.id on {name_before}, but a server must keep its name")
+    if undeclared := vars(server).keys() - FIELDS - server.durable.keys() - server.volatile.keys():
+        raise HandlerError(_explain_undeclared(type(server), min(undeclared)))
+    _check_fields(server)
+    for message in server._outbox:
+        _check_message(server, message)
+    freeze(server.role)  # raises if a part of it is not a value
+
+
+def _explain_undeclared(cls: type[Core], field: str) -> str:
+    in_snake_case = re.sub("([A-Z])", r"_\1", field).lower().strip("_")  # votedFor becomes voted_for
+    if meant := difflib.get_close_matches(in_snake_case, [*FIELD_TYPES, "send"], n=1, cutoff=0.8):
+        return f"{cls.__name__} set self.{field}, which is not a server's field. Did you mean self.{meant[0]}?"
+    return mistake("field not declared", cls, field=field)
+
+
+def _check_fields(server: Core) -> None:
+    class_name = type(server).__name__
+    for field, types in FIELD_TYPES.items():
+        value = getattr(server, field)
+        if not isinstance(value, types) or isinstance(value, bool):
+            expected = " or ".join("None" if kind is type(None) else kind.__name__ for kind in types)
+            raise HandlerError(f"{class_name} set self.{field} to {value!r}; it must be {expected}")
+        if isinstance(value, int) and abs(value) >= _BEYOND_64_BITS:
+            raise HandlerError(f"{class_name} set self.{field} to a number that does not fit into 64 bits")
+
+
+def _check_message(server: Core, message: Any) -> None:
+    class_name = type(server).__name__
+    if not isinstance(message, MESSAGE_TYPES):
+        raise HandlerError(f"{class_name} sent {message!r}, which is not a message such as RequestVoteReply(…)")
+    if message.src != server.id or message.dst == server.id:
+        raise HandlerError(mistake("sent for another", type(server), server=server.id, message=message))
+    for field in fields(message):
+        value = getattr(message, field.name)
+        if isinstance(value, int) and abs(value) >= _BEYOND_64_BITS:
+            raise HandlerError(f"{class_name} sent a {field.name} that does not fit into 64 bits")
+        expected = _MESSAGE_FIELD_TYPES.get(field.type)
+        if expected is not None and type(value) is not expected.kind:
+            raise HandlerError(
+                f"{class_name} sent {field.name}={value!r} in its {type(message).__name__}; it must be {expected.name}"
+            )
+    freeze(message)  # raises if a part of it is not a value
