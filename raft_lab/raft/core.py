@@ -58,7 +58,14 @@ class Core:
 
     @classmethod
     def initial(cls, id: str, log: Log, current_term: int = 0, voted_for: str | None = None) -> State:
-        """Return the state of a server that has just started with these durable values."""
+        """Return the state of a server that has just started with these durable values.
+
+        Args:
+            id: the server's name.
+            log: its log.
+            current_term: its term.
+            voted_for: its vote in that term, or None.
+        """
         return cls.crashed(State(id, current_term, voted_for, log))
 
     @classmethod
@@ -66,6 +73,9 @@ class Core:
         """Return what a crash leaves: what is on disk, and initial values for everything else.
 
         The extra fields in `durable` survive even a slow disk, which delays only the term, the vote and the log.
+
+        Args:
+            state: the server's state right before the crash.
         """
         extra = {name: state.extra.get(name, freeze(value)) for name, value in cls.durable.items()}
         extra |= {name: freeze(value) for name, value in cls.volatile.items()}
@@ -122,7 +132,11 @@ class Core:
         return self.configuration.quorum_min(value)
 
     def send(self, message: Message) -> None:
-        """Hand a message to the network, which may lose, delay, reorder or repeat it."""
+        """Hand a message to the network, which may lose, delay, reorder or repeat it.
+
+        Args:
+            message: a message whose `src` is this server and whose `dst` is another one.
+        """
         self._outbox.append(message)
 
     def reset_election_timer(self) -> None:
@@ -133,7 +147,11 @@ class Core:
         self._timer_reset = True
 
     def answer(self, answer: Answer) -> None:
-        """Answer the client or the administrator."""
+        """Answer the client or the administrator.
+
+        Args:
+            answer: an `Accepted` or `Rejected` for a request, an `Applied` for a command, or a `ReadDone` for a read.
+        """
         self._answers.append(answer)
 
     # Methods that later files define, and earlier files call

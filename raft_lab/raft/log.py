@@ -23,19 +23,41 @@ class Command(Value):
 
     A client whose session has expired needs a new name. Otherwise, a delayed copy of an old command could be applied
     again (6.3).
+
+    Attributes:
+        op: the operation for the state machine: text, or a frozen value.
+        client: the client whose session it belongs to, or ''.
+        seq: its number in the session, starting at 1. Number 0 opens the session.
+        time_us: the leader's clock when it appended the command. Log time is the latest of these.
+
+    Example:
+        >>> from raft_lab.sim import scenarios
+        >>> command = scenarios.with_a_session()["S1"].log.entry(3).value
+        >>> command.op, command.client, command.seq
+        ('add x 1', 'alice', 1)
     """
 
-    op: Any  # the operation for the state machine: text, or a frozen value
-    client: str = ""  # the client whose session it belongs to, or ''
-    seq: int = 0  # its number in the session, starting at 1. Number 0 opens the session.
-    time_us: int = 0  # the leader's clock when it appended the command. Log time is the latest of these.
+    op: Any
+    client: str = ""
+    seq: int = 0
+    time_us: int = 0
 
     def __str__(self) -> str:
         return str(self.op)
 
 
 class Entry(Value):
-    """One log entry: its value, and the term in which a leader received it (5.3)."""
+    """One log entry (5.3). It does not contain its index, which is its position in the log.
+
+    Attributes:
+        term: the term in which a leader created it.
+        value: a client's `Command`, a new leader's `Noop`, or a `Configuration`.
+
+    Example:
+        >>> from raft_lab import Command, Entry
+        >>> print(Entry(2, Command("set x 1")))
+        set x 1 (term 2)
+    """
 
     term: int
     value: Noop | Command | Configuration
@@ -47,7 +69,17 @@ class Entry(Value):
 class Snapshot(Value):
     """What replaces the beginning of a log (section 7). A new cluster's snapshot ends at index 0 in term 0.
 
-    `configuration` and `machine` are the configuration and the state machine at `last_included_index`.
+    Attributes:
+        configuration: the configuration at its last entry.
+        last_included_index: the index of the last entry that it replaces.
+        last_included_term: the term of that entry.
+        machine: the state machine after that entry.
+
+    Example:
+        >>> from raft_lab.sim import scenarios
+        >>> snapshot = scenarios.needs_snapshot()["S1"].log.snapshot
+        >>> snapshot.last_included_index, snapshot.machine.data
+        (4, {'x': '3'})
     """
 
     configuration: Configuration
@@ -60,6 +92,26 @@ class Log:
     """An immutable log. Methods such as `append` return a new log, which shares the unchanged entries.
 
     Indexes are those of the paper: the very first entry has index 1, even after a snapshot has replaced it.
+    Iterating yields pairs of an index and an entry, and `len` counts the entries after the snapshot.
+
+    Args:
+        snapshot: what comes before the entries.
+        entries: the entries after the snapshot.
+
+    Attributes:
+        snapshot: what replaces the beginning of the log. It ends at index 0 if nothing has been compacted.
+        last_index: the index of the last entry, or 0 if there has never been one.
+        last_term: the term of the last entry, or 0.
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> log = Cluster(3, logs={"S1": [(1, "a"), (1, "b"), (3, "c")]})["S1"].log
+        >>> log
+        Log[1: a (term 1), 2: b (term 1), 3: c (term 3)]
+        >>> log.last_index, log.last_term
+        (3, 3)
+        >>> [index for index, entry in log if entry.term == 1]
+        [1, 2]
     """
 
     __slots__ = ("_configurations", "_entries", "last_index", "last_term", "snapshot")
@@ -92,7 +144,20 @@ class Log:
         return index - self.snapshot.last_included_index
 
     def entry(self, index: int) -> Entry:
-        """Return the entry at `index`. If the log does not have it, raise an `IndexError`."""
+        """Return one entry.
+
+        Args:
+            index: its index. The very first entry has index 1.
+
+        Raises:
+            IndexError: the log does not reach this index, or the snapshot has replaced the entry.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> log = Cluster(3, logs={"S1": [(1, "a"), (1, "b"), (3, "c")]})["S1"].log
+            >>> print(log.entry(3))
+            c (term 3)
+        """
         count = self._upto(index)
         if index == 0:
             raise IndexError("there is no entry 0; the first entry of a log has index 1")
@@ -101,7 +166,20 @@ class Log:
         return self._entries.shared[count - 1]
 
     def term(self, index: int) -> int:
-        """Return the term of the entry at `index`, which may be the snapshot's last one, or raise an `IndexError`."""
+        """Return the term of one entry.
+
+        Args:
+            index: its index. It may be the snapshot's last one, so index 0 of a new log has term 0.
+
+        Raises:
+            IndexError: the log does not reach this index, or it is before the end of the snapshot.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> log = Cluster(3, logs={"S1": [(1, "a"), (1, "b"), (3, "c")]})["S1"].log
+            >>> log.term(0), log.term(3)
+            (0, 3)
+        """
         count = self._upto(index)
         return self._entries.shared[count - 1].term if self._entries and count else self.snapshot.last_included_term
 
@@ -109,13 +187,34 @@ class Log:
         """Return whether the log has an entry at `index` with `term` (the consistency check, section 5.3).
 
         What the snapshot covers is committed, so it matches.
+
+        Args:
+            index: the index of the entry. It may be beyond the end of the log.
+            term: the term that it must have.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> log = Cluster(3, logs={"S1": [(1, "a"), (1, "b"), (3, "c")]})["S1"].log
+            >>> log.matches(2, 1), log.matches(3, 2), log.matches(9, 3)
+            (True, False, False)
         """
         if index < self.snapshot.last_included_index:
             return True
         return index <= self.last_index and self.term(index) == term
 
     def after(self, index: int, limit: int | None = None) -> tuple[Entry, ...]:
-        """Return the entries after `index`, at most `limit` of them."""
+        """Return the entries after an index.
+
+        Args:
+            index: the index before the first entry to return. Entries inside the snapshot are left out.
+            limit: go at most this far beyond `index`. None means to the end of the log.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> log = Cluster(3, logs={"S1": [(1, "a"), (1, "b"), (3, "c")]})["S1"].log
+            >>> [str(entry) for entry in log.after(1)]
+            ['b (term 1)', 'c (term 3)']
+        """
         last = self.last_index if limit is None else min(self.last_index, index + limit)
         if self._entries is None or last <= index:
             return ()
@@ -123,18 +222,45 @@ class Log:
         return tuple(self._entries.shared[begin : self._upto(last)])
 
     def append(self, *entries: Entry) -> Log:
-        """Return the log with `entries` at its end."""
+        """Return a longer log. This one does not change, so a handler writes `self.log = self.log.append(…)`.
+
+        Args:
+            *entries: the new entries, in order.
+
+        Example:
+            >>> from raft_lab import Cluster, Command, Entry
+            >>> log = Cluster(3, logs={"S1": [(1, "a"), (1, "b"), (3, "c")]})["S1"].log
+            >>> log.append(Entry(3, Command("d"))).last_index, log.last_index
+            (4, 3)
+        """
         new = (n for n, e in enumerate(entries, start=self.last_index + 1) if isinstance(e.value, Configuration))
         return self._with(extend(self._entries, entries), (*self._configurations, *new))
 
     def truncate(self, index: int) -> Log:
-        """Return the log without the entries from `index` on, and so perhaps with an earlier configuration (4.1)."""
+        """Return the log without the entries from `index` on, and so perhaps with an earlier configuration (4.1).
+
+        Args:
+            index: the first entry to delete. `last_index + 1` deletes nothing.
+
+        Raises:
+            IndexError: the index is inside the snapshot, or beyond `last_index + 1`.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> log = Cluster(3, logs={"S1": [(1, "a"), (1, "b"), (3, "c")]})["S1"].log
+            >>> log.truncate(2)
+            Log[1: a (term 1)]
+        """
         count = self._upto(index - 1)
         kept = self._entries.prefix(count) if self._entries and count else None
         return self._with(kept, tuple(n for n in self._configurations if n < index))
 
     def compact(self, snapshot: Snapshot) -> Log:
-        """Return a log that consists of `snapshot` and the entries after it."""
+        """Return a log that consists of `snapshot` and the entries after it.
+
+        Args:
+            snapshot: a snapshot that ends no earlier than the log's present one.
+        """
         return Log(snapshot, self.after(snapshot.last_included_index))
 
     @property
@@ -148,7 +274,11 @@ class Log:
         return self._configurations[-1] if self._configurations else self.snapshot.last_included_index
 
     def configuration_at(self, index: int) -> Configuration:
-        """Return the latest configuration at or before `index`."""
+        """Return the latest configuration at or before `index`.
+
+        Args:
+            index: any index. If no entry up to there has a configuration, the result is the snapshot's.
+        """
         for n in reversed(self._configurations):
             if n <= index:
                 value = self.entry(n).value
@@ -157,19 +287,38 @@ class Log:
         return self.snapshot.configuration
 
     def last_index_of_term(self, term: int) -> int:
-        """Return the last index whose term is at most `term`, even if no entry has exactly that term."""
+        """Return the last index whose term is at most `term`, even if no entry has exactly that term.
+
+        Args:
+            term: any term. If all entries have higher terms, the result is the snapshot's last index.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> log = Cluster(3, logs={"S1": [(1, "a"), (1, "b"), (3, "c")]})["S1"].log
+            >>> log.last_index_of_term(2)
+            2
+        """
         before = self.snapshot.last_included_index
         return before + bisect_right(range(self.first_index, self.last_index + 1), term, key=self.term)
 
     def common_with(self, other: Log) -> int:
-        """Return the last index up to which both logs have the same entries. This log's snapshot is not compared."""
+        """Return the last index up to which both logs have the same entries. This log's snapshot is not compared.
+
+        Args:
+            other: the other log.
+        """
         index, least = min(self.last_index, other.last_index), self.snapshot.last_included_index
         while index > least and not self.same_prefix(other, index):
             index -= 1
         return index
 
     def same_prefix(self, other: Log, index: int) -> bool:
-        """Return whether both logs reach `index` and have the same entries up to it, as far as both still have them."""
+        """Return whether both logs reach `index` and have the same entries up to it, as far as both still have them.
+
+        Args:
+            other: the other log.
+            index: the last index to compare.
+        """
         if index > min(self.last_index, other.last_index):
             return False
         low, high = sorted((self.snapshot.last_included_index, other.snapshot.last_included_index))

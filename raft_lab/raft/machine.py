@@ -7,19 +7,37 @@ from raft_lab.base.values import FrozenMap, Value, freeze
 
 
 class Session(Value):
-    """What the state machine remembers about a client (dissertation 6.3)."""
+    """What the state machine remembers about a client (dissertation 6.3).
 
-    seq: int = 0  # the number of the client's last command that was applied
-    reply: Any = None  # the reply to that command. If the client repeats the command, it gets the same one.
-    active_us: int = 0  # the log time of that command
+    Attributes:
+        seq: the number of the client's last command that was applied.
+        reply: the reply to that command. If the client repeats the command, it gets the same one.
+        active_us: the log time of that command.
+    """
+
+    seq: int = 0
+    reply: Any = None
+    active_us: int = 0
 
 
 class Machine(Value):
-    """The replicated state. A snapshot contains it, together with the configuration (section 7)."""
+    """The replicated state. A snapshot contains it, together with the configuration (section 7).
 
-    data: Any = field(default_factory=FrozenMap)  # what commands read and change
-    sessions: FrozenMap[str, Session] = field(default_factory=FrozenMap)  # the session of each client
-    clock_us: int = 0  # log time: the latest time in any applied command. It is the same on all servers.
+    Attributes:
+        data: what commands read and change. In the standard state machine, it maps keys to texts.
+        sessions: the session of each client, by the client's name.
+        clock_us: log time: the latest time in any applied command. It is the same on all servers.
+
+    Example:
+        >>> from raft_lab.sim import scenarios
+        >>> machine = scenarios.with_a_session()["S1"].machine
+        >>> machine.data, machine.sessions["alice"].seq
+        ({'x': '1'}, 1)
+    """
+
+    data: Any = field(default_factory=FrozenMap)
+    sessions: FrozenMap[str, Session] = field(default_factory=FrozenMap)
+    clock_us: int = 0
 
     def __post_init__(self) -> None:
         if type(self.data) is dict:

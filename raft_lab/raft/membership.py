@@ -9,7 +9,20 @@ class Configuration(Value):
     """The servers that make up the cluster (section 6; dissertation, chapter 4).
 
     A quorum is a majority of `voters`. While `old` is not empty, the configuration is joint, and a quorum also needs a
-    separate majority of `old`. Learners, the paper's non-voting members, receive entries but do not vote.
+    separate majority of `old`.
+
+    Attributes:
+        voters: the servers that vote. In a joint configuration, these are the new ones (C_new).
+        old: in a joint configuration, the voters before the change (C_old). Otherwise, it is empty.
+        learners: the paper's non-voting members, which receive entries but do not vote.
+
+    Example:
+        >>> from raft_lab import Configuration
+        >>> joint = Configuration(voters={"S1", "S4", "S5"}, old={"S1", "S2", "S3"})
+        >>> joint.has_quorum({"S1", "S4", "S5"})
+        False
+        >>> joint.has_quorum({"S1", "S2", "S4"})
+        True
     """
 
     voters: frozenset[str]
@@ -31,13 +44,26 @@ class Configuration(Value):
         return tuple(sorted(self.voters | self.old | self.learners))
 
     def is_voter(self, server: str) -> bool:
-        """Return whether `server` counts in at least one of the majorities."""
+        """Return whether `server` counts in at least one of the majorities.
+
+        Args:
+            server: the name of a server.
+        """
         return server in self.voters or server in self.old
 
     def quorum_min(self, value: Callable[[str], int]) -> int:
         """Return the largest n for which `value(server) >= n` on a quorum.
 
         For match indexes, this is the last entry that a quorum stores. The name is LogCabin's.
+
+        Args:
+            value: returns a number for each voter's name.
+
+        Example:
+            >>> from raft_lab import Configuration
+            >>> match_index = {"S1": 7, "S2": 5, "S3": 2}
+            >>> Configuration({"S1", "S2", "S3"}).quorum_min(match_index.get)
+            5
         """
         if not self.voters:
             return 0
@@ -45,7 +71,11 @@ class Configuration(Value):
         return min(ranked[(len(ranked) - 1) // 2] for ranked in halves)  # what a majority of each half has reached
 
     def has_quorum(self, servers: Iterable[str]) -> bool:
-        """Return whether `servers` include a majority of `voters` and, if joint, also of `old`."""
+        """Return whether `servers` include a majority of `voters` and, if joint, also of `old`.
+
+        Args:
+            servers: names of servers. Those that are no voters do not count.
+        """
         agreed = frozenset(servers)
         return self.quorum_min(lambda server: int(server in agreed)) == 1
 

@@ -8,7 +8,13 @@ from raft_lab.raft.log import Entry, Snapshot
 
 
 class Envelope(Value):
-    """What every message has: its sender, its receiver, and the sender's term (in a pre-vote, the proposed term)."""
+    """What every message has.
+
+    Attributes:
+        src: the sender.
+        dst: the receiver.
+        term: the sender's term. In a pre-vote, it is the proposed term.
+    """
 
     src: str
     dst: str
@@ -18,7 +24,20 @@ class Envelope(Value):
 class RequestVote(Envelope):
     """A candidate asks for a vote (section 5.2), and says how up-to-date its log is (section 5.4.1).
 
-    `disrupt` is set if the leader itself asked for this election (4.2.3).
+    Attributes:
+        src: the candidate (candidateId in Figure 2).
+        dst: the server that it asks.
+        term: the candidate's term.
+        last_log_index: the index of its last log entry, or 0 if its log is empty.
+        last_log_term: the term of that entry, or 0.
+        disrupt: whether the leader itself asked for this election. Then even sticky servers answer (4.2.3).
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> cluster = Cluster(3)
+        >>> step = cluster.timeout("S1")
+        >>> cluster.messages[0]
+        RequestVote(src='S1', dst='S2', term=1, last_log_index=0, last_log_term=0, disrupt=False)
     """
 
     last_log_index: int
@@ -27,29 +46,73 @@ class RequestVote(Envelope):
 
 
 class RequestVoteReply(Envelope):
-    """The answer to RequestVote."""
+    """The answer to RequestVote.
+
+    Attributes:
+        src: the voter.
+        dst: the candidate.
+        term: the voter's term, from which an outdated candidate learns that it must step down.
+        vote_granted: whether the candidate has received the vote.
+
+    Example:
+        >>> from raft_lab import RequestVoteReply
+        >>> RequestVoteReply("S2", "S1", 1, True)
+        RequestVoteReply(src='S2', dst='S1', term=1, vote_granted=True)
+    """
 
     vote_granted: bool
 
 
 class PreVote(Envelope):
-    """A server asks whether it would get a vote in `term`, which it has not started yet (dissertation 9.6)."""
+    """A server asks whether it would get a vote, before it starts an election (dissertation 9.6).
+
+    Attributes:
+        src: the server that asks.
+        dst: the server that it asks.
+        term: the term of that election, which is one more than the sender's own.
+        last_log_index: the index of the sender's last log entry, or 0 if its log is empty.
+        last_log_term: the term of that entry, or 0.
+    """
 
     last_log_index: int
     last_log_term: int
 
 
 class PreVoteReply(Envelope):
-    """The answer to PreVote. If the vote is granted, `term` is the proposed term, otherwise the voter's own."""
+    """The answer to PreVote.
+
+    Attributes:
+        src: the voter.
+        dst: the server that asked.
+        term: the proposed term if the vote would be granted, and otherwise the voter's own.
+        vote_granted: whether the sender would vote for the receiver.
+    """
 
     vote_granted: bool
 
 
 class AppendEntries(Envelope):
-    """A leader sends the entries that follow `prev_log_index`, or none as a heartbeat (5.3).
+    """A leader sends log entries, or none as a heartbeat (5.3).
 
-    `round` is the leader's heartbeat round, and `sent_at` its local time in microseconds. The reply returns them, for
-    reads and leases (6.4). `reads` names the reads that the follower can answer now.
+    Attributes:
+        src: the leader (leaderId in Figure 2).
+        dst: the follower.
+        term: the leader's term.
+        prev_log_index: the index of the entry right before the new ones, or 0.
+        prev_log_term: the term of that entry, or 0. The follower accepts the entries only if it has that entry.
+        entries: the entries that follow it.
+        leader_commit: the leader's commit index.
+        round: the leader's heartbeat round. The reply returns it, to confirm reads (6.4).
+        sent_at: the leader's local time in microseconds. The reply returns it, for leases (6.4.1).
+        reads: the names of the reads that the follower can answer now (rule "follower reads").
+
+    Example:
+        >>> from raft_lab.sim import scenarios
+        >>> cluster = scenarios.led(3)
+        >>> proposal = cluster.propose("set x 1")
+        >>> m = cluster.messages[0]
+        >>> m.prev_log_index, m.prev_log_term, [str(entry) for entry in m.entries]
+        (1, 1, ['set x 1 (term 1)'])
     """
 
     prev_log_index: int
@@ -58,7 +121,7 @@ class AppendEntries(Envelope):
     leader_commit: int
     round: int = 0
     sent_at: int = 0
-    reads: tuple[str, ...] = field(default=(), metadata={"later": True})  # older saved files lack it
+    reads: tuple[str, ...] = field(default=(), metadata={"later": True})
 
     def __post_init__(self) -> None:
         if type(self.entries) is not tuple:
@@ -68,12 +131,26 @@ class AppendEntries(Envelope):
 class AppendEntriesReply(Envelope):
     """The answer to AppendEntries.
 
-    After a success, the follower's log matches the leader's up to `match_index`. After a rejection, `conflict_term` is
-    the term of the follower's entry at `prev_log_index`, and `conflict_index` is its first entry of that term. If the
-    follower's log is too short, `conflict_term` is 0, and `conflict_index` is the first index that it lacks (5.3).
+    A reply to an old leader only says that there is a higher term. All fields after `success` then have their defaults.
 
-    `prev_log_index`, `round` and `sent_at` are those of the request. `sent_at` is NEVER if it cannot count for a lease.
-    A reply to an old leader has none of these. It only says that there is a higher `term`.
+    Attributes:
+        src: the follower.
+        dst: the leader.
+        term: the follower's term.
+        success: whether the follower has accepted the entries.
+        match_index: after a success, the follower's log matches the leader's up to this index.
+        prev_log_index: that of the request, so that the leader can tell which request was rejected.
+        conflict_index: after a rejection, the follower's first entry of `conflict_term`. If its log is too short, the
+            first index that it lacks (5.3).
+        conflict_term: after a rejection, the term of the follower's entry at `prev_log_index`, or 0 if it has none.
+        round: the heartbeat round of the request.
+        sent_at: the time of the request, or `NEVER` if this reply cannot count for a lease.
+
+    Example:
+        >>> from raft_lab import AppendEntriesReply
+        >>> reply = AppendEntriesReply("S2", "S1", term=1, success=True, match_index=3)
+        >>> reply.success, reply.match_index
+        (True, 3)
     """
 
     success: bool
@@ -89,6 +166,14 @@ class InstallSnapshot(Envelope):
     """A leader sends its snapshot to a follower that needs entries which the leader has discarded (section 7).
 
     The paper sends it in chunks (Figure 13). Here it is one message.
+
+    Attributes:
+        src: the leader.
+        dst: the follower.
+        term: the leader's term.
+        snapshot: the leader's snapshot.
+        round: the leader's heartbeat round. The reply returns it, to confirm reads (6.4).
+        sent_at: the leader's local time in microseconds. The reply returns it, for leases (6.4.1).
     """
 
     snapshot: Snapshot
@@ -97,7 +182,16 @@ class InstallSnapshot(Envelope):
 
 
 class InstallSnapshotReply(Envelope):
-    """The answer to InstallSnapshot: the sender's log matches the leader's up to `match_index`."""
+    """The answer to InstallSnapshot.
+
+    Attributes:
+        src: the follower.
+        dst: the leader.
+        term: the follower's term.
+        match_index: the follower's log matches the leader's up to this index. It is 0 in a reply to an old leader.
+        round: the heartbeat round of the request.
+        sent_at: the time of the request, or `NEVER` if this reply cannot count for a lease.
+    """
 
     match_index: int
     round: int = 0
@@ -105,11 +199,24 @@ class InstallSnapshotReply(Envelope):
 
 
 class TimeoutNow(Envelope):
-    """The leader asks its successor to start an election at once (leadership transfer, 3.10)."""
+    """The leader asks its successor to start an election at once (leadership transfer, 3.10).
+
+    Attributes:
+        src: the leader.
+        dst: its successor.
+        term: the leader's term.
+    """
 
 
 class ReadIndex(Envelope):
-    """A follower asks the leader to confirm a read, which the follower will then answer (6.4)."""
+    """A follower asks the leader to confirm a read, which the follower will then answer (6.4).
+
+    Attributes:
+        src: the follower.
+        dst: the leader.
+        term: the follower's term.
+        id: the name of the read.
+    """
 
     id: str
 

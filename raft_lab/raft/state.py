@@ -12,10 +12,17 @@ from raft_lab.raft.messages import Message
 
 
 class Follower(Value):
-    """Responds to leaders and candidates. `leader_id` is None until it hears from the leader of its term.
+    """The role of a server that responds to leaders and candidates.
 
-    `in_touch` is for leader stickiness (4.2.3). While it is True, the server ignores candidates, because it has just
-    heard from a leader or has just restarted.
+    Attributes:
+        leader_id: the leader of its term, or None until it hears from that leader.
+        in_touch: for leader stickiness (4.2.3). While it is True, the server ignores candidates, because it has just
+            heard from a leader or has just restarted.
+
+    Example:
+        >>> from raft_lab.sim import scenarios
+        >>> scenarios.led(3)["S2"].role
+        Follower(leader_id='S1', in_touch=False)
     """
 
     leader_id: str | None = None
@@ -23,7 +30,11 @@ class Follower(Value):
 
 
 class PreCandidate(Value):
-    """Asks whether it could win an election before it starts one (dissertation 9.6)."""
+    """The role of a server that asks whether it could win an election before it starts one (dissertation 9.6).
+
+    Attributes:
+        votes: the servers that would vote for it, itself included.
+    """
 
     votes: frozenset[str] = frozenset()
 
@@ -32,7 +43,18 @@ class PreCandidate(Value):
 
 
 class Candidate(Value):
-    """Has started an election. `votes` names the servers that voted for it, and itself once that vote is on disk."""
+    """The role of a server that has started an election.
+
+    Attributes:
+        votes: the servers that have voted for it. Its own vote counts once it is on disk.
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> cluster = Cluster(3)
+        >>> step = cluster.timeout("S1")
+        >>> cluster["S1"].role
+        Candidate(votes=frozenset({'S1'}))
+    """
 
     votes: frozenset[str] = frozenset()
 
@@ -45,48 +67,89 @@ class Progress(Value):
 
     It counts two unrelated kinds of rounds. Heartbeat rounds confirm reads (6.4). Catch-up rounds bring a learner, a
     member without a vote, up to date (4.2.1).
+
+    Attributes:
+        next_index: the index of the next entry to send to this server (nextIndex in Figure 2).
+        match_index: the index of the last entry that is known to be replicated on it (matchIndex in Figure 2).
+        acked_round: the latest heartbeat round that it has answered.
+        acked_at: when the leader sent the latest message that this server has answered, in microseconds by the
+            leader's clock. Only answers that count for a lease change it (6.4.1). At first it is `NEVER`.
+        rounds: how many catch-up rounds it has finished.
+        round_end: the current catch-up round ends when it has the entry at this index.
+
+    Example:
+        >>> from raft_lab.sim import scenarios
+        >>> progress = scenarios.led(3)["S1"].role.progress["S2"]
+        >>> progress.match_index, progress.next_index
+        (1, 2)
     """
 
-    next_index: int  # the next entry to send (Figure 2)
-    match_index: int = 0  # the last entry that is known to be replicated on this server (Figure 2)
-    acked_round: int = 0  # the latest heartbeat round that it has answered
-    # When the leader sent the latest message that this server has answered, by the leader's clock. Only answers that
-    # count for a lease change it (6.4.1).
+    next_index: int
+    match_index: int = 0
+    acked_round: int = 0
     acked_at: int = NEVER
-    rounds: int = 0  # how many catch-up rounds it has finished
-    round_end: int = 0  # the current catch-up round ends when it has the entry at this index
+    rounds: int = 0
+    round_end: int = 0
 
 
 class PendingRead(Value):
     """A read that the leader cannot answer yet (6.4).
 
-    A quorum must answer heartbeat round `round`, and the server that answers the client must have the entry at `index`.
-    `index` is the readIndex of 6.4, and 0 until the leader has committed an entry of its own term. `follower` is the
-    server that will answer the client, or '' if the leader itself will.
+    Attributes:
+        id: the name of the read.
+        round: the heartbeat round that a quorum must answer first.
+        index: the readIndex of 6.4: the server that answers the client must have the entry at this index. It is 0
+            until the leader has committed an entry of its own term.
+        follower: the server that will answer the client, or '' if the leader itself will.
     """
 
     id: str
     round: int
     index: int = 0
-    follower: str = field(default="", metadata={"later": True})  # "later" marks a field that older saved files lack
+    follower: str = field(default="", metadata={"later": True})  # older saved files lack it
 
 
 class Leader(Value):
-    """Leads its term."""
+    """The role of the server that leads its term.
 
-    progress: FrozenMap[str, Progress] = field(default_factory=FrozenMap)  # what it knows about each other member
-    round: int = 0  # the latest heartbeat round, whose number its messages carry. Only reads start a new one (6.4).
-    reads: tuple[PendingRead, ...] = ()  # the reads that it has not answered yet
-    in_touch: frozenset[str] = frozenset()  # with check-quorum: the servers that answered since the last check (6.2)
-    transferee: str | None = None  # the server to which it is transferring leadership, or None (3.10)
-    asked_over: bool = False  # whether it has sent a TimeoutNow in this term. Then it no longer has a lease (6.4.1).
+    Attributes:
+        progress: what it knows about each other member, by name.
+        round: the latest heartbeat round, whose number its messages carry. Only reads start a new one (6.4).
+        reads: the reads that it has not answered yet.
+        in_touch: with check-quorum, the servers that have answered since the last check (6.2).
+        transferee: the server to which it is transferring leadership, or None (3.10).
+        asked_over: whether it has sent a `TimeoutNow` in this term. Then it no longer has a lease (6.4.1).
+
+    Example:
+        >>> from raft_lab.sim import scenarios
+        >>> leader = scenarios.led(3)["S1"].role
+        >>> {peer: progress.match_index for peer, progress in leader.progress.items()}
+        {'S2': 1, 'S3': 1}
+    """
+
+    progress: FrozenMap[str, Progress] = field(default_factory=FrozenMap)
+    round: int = 0
+    reads: tuple[PendingRead, ...] = ()
+    in_touch: frozenset[str] = frozenset()
+    transferee: str | None = None
+    asked_over: bool = False
 
     def __post_init__(self) -> None:  # handlers may pass a plain dict
         if type(self.progress) is not FrozenMap:
             object.__setattr__(self, "progress", FrozenMap(self.progress))
 
     def with_progress(self, peer: str, progress: Progress) -> Self:
-        """Return a copy in which `progress` is the record of `peer`."""
+        """Return a copy with a new record for one server.
+
+        Args:
+            peer: the name of that server.
+            progress: what the leader now knows about it.
+
+        Example:
+            >>> from raft_lab.raft.state import Leader, Progress
+            >>> Leader().with_progress("S2", Progress(next_index=5)).progress["S2"].next_index
+            5
+        """
         return replace(self, progress=self.progress.with_item(peer, progress))
 
 
@@ -106,7 +169,13 @@ for _role in (Follower, PreCandidate, Candidate, Leader):
 
 
 class Disk(Value):
-    """The durable fields as they are on disk, while newer values are still being written."""
+    """The durable fields as they are on disk, while newer values are still being written.
+
+    Attributes:
+        current_term: the term on disk.
+        voted_for: the vote on disk, or None.
+        log: the log on disk.
+    """
 
     current_term: int
     voted_for: str | None
@@ -114,7 +183,31 @@ class Disk(Value):
 
 
 class State(Value):
-    """The state of one server at one moment. Only the durable fields survive a crash."""
+    """The state of one server at one moment (Figure 2). `cluster["S1"]` returns it.
+
+    It never changes: each step creates a new one. Only the term, the vote and the log survive a crash.
+
+    Attributes:
+        id: the server's name.
+        current_term: the latest term that it has seen. It starts at 0.
+        voted_for: the candidate that it has voted for in that term, or None.
+        log: its log.
+        commit_index: the index of the last entry that it knows to be committed, or 0.
+        last_applied: the index of the last entry that it has applied to its state machine, or 0.
+        machine: its state machine. `machine.data` is what the commands have written.
+        role: a `Follower`, `PreCandidate`, `Candidate` or `Leader`, each with the data that only this role needs.
+        disk: with the rule "slow disk", what has been written so far. It is None if everything is written.
+        waiting: the messages that cannot leave until everything is written.
+        extra: the fields that a subclass of `Server` declares in `durable` and `volatile`, by name.
+
+    Example:
+        >>> from raft_lab.sim import scenarios
+        >>> state = scenarios.x_is_old()["S2"]
+        >>> state.current_term, state.leader_id, state.commit_index
+        (1, 'S1', 2)
+        >>> state.machine.data
+        {'x': 'old'}
+    """
 
     id: str
     # durable
@@ -126,10 +219,10 @@ class State(Value):
     last_applied: int = 0
     machine: Machine = Machine()
     role: Role = Follower()
-    # with a slow disk: what has been written so far (None: everything), and the messages that wait for the rest
+    # with a slow disk
     disk: Disk | None = None
     waiting: tuple[Message, ...] = ()
-    # fields that a subclass of Server declares, durable and volatile
+    # of a subclass
     extra: FrozenMap[str, Any] = field(default_factory=FrozenMap)
 
     @property
@@ -166,7 +259,11 @@ class Event(Value):
 
 
 class Receive(Event):
-    """A message arrives."""
+    """A message arrives.
+
+    Attributes:
+        message: the message.
+    """
 
     message: Message
 
@@ -188,7 +285,13 @@ class QuorumTimeout(Event):
 
 
 class ClientRequest(Event):
-    """A client sends a command for the state machine. `client` and `seq` are those of its session, if it has one."""
+    """A client sends a command for the state machine.
+
+    Attributes:
+        op: the operation, such as "set x 1".
+        client: the client whose session it belongs to, or ''.
+        seq: its number in the session, starting at 1. Number 0 opens the session.
+    """
 
     op: Any
     client: str = ""
@@ -198,7 +301,9 @@ class ClientRequest(Event):
 class ReadRequest(Event):
     """A client reads the state machine.
 
-    `how` is "read-index", "lease" (which means "read-index" while there is no lease), or "local", which may be stale.
+    Attributes:
+        id: the name of the read, which the answer repeats.
+        how: "read-index", "lease" (which means "read-index" while there is no lease), or "local", which may be stale.
     """
 
     id: str
@@ -206,7 +311,13 @@ class ReadRequest(Event):
 
 
 class ChangeConfiguration(Event):
-    """An administrator changes the members: at most one voter if `single` is set, otherwise by joint consensus."""
+    """An administrator changes the members.
+
+    Attributes:
+        voters: all voters after the change.
+        learners: all members without a vote after the change.
+        single: whether to change at most one voter directly (4.1). Otherwise, voters change by joint consensus (4.3).
+    """
 
     voters: frozenset[str]
     learners: frozenset[str] = frozenset()
@@ -214,7 +325,11 @@ class ChangeConfiguration(Event):
 
 
 class TransferLeadership(Event):
-    """An administrator asks the leader to transfer leadership to another server."""
+    """An administrator asks the leader to transfer leadership to another server.
+
+    Attributes:
+        to: the name of that server.
+    """
 
     to: str
 
@@ -233,9 +348,11 @@ class Restart(Event):
 
 # --- The outcome of a step ---
 class Accepted(Value):
-    """The leader appended the request at `index` in `term`. It can still be lost until that entry is committed.
+    """The leader has appended the request to its log. It can still be lost until that entry is committed.
 
-    A leadership transfer appends nothing. Its `index` is the last one in the log.
+    Attributes:
+        index: the index of the entry. A leadership transfer appends nothing, so then it is the last index of the log.
+        term: the leader's term.
     """
 
     index: int
@@ -245,7 +362,9 @@ class Accepted(Value):
 class Rejected(Value):
     """The request had no effect, and never will.
 
-    `leader_id` is the server to ask next, or None if none is known. It can be the server that rejected the request.
+    Attributes:
+        leader_id: the server to ask next, or None if none is known. It can be the server that rejected the request.
+        reason: why, as a part of a sentence, such as "S2 is not the leader". The lab shows it.
     """
 
     leader_id: str | None
@@ -253,7 +372,13 @@ class Rejected(Value):
 
 
 class Applied(Value):
-    """The leader has applied `command`, the entry at `index`, and the state machine returned `reply`."""
+    """The leader has applied a command to its state machine, and answers the client.
+
+    Attributes:
+        index: the index of the command's entry.
+        command: the command.
+        reply: what the state machine returned.
+    """
 
     index: int
     command: Command
@@ -261,7 +386,13 @@ class Applied(Value):
 
 
 class ReadDone(Value):
-    """A read is answered with the state machine's data as of `index`."""
+    """A read is answered.
+
+    Attributes:
+        id: the name of the read.
+        index: the last entry that the server had applied when it answered.
+        data: the state machine's data at that index.
+    """
 
     id: str
     index: int
@@ -272,9 +403,14 @@ Answer: TypeAlias = Accepted | Rejected | Applied | ReadDone
 
 
 class Outcome(Value):
-    """What one step did: the new state, the messages to send, and the answers to clients and administrators.
+    """What one step of a server did. `Server.step` returns it.
 
-    `timer_reset` tells the environment to restart the timers for `ElectionTimeout`, `Silence` and `QuorumTimeout`.
+    Attributes:
+        state: the server's state after the step.
+        messages: the messages to send.
+        timer_reset: whether the environment must restart the timers for `ElectionTimeout`, `Silence` and
+            `QuorumTimeout`.
+        answers: the answers to clients and administrators.
     """
 
     state: State

@@ -5,7 +5,7 @@
 
 import copyreg
 import functools
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
@@ -14,19 +14,54 @@ from raft_lab.raft.server import Server
 
 
 def without(server: type[Server], *names: str) -> type[Server]:
-    """Return `server` without these rules."""
+    """Return a subclass of `server` in which some of Raft's rules are turned off.
+
+    Args:
+        server: `Server` or a subclass. It does not change.
+        *names: the names of the rules. `raft_lab.raft.rules.RULES` lists them.
+
+    Raises:
+        RaftLabError: `server` is not such a class, there is no such rule, or the rule is optional.
+
+    Example:
+        >>> from raft_lab import Server, without
+        >>> from raft_lab.sim import scenarios
+        >>> cluster = scenarios.two_candidates(without(Server, "one vote per term"))
+        >>> [name for name in cluster.servers if cluster[name].is_leader]
+        ['S1', 'S3']
+    """
     return switched(server, off=names)
 
 
 def with_rules(server: type[Server], *names: str) -> type[Server]:
-    """Return `server` with these optional rules."""
+    """Return a subclass of `server` in which some optional rules are turned on.
+
+    Args:
+        server: `Server` or a subclass. It does not change.
+        *names: the names of the rules. `raft_lab.raft.rules.RULES` lists them.
+
+    Raises:
+        RaftLabError: `server` is not such a class, there is no such rule, or the rule is not optional.
+
+    Example:
+        >>> from raft_lab import Cluster, Server, with_rules
+        >>> cluster = Cluster(3, server=with_rules(Server, "pre-vote"))
+        >>> print(cluster.timeout("S1").sentence)
+        S1's election timer runs out. S1 asks the others whether they would vote for it in term 1.
+    """
     return switched(server, on=names)
 
 
 def switched(server: type[Server], *, off: Collection[str] = (), on: Collection[str] = ()) -> type[Server]:
-    """Return `server` with some rules turned off, and some optional rules turned on.
+    """Return a subclass of `server` with some rules turned off, and some optional rules turned on.
 
-    Raise a `RaftLabError` if there is no such rule, or it is optional and in `off`, or not optional and in `on`.
+    Args:
+        server: `Server` or a subclass. It is returned itself if all these rules are already switched.
+        off: the names of rules that Raft needs.
+        on: the names of optional rules.
+
+    Raises:
+        RaftLabError: `server` is not such a class, there is no such rule, or a rule is in the wrong list.
     """
     if not (isinstance(server, type) and issubclass(server, Server)):
         raise RaftLabError(
@@ -34,39 +69,57 @@ def switched(server: type[Server], *, off: Collection[str] = (), on: Collection[
             "For a running cluster, use cluster.switch('durable vote', on=False)"
         )
     for name in (*off, *on):
-        if rule(name).optional != (name in on):
-            default = "off unless you ask for it" if rule(name).optional else "on unless you turn it off"
-            raise RaftLabError(f"{name!r} is {default}")
-    new_off = tuple(name for name in dict.fromkeys(off) if name not in server.rules_off)
-    new_on = tuple(name for name in dict.fromkeys(on) if name not in server.rules_on)
-    if not new_off and not new_on:
+        if rule(name).optional and name not in on:
+            raise RaftLabError(f"{name!r} is off unless you ask for it")
+        if not rule(name).optional and name in on:
+            raise RaftLabError(f"{name!r} is on unless you turn it off")
+    if set(off) <= set(server.rules_off) and set(on) <= set(server.rules_on):
         return server
     original = base(server)
     # Do not switch the rules that `original` inherits again: that would replace the methods that it overrides.
-    had_off = tuple(name for name in server.rules_off if name not in original.rules_off)
-    had_on = tuple(name for name in server.rules_on if name not in original.rules_on)
-    return _made(original, (*had_off, *new_off), (*had_on, *new_on))
+    all_off = _each_once((*server.rules_off, *off), but_not=original.rules_off)
+    all_on = _each_once((*server.rules_on, *on), but_not=original.rules_on)
+    return _subclass(original, all_off, all_on)
+
+
+def _each_once(names: Iterable[str], but_not: Collection[str]) -> tuple[str, ...]:
+    return tuple(name for name in dict.fromkeys(names) if name not in but_not)
 
 
 def turned(server: type[Server], name: str, on: bool) -> type[Server]:
-    """Return `server` with one rule turned on or off.
+    """Return `server` with one rule turned on or off. Unlike `switched`, this can also undo a switch.
 
-    Raise a `RaftLabError` if there is no such rule, it is already on or off, or the class itself was defined that way.
+    Args:
+        server: `Server` or a subclass.
+        name: the name of the rule.
+        on: whether the rule should hold.
+
+    Raises:
+        RaftLabError: there is no such rule, it is already on or off, or the class itself was defined that way.
     """
     if rule(name).holds(server) == on:
         raise RaftLabError(f"{name!r} is already {'on' if on else 'off'}")
-    before = [*server.rules_on, *server.rules_off]  # the rules that differ from their default
-    chosen = [other for other in before if other != name] if name in before else [*before, name]
-    optional = [other for other in chosen if rule(other).optional]
-    made = switched(base(server), on=optional, off=[other for other in chosen if other not in optional])
-    if made.rules_on == server.rules_on and made.rules_off == server.rules_off:
+    switches = [*server.rules_on, *server.rules_off]  # the rules that differ from their default
+    if name in switches:
+        switches.remove(name)
+    else:
+        switches.append(name)
+    optional = [other for other in switches if rule(other).optional]
+    needed = [other for other in switches if not rule(other).optional]
+    result = switched(base(server), on=optional, off=needed)
+    if result.rules_on == server.rules_on and result.rules_off == server.rules_off:
         raise RaftLabError(f"{base(server).__name__} itself was written with {name!r} {'off' if on else 'on'}")
-    return made
+    return result
 
 
 def base(server: Any) -> Any:
-    """Return the class from which `server` was made by switching rules, or `server` itself."""
-    return getattr(server, "__dict__", {}).get("switched_from") or server
+    """Return the class from which `server` was made by switching rules, or `server` itself.
+
+    Args:
+        server: a class, or any other object with a server's handlers.
+    """
+    own_attributes = getattr(server, "__dict__", {})  # a subclass of a switched class only inherits `switched_from`
+    return own_attributes.get("switched_from") or server
 
 
 class _Switched(type):
@@ -83,7 +136,8 @@ copyreg.pickle(_Switched, _pickled)  # type: ignore[arg-type]
 
 
 @functools.cache
-def _made(server: type[Server], off: tuple[str, ...], on: tuple[str, ...]) -> type[Server]:
+def _subclass(server: type[Server], off: tuple[str, ...], on: tuple[str, ...]) -> type[Server]:
+    """Create the class with these switches. The cache makes equal switches give the very same class."""
     methods: dict[str, Any] = {}
     for name in (*on, *off):
         methods |= rule(name).methods
@@ -92,9 +146,9 @@ def _made(server: type[Server], off: tuple[str, ...], on: tuple[str, ...]) -> ty
         "rules_on": tuple(dict.fromkeys((*server.rules_on, *on))),
         "switched_from": server,
     }
-    made: type[Server] = _Switched(server.__name__, (server,), {**methods, **marks})  # type: ignore[assignment]
-    made.__module__ = server.__module__
-    return made
+    subclass: type[Server] = _Switched(server.__name__, (server,), {**methods, **marks})  # type: ignore[assignment]
+    subclass.__module__ = server.__module__
+    return subclass
 
 
 def modified(server: Any) -> str:
@@ -102,6 +156,7 @@ def modified(server: Any) -> str:
     if not (isinstance(server, type) and issubclass(server, Server)):
         return ""
     parts = [f"without {name}" for name in server.rules_off]
-    if base(server) is not Server and not vars(base(server)).get("another_machine"):
+    changes_only_the_machine = vars(base(server)).get("another_machine")
+    if base(server) is not Server and not changes_only_the_machine:
         parts.insert(0, f"handlers of {server.__name__}")
     return ", ".join(parts)
