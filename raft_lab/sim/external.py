@@ -1,4 +1,4 @@
-"""Tell servers whose steps another program makes from those that are Python classes."""
+"""Distinguish servers that are separate programs from servers that are Python classes."""
 
 from raft_lab.raft import Server
 
@@ -11,5 +11,5 @@ class ExternalServer(Server):
 
 
 def is_program(behaviour: object) -> bool:
-    """Return whether the steps of these servers are made by another program."""
+    """Return whether servers with this behaviour are separate programs."""
     return isinstance(behaviour, type) and issubclass(behaviour, ExternalServer)

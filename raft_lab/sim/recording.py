@@ -12,11 +12,16 @@ from raft_lab.sim.world import Transition, World
 
 
 class Recorded(Server):
-    """Servers that are known only by their recorded states. Nothing new can happen to them."""
+    """Servers that are known only by their recorded states. Nothing new can happen to them.
 
-    # The invariants that the recording is enough to check.
+    Attributes:
+        promises: the names of the invariants that can be checked with what the recording contains.
+        note: why majorities cannot be checked, or ''.
+        is_recorded: always True. The cluster and the lab then offer no new actions.
+    """
+
     promises: ClassVar[frozenset[str]] = frozenset(("Election Safety", "One Vote", "Terms Only Grow"))
-    note: ClassVar[str] = ""  # why majorities cannot be checked
+    note: ClassVar[str] = ""
     is_recorded: ClassVar[bool] = True
 
     @classmethod
@@ -26,30 +31,50 @@ class Recorded(Server):
 
 MAJORITY = "Elected by a Majority"
 COMMIT_RULE = "Commit Rule"
-_OF_LOGS = (
-    *("Index Order", "Log Terms", "Log Matching", "State Machine Safety", "Leader Completeness"),
-    *("Leader Append-Only", "Committed Stays", "Votes Stay"),
+_INVARIANTS_OF_LOGS = (
+    "Index Order",
+    "Log Terms",
+    "Log Matching",
+    "State Machine Safety",
+    "Leader Completeness",
+    "Leader Append-Only",
+    "Committed Stays",
+    "Votes Stay",
 )
 
 
 @functools.cache
 def recorded(knows_logs: bool, majorities: tuple[str, ...] = (), note: str = "") -> type[Recorded]:
-    """Return the behaviour of recorded servers, whose entries are known or not.
+    """Return the behaviour of recorded servers, with the invariants that their recording can show.
 
-    `majorities` says which of `MAJORITY` and `COMMIT_RULE` can be checked. They need the lines of all servers.
+    Args:
+        knows_logs: whether the recording contains the servers' log entries.
+        majorities: which of `MAJORITY` and `COMMIT_RULE` can be checked. They need the lines of all servers.
+        note: why they cannot be checked, or ''.
     """
-    more = (*(_OF_LOGS if knows_logs else ()), *majorities)
-    return type("Recorded", (Recorded,), {"promises": Recorded.promises.union(more), "note": note})
+    promises = Recorded.promises.union(majorities)
+    if knows_logs:
+        promises = promises.union(_INVARIANTS_OF_LOGS)
+    return type("Recorded", (Recorded,), {"promises": promises, "note": note})
 
 
 class RecordedMessage(Envelope):
-    """A message about which little more than its name is known."""
+    """A message about which little more than its name is known.
+
+    Attributes:
+        name: what the recorded program calls it.
+    """
 
     name: str
 
 
 class Arrive(Deliver):
-    """A recorded message arrives. What the server then does is recorded, too."""
+    """A recorded message arrives. What the server then does is recorded, too.
+
+    Attributes:
+        message: the `RecordedMessage`.
+        source: the file and the line that say so.
+    """
 
     message: Any
     source: str
@@ -57,6 +82,7 @@ class Arrive(Deliver):
 
     @property
     def words(self) -> str:
+        """What happened, in a sentence."""
         return f"{self.message.dst} receives “{self.message.name}” from {self.message.src}."
 
     def refusal(self, _: World) -> None:
@@ -67,14 +93,23 @@ class Arrive(Deliver):
 
 
 class Record(Action):
-    """A server has reached this state."""
+    """A server has reached a recorded state.
+
+    Attributes:
+        state: that state.
+        words: what happened, in a sentence.
+        source: the file and the line that say so.
+        sent: the messages that the server sent then.
+        restarts: whether the server has forgotten what is not on its disk.
+        is_down: whether the server is crashed now.
+    """
 
     state: State
-    words: str  # what happened, in a sentence
-    source: str  # the file and the line that say so
-    sent: tuple[Any, ...] = ()  # the messages that the server sent then
-    restarts: bool = False  # whether the server has forgotten what is not on its disk
-    is_down: bool = False  # whether the server is crashed now
+    words: str
+    source: str
+    sent: tuple[Any, ...] = ()
+    restarts: bool = False
+    is_down: bool = False
 
     @property
     def actor(self) -> str:
@@ -82,4 +117,5 @@ class Record(Action):
 
     def perform(self, world: World, _: int = 0) -> Transition:
         crashed = world.crashed | {self.actor} if self.is_down else world.crashed - {self.actor}
-        return Transition(replace(world.with_state(self.state), crashed=crashed).plus(self.sent), self.sent)
+        after = replace(world.with_state(self.state), crashed=crashed)
+        return Transition(after.plus(self.sent), self.sent)

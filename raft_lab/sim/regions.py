@@ -27,4 +27,4 @@ REGIONS = tuple(sorted({region for pair in _ROUND_TRIPS_MS for region in pair}))
 def one_way_us(src: str, dst: str) -> int:
     """Return how long a message takes from one region to another: half of the round trip, in microseconds."""
     round_trip_ms = _WITHIN_A_REGION_MS if src == dst else _ROUND_TRIPS_MS[min(src, dst), max(src, dst)]
-    return round_trip_ms * 500
+    return round_trip_ms * 1000 // 2

@@ -6,6 +6,7 @@ import pytest
 
 import raft_lab
 from raft_lab import ActionRefused, Cluster, Server, Timing
+from raft_lab.sim import scenarios
 
 
 def mixed(seed: int, steps: int = 60, **options) -> Cluster:
@@ -381,3 +382,8 @@ def test_doing_again_what_was_explored_enters_the_same_step():
     cluster.goto(0)
     assert [cluster.timeout("S1"), cluster.deliver("S1", "S2")] == explored
     assert len(cluster.tape) == 3
+
+
+def test_the_code_of_a_starting_point_has_its_number_of_servers_however_it_was_given():
+    assert scenarios.led(3).origin == "cluster = scenarios.led(3)"
+    assert scenarios.led(servers=3).origin == "cluster = scenarios.led(servers=3)"

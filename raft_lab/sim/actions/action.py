@@ -11,21 +11,51 @@ from raft_lab.sim.world import Transition, World
 @dataclass_transform(frozen_default=True)
 @dataclass(frozen=True)
 class Action:
-    """Base of all actions. Every subclass is a frozen dataclass."""
+    """Something that can happen to a world. Every subclass is a frozen dataclass.
 
-    verb: ClassVar[str]  # the method of `Cluster` that performs it: "check_quorum" for `CheckQuorum`
+    An action prints as the call that performs it. Most users make these calls, and never create an action themselves.
+
+    Attributes:
+        verb: the method of `Cluster` that performs it: "check_quorum" for `CheckQuorum`.
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> from raft_lab.sim.actions import Heartbeat
+        >>> print(Heartbeat("S1"))
+        cluster.heartbeat('S1')
+        >>> Heartbeat("S1").refusal(Cluster(3).world)
+        'S1 is a follower; only a leader sends heartbeats'
+    """
+
+    verb: ClassVar[str]
 
     def __init_subclass__(cls) -> None:
+        """Make the subclass a frozen dataclass, and derive its verb from its name unless it has its own."""
         dataclass(frozen=True)(cls)
         if "verb" not in vars(cls):
             cls.verb = re.sub(r"\B(?=[A-Z])", "_", cls.__name__).lower()
 
     def refusal(self, world: World) -> str | None:
-        """Return why this is impossible in `world`, and what would make it possible; or None if it is possible."""
+        """Return why this is impossible, and what would make it possible. Return None if it is possible.
+
+        Args:
+            world: the situation before the action.
+
+        Raises:
+            UnknownName: the action names a server that does not exist.
+        """
         return None
 
     def perform(self, world: World, now: int = 0) -> Transition:
-        """Do this in `world`, where it must be possible, when the server's clock shows `now` µs. Return the effect."""
+        """Return the effect of this action. The world itself does not change.
+
+        Args:
+            world: the situation before the action. The action must be possible there.
+            now: the clock of the server that handles it, in microseconds.
+
+        Raises:
+            HandlerError: a student's handler fails.
+        """
         return Transition(world)  # some actions only change the schedule
 
     @property
@@ -41,15 +71,24 @@ class Action:
         return self.call(*map(repr, self.arguments()))
 
     def call(self, *arguments: str) -> str:
-        """Return the call as Python code. `arguments` are Python code already."""
+        """Return the call of this action as Python code.
+
+        Args:
+            *arguments: the arguments, each as Python code.
+        """
         return f"cluster.{self.verb}({', '.join(arguments)})"
 
 
 class OnServer(Action):
-    """An event at one running server."""
+    """An event at one running server.
+
+    Attributes:
+        server: the name of the server.
+        causes: the class of the event. It has the fields of the action, except for `server`.
+    """
 
     server: str
-    causes: ClassVar[type[Event]]  # the event. It has the fields of the action, except for the server.
+    causes: ClassVar[type[Event]]
 
     @property
     def actor(self) -> str:
@@ -64,12 +103,15 @@ class OnServer(Action):
         return None
 
     def perform(self, world: World, now: int = 0) -> Transition:
-        names: Any = self.__match_args__  # the fields, found faster than by `fields`: searches need this very often
-        return world.let(self.server, self.causes(*[getattr(self, name) for name in names[1:]]), now)
+        field_names: Any = self.__match_args__  # quicker than `fields`, and searches need this very often
+        event = self.causes(*[getattr(self, name) for name in field_names[1:]])  # all fields but `server`
+        return world.let(self.server, event, now)
 
 
 class Braces(list[str]):
     """Names that print as a set in a fixed order."""
 
     def __repr__(self) -> str:
-        return "{" + ", ".join(map(repr, self)) + "}" if self else "set()"
+        if not self:
+            return "set()"
+        return "{" + ", ".join(map(repr, self)) + "}"

@@ -9,17 +9,29 @@ from raft_lab.sim.saved import values
 
 
 class Arguments(Value):
-    """The arguments of a call."""
+    """The arguments of a call.
+
+    Attributes:
+        by_place: the positional arguments, as a tuple.
+        by_name: the keyword arguments, as a `FrozenMap`.
+    """
 
     by_place: Any = field(default=(), metadata=values.LATER)
     by_name: Any = field(default=FrozenMap(), metadata=values.LATER)
 
     def __str__(self) -> str:
-        return ", ".join([*map(repr, self.by_place), *(f"{name}={value!r}" for name, value in self.by_name.items())])
+        keywords = [f"{name}={value!r}" for name, value in self.by_name.items()]
+        return ", ".join([*map(repr, self.by_place), *keywords])
 
 
 class Instruct(Action):
-    """A user asks a client, or a group of pods, for something. What they do then follows from the steps of the run."""
+    """A user asks a client, or a group of pods, for something. What they do then follows from the steps of the run.
+
+    Attributes:
+        client: the name of the client or the group.
+        what: the name of the method that the user called, such as "run".
+        how: the `Arguments` of that call.
+    """
 
     client: str
     what: str

@@ -77,14 +77,19 @@ class Wake(OnServer):
     """The paused server goes on where it stopped."""
 
     def refusal(self, world: World) -> str | None:
-        return None if world.server(self.server).id in world.paused else f"{self.server} is not paused"
+        world.server(self.server)  # raises if there is no such server
+        return None if self.server in world.paused else f"{self.server} is not paused"
 
     def perform(self, world: World, now: int = 0) -> Transition:
         return Transition(replace(world, paused=world.paused - {self.server}))
 
 
 class OnClock(Action):
-    """The clock moves forward by `us` microseconds."""
+    """The clock moves forward.
+
+    Attributes:
+        us: by how many microseconds.
+    """
 
     us: int
 
@@ -96,13 +101,13 @@ class OnClock(Action):
 
 
 class Wait(OnClock):
-    """Time passes in which nothing is due."""
+    """`us` microseconds pass in which nothing is due."""
 
 
 class Stall(OnClock):
-    """Time passes and nothing happens. Everything that was due in that time happens late."""
+    """`us` microseconds pass and nothing happens. Everything that was due in that time happens late."""
 
 
-def is_span(us: Any) -> bool:
+def is_span(us: object) -> bool:
     """Return whether the clock can move by `us` microseconds at once."""
     return type(us) is int and 0 < us <= LONGEST_SPAN_US

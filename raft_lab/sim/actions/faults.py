@@ -1,4 +1,4 @@
-"""Crashes, broken links and slow links, and the way back."""
+"""Crashes, broken links and slow links, and how they are repaired."""
 
 from dataclasses import replace
 from typing import Any
@@ -14,21 +14,21 @@ class Crash(OnServer):
     """The server stops and loses everything that is not on its disk."""
 
     def refusal(self, world: World) -> str | None:
-        world.server(self.server)
+        world.server(self.server)  # raises if there is no such server
         return f"{self.server} has already crashed" if self.server in world.crashed else None
 
     def perform(self, world: World, now: int = 0) -> Transition:
         before = world.servers[self.server]
-        left = replace(world, ghosts=world.ghosts.crash(before)).with_state(world.behaviour.crashed(before))
-        down = frozenset({self.server})
-        return Transition(replace(left, crashed=world.crashed | down, paused=world.paused - down))
+        world = replace(world, ghosts=world.ghosts.crash(before))
+        world = world.with_state(world.behaviour.crashed(before))
+        return Transition(replace(world, crashed=world.crashed | {self.server}, paused=world.paused - {self.server}))
 
 
 class Restart(OnServer):
     """The server starts again from what is on its disk."""
 
     def refusal(self, world: World) -> str | None:
-        world.server(self.server)
+        world.server(self.server)  # raises if there is no such server
         return None if self.server in world.crashed else f"{self.server} is running; crash it first"
 
     def perform(self, world: World, now: int = 0) -> Transition:
@@ -40,17 +40,23 @@ class Wipe(Restart):
 
     def perform(self, world: World, now: int = 0) -> Transition:
         ghosts = replace(world.ghosts, wiped=world.ghosts.wiped | {self.server})
-        return super().perform(replace(Boot(self.server).perform(world).world, ghosts=ghosts), now)
+        with_empty_disk = Boot(self.server).perform(world).world
+        return super().perform(replace(with_empty_disk, ghosts=ghosts), now)
 
 
 class OnLink(Action):
-    """Something that happens to the link from `src` to `dst`. The other direction is a link of its own."""
+    """Something that happens to a link in one direction. The other direction is a link of its own.
+
+    Attributes:
+        src: the server that sends on this link.
+        dst: the server that receives.
+    """
 
     src: str
     dst: str
 
     def refusal(self, world: World) -> str | None:
-        world.server(self.src)
+        world.server(self.src)  # raises if there is no such server
         world.server(self.dst)
         return f"{self.src} needs no link to itself" if self.src == self.dst else self.refused_by(world)
 
@@ -81,14 +87,22 @@ class Mend(OnLink):
 
 
 class SetLatency(OnLink):
-    """From now on, messages take `us` microseconds on the link, or their usual time if that is 0."""
+    """From now on, new messages on the link take a fixed time.
+
+    Attributes:
+        us: that time in microseconds, or 0 for their usual time.
+        one_way: whether the other direction stays as it is.
+    """
 
     us: int
-    one_way: bool = False  # whether the other direction stays as it is
+    one_way: bool = False
 
     @property
     def links(self) -> tuple[tuple[str, str], ...]:
-        return ((self.src, self.dst),) if self.one_way else ((self.src, self.dst), (self.dst, self.src))
+        """The links that change, each as (from, to)."""
+        if self.one_way:
+            return ((self.src, self.dst),)
+        return ((self.src, self.dst), (self.dst, self.src))
 
     def refused_by(self, world: World) -> str | None:
         if self.us == 0 or is_span(self.us):
@@ -97,11 +111,18 @@ class SetLatency(OnLink):
 
     def __str__(self) -> str:
         ms = f"{self.us / 1000:.12g}" if self.us else "None"
-        return self.call(repr(self.src), repr(self.dst), f"ms={ms}", *(["one_way=True"] if self.one_way else []))
+        arguments = [repr(self.src), repr(self.dst), f"ms={ms}"]
+        if self.one_way:
+            arguments.append("one_way=True")
+        return self.call(*arguments)
 
 
 class Partition(Action):
-    """The network divides: all links between different groups break, and all links within a group work."""
+    """The network divides: all links between different groups break, and all links within a group work.
+
+    Attributes:
+        groups: the sides of the partition. Every server is in exactly one of them.
+    """
 
     groups: tuple[frozenset[str], ...]
 
@@ -113,7 +134,7 @@ class Partition(Action):
             return "a partition needs at least two sides, each with a server: cluster.partition({'S1'}) cuts off S1"
         named = [name for group in self.groups for name in sorted(group)]
         for name in named:
-            world.server(name)
+            world.server(name)  # raises if there is no such server
         if len(named) != len(set(named)):
             return "a server can be on only one side of a partition"
         if missing := [name for name in world.servers if name not in named]:

@@ -8,7 +8,11 @@ from raft_lab.sim.world import Transition, World
 
 
 class OnMessage(Action):
-    """Base of these actions."""
+    """Something that happens to one copy of a message in flight.
+
+    Attributes:
+        message: the message, such as one of `cluster.messages`.
+    """
 
     message: Message
 
@@ -54,11 +58,15 @@ class Hold(OnMessage):
 
 
 class Release(OnMessage):
-    """A held message arrives again when it is due."""
+    """A held message continues on its way, and arrives when it is due."""
 
 
 class Delay(OnMessage):
-    """The message arrives `us` microseconds later than it would have."""
+    """The message arrives later than it would have.
+
+    Attributes:
+        us: how much later, in microseconds.
+    """
 
     us: int
 
@@ -67,6 +75,9 @@ class Delay(OnMessage):
             return "a message can only be delayed, by less than about thirty years: cluster.delay('S1', 'S2', ms=20)"
         return super().refusal(world)
 
+    def arguments(self) -> tuple[object, ...]:
+        return (self.message,)
+
     def call(self, *arguments: str) -> str:
-        where = arguments if arguments != tuple(map(repr, self.arguments())) else (repr(self.message),)
-        return super().call(*where, f"ms={self.us / 1000:g}")
+        """Return the call as Python code: the `arguments` that name the message, and then the delay."""
+        return super().call(*arguments, f"ms={self.us / 1000:g}")

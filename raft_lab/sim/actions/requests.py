@@ -9,11 +9,17 @@ from raft_lab.sim.actions.action import Action, Braces, OnServer
 from raft_lab.sim.world import Behaviour, Transition, World, behaviour_name
 
 MOST_SERVERS = 25
-LONGEST_NAME = 40
+LONGEST_NAME = 40  # characters
 
 
 class Propose(OnServer):
-    """A client sends the server a command: text, or a value that its state machine takes."""
+    """A client sends the server a command.
+
+    Attributes:
+        op: the command: text such as "set x 1", or another value that the state machine takes.
+        client: the client whose session it belongs to, or ''.
+        seq: its number in the session, starting at 1. Number 0 opens the session.
+    """
 
     op: Any
     client: str = ""
@@ -25,17 +31,17 @@ class Propose(OnServer):
         return f"cluster.propose({self.op!r}, {self.server!r}{session})"
 
     def refusal(self, world: World) -> str | None:
-        behaviour: Any = getattr(world.behaviour, "behaviour", world.behaviour)
-        taken: tuple[type, ...] = getattr(behaviour, "commands", (str,))
-        if isinstance(self.op, taken):
+        server = getattr(world.behaviour, "behaviour", world.behaviour)  # searches wrap the class in another object
+        command_types: tuple[type, ...] = getattr(server, "commands", (str,))
+        if isinstance(self.op, command_types):
             return super().refusal(world)
-        if taken == (str,):
+        if command_types == (str,):
             return f"a command is a string such as 'set x 1', not {self.op!r}"
-        return f"a command is one of {', '.join(kind.__name__ for kind in taken)}, not {self.op!r}"
+        return f"a command is one of {', '.join(kind.__name__ for kind in command_types)}, not {self.op!r}"
 
     def refused_by(self, state: State) -> str | None:
-        is_session = isinstance(self.client, str) and type(self.seq) is int and self.seq >= 0
-        if not is_session or (self.seq and not self.client):
+        is_well_formed = isinstance(self.client, str) and type(self.seq) is int and self.seq >= 0
+        if not is_well_formed or (self.seq > 0 and not self.client):
             return "a session has a name, and its commands are numbered from 1: client='alice', seq=1"
         if not can_be_written(f"{self.op}{self.client}"):
             return f"a command is text that can be written as UTF-8, not {self.op!r}"
@@ -43,7 +49,12 @@ class Propose(OnServer):
 
 
 class Read(OnServer):
-    """A client reads the server's state machine: by "read-index", by "lease", or "local"."""
+    """A client reads the server's state machine.
+
+    Attributes:
+        id: a name that no other read of this run has.
+        how: "read-index", "lease" (which means "read-index" while there is no lease), or "local", which may be stale.
+    """
 
     id: str
     how: str = "read-index"
@@ -65,14 +76,20 @@ class Read(OnServer):
         return f"there is no kind of read {self.how!r}; choose 'read-index', 'lease' or 'local'"
 
     def perform(self, world: World, now: int = 0) -> Transition:
-        if self.how != "local":
+        if self.how != "local":  # note what is committed now, so that the invariant "Fresh Reads" can check the answer
             reads = world.ghosts.reads.with_item(self.id, world.ghosts.committed.last_index)
             world = replace(world, ghosts=replace(world.ghosts, reads=reads))
         return super().perform(world, now)
 
 
 class Reconfigure(OnServer):
-    """An administrator asks the server to change the voters and learners."""
+    """An administrator asks the server to change the voters and learners.
+
+    Attributes:
+        voters: all voters after the change.
+        learners: all members without a vote after the change.
+        single: whether to change at most one voter directly. Otherwise, voters change by joint consensus.
+    """
 
     voters: frozenset[str]
     learners: frozenset[str] = frozenset()
@@ -86,12 +103,16 @@ class Reconfigure(OnServer):
 
     def refusal(self, world: World) -> str | None:
         for name in sorted(self.voters | self.learners):
-            world.server(name)
+            world.server(name)  # raises if there is no such server
         return super().refusal(world)
 
 
 class TransferLeadership(OnServer):
-    """An administrator asks the leader to hand its leadership over to another server."""
+    """An administrator asks the leader to hand its leadership over to another server.
+
+    Attributes:
+        to: the name of that server.
+    """
 
     to: str
     causes: ClassVar[type[Event]] = events.TransferLeadership
@@ -100,7 +121,7 @@ class TransferLeadership(OnServer):
         return (self.to, self.server)  # in the order of Cluster.transfer_leadership
 
     def refusal(self, world: World) -> str | None:
-        world.server(self.to)
+        world.server(self.to)  # raises if there is no such server
         return super().refusal(world)
 
 
@@ -118,7 +139,11 @@ class Compact(OnServer):
 
 
 class Boot(Action):
-    """A new server starts. Its disk only has the cluster's first configuration, and it waits for a leader to add it."""
+    """A new server starts. Its disk only has the cluster's first configuration, and it waits for a leader to add it.
+
+    Attributes:
+        server: the name of the new server.
+    """
 
     server: str
 
@@ -127,8 +152,8 @@ class Boot(Action):
         return self.server
 
     def refusal(self, world: World) -> str | None:
-        if wrong := misnamed(self.server):
-            return wrong
+        if why := misnamed(self.server):
+            return why
         if len(world.servers) >= MOST_SERVERS:
             return f"a cluster can have at most {MOST_SERVERS} servers"
         return f"there is already a server {self.server}" if self.server in world.servers else None
@@ -143,17 +168,25 @@ class Boot(Action):
 
 
 class Swap(Action):
-    """Another `Server` class handles all events from now on. The servers keep their state."""
+    """Another `Server` class handles all events from now on. The servers keep their state.
+
+    Attributes:
+        behaviour: that class.
+    """
 
     behaviour: Behaviour
 
     def __str__(self) -> str:
         server: Any = self.behaviour
-        arguments = [behaviour_name(server)]
-        if server is not base(server):
-            arguments = [] if base(server) is Server else arguments
-            switches = (("rules", server.rules_on), ("without", server.rules_off))
-            arguments += [f"{name}={list(rules)!r}" for name, rules in switches if rules]
+        if server is base(server):
+            return self.call(behaviour_name(server))
+        arguments = []
+        if base(server) is not Server:
+            arguments.append(behaviour_name(server))
+        if server.rules_on:
+            arguments.append(f"rules={list(server.rules_on)!r}")
+        if server.rules_off:
+            arguments.append(f"without={list(server.rules_off)!r}")
         return self.call(*arguments)
 
     def refusal(self, world: World) -> str | None:
@@ -165,7 +198,7 @@ class Swap(Action):
         return Transition(replace(world, behaviour=self.behaviour))
 
 
-def misnamed(name: Any) -> str | None:
+def misnamed(name: object) -> str | None:
     """Return why a server cannot have this name, or None."""
     if not isinstance(name, str) or not name:
         return "a server needs a name such as 'S6'"

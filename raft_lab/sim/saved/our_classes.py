@@ -1,6 +1,6 @@
 """The classes of higher folders that a saved run can need.
 
-A file contains only the names of classes. Whoever opens it need not have imported etcd's store, Kubernetes or the
+A file contains only the names of classes. The user who opens it need not have imported etcd's store, Kubernetes or the
 course, so this module imports them when a file asks for them. It is the one place where `sim` knows of them.
 """
 
@@ -64,5 +64,5 @@ def attach_clients(cluster: "Simulation") -> None:
 
 
 def register_instructions() -> None:
-    """Make the values known that clients and pods can be asked for. Their modules register them when imported."""
+    """Register the types that can appear in instructions to clients and pods. Importing their modules does that."""
     import raft_lab.kube.pods.electors  # noqa: F401

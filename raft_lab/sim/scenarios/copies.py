@@ -6,7 +6,11 @@ from raft_lab.sim.copies import Copy
 
 
 def only_copy(server: type[Server] = Copy) -> Cluster:
-    """One server has the only copy of a price. In the next steps, it crashes and restarts without the price."""
+    """One server has the only copy of a price. In the next steps, it crashes and restarts without the price.
+
+    Args:
+        server: the class with the servers' handlers. The default, `Copy`, is not Raft: it has no leader and no log.
+    """
     cluster = Cluster(1, server=server)
     cluster.propose("set price 10", "S1")
     begin = cluster.now
@@ -17,7 +21,11 @@ def only_copy(server: type[Server] = Copy) -> Cluster:
 
 
 def three_copies(server: type[Server] = Copy) -> Cluster:
-    """Two clients have just changed the price at the same time, at two servers. Next, all servers hear of both."""
+    """Two clients have just changed the price at the same time, at two servers. Next, all servers hear of both.
+
+    Args:
+        server: the class with the servers' handlers. The default, `Copy`, is not Raft: it has no leader and no log.
+    """
     cluster = Cluster(3, seed=1, server=server)
     cluster.propose("set price 10", "S1")
     cluster.step(2)
@@ -30,7 +38,11 @@ def three_copies(server: type[Server] = Copy) -> Cluster:
 
 
 def copies_with_leader(server: type[Server] = Server) -> Cluster:
-    """S1 leads. Two clients have just asked it to change the price, and the other servers still have the old one."""
+    """S1 leads. Two clients have just asked it to change the price, and the other servers still have the old one.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = Cluster(3, seed=1790, server=server)  # with this seed, one message brings both changes to S2
     cluster.run_until(leader=True)
     cluster.propose("set price 10")

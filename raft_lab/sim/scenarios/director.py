@@ -2,7 +2,7 @@
 
 import contextlib
 import functools
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import ParamSpec, Self
 
 from raft_lab.raft import Message, Server
@@ -13,16 +13,39 @@ _P = ParamSpec("_P")
 
 
 class Director:
-    """Runs a story on a cluster. Every method returns the director, so that calls can be chained."""
+    """Runs a story on a cluster, and skips the steps that the cluster's handlers make impossible.
+
+    Every method returns the director, so that calls can be chained.
+
+    Args:
+        cluster: the cluster to direct.
+
+    Attributes:
+        cluster: that cluster.
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> from raft_lab.sim.scenarios import Director
+        >>> cluster = Director(Cluster(3)).elect("S1", "S2").lose_to("S3").heartbeat("S1").cluster
+        >>> cluster.leader, cluster["S1"].commit_index
+        ('S1', 1)
+    """
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
 
     def deliver(self, src: str, dst: str, kind: str | None = None) -> Self:
-        """Deliver the oldest message from `src` to `dst` (of this kind, if given) that can arrive, if there is one."""
+        """Deliver the oldest matching message that can arrive, if there is one. Then let all disks finish writing.
+
+        Args:
+            src: its sender.
+            dst: its receiver.
+            kind: the name of its class, such as "RequestVote". None means any kind.
+        """
         for message in self.cluster.messages:
-            fits = (message.src, message.dst) == (src, dst) and kind in (None, type(message).__name__)
-            if fits and self.cluster.world.blocked(message) is None:
+            is_on_link = (message.src, message.dst) == (src, dst)
+            is_of_kind = kind is None or type(message).__name__ == kind
+            if is_on_link and is_of_kind and self.cluster.world.blocked(message) is None:
                 self.cluster.deliver(message)
                 break
         return self.write()
@@ -35,24 +58,48 @@ class Director:
         return self
 
     def ask(self, src: str, dst: str, kind: str | None = None, times: int = 1) -> Self:
-        """Deliver a message and then the reply to it, and do this `times` times."""
+        """Deliver a message, and then the oldest message in the other direction, which is usually its reply.
+
+        Args:
+            src: the sender of the message.
+            dst: its receiver, which replies.
+            kind: the name of the message's class, such as "RequestVote". None means any kind.
+            times: how often to do this.
+        """
         for _ in range(times):
             self.deliver(src, dst, kind).deliver(dst, src)
         return self
 
     def lose_all(self, which: Callable[[Message], bool] = lambda _: True) -> Self:
-        """Lose every message in flight, or those for which `which` is true."""
+        """Lose messages in flight.
+
+        Args:
+            which: gets each message, and returns whether to lose it. By default, all are lost.
+        """
         for message in self.cluster.messages:
             if which(message):
                 self.cluster.drop(message)
         return self
 
     def lose_to(self, dst: str) -> Self:
-        """Lose every message in flight to `dst`."""
+        """Lose every message in flight to one server.
+
+        Args:
+            dst: the name of that server.
+        """
         return self.lose_all(lambda m: m.dst == dst)
 
     def elect(self, candidate: str, *voters: str, tries: int = 3) -> Self:
-        """Let `candidate` start elections until it leads. Only `voters` receive its requests."""
+        """Let a server start elections until it leads.
+
+        Args:
+            candidate: the name of that server.
+            *voters: the servers that receive its requests.
+            tries: how many elections it starts at most.
+
+        Raises:
+            ActionRefused: the candidate cannot start an election, for example because it has crashed.
+        """
         for _ in range(tries):
             if self.cluster[candidate].is_leader:
                 break
@@ -64,16 +111,29 @@ class Director:
         return self
 
     def heartbeat(self, leader: str) -> Self:
-        """Let `leader` send heartbeats if it leads, and deliver everything that is in flight."""
+        """Let a server send heartbeats if it leads, and deliver everything that is in flight.
+
+        Args:
+            leader: the name of that server.
+        """
         self.attempt("heartbeat", leader)
         self.cluster.deliver_all()
         return self
 
     def attempt(self, what: str, *args: object, **options: object) -> Self:
-        """Call the method `what` of the cluster, unless it is impossible now."""
+        """Call a method of the cluster, unless it is impossible now.
+
+        Args:
+            what: the name of the method, such as "crash".
+            *args: its positional arguments.
+            **options: its keyword arguments.
+        """
         with contextlib.suppress(ActionRefused):
             getattr(self.cluster, what)(*args, **options)
         return self
+
+
+Stage = Director  # its earlier name, which old notebooks import
 
 
 def led_by_s1(servers: int, server: type[Server], *, seed: int = 1) -> Cluster:
@@ -105,10 +165,18 @@ def starting_point(scenario: Callable[_P, Cluster]) -> Callable[_P, Cluster]:
     @functools.wraps(scenario)
     def prepared(*arguments: _P.args, **options: _P.kwargs) -> Cluster:
         cluster = scenario(*arguments, **options)
-        numbers = ", ".join(str(one) for one in arguments if isinstance(one, int))
-        servers = [one.__name__ for one in (*arguments, *options.values()) if isinstance(one, type)]
-        origin = f"cluster = scenarios.{scenario.__name__}({numbers})"
-        origin += "".join(f"  # with {name}" for name in servers)
+        origin = _call_as_code(scenario.__name__, arguments, options)
         return Cluster.at(cluster.world, seed=cluster.seed, timing=cluster.schedule.timing, origin=origin)
 
     return prepared
+
+
+def _call_as_code(scenario: str, arguments: tuple[object, ...], options: Mapping[str, object]) -> str:
+    """Return the call of a scenario as Python code. A class is only named in a comment: readers may lack it."""
+    numbers = [str(argument) for argument in arguments if isinstance(argument, int)]
+    numbers += [f"{name}={value}" for name, value in options.items() if isinstance(value, int)]
+    code = f"cluster = scenarios.{scenario}({', '.join(numbers)})"
+    for argument in (*arguments, *options.values()):
+        if isinstance(argument, type):
+            code += f"  # with {argument.__name__}"
+    return code

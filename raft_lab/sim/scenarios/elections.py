@@ -6,13 +6,27 @@ from raft_lab.sim.scenarios.director import Director, committed, continued_by, l
 
 
 def voting_criteria(server: type[Server] = Server) -> Cluster:
-    """S1 and S2 have Commands 1 to 3, the last from term 2. S3 only has Command 1, from term 1. Who can win?"""
+    """S1 and S2 have Commands 1 to 3, the last from term 2. S3 only has Command 1, from term 1. Who can win?
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     long = [(1, "Command 1"), (1, "Command 2"), (2, "Command 3")]
     return Cluster(3, server=server, logs={"S1": long, "S2": long, "S3": long[:1]})
 
 
 def split_vote(server: type[Server] = Server) -> Cluster:
-    """S1 and S2 have both just started an election for term 1. S3 and S4 have not voted yet."""
+    """S1 and S2 have both just started an election for term 1. S3 and S4 have not voted yet.
+
+    Args:
+        server: the class with the servers' handlers.
+
+    Example:
+        >>> from raft_lab.sim import scenarios
+        >>> cluster = scenarios.split_vote()
+        >>> [cluster[name].voted_for for name in cluster.servers]
+        ['S1', 'S2', None, None]
+    """
     cluster = Cluster(4, seed=1, server=server)
     cluster.timeout("S1")
     cluster.timeout("S2")
@@ -20,12 +34,20 @@ def split_vote(server: type[Server] = Server) -> Cluster:
 
 
 def two_candidates(server: type[Server] = Server) -> Cluster:
-    """S1 and S3 are both candidates in term 1, and both ask S2 for its vote."""
+    """S1 and S3 are both candidates in term 1, and both ask S2 for its vote.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     return Director(Cluster(3, seed=1, server=server)).elect("S1", "S2", tries=1).elect("S3", "S2", tries=1).cluster
 
 
 def vote_crash_vote(server: type[Server] = Server) -> Cluster:
-    """S2 votes for S1, crashes and restarts. Then S3 asks for its vote in the same term."""
+    """S2 votes for S1, crashes and restarts. Then S3 asks for its vote in the same term.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = Cluster(3, seed=1, server=server)
     director = Director(cluster)
     cluster.timeout("S1")
@@ -40,12 +62,20 @@ def vote_crash_vote(server: type[Server] = Server) -> Cluster:
 
 
 def unsynced_vote(server: type[Server] = Server) -> Cluster:
-    """Writes take time, and S2 crashes after it has voted but before the vote is on its disk."""
+    """Writes take time, and S2 crashes after it has voted but before the vote is on its disk.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     return vote_crash_vote(with_rules(server, "slow disk"))
 
 
 def stale_leader(server: type[Server] = Server) -> Cluster:
-    """S1 leads five servers in term 1. Then a partition cuts it off from all servers but S2, and no server notices."""
+    """S1 leads five servers in term 1. Then a partition cuts it off from all servers but S2, and no server notices.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = Cluster(5, seed=1, server=server)
     cluster.timeout("S1")
     committed(cluster)
@@ -54,7 +84,11 @@ def stale_leader(server: type[Server] = Server) -> Cluster:
 
 
 def returning_server(server: type[Server] = Server) -> Cluster:
-    """S5 returns after 1.5 seconds alone. Its term has increased, and it lacks what S1 has committed since."""
+    """S5 returns after 1.5 seconds alone. Its term has increased, and it lacks what S1 has committed since.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = led_by_s1(5, server)
     cluster.partition({"S5"}, {"S1", "S2", "S3", "S4"})
     cluster.propose("set x 1", "S1")
@@ -64,7 +98,11 @@ def returning_server(server: type[Server] = Server) -> Cluster:
 
 
 def old_leader_meets_new_term(server: type[Server] = Server) -> Cluster:
-    """S1 leads term 1 and only now learns that S3 has won the election of term 2."""
+    """S1 leads term 1 and only now learns that S3 has won the election of term 2.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = stale_leader(server)
     Director(cluster).elect("S3", "S4", "S5").lose_all()
     cluster.heal()
@@ -73,7 +111,11 @@ def old_leader_meets_new_term(server: type[Server] = Server) -> Cluster:
 
 
 def committed_without_s3(server: type[Server] = Server) -> Cluster:
-    """S1 leads term 1 and has committed a command with S2. S3 knows the leader, but does not have the command."""
+    """S1 leads term 1 and has committed a command with S2. S3 knows the leader, but does not have the command.
+
+    Args:
+        server: the class with the servers' handlers from now on. Standard Raft has handled all earlier steps.
+    """
     cluster = Cluster(3, seed=1)
     cluster.timeout("S1")
     cluster.deliver_all()
@@ -84,12 +126,20 @@ def committed_without_s3(server: type[Server] = Server) -> Cluster:
 
 
 def leader_completeness(server: type[Server] = Server) -> Cluster:
-    """S3, which lacks a committed command, tries to become leader."""
+    """S3, which lacks a committed command, tries to become leader.
+
+    Args:
+        server: the class with the servers' handlers in this election. Standard Raft has handled all earlier steps.
+    """
     return Director(committed_without_s3(server)).elect("S3", "S1", "S2").cluster
 
 
 def longer_but_older(server: type[Server] = Server) -> Cluster:
-    """S1 has the longest log, but all of it is from term 1. S2 leads term 3 and has committed later entries with S3."""
+    """S1 has the longest log, but all of it is from term 1. S2 leads term 3 and has committed later entries with S3.
+
+    Args:
+        server: the class with the servers' handlers from now on. Standard Raft has handled all earlier steps.
+    """
     later = [(1, "a"), (2, "f")]
     cluster = Cluster(3, seed=1, logs={"S1": [(1, op) for op in "abcde"], "S2": later, "S3": later})
     cluster.partition({"S1"})
@@ -102,12 +152,20 @@ def longer_but_older(server: type[Server] = Server) -> Cluster:
 
 
 def long_old_log_campaigns(server: type[Server] = Server) -> Cluster:
-    """S1, which has the longest but oldest log, tries to become leader."""
+    """S1, which has the longest but oldest log, tries to become leader.
+
+    Args:
+        server: the class with the servers' handlers in this election. Standard Raft has handled all earlier steps.
+    """
     return Director(longer_but_older(server)).elect("S1", "S2", "S3").cluster
 
 
 def asymmetric_partition(server: type[Server] = Server) -> Cluster:
-    """S1 leads. S3 can send but not receive, so its election timer runs out again and again."""
+    """S1 leads. S3 can send but not receive, so its election timer runs out again and again.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = led_by_s1(3, server)
     director = Director(cluster).heartbeat("S1")
     cluster.cut("S1", "S3")
@@ -120,7 +178,11 @@ def asymmetric_partition(server: type[Server] = Server) -> Cluster:
 
 
 def deaf_leader(server: type[Server] = Server) -> Cluster:
-    """S1 leads and can send but not receive. Its heartbeats prevent elections, but it cannot commit anything."""
+    """S1 leads and can send but not receive. Its heartbeats prevent elections, but it cannot commit anything.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = led_by_s1(3, server, seed=2)
     director = Director(cluster).heartbeat("S1")
     cluster.cut("S2", "S1")
@@ -131,7 +193,11 @@ def deaf_leader(server: type[Server] = Server) -> Cluster:
 
 
 def quorum_loss(server: type[Server] = Server) -> Cluster:
-    """Three of five servers crash, so nothing can be committed until one of them restarts."""
+    """Three of five servers crash, so nothing can be committed until one of them restarts.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = Cluster(5, seed=3, server=server)
     cluster.run_until(leader=True)
     followers = [name for name in cluster.servers if name != cluster.leader]
@@ -146,7 +212,17 @@ def quorum_loss(server: type[Server] = Server) -> Cluster:
 
 @starting_point
 def led(servers: int = 5, server: type[Server] = Server) -> Cluster:
-    """S1 leads term 1, all servers know it, and its first entry, a no-op, is committed everywhere."""
+    """S1 leads term 1, all servers know it, and its first entry, a no-op, is committed everywhere.
+
+    Args:
+        servers: how many servers there are.
+        server: the class with the servers' handlers.
+
+    Example:
+        >>> from raft_lab.sim import scenarios
+        >>> scenarios.led(3).leader
+        'S1'
+    """
     cluster = Cluster(servers, seed=1, server=server)
     cluster.timeout("S1")
     return committed(cluster)

@@ -7,7 +7,11 @@ from raft_lab.sim.scenarios.elections import led
 
 
 def two_datacentres(server: type[Server] = Server) -> Cluster:
-    """S4 to S6 replace S1 to S3 by joint consensus, without downtime."""
+    """S4 to S6 replace S1 to S3 by joint consensus, without downtime.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = Cluster(3, seed=5, server=server)
     cluster.run_until(leader=True)
     cluster.propose("set x 1")
@@ -21,10 +25,15 @@ def two_datacentres(server: type[Server] = Server) -> Cluster:
 
 
 def joint_consensus_split(server: type[Server] = Server) -> Cluster:
-    """Only S1, S4 and S5 have C_old,new when the network splits, and both sides try to elect a leader."""
+    """Only S1, S4 and S5 have C_old,new when the network splits, and both sides try to elect a leader.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = led_by_s1(3, server)
     cluster.reconfigure(learners={"S4", "S5"}, server="S1")
-    director = _half_changed(committed(cluster), {"S1", "S4", "S5"}).elect("S2", "S3", tries=1).lose_all()
+    director = _half_changed(committed(cluster), {"S1", "S4", "S5"})
+    director.elect("S2", "S3", tries=1).lose_all()
     director.attempt("crash", "S1").attempt("restart", "S1").elect("S4", "S1", "S5", tries=1)
     return cluster
 
@@ -41,7 +50,11 @@ def _half_changed(cluster: Cluster, voters: set[str]) -> Director:
 
 
 def two_changes_at_once(server: type[Server] = Server) -> Cluster:
-    """An administrator asks for a second change before the first is committed."""
+    """An administrator asks for a second change before the first is committed.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = led_by_s1(3, server)
     cluster.reconfigure(learners={"S4"}, server="S1")
     Director(cluster).lose_all().attempt("reconfigure", learners={"S4", "S5"}, server="S1")
@@ -49,7 +62,11 @@ def two_changes_at_once(server: type[Server] = Server) -> Cluster:
 
 
 def single_server_bug(server: type[Server] = Server) -> Cluster:
-    """The bug of single-server changes, as published in July 2015: two leaders, two changes, one lost commit."""
+    """The bug of single-server changes, as published in July 2015: two leaders, two changes, one lost commit.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = two_changes_meet(server)
     # S1 leads again, elected among the five servers of its configuration, and overwrites the committed change.
     director = Director(cluster).elect("S1", "S4", "S5", tries=4)
@@ -59,7 +76,11 @@ def single_server_bug(server: type[Server] = Server) -> Cluster:
 
 
 def two_changes_meet(server: type[Server] = Server) -> Cluster:
-    """S1 has added S5, but only S5 knows. S2 has won the next term and removed S1. Now S1 has restarted."""
+    """S1 has added S5, but only S5 knows. S2 has won the next term and removed S1. Now S1 has restarted.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     director = _only_s5_knows(server)
     # S2 removes S1 with the help of S3.
     director.attempt("reconfigure", remove={"S1"}, single=True, server="S2")
@@ -78,7 +99,11 @@ def _only_s5_knows(server: type[Server]) -> Director:
 
 
 def disruptive_server(server: type[Server] = Server) -> Cluster:
-    """S4 was removed but does not know it. It hears from no leader, so it starts elections in ever higher terms."""
+    """S4 was removed but does not know it. It hears from no leader, so it starts elections in ever higher terms.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = led_by_s1(4, server)
     cluster.cut("S1", "S4")
     cluster.reconfigure(remove={"S4"}, server="S1")
@@ -102,21 +127,33 @@ class SwitchesAtOnce(Server):
 
 @starting_point
 def half_switched(server: type[Server] = SwitchesAtOnce) -> Cluster:
-    """S1 changes from three servers to five in one step. Only S1, S4 and S5 know this when the network splits."""
+    """S1 changes from three servers to five in one step. Only S1, S4 and S5 know this when the network splits.
+
+    Args:
+        server: the class with the servers' handlers. The default changes members without joint consensus.
+    """
     director = _half_changed(ready_to_grow(server), {"S1", "S2", "S3", "S4", "S5"})
     return director.attempt("crash", "S1").attempt("restart", "S1").cluster
 
 
 @starting_point
 def half_joint(server: type[Server] = Server) -> Cluster:
-    """S1 changes from S1, S2, S3 to S1, S4, S5. Only the new half has C_old,new when the network splits."""
+    """S1 changes from S1, S2, S3 to S1, S4, S5. Only the new half has C_old,new when the network splits.
+
+    Args:
+        server: the class with the servers' handlers from now on. Standard Raft has handled all earlier steps.
+    """
     director = _half_changed(ready_to_grow(), {"S1", "S4", "S5"})
     return continued_by(server, director.attempt("crash", "S1").attempt("restart", "S1").cluster)
 
 
 @starting_point
 def ready_to_grow(server: type[Server] = Server) -> Cluster:
-    """S1 leads S2 and S3. The learners S4 and S5 have caught up."""
+    """S1 leads S2 and S3. The learners S4 and S5 have caught up.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = led(3, server)
     cluster.reconfigure(learners={"S4", "S5"})
     return Director(committed(cluster)).heartbeat("S1").cluster
@@ -124,11 +161,19 @@ def ready_to_grow(server: type[Server] = Server) -> Cluster:
 
 @starting_point
 def two_single_changes(server: type[Server] = Server) -> Cluster:
-    """S1 has added S5 by a single-server change, but only S5 knows. Then S3 and S4 elected S2."""
+    """S1 has added S5 by a single-server change, but only S5 knows. Then S3 and S4 elected S2.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     return _only_s5_knows(server).cluster
 
 
 @starting_point
 def before_the_move(server: type[Server] = Server) -> Cluster:
-    """S1 leads S2 and S3, and x is 1 on all of them."""
+    """S1 leads S2 and S3, and x is 1 on all of them.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     return committed(led(3, server), "set x 1")

@@ -16,7 +16,17 @@ def _terms(*terms: int) -> list[tuple[int, str]]:
 
 
 def figure_7(server: type[Server] = Server) -> Cluster:
-    """Figure 7 of the paper: L has just become leader of term 8, and its six followers' logs differ from its own."""
+    """Figure 7 of the paper: L has just become leader of term 8, and its six followers' logs differ from its own.
+
+    Args:
+        server: the class with the servers' handlers.
+
+    Example:
+        >>> from raft_lab.sim import scenarios
+        >>> cluster = scenarios.figure_7()
+        >>> cluster.leader, cluster["L"].current_term
+        ('L', 8)
+    """
     logs = {
         "L": _terms(1, 1, 1, 4, 4, 5, 5, 6, 6, 6),
         "a": _terms(1, 1, 1, 4, 4, 5, 5, 6, 6),
@@ -54,7 +64,7 @@ def _replicate(director: Director, index: int, *followers: str) -> None:
         while cluster["S1"].is_leader and cluster[follower].log.last_index < index and cluster.messages:
             before = cluster.now
             director.ask("S1", follower, "AppendEntries")
-            if cluster.now is before:
+            if cluster.now is before:  # there was nothing to deliver
                 break
 
 
@@ -62,6 +72,18 @@ def figure_8(server: type[Server] = Server) -> Cluster:
     """Figure 8 of the paper, (a) to (d): a majority has stored an entry from an old term, but it is overwritten.
 
     The entries are the leaders' no-ops; messages carry one each.
+
+    Args:
+        server: the class with the servers' handlers.
+
+    Example:
+        >>> from raft_lab.sim import scenarios
+        >>> from raft_lab import Server, without
+        >>> scenarios.figure_8().violations
+        []
+        >>> step, violation = scenarios.figure_8(without(Server, "current-term commit")).violations[0]
+        >>> violation.invariant
+        'Commit Rule'
     """
     director = _figure_8_until_c(server)
     cluster = director.cluster
@@ -76,7 +98,11 @@ def figure_8(server: type[Server] = Server) -> Cluster:
 
 
 def figure_8_committed(server: type[Server] = Server) -> Cluster:
-    """Figure 8 (e) of the paper: S1 first gets an entry of its own term to a majority, so S5 can no longer win."""
+    """Figure 8 (e) of the paper: S1 first gets an entry of its own term to a majority, so S5 can no longer win.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     director = _figure_8_until_c(server)
     _replicate(director, 3, "S2", "S3")
     director.cluster.restart("S5")
@@ -84,7 +110,11 @@ def figure_8_committed(server: type[Server] = Server) -> Cluster:
 
 
 def log_conflict(server: type[Server] = Server) -> Cluster:
-    """The figure of the talk: S2 has Commands 2 and 3 from term 2, but S1, leading term 3, has Command 2X there."""
+    """The figure of the talk: S2 has Commands 2 and 3 from term 2, but S1, leading term 3, has Command 2X there.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     logs = {"S1": _OF_THE_TALK[:1], "S2": _OF_THE_TALK, "S3": _OF_THE_TALK[:1]}
     cluster = Cluster(3, seed=1, server=server, logs=logs)
     director = Director(cluster).elect("S1", "S3")
@@ -94,7 +124,11 @@ def log_conflict(server: type[Server] = Server) -> Cluster:
 
 
 def divergent_logs(server: type[Server] = Server) -> Cluster:
-    """S1 leads term 4 and replicates its log to S2, which has a conflicting entry, and to S3."""
+    """S1 leads term 4 and replicates its log to S2, which has a conflicting entry, and to S3.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     logs = {"S1": [(1, "a"), (3, "c")], "S2": [(1, "a"), (2, "b")], "S3": [(1, "a"), (3, "c")]}
     cluster = Cluster(3, seed=1, server=server, logs=logs)
     director = Director(cluster).elect("S1", "S2", "S3")
@@ -106,7 +140,11 @@ def divergent_logs(server: type[Server] = Server) -> Cluster:
 
 
 def late_short_request(server: type[Server] = Server) -> Cluster:
-    """S2 has acknowledged two entries, which are committed. Then an old request with only the first arrives again."""
+    """S2 has acknowledged two entries, which are committed. Then an old request with only the first arrives again.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = Cluster(3, seed=1, server=server)
     director = Director(cluster).elect("S1", "S2")
     first = next(m for m in cluster.messages if (m.src, m.dst) == ("S1", "S2"))
@@ -122,7 +160,11 @@ def late_short_request(server: type[Server] = Server) -> Cluster:
 
 
 def far_leader(server: type[Server] = Server) -> Cluster:
-    """S1 leads from Sydney, so a commit waits 260 ms for London. Then S2 leads from Frankfurt, and 17 ms are enough."""
+    """S1 leads from Sydney, so a commit waits 260 ms for London. Then S2 leads from Frankfurt, and 17 ms are enough.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     regions = {"S1": "Sydney", "S2": "Frankfurt", "S3": "Frankfurt", "S4": "London", "S5": "London"}
     timing = Timing(election_timeout_us=(1_000_000, 2_000_000), heartbeat_us=100_000, regions=FrozenMap(regions))
     cluster = Cluster(5, seed=1, timing=timing, server=server)
@@ -142,6 +184,9 @@ def log_conflict_start(server: type[Server] = Server) -> Cluster:
     """The figure of the talk: S2 has Commands 2 and 3 from term 2, but S1, just elected, has Command 2X from term 3.
 
     Messages carry one entry at a time, as in the figure.
+
+    Args:
+        server: the class with the servers' handlers.
     """
     logs = {"S1": [(1, "Command 1"), (3, "Command 2X")], "S2": _OF_THE_TALK, "S3": _OF_THE_TALK[:1]}
     cluster = Cluster(3, seed=1, server=with_rules(server, "one entry a message"), logs=logs)
@@ -152,7 +197,11 @@ def log_conflict_start(server: type[Server] = Server) -> Cluster:
 
 @starting_point
 def figure_7_start(server: type[Server] = Server) -> Cluster:
-    """Figure 7 of the paper: L has just become leader of term 8, and its six followers' logs differ from its own."""
+    """Figure 7 of the paper: L has just become leader of term 8, and its six followers' logs differ from its own.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = figure_7(server)
     Director(cluster).lose_all()
     cluster.heartbeat("L")
@@ -164,6 +213,9 @@ def figure_8_start(server: type[Server] = Server) -> Cluster:
     """Figure 8 of the paper, just after (b): S2 has S1's entry 2 from term 2, and S5 has its own entry 2 from term 3.
 
     S5 is down, and S1 has just been elected for term 4. The entries are the leaders' no-ops; messages carry one each.
+
+    Args:
+        server: the class with the servers' handlers.
     """
     return _figure_8_until_c(server).lose_all(lambda m: isinstance(m, RequestVote) or m.dst == "S5").cluster
 
@@ -173,6 +225,9 @@ def figure_8_of_three(server: type[Server] = Server) -> Cluster:
     """Figure 8 with three servers, which is small enough to explore completely.
 
     S1 leads term 4. Its entry from term 2 is on its way to S2, and S3 has an entry from term 3 in that place.
+
+    Args:
+        server: the class with the servers' handlers.
     """
     logs = {"S1": [(1, "first"), (2, "old")], "S2": [(1, "first")], "S3": [(1, "first"), (3, "other")]}
     cluster = Cluster(3, seed=8, server=with_rules(server, "one entry a message"), logs=logs)
@@ -181,7 +236,11 @@ def figure_8_of_three(server: type[Server] = Server) -> Cluster:
 
 @starting_point
 def two_commands_on_their_way(server: type[Server] = Server) -> Cluster:
-    """S1 leads five servers. Two commands are on their way to S2, and the first of them to S3."""
+    """S1 leads five servers. Two commands are on their way to S2, and the first of them to S3.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = Cluster(5, server=server)
     cluster.timeout("S1")
     cluster.deliver_all()

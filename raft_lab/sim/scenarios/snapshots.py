@@ -6,7 +6,11 @@ from raft_lab.sim.scenarios.director import Director, led_by_s1, starting_point
 
 
 def needs_snapshot(server: type[Server] = Server) -> Cluster:
-    """S3 was down while S1 committed entries and compacted its log. It restarts and receives a snapshot."""
+    """S3 was down while S1 committed entries and compacted its log. It restarts and receives a snapshot.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = led_by_s1(3, server)
     cluster.crash("S3")
     for number in (1, 2, 3):
@@ -19,7 +23,11 @@ def needs_snapshot(server: type[Server] = Server) -> Cluster:
 
 
 def snapshot_of_the_talk(server: type[Server] = Server) -> Cluster:
-    """The figure of the talk: Commands 1 to 3 become "Snapshot 3, term 2"."""
+    """The figure of the talk: Commands 1 to 3 become "Snapshot 3, term 2".
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     log = [(1, "set x 1"), (1, "set y 2"), (2, "set x 3")]
     cluster = Cluster(3, seed=1, server=server, logs=dict.fromkeys(("S1", "S2", "S3"), log))
     Director(cluster).elect("S1", "S2", "S3")
@@ -29,14 +37,22 @@ def snapshot_of_the_talk(server: type[Server] = Server) -> Cluster:
 
 
 def snapshot_over_a_stray_tail(server: type[Server] = Server) -> Cluster:
-    """S3 receives a snapshot, but its log has uncommitted entries of an old leader beyond the snapshot's end."""
+    """S3 receives a snapshot, but its log has uncommitted entries of an old leader beyond the snapshot's end.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = stray_tail(server)
     cluster.deliver_all()
     return cluster
 
 
 def stray_tail(server: type[Server] = Server) -> Cluster:
-    """S3 restarts with uncommitted entries of an old leader, just before S1 sends it a snapshot."""
+    """S3 restarts with uncommitted entries of an old leader, just before S1 sends it a snapshot.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = Cluster(3, seed=1, server=server)
     director = Director(cluster).elect("S3", "S2").lose_all()
     for number in range(4):
@@ -56,7 +72,11 @@ def stray_tail(server: type[Server] = Server) -> Cluster:
 
 @starting_point
 def snapshot_of_the_talk_start(server: type[Server] = Server) -> Cluster:
-    """S3 has applied three commands, the last from term 2. S1 leads term 3, and its no-op is on its way to S3."""
+    """S3 has applied three commands, the last from term 2. S1 leads term 3, and its no-op is on its way to S3.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     log = [(1, "set x 1"), (1, "set y 2"), (2, "set x 3")]
     logs = {"S1": log, "S2": log, "S3": log[:2]}
     cluster = Cluster(3, seed=1, server=with_rules(server, "one entry a message"), logs=logs)
@@ -68,7 +88,11 @@ def snapshot_of_the_talk_start(server: type[Server] = Server) -> Cluster:
 
 @starting_point
 def stray_tail_start(server: type[Server] = Server) -> Cluster:
-    """S3 restarts with five uncommitted entries from term 1, and a snapshot of three entries is on its way to it."""
+    """S3 restarts with five uncommitted entries from term 1, and a snapshot of three entries is on its way to it.
+
+    Args:
+        server: the class with the servers' handlers.
+    """
     cluster = stray_tail(server)
     cluster.deliver("S1", "S2")
     cluster.deliver("S2", "S1")
