@@ -3,6 +3,9 @@
 Answers are shuffled, because authors tend to write the right one in the same place. A question whose answers have a
 natural order, such as numbers or "True" and "False", keeps it with `ordered = true`. Those with `retired = true` are
 only asked by earlier versions of the lessons, which students may still have.
+
+An answer can be shown on the student's cluster. Then it has either `show`, the name of a function in `scenarios.py`, or
+`way`, the actions of a share line.
 """
 
 from __future__ import annotations
@@ -10,57 +13,89 @@ from __future__ import annotations
 import tomllib
 from collections.abc import Callable
 from functools import cache, partial
-from operator import methodcaller
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from raft_lab.course import scenarios
 from raft_lab.sim import Cluster
 from raft_lab.sim.schedule import draw
+from raft_lab.view.questions import Option, Question
 
 if TYPE_CHECKING:
-    from raft_lab.view.questions import Option, Question
     from raft_lab.view.quiz import Quiz
 
 
 @cache
 def questions() -> dict[str, Question]:
     """Return all questions by name."""
-    lessons = sorted(Path(__file__).with_name("predictions").glob("*.toml"))
-    tables = [tomllib.loads(lesson.read_text(encoding="utf-8")) for lesson in lessons]
-    return {name: _question(name, **entry) for table in tables for name, entry in table.items()}
+    by_name = {}
+    for path in sorted(Path(__file__).with_name("predictions").glob("*.toml")):
+        for name, table in tomllib.loads(path.read_text(encoding="utf-8")).items():
+            by_name[name] = _read_question(name, table)
+    return by_name
 
 
-def _question(name: str, question: str, answers: list[dict[str, Any]], ordered: bool = False, **_: bool) -> Question:
-    from raft_lab.view.questions import Option, Question
-
-    def option(text: str, because: str, right: bool = False, show: str = "", way: str = "") -> Option:
-        run = getattr(scenarios, show) if show else methodcaller("follow_way", f"raft-lab-way:1;{way}")
-        return Option(_line(text), right, _line(because), partial(_show, run) if show or way else None)
-
-    shown = answers if ordered else sorted(answers, key=lambda answer: draw(name, answer["text"]))
-    return Question(_line(question), tuple(option(**answer) for answer in shown))
+def _read_question(name: str, table: dict[str, Any]) -> Question:
+    answers = table["answers"]
+    if not table.get("ordered"):
+        answers = sorted(answers, key=lambda answer: draw(name, answer["text"]))  # the same order for everyone
+    return Question(_in_one_line(table["question"]), tuple(_read_option(**answer) for answer in answers))
 
 
-def _show(run: Callable[[Cluster], object], cluster: Cluster) -> None:
+def _read_option(text: str, because: str, right: bool = False, show: str = "", way: str = "") -> Option:
+    run: Callable[[Cluster], object] | None = None
+    if show:
+        run = partial(_run_scenario, getattr(scenarios, show))
+    elif way:
+        run = partial(_run_scenario, lambda cluster: cluster.follow_way(f"raft-lab-way:1;{way}"))
+    return Option(_in_one_line(text), right, _in_one_line(because), run)
+
+
+def _run_scenario(scenario: Callable[[Cluster], object], cluster: Cluster) -> None:
     """Begin where the question was asked. What the student did before stays as a branch."""
     cluster.goto(0)
-    run(cluster)
+    scenario(cluster)
 
 
-def _line(text: str) -> str:
+def _in_one_line(text: str) -> str:
     return " ".join(text.split())
 
 
 def question(name: str) -> Question:
-    """Return a question by its name, for a lab: `cluster.lab(ask=question("01-first"))`."""
+    """Return a question of the lessons, to ask it inside a lab: `cluster.lab(ask=question("01-first"))`.
+
+    Args:
+        name: the question's name, which begins with the number of its lesson.
+
+    Raises:
+        ValueError: if there is no such question. The message lists all names.
+
+    Example:
+        >>> from raft_lab.course import question
+        >>> [option.text for option in question("01-first").options]
+        ['1: itself', 'At least 2', 'At least 3', 'All 4']
+    """
     if name not in questions():
         raise ValueError(f"there is no question {name!r}; there are {', '.join(questions())}")
     return questions()[name]
 
 
 def ask(name: str, cluster: Cluster | None = None) -> Quiz:
-    """Return a question by its name, such as "01-first". On `cluster`, its answers can show the runs they lead to."""
+    """Return a widget that asks a question of the lessons, and explains the answer that you click.
+
+    Args:
+        name: the question's name, which begins with the number of its lesson.
+        cluster: the cluster that the question is about. Answers can then show on it the runs that they lead to.
+
+    Raises:
+        ValueError: if there is no such question. The message lists all names.
+
+    Example:
+        >>> from raft_lab.course import ask
+        >>> quiz = ask("01-first")  # a notebook shows it at the end of a cell
+        >>> [answer["text"] for answer in quiz.answers]
+        ['1: itself', 'At least 2', 'At least 3', 'All 4']
+    """
     from raft_lab.view.quiz import Quiz
 
     return Quiz(question(name), cluster)

@@ -37,8 +37,9 @@ class ForgetsSessions(Server):
 
     def on_compact(self) -> None:
         super().on_compact()
-        kept = self.log.snapshot
-        self.log = self.log.compact(replace(kept, machine=replace(kept.machine, sessions=FrozenMap())))
+        snapshot = self.log.snapshot
+        without_sessions = replace(snapshot.machine, sessions=FrozenMap())
+        self.log = self.log.compact(replace(snapshot, machine=without_sessions))
 
 
 def a_snapshot_without_sessions(cluster: Cluster) -> None:

@@ -5,7 +5,7 @@ Runs are not stored. A setting and a seed are enough to repeat one: `sweep.run(s
 
 from collections.abc import Callable, Mapping, Sequence
 from itertools import cycle
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 
 from raft_lab import ActionRefused, Cluster, Timing, UnknownName
 from raft_lab.base.values import Value
@@ -14,55 +14,129 @@ if TYPE_CHECKING:
     import pandas as pd
     import plotly.graph_objects as go
 
-Measure: TypeAlias = Callable[[Cluster], float | None]  # runs a new cluster; None if the awaited event never happens
+Measure: TypeAlias = Callable[[Cluster], float | None]
+"""Runs a new cluster, and returns milliseconds, or None if the awaited event never happens."""
 
 
+# --- Measures. The first line of a measure's docstring becomes the title of its chart. ---
 def until_led(cluster: Cluster) -> float | None:
-    """Milliseconds from the start until the first leader is elected, at most two seconds."""
-    return _until_led(cluster, 2_000_000)
+    """Milliseconds from the start until the first leader is elected, at most two seconds.
+
+    Args:
+        cluster: a new cluster, which this function runs.
+
+    Returns:
+        The time, or None if no leader was elected by then.
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> from raft_lab.course import until_led
+        >>> until_led(Cluster(5, seed=1))
+        271.226
+    """
+    return _ms_until_led(cluster, limit_us=2_000_000)
 
 
 def until_led_again(cluster: Cluster) -> float | None:
-    """Milliseconds from the first leader's crash until a new leader is elected, at most ten seconds."""
+    """Milliseconds from the first leader's crash until a new leader is elected, at most ten seconds.
+
+    Args:
+        cluster: a new cluster. This function runs it, and crashes its first leader after 200 ms in office.
+
+    Returns:
+        The time, or None if no new leader was elected by then.
+
+    Raises:
+        ActionRefused: if there is never a first leader.
+    """
     cluster.run_until(leader=True)
     cluster.run(200)
     cluster.crash(cluster.leader or "")
-    return _until_led(cluster, 10_000_000)
+    return _ms_until_led(cluster, limit_us=10_000_000)
 
 
-def _until_led(cluster: Cluster, most_us: int) -> float | None:
-    begun = cluster.schedule.now_us
+def _ms_until_led(cluster: Cluster, limit_us: int) -> float | None:
+    begun_us = cluster.schedule.now_us
     while cluster.leader is None:
-        if cluster.schedule.now_us >= begun + most_us:
+        if cluster.schedule.now_us >= begun_us + limit_us:
             return None
         cluster.step()
-    return (cluster.schedule.now_us - begun) / 1000
+    return (cluster.schedule.now_us - begun_us) / 1000
 
 
 def until_committed(cluster: Cluster) -> float | None:
-    """Milliseconds from a client's command until the command is committed."""
+    """Milliseconds from a client's command until the command is committed.
+
+    Args:
+        cluster: a new cluster. This function runs it, and sends the command when there is a leader and the network is
+            quiet.
+
+    Returns:
+        The time, or None if the command was not committed within 2,000 steps.
+
+    Raises:
+        ActionRefused: if there is never a leader, or the network is never quiet.
+    """
     cluster.run_until(leader=True)
-    cluster.run_until(lambda c: not c.messages)
-    begun = cluster.schedule.now_us
+    cluster.run_until(lambda _: not cluster.messages)
+    begun_us = cluster.schedule.now_us
     cluster.propose("set x 1")
     try:
         cluster.run_until(committed="set x 1", max_steps=2_000)
     except ActionRefused:
         return None
-    return (cluster.schedule.now_us - begun) / 1000
+    return (cluster.schedule.now_us - begun_us) / 1000
 
 
+# --- Results ---
 class Trial(Value):
-    """One run: its setting, its seed, the measured value (None if there is none), and the highest term."""
+    """One run of a sweep.
+
+    Attributes:
+        setting: the name of its setting.
+        seed: the seed of its cluster.
+        value: the measured time in milliseconds, or None if the awaited event never happened.
+        term: the highest term of any server at its end.
+    """
 
     setting: str
     seed: int
     value: float | None
     term: int
 
+    @property
+    def code(self) -> str:
+        """The line of Python that shows this trial, if the sweep is in a variable named `sweep`."""
+        return f"sweep.run({self.setting!r}, seed={self.seed}).lab()"
+
+
+class _Style(NamedTuple):
+    """How the line of one setting is drawn. Many people cannot tell all colours apart, so colour is not enough."""
+
+    colour: str
+    dash: str
+    symbol: str
+
+
+_STYLES = (
+    _Style("#0072B2", "solid", "circle"),
+    _Style("#D55E00", "dash", "square"),
+    _Style("#009E73", "dot", "diamond"),
+    _Style("#CC79A7", "dashdot", "cross"),
+    _Style("#E69F00", "longdash", "x"),
+    _Style("#56B4E9", "longdashdot", "triangle-up"),
+)
+
 
 class Sweep(Value):
-    """The results of all trials. A notebook displays their summary."""
+    """The results of `sweep`. A notebook displays their summary.
+
+    Attributes:
+        settings: the timings that were tried, by name.
+        measure: the function that ran each cluster.
+        servers: how many servers the clusters had.
+        trials: all runs, setting by setting.
+    """
 
     settings: Mapping[str, Timing]
     measure: Measure
@@ -70,7 +144,15 @@ class Sweep(Value):
     trials: tuple[Trial, ...]
 
     def run(self, setting: str, seed: int) -> Cluster:
-        """Repeat one trial, and return its cluster. Show it with `.lab()`."""
+        """Repeat one trial, and return its cluster. Show it with `.lab()`.
+
+        Args:
+            setting: the name of one of the `settings`.
+            seed: the trial's seed.
+
+        Raises:
+            UnknownName: if there is no such setting.
+        """
         if setting not in self.settings:
             raise UnknownName(f"there is no setting {setting!r}; there are {', '.join(map(repr, self.settings))}")
         cluster = Cluster(self.servers, seed=seed, timing=self.settings[setting])
@@ -82,7 +164,7 @@ class Sweep(Value):
         """One row for each trial, with the code that repeats it."""
         import pandas as pd
 
-        rows = [(t.setting, t.seed, t.value, t.term, _CODE.format(t)) for t in self.trials]
+        rows = [(trial.setting, trial.seed, trial.value, trial.term, trial.code) for trial in self.trials]
         return pd.DataFrame(rows, columns=["setting", "seed", "value", "term", "code"])
 
     @property
@@ -90,16 +172,7 @@ class Sweep(Value):
         """One row for each setting: how many trials succeeded, median and worst value, and the mean of the terms."""
         import pandas as pd
 
-        rows = {}
-        for setting in self.settings:
-            mine = [trial for trial in self.trials if trial.setting == setting]
-            done = sorted((trial.value, trial.term) for trial in mine if trial.value is not None)
-            rows[setting] = {
-                "came about": f"{len(done)} of {len(mine)}",
-                "median, ms": f"{done[len(done) // 2][0]:.0f}" if done else "–",
-                "worst, ms": f"{done[-1][0]:.0f}" if done else "–",
-                "terms needed": f"{sum(term for _, term in done) / len(done):.1f}" if done else "–",
-            }
+        rows = {setting: _summarise(self._trials_with(setting)) for setting in self.settings}
         return pd.DataFrame.from_dict(rows, orient="index")
 
     @property
@@ -109,18 +182,17 @@ class Sweep(Value):
 
         from raft_lab.view.charts import on_any_page
 
-        figure: Any = go.Figure(layout={"title": (self.measure.__doc__ or "Results").splitlines()[0], "height": 380})
-        for setting, (colour, dash, symbol) in zip(self.settings, cycle(_LOOKS)):
-            mine = [trial for trial in self.trials if trial.setting == setting]
-            done = sorted((t for t in mine if t.value is not None), key=lambda t: (t.value, t.seed))
-            points = {"x": [t.value for t in done], "y": [100 * n / len(mine) for n in range(1, len(done) + 1)]}
-            look = {"line": {"shape": "hv", "color": colour, "dash": dash}, "marker_symbol": symbol}
-            about = {"customdata": [[t.term, _CODE.format(t)] for t in done], "hovertemplate": _ABOUT_A_POINT}
-            figure.add_scatter(name=setting, mode="lines+markers", **points, **look, **about)
+        title = (self.measure.__doc__ or "Results").splitlines()[0]
+        figure: Any = go.Figure(layout={"title": title, "height": 380})
+        for setting, style in zip(self.settings, cycle(_STYLES)):
+            _add_line(figure, setting, self._trials_with(setting), style)
         figure.update_xaxes(title="milliseconds", rangemode="tozero")
         figure.update_yaxes(title="percent of the trials")
         figure.update_layout(margin={"l": 60, "r": 20, "t": 50, "b": 45})
         return on_any_page(figure)
+
+    def _trials_with(self, setting: str) -> list[Trial]:
+        return [trial for trial in self.trials if trial.setting == setting]
 
     def __repr__(self) -> str:
         return repr(self.summary)
@@ -129,34 +201,89 @@ class Sweep(Value):
         return str(self.summary.to_html())
 
 
-_CODE = "sweep.run({0.setting!r}, seed={0.seed}).lab()"
-_COLOURS = ("#0072B2", "#D55E00", "#009E73", "#CC79A7", "#E69F00", "#56B4E9")
-_DASHES = ("solid", "dash", "dot", "dashdot", "longdash", "longdashdot")
-_LOOKS = [*zip(_COLOURS, _DASHES, ("circle", "square", "diamond", "cross", "x", "triangle-up"), strict=True)]
-_ABOUT_A_POINT = "%{x:.1f} ms, term %{customdata[0]}<br><b>%{customdata[1]}</b><extra></extra>"
+def _finished(trials: Sequence[Trial]) -> list[Trial]:
+    """Return the trials in which the awaited event happened, the quickest first."""
+    return sorted((trial for trial in trials if trial.value is not None), key=lambda trial: (trial.value, trial.seed))
 
 
+def _summarise(trials: Sequence[Trial]) -> dict[str, str]:
+    finished = _finished(trials)
+    share = f"{len(finished)} of {len(trials)}"
+    if not finished:
+        return {"came about": share, "median, ms": "–", "worst, ms": "–", "terms needed": "–"}
+    median = finished[len(finished) // 2]
+    mean_term = sum(trial.term for trial in finished) / len(finished)
+    return {
+        "came about": share,
+        "median, ms": f"{median.value:.0f}",
+        "worst, ms": f"{finished[-1].value:.0f}",
+        "terms needed": f"{mean_term:.1f}",
+    }
+
+
+def _add_line(figure: Any, setting: str, trials: Sequence[Trial], style: _Style) -> None:
+    """Add a line that rises by one step for each trial that finishes."""
+    finished = _finished(trials)
+    figure.add_scatter(
+        name=setting,
+        mode="lines+markers",
+        x=[trial.value for trial in finished],
+        y=[100 * count / len(trials) for count in range(1, len(finished) + 1)],
+        line={"shape": "hv", "color": style.colour, "dash": style.dash},
+        marker_symbol=style.symbol,
+        customdata=[[trial.term, trial.code] for trial in finished],
+        hovertemplate="%{x:.1f} ms, term %{customdata[0]}<br><b>%{customdata[1]}</b><extra></extra>",
+    )
+
+
+# --- Experiments ---
 def sweep(settings: Mapping[str, Timing], measure: Measure = until_led, *, servers: int = 5, trials: int = 20) -> Sweep:
     """Measure something with several settings, each with the seeds 0, 1, 2 and so on.
 
     Args:
-        settings: what to try, by name.
-        measure: `until_led`, `until_led_again`, `until_committed`, or your own function.
+        settings: the timings to try, by name.
+        measure: `until_led`, `until_led_again`, `until_committed`, or your own function. It gets a new cluster, runs
+            it, and returns milliseconds, or None if the awaited event never happens.
         servers: how many servers the clusters have.
-        trials: how many seeds.
+        trials: how many seeds to try for each setting.
+
+    Raises:
+        ValueError: if there is no setting, or `trials` is less than 1.
+
+    Example:
+        >>> from raft_lab import Timing
+        >>> from raft_lab.course import sweep, until_committed
+        >>> settings = {"near": Timing(latency_us=(1_000, 1_000)), "far": Timing(latency_us=(20_000, 20_000))}
+        >>> results = sweep(settings, until_committed, servers=3, trials=2)
+        >>> [(trial.setting, trial.value) for trial in results.trials]
+        [('near', 2.0), ('near', 2.0), ('far', 40.0), ('far', 40.0)]
     """
     if not settings or trials < 1:
         raise ValueError("a sweep needs at least one setting and one trial")
-    points = []
+    results = []
     for setting, timing in settings.items():
         for seed in range(trials):
             cluster = Cluster(servers, seed=seed, timing=timing)
             value = measure(cluster)
-            points.append(Trial(setting, seed, value, max(s.current_term for s in cluster.world.servers.values())))
-    return Sweep(dict(settings), measure, servers, tuple(points))
+            highest_term = max(state.current_term for state in cluster.world.servers.values())
+            results.append(Trial(setting, seed, value, highest_term))
+    return Sweep(dict(settings), measure, servers, tuple(results))
 
 
 def elections_by_spread(extra_ms: Sequence[int], trials: int = 20) -> Sweep:
-    """Measure the first election with timeouts between 150 ms and 150 ms plus each of these numbers."""
+    """Measure how the first election of five servers depends on how much their timeouts differ.
+
+    Args:
+        extra_ms: the spreads to try. With a spread of 50, election timeouts are between 150 ms and 200 ms.
+        trials: how many seeds to try for each spread.
+
+    Raises:
+        ValueError: if there is no spread, or `trials` is less than 1.
+
+    Example:
+        >>> from raft_lab.course import elections_by_spread
+        >>> elections_by_spread([0, 150], trials=3).summary["came about"].to_dict()
+        {'150 to 150 ms': '0 of 3', '150 to 300 ms': '3 of 3'}
+    """
     settings = {f"150 to {150 + ms} ms": Timing(election_timeout_us=(150_000, 150_000 + ms * 1000)) for ms in extra_ms}
     return sweep(settings, until_led, trials=trials)

@@ -1,4 +1,4 @@
-"""What stands in a lesson's cell, as a learner would hand it in."""
+"""Fill in the answer cells of the lessons, and run them as a student would."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ LESSONS = Path(__file__).parents[2] / "lessons"
 
 
 def source(graded: Task) -> str:
-    """The draft in the lesson."""
+    """Return the lesson's cell with the draft."""
     return next(cell.source for cell in cells(graded) if cell.id == graded.cell)
 
 
 def answer(graded: Task, cell: str) -> Any:
-    """What `cell` defines, run where the draft stands: after the cells that prepare it, and without the check."""
+    """Run the lesson's setup cells and then `cell`, without its check. Return the answer that it defines."""
     names: dict[str, Any] = {"__name__": "__main__"}
     setups = [c.source for c in cells(graded) if c.cell_type == "code" and c.id.endswith("-setup")]
     definitions = ast.parse(cell)
@@ -40,18 +40,18 @@ def between(cell: str, written: str) -> str:
 
 
 def solved(graded: Task) -> str:
-    """The cell with its solution."""
+    """Return the cell with its solution."""
     return between(source(graded), graded.solution)
 
 
 def filled_in(graded: Task, written: str) -> str:
-    """The cell with `written` between its marks, or in its place if that is a whole definition."""
+    """Return the cell with `written` between its marks, or in its place if that is a whole definition."""
     whole = any(line.startswith(("class ", f"def {graded.defines}(")) for line in written.splitlines())
     return written if whole else between(source(graded), written)
 
 
 def handed_in(graded: Task, written: str) -> Any:
-    """The answer that a cell defines once it is filled in."""
+    """Return the answer that a cell defines once it is filled in."""
     return answer(graded, filled_in(graded, written))
 
 

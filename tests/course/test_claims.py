@@ -44,5 +44,6 @@ def test_a_lost_disk_refutes_nothing():
 
 def test_a_leader_that_was_voted_out_refutes_the_alarm_too():
     cluster = CLAIMS["09-health"].begin()
-    cluster.timeout("S2"), cluster.deliver("S2", "S3")
+    cluster.timeout("S2")
+    cluster.deliver("S2", "S3")
     assert CLAIMS["09-health"].progress(cluster).summary == "Refuted at step 2."

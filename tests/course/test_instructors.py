@@ -18,22 +18,36 @@ PAGES = (ROOT / "lessons" / "for-instructors.md", ROOT / "README.md")
 
 
 def up_to_date(page: str) -> str:
-    """The page with the table of the tasks and all counts as they should be."""
-    rows = [
-        f"| {task.lesson[:2]} | {task.title[0].lower()}{task.title[1:]} | `{task.name}` | {task.exercise.points:g} |\n"
-        for task in GRADED.values()
-    ]
+    """Return the page with its tables and counts as they should be."""
+    page = with_rows(page, "| points |\n|---|---|---|---|\n", rows_of_tasks())
+    page = with_rows(page, "each sitting |\n|---|---|\n", rows_of_times())
     points = sum(task.exercise.points for task in GRADED.values())
-    right, wrong = (sum(map(len, [*bank])) for bank in (RIGHT.values(), [*WRONG.values(), *WRONG_TOO.values()]))
-    page = re.sub(r"(?<=\| points \|\n\|---\|---\|---\|---\|\n)(\|.*\n)+", "".join(rows), page)
-    times = "".join(f"| {path.stem} | {' + '.join(map(str, sittings(path)))} |\n" for path in LESSONS)
-    times += f"| **all** | **{sum(sum(sittings(path)) for path in LESSONS) / 60:.0f} hours** |\n"
-    page = re.sub(r"(?<=each sitting \|\n\|---\|---\|\n)(\|.*\n)+", times, page)
     page = re.sub(r"\d+ tasks, \d+ points", f"{len(GRADED)} tasks, {points:g} points", page)
     page = re.sub(r"\b\d+ tasks\b", f"{len(GRADED)} tasks", page)
-    return re.sub(
-        r"\d+ right ones that (.*) and \d+ wrong ones", rf"{right} right ones that \1 and {wrong} wrong ones", page
-    )
+    right = sum(map(len, RIGHT.values()))
+    wrong = sum(map(len, [*WRONG.values(), *WRONG_TOO.values()]))
+    counts = r"\d+ right ones that (.*) and \d+ wrong ones"
+    return re.sub(counts, rf"{right} right ones that \1 and {wrong} wrong ones", page)
+
+
+def with_rows(page: str, end_of_head: str, rows: list[str]) -> str:
+    """Replace the rows of the table whose head ends with this text."""
+    return re.sub(rf"(?<={re.escape(end_of_head)})(\|.*\n)+", "".join(rows), page)
+
+
+def rows_of_tasks() -> list[str]:
+    rows = []
+    for task in GRADED.values():
+        title = task.title[0].lower() + task.title[1:]
+        rows.append(f"| {task.lesson[:2]} | {title} | `{task.name}` | {task.exercise.points:g} |\n")
+    return rows
+
+
+def rows_of_times() -> list[str]:
+    minutes = {path.stem: sittings(path) for path in LESSONS}
+    rows = [f"| {lesson} | {' + '.join(map(str, each))} |\n" for lesson, each in minutes.items()]
+    hours = sum(map(sum, minutes.values())) / 60
+    return [*rows, f"| **all** | **{hours:.0f} hours** |\n"]
 
 
 @pytest.mark.parametrize("path", PAGES, ids=lambda path: path.name)

@@ -1,7 +1,6 @@
 """What an answer may use. A notebook refuses the same as the grader, where nothing else can be loaded or opened."""
 
 import sys
-from typing import Any
 
 from raft_lab.compare.purity import OUTSIDE
 from raft_lab.raft.guard.student_code import global_names, imports_in, outside_values, package_of, student_code
@@ -9,23 +8,32 @@ from raft_lab.raft.guard.student_code import global_names, imports_in, outside_v
 NOT_ALLOWED = "an answer may use raft_lab, numpy, pandas and Python's standard library, but not {}"
 LIBRARIES = frozenset({"raft_lab", "numpy", "pandas", "IPython", *sys.stdlib_module_names})
 RECORDED = "__recorded_answer__"  # the module in which an answer runs that a check has recorded
-_HOMEWORK = frozenset({"", "__main__", RECORDED, *sys.stdlib_module_names})
-_OUTSIDE = OUTSIDE | {"open", "input", "urllib"}
+_OWN_PACKAGES = frozenset({"", "__main__", RECORDED, *sys.stdlib_module_names})  # of a student's own code
+_OUTSIDE_WORLD = OUTSIDE | {"open", "input", "urllib"}
 
 
-def not_allowed(answer: Any) -> str:
+def not_allowed(answer: object) -> str:
     """Return why an answer could not be graded because of what it uses, or ''."""
-    if package_of(answer) not in _HOMEWORK:  # it belongs to a package of its author
+    if package_of(answer) not in _OWN_PACKAGES:  # it belongs to a package of its author
         return ""
-    used, code = set[str](), student_code(answer)
-    for function in code.functions:
-        outside = outside_values(function)
-        used |= {package_of(value) for value in outside.values()}
-        own = {name for name, value in outside.items() if package_of(value) != "IPython"}  # which has its own `open`
-        used |= _OUTSIDE.intersection(global_names(function.__code__)) - own
-    used |= {module.partition(".")[0] for module in imports_in(code.codes)}
-    if foreign := sorted(used - LIBRARIES - _HOMEWORK - _OUTSIDE):
-        return f"Not allowed: {NOT_ALLOWED.format(foreign[0])}."
-    if not isinstance(answer, type) and (outside_world := sorted(used & _OUTSIDE)):  # for classes, see `purity.py`
-        return f"Your function uses {outside_world[0]}, but it may use only its arguments."
+    used = _what_is_used(answer)
+    if foreign_packages := used - LIBRARIES - _OWN_PACKAGES - _OUTSIDE_WORLD:
+        return f"Not allowed: {NOT_ALLOWED.format(min(foreign_packages))}."
+    if isinstance(answer, type):  # `refuse_impure` checks whether a class uses the outside world
+        return ""
+    if outside_world := used & _OUTSIDE_WORLD:
+        return f"Your function uses {min(outside_world)}, but it may use only its arguments."
     return ""
+
+
+def _what_is_used(answer: object) -> set[str]:
+    """Return the packages that an answer's code uses, and the names by which it reaches the outside world."""
+    code = student_code(answer)
+    used = {module.split(".")[0] for module in imports_in(code.codes)}
+    for function in code.functions:
+        packages = {name: package_of(value) for name, value in outside_values(function).items()}
+        used.update(packages.values())
+        # A student's own `open` or `time` is harmless. But IPython also defines `open`, and that one is real.
+        redefined = {name for name, package in packages.items() if package != "IPython"}
+        used |= _OUTSIDE_WORLD.intersection(global_names(function.__code__)) - redefined
+    return used

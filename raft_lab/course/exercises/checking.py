@@ -19,7 +19,7 @@ def checks_an_answer(check: Check) -> Check:
     """Decorate the method `check(self, answer, *, seed=0)` of an exercise.
 
     The decorated method shortens what the answer prints. In a notebook, it also records an answer that earns points in
-    the cell's output; see `raft_lab.course.records`.
+    the cell's output; see `raft_lab.grading.records`.
     """
 
     @functools.wraps(check)
@@ -28,6 +28,7 @@ def checks_an_answer(check: Check) -> Check:
             with without_records(), prints_little():  # a check may call that of its base class
                 return check(exercise, *arguments, **options)
 
+        # The answer is given by position or by keyword, and exercises have different names for it.
         answers = [*arguments, *(value for name, value in options.items() if name != "seed")]
         if not (answers and is_recording()):
             return judge()

@@ -5,13 +5,10 @@ small situation? Is there a short run, or a longer random one, in which it break
 Does the cluster make any progress? All four are asked only about the topics that the lesson has taught (`topics.py`).
 """
 
-import dis
 import inspect
-import sys
 from collections.abc import Callable
 from dataclasses import dataclass, replace
-from itertools import pairwise
-from typing import Any, ClassVar
+from typing import ClassVar, NamedTuple
 
 from raft_lab import Bounds, Cluster, Counterexample, HandlerError, Server, explore, fuzz
 from raft_lab.base.authorship import is_ours
@@ -23,9 +20,10 @@ from raft_lab.compare.purity import refuse_impure
 from raft_lab.compare.situations.small import small_situations
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
+from raft_lab.course.exercises.missing_methods import borrowed_methods, server_without
 from raft_lab.course.exercises.topics import EVERYTHING, Topic, restricted, topics_attempted, topics_of
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS, Verdict
-from raft_lab.raft.guard.student_code import outside_values, student_code
+from raft_lab.raft.guard.student_code import student_code
 from raft_lab.sim import World
 from raft_lab.sim.actions import Deliver
 
@@ -35,13 +33,36 @@ SAFETY = ("Election Safety", "Log Matching", "Leader Completeness", "State Machi
 WALKING = replace(SWARM, name="exercise", options=("one entry a message",), sizes=(3, 3, 3, 4, 5))
 """The mix of random runs. It leaves out optional rules, such as pre-vote, that may call the missing methods."""
 
-Opening = Callable[[type[Server]], Cluster]  # makes a cluster of the answer's servers in a certain situation
-StartingPoint = tuple[Opening, Bounds]  # A situation from which to explore, and how far
-Looked = tuple[int, int]  # How much a check has tried: states explored, and actions in random runs
+_ALWAYS_CHECKED = ("Progress", "Linearizability", "No Handler Fails")  # in random runs, whatever `invariants` says
+_STEPS_BETWEEN_LOOKS = 20  # how often a `Goal` looks whether it is reached
+
+Opening = Callable[[type[Server]], Cluster]
+"""A function that makes a cluster of the answer's servers in a certain situation."""
+
+StartingPoint = tuple[Opening, Bounds]
+"""A situation from which to explore, and how far."""
+
+
+class Looked(NamedTuple):
+    """How much a check has tried.
+
+    Attributes:
+        states: how many states it has explored.
+        actions: how many actions its random runs had in all.
+    """
+
+    states: int
+    actions: int
 
 
 def opened_by_raft(begin: Callable[[], Cluster]) -> Opening:
-    """Return an opening in which Raft's own servers create the situation, and the answer's servers take over."""
+    """Return an opening in which Raft's own servers create the situation, and the answer's servers take over.
+
+    A wrong answer might never get into that situation by itself.
+
+    Args:
+        begin: a function that returns a cluster in the situation.
+    """
 
     def opening(server: type[Server]) -> Cluster:
         cluster = begin()
@@ -52,27 +73,52 @@ def opened_by_raft(begin: Callable[[], Cluster]) -> Opening:
 
 
 class Goal(Value):
-    """Something that the cluster must achieve when nothing fails."""
+    """Something that the cluster must achieve when nothing fails.
 
-    otherwise: str  # what to say if it does not
-    begin: Opening  # makes the cluster, which then runs by its clock
-    reached: Callable[[World], bool]  # whether a world has reached the goal
-    steps: int = 800  # how many steps are enough
+    Attributes:
+        otherwise: what to say if it does not. It completes the sentence "With your handler, …".
+        begin: makes the cluster, which then runs by its clock.
+        reached: returns whether a world has reached the goal.
+        steps: how many steps are enough.
+    """
+
+    otherwise: str
+    begin: Opening
+    reached: Callable[[World], bool]
+    steps: int = 800
 
     def is_reached_by(self, answer: type[Server]) -> bool:
+        """Return whether a cluster of the servers `answer` reaches the goal in time."""
         cluster = self.begin(answer)
-        for _ in range(self.steps // 20):
+        for _ in range(self.steps // _STEPS_BETWEEN_LOOKS):
             if self.reached(cluster.world):
                 return True
-            cluster.step(20)
+            cluster.step(_STEPS_BETWEEN_LOOKS)
         return self.reached(cluster.world)
 
 
+def new_cluster(size: int) -> Opening:
+    """Return an opening in which nothing has happened yet, with `size` servers."""
+    return lambda server: Cluster(size, server=server)
+
+
 _ELECTION = Goal(
-    "no server ever becomes leader",
-    lambda server: Cluster(3, server=server),
-    lambda world: any(state.is_leader for state in world.servers.values()),
+    otherwise="no server ever becomes leader",
+    begin=new_cluster(3),
+    reached=lambda world: any(state.is_leader for state in world.servers.values()),
 )
+
+
+@dataclass
+class _Findings:
+    """What a check has found so far. If the answer raises an error, this still says how far the check had come."""
+
+    layer: str = SITUATIONS  # the first layer that found a mistake, or else the current one
+    tried: int = 0  # how many situations, states or actions that layer has tried
+    difference: Difference | None = None
+    counterexample: Counterexample | None = None
+    missed_goal: str = ""
+    looked: Looked | None = None  # is set only if the answer has passed all layers
 
 
 @dataclass(eq=False)
@@ -81,7 +127,7 @@ class Exercise:
 
     Attributes:
         missing: the names of these methods. Students are asked for the first one.
-        kinds: the events for which all small situations are compared with Raft: names from `KINDS`.
+        kinds: the events for which all small situations are compared with Raft, such as "RequestVote".
         stages: where to explore from, and how far.
         points: how many points a right answer earns.
         source: where the rule is stated.
@@ -90,10 +136,20 @@ class Exercise:
         invariants: the names of the invariants to check; all of them if None.
         taught: the topics that students know besides elections and replication. The small situations and the random
             runs contain no others.
+        walks: the number of random runs. Like the next two, it is not an argument; a subclass can change it.
+        actions: how many actions each random run has before its faults are healed.
+        mix: what happens in the random runs; None for the default of `fuzz`.
+
+    Example:
+        >>> from raft_lab.course import LOG_IS_UP_TO_DATE
+        >>> class Mine(LOG_IS_UP_TO_DATE.base):
+        ...     pass
+        >>> LOG_IS_UP_TO_DATE.check(Mine)
+        ✗ Mine has no log_is_up_to_date yet. Please write one.
     """
 
-    walks = 20  # the number of random runs
-    actions = 150  # how many actions each of them has before its faults are healed
+    walks = 20
+    actions = 150
     mix: ClassVar[Mix | None] = WALKING
 
     missing: tuple[str, ...]
@@ -102,79 +158,105 @@ class Exercise:
     points: float = 5.0
     source: str = "Figure 2"
     goals: tuple[Goal, ...] = ()
-    base: type[Server] = None  # type: ignore[assignment]
+    base: type[Server] = None  # type: ignore[assignment]  # `__post_init__` replaces None
     invariants: tuple[str, ...] | None = None
     taught: frozenset[Topic] = EVERYTHING
 
     def __post_init__(self) -> None:
-        self.base = self.base or _without(self.missing)
+        self.base = self.base or server_without(self.missing)
 
     @property
     def praise(self) -> str:
         """A regular expression for the beginning of the sentence that a right answer gets."""
         return f"Your {self.missing[0]} does what "
 
+    @property
+    def compares(self) -> int:
+        """The number of small situations in which an answer is compared with the rule."""
+        return sum(1 for situation in small_situations(*self.kinds) if topics_of(situation) <= self.taught)
+
     @checks_an_answer
     def check(self, answer: type[Server], *, seed: int = 0) -> Verdict:
-        """Return whether `answer`, a subclass of `base`, is right, and if not, the evidence.
+        """Return whether an answer is right, and if not, the evidence.
 
         Budgets are counted in states and actions, never in seconds, so the verdict is the same on every machine.
+
+        Args:
+            answer: your subclass of `base`. If its code raises an error, the verdict says so.
+            seed: chooses the random runs.
         """
         if refusal := self.refusal(answer):
             return Verdict(False, refusal)
-        layer, states = SITUATIONS, 0
+        findings = _Findings()
         try:
-            refuse_impure(answer)
-            odd = self.compared(answer)
-            does_as_raft = getattr(answer, "does_as_raft", None)  # a class that runs in another process has it
-            if odd is None and does_as_raft and (looked := does_as_raft(self, seed)):
-                return self._passed(looked)  # so no search is needed
-            layer, states = (SITUATIONS, odd.tried) if odd else (EXPLORATION, 0)
-            broken, explored = self.shortest_run(answer)
-            states = states or explored
-            stuck = "" if broken else self._stuck(answer)
-            if broken is None and odd is None and not stuck:
-                layer = WALKS
-                broken, states = self.random_run(answer, seed)
+            self._examine(answer, seed, findings)
         except HandlerError as error:
-            return Verdict(False, str(error), layer=layer, states=states)
-        found = (self._guilty_step(broken) if broken else None) or odd
-        if broken is not None and odd is not None and found is odd:
-            found = replace(odd, situation=f"The smallest case: {odd.situation}")
-        if broken is not None:
-            said = f"With your handler, {broken.violation}"
-        elif stuck:
-            said = f"With your handler, {stuck}."
-        elif found is not None:
-            said = f"No short run breaks a property, but your handler is not yet what {self.source} asks for."
-        else:
-            return self._passed((explored, states))
-        return Verdict(False, said, found, broken, layer=layer, states=states)
+            return Verdict(False, str(error), layer=findings.layer, states=findings.tried)
+        if findings.looked is not None:
+            return self._passed(findings.looked)
+        return self._failed(findings)
 
-    def _passed(self, looked: Looked) -> Verdict:
-        states, actions = looked
-        return Verdict(
-            True,
-            f"Your {self.missing[0]} does what {self.source} says.",
-            looked=f"The check compared it with the rule in {self.compares:,} small situations and some longer runs, "
-            f"explored {states:,} states from {len(self.stages)} starting point{'s' * (len(self.stages) > 1)}, "
-            f"and made {self.walks} random runs with {actions:,} actions. That is evidence, not proof.",
-            points=self.points,
+    def refusal(self, answer: object) -> str:
+        """Return why `answer` cannot be checked, or ''."""
+        wanted = self.missing[0]
+        if not (isinstance(answer, type) and issubclass(answer, self.base)):
+            return self._ask_for_a_class(answer)
+        if type(answer) is not type and not is_ours(type(answer)):
+            return f"{answer.__name__} has a metaclass, {type(answer).__name__}: write it as a class without one."
+        if getattr(answer, wanted) is getattr(self.base, wanted):
+            return f"{answer.__name__} has no {wanted} yet. Please write one."
+        if borrowed := next(borrowed_methods(answer, self.missing), ""):
+            return f"{answer.__name__} takes {borrowed} from raft_lab itself: write your own."
+        return not_allowed(answer)
+
+    def _ask_for_a_class(self, given: object) -> str:
+        name = "Mine"
+        if isinstance(given, type) and not issubclass(Server, given):  # the student's class, with a wrong base
+            name = given.__name__
+        wanted = self.missing[0]
+        method = getattr(Server, wanted, None) or getattr(self.base, wanted)
+        arguments = ", ".join(inspect.signature(method).parameters)
+        return (
+            f"Give check() your class. As in the draft, it is a class {name}(….base) with a method "
+            f"{wanted}({arguments})."
         )
 
-    def looked_for(self, server: type[Server], seed: int) -> Looked:
-        """Return how much was tried. If a run breaks something, raise a `HandlerError`."""
-        broken, states = self.shortest_run(server)
-        stuck = self._stuck(server)
-        random, actions = self.random_run(server, seed)
-        if broken or stuck or random:
-            raise HandlerError(f"{server.__name__} is not right: {broken or stuck or random}")
-        return states, actions
+    # --- The layers of a check ---
+    def _examine(self, answer: type[Server], seed: int, findings: _Findings) -> None:
+        """Go through the layers, and write what they find into `findings`."""
+        refuse_impure(answer)
+        findings.difference = self.compared(answer)
+        if findings.difference is not None:
+            findings.tried = findings.difference.tried
+        elif looked := self._known_to_pass(answer, seed):
+            findings.looked = looked
+            return
+        else:
+            findings.layer = EXPLORATION
 
-    @property
-    def compares(self) -> int:
-        """Return the number of small situations in which an answer is compared with the rule."""
-        return sum(topics_of(situation) <= self.taught for situation in small_situations(*self.kinds))
+        # Explore even after a difference, because a run that does harm shows why the rule exists.
+        findings.counterexample, states = self.shortest_run(answer)
+        findings.tried = findings.tried or states
+        if findings.counterexample is not None:
+            return
+        findings.missed_goal = self._missed_goal(answer)
+        if findings.missed_goal or findings.difference is not None:
+            return
+
+        findings.layer = WALKS
+        findings.counterexample, actions = self.random_run(answer, seed)
+        findings.tried = actions
+        if findings.counterexample is None:
+            findings.looked = Looked(states, actions)
+
+    def _known_to_pass(self, answer: type[Server], seed: int) -> Looked | None:
+        """Return how much the searches would try, if the answer is known to pass them without running them.
+
+        In the grader, an answer is a proxy for a class in another process. Such a proxy has `does_as_raft`, which
+        compares the class with Raft in all steps of the searches at once. That is much quicker.
+        """
+        does_as_raft = getattr(answer, "does_as_raft", None)
+        return does_as_raft(self, seed) if does_as_raft else None
 
     def compared(self, answer: type[Server]) -> Difference | None:
         """Return the smallest situation in which `answer` does not do what the rule says, or None."""
@@ -182,91 +264,103 @@ class Exercise:
         topics = self.taught | topics_attempted(names)
         return differences(answer, self.kinds, only=lambda situation: topics_of(situation) <= topics)
 
-    def refusal(self, answer: Any) -> str:
-        """Return why `answer` cannot be checked, or ''."""
-        wanted = self.missing[0]
-        if not (isinstance(answer, type) and issubclass(answer, self.base)):
-            name = answer.__name__ if isinstance(answer, type) and not issubclass(Server, answer) else "Mine"
-            arguments = inspect.signature(getattr(Server, wanted, None) or getattr(self.base, wanted)).parameters
-            asked = f"{wanted}({', '.join(arguments)})"
-            return f"Give check() your class. As in the draft, it is a class {name}(….base) with a method {asked}."
-        if type(answer) is not type and not is_ours(type(answer)):
-            return f"{answer.__name__} has a metaclass, {type(answer).__name__}: write it as a class without one."
-        if getattr(answer, wanted) is getattr(self.base, wanted):
-            return f"{answer.__name__} has no {wanted} yet. Please write one."
-        if borrowed := _borrowed(answer, self.missing):
-            return f"{answer.__name__} takes {borrowed} from raft_lab itself: write your own."
-        return not_allowed(answer)
-
     def shortest_run(self, answer: type[Server]) -> tuple[Counterexample | None, int]:
-        """Return the shortest run that breaks an invariant, preferably of Figure 3, and how many states it took."""
-        explored, broken = 0, None
+        """Explore from all `stages` with the servers `answer`.
+
+        Returns:
+            The shortest run that breaks an invariant, preferably one of Figure 3, or None; and the number of states.
+
+        Raises:
+            HandlerError: if the answer's code fails.
+        """
+        states = 0
+        counterexample = None
         starts = ((begin(answer), bounds) for begin, bounds in self.stages)
-        for report in explore_from(starts, invariants=self.invariants):
-            explored, broken = explored + report.states, report.counterexample
+        for report in explore_from(starts, invariants=self.invariants):  # it stops at the first counterexample
             if report.failure:
                 raise HandlerError(report.failure)
-            if broken is not None and broken.violation.invariant not in SAFETY:
-                start = Cluster.at(broken.start, origin=broken.origin)
-                broken = explore(start, bounds=report.bounds, invariants=SAFETY).counterexample or broken
-        return broken, explored
+            states += report.states
+            if report.counterexample is not None:
+                counterexample = _preferring_safety(report.counterexample, report.bounds)
+        return counterexample, states
 
     def random_run(self, answer: type[Server], seed: int) -> tuple[Counterexample | None, int]:
-        """Return a random run that breaks something, shortened, and the number of actions tried."""
+        """Make `walks` random runs with the servers `answer`. Each `seed` chooses other runs.
+
+        Returns:
+            A run that breaks something, shortened, or None; and the number of actions that were tried.
+        """
         seeds = range(seed * self.walks, (seed + 1) * self.walks)
-        asked = self.invariants and (*self.invariants, "Progress", "Linearizability", "No Handler Fails")
+        invariants = self.invariants
+        if invariants:
+            invariants = (*invariants, *_ALWAYS_CHECKED)
         mix = restricted(self.mix, self.taught) if self.mix else None
-        report = fuzz(answer, seeds, self.actions, mix=mix, invariants=asked, findings=1, progress=False)
+        report = fuzz(answer, seeds, self.actions, mix=mix, invariants=invariants, findings=1, progress=False)
         if report.interrupted:  # the runs that were made so far prove too little
             raise KeyboardInterrupt
-        return (report.findings[0].counterexample if report.findings else None), report.actions
+        counterexample = report.findings[0].counterexample if report.findings else None
+        return counterexample, report.actions
 
-    def _guilty_step(self, broken: Counterexample) -> Difference | None:
-        """Return what is wrong in the first step of the run that does not follow the rule, if there is one."""
-        for number, step in enumerate(broken.cluster().history):
-            found = departure(step) if isinstance(step.action, Deliver) else None
-            if found is not None and found.kind in self.kinds:
-                return replace(found, situation=f"Step {number} of the run below: {found.situation}")
-        return None
-
-    def _stuck(self, answer: type[Server]) -> str:
+    def _missed_goal(self, answer: type[Server]) -> str:
         """Return what the cluster never achieves, or ''."""
-        return next((goal.otherwise for goal in (_ELECTION, *self.goals) if not goal.is_reached_by(answer)), "")
+        for goal in (_ELECTION, *self.goals):
+            if not goal.is_reached_by(answer):
+                return goal.otherwise
+        return ""
+
+    def looked_for(self, server: type[Server], seed: int) -> Looked:
+        """Make all runs of a check with a `server` that should be right, and return how much was tried.
+
+        The grader does this once for each `seed`, to record what Raft does in these runs.
+
+        Raises:
+            HandlerError: if a run breaks something, or a goal is missed.
+        """
+        shortest, states = self.shortest_run(server)
+        missed_goal = self._missed_goal(server)
+        random, actions = self.random_run(server, seed)
+        if mistake := shortest or missed_goal or random:
+            raise HandlerError(f"{server.__name__} is not right: {mistake}")
+        return Looked(states, actions)
+
+    # --- The verdict ---
+    def _passed(self, looked: Looked) -> Verdict:
+        states, actions = looked
+        starts = "1 starting point" if len(self.stages) == 1 else f"{len(self.stages)} starting points"
+        return Verdict(
+            True,
+            f"Your {self.missing[0]} does what {self.source} says.",
+            looked=f"The check compared it with the rule in {self.compares:,} small situations and some longer runs, "
+            f"explored {states:,} states from {starts}, "
+            f"and made {self.walks} random runs with {actions:,} actions. That is evidence, not proof.",
+            points=self.points,
+        )
+
+    def _failed(self, findings: _Findings) -> Verdict:
+        difference, counterexample = findings.difference, findings.counterexample
+        if counterexample is not None:
+            summary = f"With your handler, {counterexample.violation}"
+            difference = self._difference_beside(counterexample, smallest=difference)
+        elif findings.missed_goal:
+            summary = f"With your handler, {findings.missed_goal}."
+        else:
+            summary = f"No short run breaks a property, but your handler is not yet what {self.source} asks for."
+        return Verdict(False, summary, difference, counterexample, layer=findings.layer, states=findings.tried)
+
+    def _difference_beside(self, counterexample: Counterexample, smallest: Difference | None) -> Difference | None:
+        """Return the difference to show with a run: its first step that breaks the rule, or else the smallest case."""
+        for number, step in enumerate(counterexample.cluster().history):
+            difference = departure(step) if isinstance(step.action, Deliver) else None
+            if difference is not None and difference.kind in self.kinds:
+                return replace(difference, situation=f"Step {number} of the run below: {difference.situation}")
+        if smallest is None:
+            return None
+        return replace(smallest, situation=f"The smallest case: {smallest.situation}")
 
 
-_ENGINE = [vars(sys.modules[cls.__module__]) for cls in Server.__mro__ if cls is not object]
-"""The global names of the modules that make up `Server`."""
-
-
-def _without(missing: tuple[str, ...]) -> type[Server]:
-    """Return a `Server` without the named methods. Raft's own code can still call them."""
-
-    def blank(name: str) -> Callable[..., Any]:
-        right = getattr(Server, name)
-
-        def method(self: Server, *arguments: Any) -> Any:
-            caller = sys._getframe(1).f_globals
-            if any(caller is module for module in _ENGINE):
-                return right(self, *arguments)
-            raise HandlerError(
-                f"{type(self).__name__} calls {name} of raft_lab's own server, but it is part of this exercise: write "
-                f"{name} yourself, or do without it"
-            )
-
-        return method
-
-    return type("Base", (Server,), {name: blank(name) for name in missing})
-
-
-def _borrowed(answer: type[Server], missing: tuple[str, ...]) -> str:
-    """Return a method that the answer should define but takes from this package, or ''."""
-    own = (cls for cls in answer.__mro__ if not is_ours(cls))
-    if taken := next((name for cls in own for name in missing if is_ours(vars(cls).get(name))), ""):
-        return taken
-    for function in student_code(answer).functions:
-        used = outside_values(function)
-        for one, next_one in pairwise(dis.get_instructions(function)):
-            owner = used.get(one.argval) if one.opname == "LOAD_GLOBAL" else None
-            if next_one.argval in missing and isinstance(owner, type) and issubclass(Server, owner):
-                return f"{owner.__name__}.{next_one.argval}"
-    return ""
+def _preferring_safety(counterexample: Counterexample, bounds: Bounds) -> Counterexample:
+    """Return a run from the same start that breaks a property of Figure 3, if there is one. Students know those."""
+    if counterexample.violation.invariant in SAFETY:
+        return counterexample
+    start = Cluster.at(counterexample.start, origin=counterexample.origin)
+    return explore(start, bounds=bounds, invariants=SAFETY).counterexample or counterexample

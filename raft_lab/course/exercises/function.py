@@ -18,18 +18,33 @@ Case = Callable[[Callable[..., Any]], str]
 """Calls the student's function, and returns what is wrong with the result, or ''. A second line has the details."""
 
 
-def is_truth_value(value: Any) -> bool:
+def is_truth_value(value: object) -> bool:
     """Return whether a value is True or False. Those of numpy count, too."""
     return isinstance(without_numpy(value), bool)
 
 
 @dataclass(eq=False)
 class FunctionExercise:
-    """Write one function."""
+    """An exercise in which students write one plain function.
+
+    Attributes:
+        name: the name of that function.
+        cases: yields the cases to try for a seed, the smallest first. A case calls the student's function, and returns
+            what is wrong with the result, or ''. If that text has a second line, it is shown as the details.
+        right: the verdict on a right answer, in one sentence.
+        points: how many points a right answer earns.
+
+    Example:
+        >>> from raft_lab.course import MAY_WRITE
+        >>> def may_write(seen, token):
+        ...     return False, seen
+        >>> MAY_WRITE.check(may_write)
+        ✗ Writes arrive with the tokens 1. The last one is not outdated, but yours refuses it.
+    """
 
     name: str
-    cases: Callable[[int], Iterator[Case]]  # yields the cases, smallest first, for a seed
-    right: str  # the verdict on a right answer, in one sentence
+    cases: Callable[[int], Iterator[Case]]
+    right: str
     points: float = 3.0
 
     @property
@@ -39,33 +54,40 @@ class FunctionExercise:
 
     @checks_an_answer
     def check(self, answer: Callable[..., Any], *, seed: int = 0) -> Verdict:
-        """Return whether the function is right, and if not, the smallest case in which it is wrong."""
+        """Return whether the function is right, and if not, the smallest case in which it is wrong.
+
+        Args:
+            answer: your function. If it raises an error, the verdict says so.
+            seed: chooses the cases that are drawn at random.
+        """
         if not callable(answer) or isinstance(answer, type):
             return Verdict(False, f"Give check() your function {self.name}.")
         if refusal := not_allowed(answer):
             return Verdict(False, refusal)
         tried = 0
         for tried, case in enumerate(self.cases(seed), start=1):
-            if wrong := self._tried(answer, case):
-                said, _, details = wrong.partition("\n")
-                return Verdict(False, said, looked=details, layer=SITUATIONS, states=tried)
+            if mistake := self._mistake_in(case, answer):
+                summary, _, details = mistake.partition("\n")
+                return Verdict(False, summary, looked=details, layer=SITUATIONS, states=tried)
         return Verdict(True, self.right, looked=f"The check tried {tried:,} cases.", points=self.points)
 
-    def _tried(self, answer: Callable[..., Any], case: Case) -> str:
-        asked: list[str] = []
-        stopped: list[str] = []  # why the function was stopped; a simulation may treat this as the crash of a pod
+    def _mistake_in(self, case: Case, answer: Callable[..., Any]) -> str:
+        """Try one case, with a limit on the work that the answer may do. Return what is wrong, or ''."""
+        latest_arguments = ""
+        reasons_for_stopping: list[str] = []
 
         @functools.wraps(answer)
-        def noted(*arguments: Any) -> Any:
-            asked[:] = (f"{argument!r:.200}" for argument in arguments)
+        def guarded(*arguments: Any) -> Any:
+            nonlocal latest_arguments
+            latest_arguments = ", ".join(f"{argument!r:.200}" for argument in arguments)
             try:
                 return without_numpy(limited(answer, "your function", answer, *arguments))
-            except HandlerError as error:
-                stopped.append(str(error))
+            except HandlerError as error:  # note it here, because a simulation may treat it as the crash of a pod
+                reasons_for_stopping.append(str(error))
                 raise
 
         try:
-            said = case(noted)
+            mistake = case(guarded)
         except (Exception, SystemExit) as error:
-            said = f"{self.name}({', '.join(asked)}) fails: {where_it_failed(error)}"[:600]
-        return stopped[0] if stopped else said
+            mistake = f"{self.name}({latest_arguments}) fails: {where_it_failed(error)}"[:600]
+        return reasons_for_stopping[0] if reasons_for_stopping else mistake

@@ -1,8 +1,8 @@
 """Puzzles: lead a cluster to a certain situation, by clicks or by code. The student's own run is checked."""
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from html import escape
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import TYPE_CHECKING, TypeAlias, TypedDict, Unpack
 
 from raft_lab import Cluster, RaftLabError
 from raft_lab.base.values import Value
@@ -13,16 +13,17 @@ from raft_lab.course.lessons.declaration import task_of
 from raft_lab.sim import Step, World
 from raft_lab.sim.actions import Swap, Wait
 from raft_lab.sim.saved import share
+from raft_lab.view.questions import Progress, Question
 
 if TYPE_CHECKING:
-    from raft_lab.view.questions import Progress
+    from raft_lab.view.lab import Lab
 
 Run: TypeAlias = Sequence[Step]  # the steps from the start of a puzzle to the current one
 
 
-def ever(is_so: Callable[[World], bool]) -> Callable[[Run], bool]:
+def ever(condition: Callable[[World], bool]) -> Callable[[Run], bool]:
     """Return a function that tells whether something was true at any step of a run."""
-    return lambda run: any(is_so(step.world) for step in run)
+    return lambda run: any(condition(step.world) for step in run)
 
 
 def leaders(world: World) -> list[str]:
@@ -34,9 +35,10 @@ class Standing(Value):
     """How much of a puzzle a run has solved. A notebook displays it.
 
     Attributes:
+        puzzle: the puzzle that was checked.
         solved: whether the run reached all milestones within the budget.
         summary: the same in one sentence.
-        reached: for each milestone, whether the run has reached it.
+        reached: for each milestone, whether the run has reached it; empty if the run is not allowed.
         actions: how many actions the student took. Letting the clock run is free.
         points: how many points the run earns.
         way: the run as a line of text to hand in; '' if it does not solve the puzzle.
@@ -51,11 +53,17 @@ class Standing(Value):
     way: str = ""
 
     def __str__(self) -> str:
-        milestones = zip(self.reached, self.puzzle.milestones, strict=False)
-        marks = [f"  {'✓' if ok else '·'} {words}" for ok, words in milestones]
-        return "\n".join([("✓ " if self.solved else "… ") + self.summary, *marks])
+        sign = "✓" if self.solved else "…"
+        lines = [f"{sign} {self.summary}"]
+        for milestone, is_reached in self._milestones():
+            lines.append(f"  ✓ {milestone}" if is_reached else f"  · {milestone}")
+        return "\n".join(lines)
 
     __repr__ = __str__
+
+    def _milestones(self) -> Iterable[tuple[str, bool]]:
+        """Return each milestone with whether it is reached, or nothing if the run is not allowed."""
+        return zip(self.puzzle.milestones, self.reached, strict=False)
 
     def _record(self) -> Record | None:
         """Return a record of a run that earns points. With it, the run counts even if its line is never pasted."""
@@ -64,48 +72,90 @@ class Standing(Value):
 
     def _repr_html_(self) -> str:
         colour = "#009E73" if self.solved else "#0072B2"
-        rows = "".join(
-            f"<li style='list-style:none;margin:2px 0'>{'✓' if ok else '○'} {escape(words)}</li>"
-            for ok, words in zip(self.reached, self.puzzle.milestones, strict=False)
-        )
-        line = f"<code style='overflow-wrap:anywhere;user-select:all'>{escape(self.way)}</code>"
-        to_hand_in = f"<details><summary>To hand it in, in a course</summary>{line}</details>" if self.way else ""
-        if record := self._record():
-            to_hand_in += record.html()
+        headline = f"✓ {self.summary}" if self.solved else self.summary
+        items = ""
+        for milestone, is_reached in self._milestones():
+            sign = "✓" if is_reached else "○"
+            items += f"<li style='list-style:none;margin:2px 0'>{sign} {escape(milestone)}</li>"
         return (
             f"<div style='border-left:4px solid {colour};padding:2px 14px;margin:8px 0;max-width:760px'>"
-            f"<p style='margin:6px 0'><strong>{'✓ ' if self.solved else ''}{escape(self.summary)}</strong></p>"
-            f"<ul style='margin:4px 0;padding:0'>{rows}</ul>{to_hand_in}</div>"
+            f"<p style='margin:6px 0'><strong>{escape(headline)}</strong></p>"
+            f"<ul style='margin:4px 0;padding:0'>{items}</ul>{self._hand_in_html()}</div>"
         )
+
+    def _hand_in_html(self) -> str:
+        if not self.way:
+            return ""
+        line = f"<code style='overflow-wrap:anywhere;user-select:all'>{escape(self.way)}</code>"
+        details = f"<details><summary>To hand it in, in a course</summary>{line}</details>"
+        record = self._record()
+        return details + record.html() if record else details
+
+
+class PlayOptions(TypedDict, total=False):
+    """The options of `cluster.lab()` that `Puzzle.play` takes. `Lab` explains them."""
+
+    title: str
+    speed: float
+    ask: str | Question
+    show: str | Iterable[str] | None
+    play: bool
 
 
 class Puzzle(Value):
-    """A situation that students must create."""
+    """A situation that students must create, by clicks or by code.
 
-    task: str  # what to do, in one or two sentences
-    begin: Callable[[], Cluster]  # makes a new cluster in which the puzzle begins, at step 0
-    # What the run must achieve, in words, each with a function that tells whether it has. The last one is the goal.
+    Attributes:
+        task: what to do, in one or two sentences.
+        begin: makes a new cluster in which the puzzle begins, at step 0.
+        milestones: what the run must achieve, in words, each with a function that tells whether it has. The function
+            gets the steps of the run so far. The last milestone is the goal.
+        budget: how many actions the run may take. Letting the clock run is free.
+        hint: help for students who are stuck.
+        forbidden: the verbs of the actions that must not be used. No puzzle allows changing the rules.
+        points: how many points a solution earns.
+
+    Example:
+        >>> from raft_lab.course import TWO_LEADERS
+        >>> cluster = TWO_LEADERS.begin()
+        >>> lab = TWO_LEADERS.play(cluster)
+        >>> _ = cluster.timeout("S2")
+        >>> TWO_LEADERS.check(cluster)
+        … Not solved yet, after 1 of 8 actions.
+          · Two leaders are running, in different terms.
+    """
+
+    task: str
+    begin: Callable[[], Cluster]
     milestones: Mapping[str, Callable[[Run], bool]]
-    budget: int  # how many actions it may take; letting the clock run is free
-    hint: str  # help for students who are stuck
-    forbidden: frozenset[str] = frozenset({"wipe"})  # verbs that must not be used; no puzzle allows changing the rules
-    points: float = 3.0  # how many points a solution earns
+    budget: int
+    hint: str
+    forbidden: frozenset[str] = frozenset({"wipe"})
+    points: float = 3.0
 
-    def play(self, cluster: Cluster, **options: Any) -> Any:
-        """Return a lab that shows the task and how much of it is solved. It takes the options of `cluster.lab()`."""
-        return cluster.lab(goal=self.progress, **options)
+    def play(self, cluster: Cluster, **options: Unpack[PlayOptions]) -> "Lab":
+        """Return a lab that shows the task and how much of it is solved.
 
-    def progress(self, cluster: Cluster) -> "Progress":
-        """Return how much is solved, for the lab."""
-        now = self._standing(cluster)
-        reached = now.reached or (False,) * len(self.milestones)
-        milestones = tuple(zip(self.milestones, reached, strict=True))
-        from raft_lab.view.questions import Progress
+        Args:
+            cluster: a cluster from `begin()`.
+            **options: `title`, `speed`, `ask`, `show` and `play`, as for `cluster.lab()`.
+        """
+        lab: Lab = cluster.lab(goal=self.progress, **options)
+        return lab
 
-        return Progress(self.task, now.summary, now.solved, milestones, now.way)
+    def progress(self, cluster: Cluster) -> Progress:
+        """Return how much is solved at the current step of `cluster`, in the form that a lab shows."""
+        standing = self._standing(cluster)
+        reached = dict(standing._milestones())
+        milestones = tuple((milestone, reached.get(milestone, False)) for milestone in self.milestones)
+        return Progress(self.task, standing.summary, standing.solved, milestones, standing.way)
 
     def check(self, cluster: Cluster) -> Standing:
-        """Return how much of the puzzle is solved by the run that leads to the current step of `cluster`."""
+        """Return how much of the puzzle is solved.
+
+        Args:
+            cluster: a cluster from `begin()`. What counts is the run that leads to its current step.
+        """
         standing = self._standing(cluster)
         if is_recording() and (record := standing._record()):
             from raft_lab.grading.records.recording import show_after_the_cell
@@ -114,38 +164,51 @@ class Puzzle(Value):
         return standing
 
     def _standing(self, cluster: Cluster) -> Standing:
-        if not isinstance(cluster, Cluster) or cluster.tape.start.world != self.begin().world:
-            return Standing(self, False, "This run does not begin where the puzzle does. Use a cluster from begin().")
-        run = cluster.history
-        if refused := self._refused(run):
-            return Standing(self, False, refused)
-        if self._all_reached(run):
-            run = next(run[:end] for end in range(1, len(run) + 1) if self._all_reached(run[:end]))
-        reached = tuple(reached(run) for reached in self.milestones.values())
-        done = sum(1 for step in run[1:] if not step.timed and not isinstance(step.action, Wait))
-        used = f"{done} of {self.budget} actions"
+        if refusal := self._refusal(cluster):
+            return Standing(self, False, refusal)
+        run = self._up_to_the_solution(cluster.history)
+        reached = tuple(is_reached(run) for is_reached in self.milestones.values())
+        actions = sum(1 for step in run[1:] if not step.timed and not isinstance(step.action, Wait))
+        used = f"{actions} of {self.budget} actions"
         if not all(reached):
-            over = " You have no actions left, but you can go back and try again." if done >= self.budget else ""
-            return Standing(self, False, f"Not solved yet, after {used}.{over}", reached, done)
-        if done > self.budget:
-            said = f"You did it in {done} actions. Now try it with at most {self.budget}."
-            return Standing(self, False, said, reached, done)
-        return Standing(self, True, f"Solved, with {used}.", reached, done, self.points, share.write_way(run[-1]))
+            summary = f"Not solved yet, after {used}."
+            if actions >= self.budget:
+                summary += " You have no actions left, but you can go back and try again."
+            return Standing(self, False, summary, reached, actions)
+        if actions > self.budget:
+            summary = f"You did it in {actions} actions. Now try it with at most {self.budget}."
+            return Standing(self, False, summary, reached, actions)
+        return Standing(self, True, f"Solved, with {used}.", reached, actions, self.points, share.write_way(run[-1]))
 
-    def _all_reached(self, run: Run) -> bool:
-        return all(reached(run) for reached in self.milestones.values())
-
-    def _refused(self, run: Run) -> str:
-        for number, step in enumerate(run):
+    def _refusal(self, cluster: Cluster) -> str:
+        """Return why the cluster's run does not count, or ''."""
+        if not isinstance(cluster, Cluster) or cluster.tape.start.world != self.begin().world:
+            return "This run does not begin where the puzzle does. Use a cluster from begin()."
+        for number, step in enumerate(cluster.history):
             if isinstance(step.action, Swap):
                 return f"Step {number} changes the rules of Raft. Solve this puzzle with all rules on."
             if step.action is not None and step.action.verb in self.forbidden:
                 return f"Go back to step {number - 1}. This puzzle does not allow what comes next: {step.sentence}"
         return ""
 
+    def _up_to_the_solution(self, run: Run) -> Run:
+        """Cut off what a student did after solving the puzzle, so that it does not count against the budget."""
+        if not self._is_solved_by(run):
+            return run
+        beginnings = (run[:length] for length in range(1, len(run) + 1))
+        return next(filter(self._is_solved_by, beginnings))
+
+    def _is_solved_by(self, run: Run) -> bool:
+        return all(is_reached(run) for is_reached in self.milestones.values())
+
 
 class RunExercise:
-    """Hand in a run that solves a puzzle."""
+    """An exercise in which students hand in a run that solves a puzzle.
+
+    Attributes:
+        puzzle: that puzzle.
+        points: how many points a solution earns.
+    """
 
     def __init__(self, puzzle: Puzzle) -> None:
         self.puzzle = puzzle
@@ -158,7 +221,12 @@ class RunExercise:
 
     @checks_an_answer
     def check(self, answer: str, *, seed: int = 0) -> Verdict:
-        """Replay the run, and return whether it solves the puzzle."""
+        """Replay the run, and return whether it solves the puzzle.
+
+        Args:
+            answer: the line of text that the lab shows when the puzzle is solved.
+            seed: is ignored, because nothing in this check is random.
+        """
         if not isinstance(answer, str) or not answer.strip():
             return Verdict(False, "No run yet. Solve the puzzle, then paste the line that appears below the lab.")
         cluster = self.puzzle.begin()
@@ -167,6 +235,6 @@ class RunExercise:
         except RaftLabError as error:
             return Verdict(False, str(error))
         standing = self.puzzle.check(cluster)
-        missing = [words for ok, words in zip(standing.reached, self.puzzle.milestones, strict=False) if not ok]
-        said = f"Still missing from this run: {' '.join(missing)}" if missing else standing.summary
-        return Verdict(standing.solved, said, points=standing.points)
+        if missing := [milestone for milestone, is_reached in standing._milestones() if not is_reached]:
+            return Verdict(False, f"Still missing from this run: {' '.join(missing)}")
+        return Verdict(standing.solved, standing.summary, points=standing.points)

@@ -62,9 +62,10 @@ def topics_attempted(names_used: Collection[str]) -> frozenset[Topic]:
 
 def topics_of(situation: Situation) -> frozenset[Topic]:
     """Return the topics that a student must know to handle a situation."""
-    event = situation.event
-    in_event = _in_message(event.message, situation.state) if isinstance(event, raft.Receive) else _in_request(event)
-    return frozenset({*_in_state(situation.state), *in_event})
+    state, event = situation.state, situation.event
+    if isinstance(event, raft.Receive):
+        return frozenset({*_in_state(state), *_in_message(event.message, state)})
+    return frozenset({*_in_state(state), *_in_request(event)})
 
 
 def _in_state(state: raft.State) -> Iterator[Topic]:

@@ -2,14 +2,16 @@
 
 from dataclasses import field
 from html import escape
-from typing import Any
 
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.compare.differences import Difference
 from raft_lab.course.exercises.record import Record
 
-SITUATIONS, EXPLORATION, WALKS = "small situations", "exploration", "random walks"  # the layers of a check, in order
+# The layers of a check, in order
+SITUATIONS = "small situations"
+EXPLORATION = "exploration"
+WALKS = "random walks"
 
 
 class Verdict(Value):
@@ -22,11 +24,17 @@ class Verdict(Value):
         counterexample: the shortest run in which it breaks a property, if any.
         looked: how much the check has tried.
         points: how many points the answer earns.
-        layer: the layer of the check that found the mistake: `SITUATIONS`, `EXPLORATION` or `WALKS`. It is '' if the
-            answer is right or could not be checked.
+        layer: the layer of the check that found the mistake: "small situations", "exploration" or "random walks". It
+            is '' if the answer is right or could not be checked.
         states: how many situations, states or actions that layer had tried by then.
         advice: what a student must do to hand the answer in, or ''.
         record: in a notebook, the answer that earned the points, as it is saved in the output for the grader.
+
+    Example:
+        >>> from raft_lab.course import MAY_WRITE
+        >>> verdict = MAY_WRITE.check(lambda seen, token: (True, seen))
+        >>> verdict.passed, verdict.points, verdict.layer
+        (False, 0.0, 'small situations')
     """
 
     passed: bool
@@ -41,31 +49,45 @@ class Verdict(Value):
     record: Record | None = field(default=None, compare=False)
 
     def __str__(self) -> str:
-        parts = [("✓ " if self.passed else "✗ ") + self.summary, self.difference, self.counterexample, self.looked]
+        parts = [self._headline(), self.difference, self.counterexample, self.looked]
         return "\n\n".join(str(part) for part in parts if part)
 
     __repr__ = __str__
 
+    def _headline(self) -> str:
+        sign = "✓" if self.passed else "✗"
+        return f"{sign} {self.summary}"
+
     def _html(self) -> str:
-        colour = "#009E73" if self.passed else "#D55E00"
-        lines = [f"<strong>{'✓' if self.passed else '✗'} {escape(self.summary)}</strong>"]
-        if d := self.difference:
-            compared = f"{escape(d.expected)} {escape(d.found)}"
-            lines.append(f"{escape(d.situation)}<br>{compared}<br><em>{escape(d.rule)}</em>")
+        paragraphs = [f"<strong>{escape(self._headline())}</strong>"]
+        if self.difference:
+            paragraphs.append(_difference_html(self.difference))
         if self.counterexample:
-            n = len(self.counterexample.actions)
-            which = "The shortest run that shows this has" if self.counterexample.shortest else "This run has"
-            steps = "steps" if n > 1 else "step"
-            lines.append(f"{which} {n} {steps}. Press <b>Step</b> below to walk through it, or <b>Play</b>.")
-        lines += [f"<small>{escape(aside)}</small>" for aside in (self.looked, self.advice) if aside]
-        body = "".join(f"<p style='margin:6px 0'>{line}</p>" for line in lines)
-        body += self.record.html() if self.record else ""
+            paragraphs.append(_invitation_html(self.counterexample))
+        paragraphs += [f"<small>{escape(aside)}</small>" for aside in (self.looked, self.advice) if aside]
+        body = "".join(f"<p style='margin:6px 0'>{paragraph}</p>" for paragraph in paragraphs)
+        if self.record:
+            body += self.record.html()
+        colour = "#009E73" if self.passed else "#D55E00"
         return f"<div style='border-left:4px solid {colour};padding:2px 14px;max-width:760px'>{body}</div>"
 
     def _ipython_display_(self) -> None:
-        from IPython.display import display as show
+        from IPython.display import display
 
-        display: Any = show
-        display({"text/html": self._html(), "text/plain": str(self)}, raw=True)
+        display({"text/html": self._html(), "text/plain": str(self)}, raw=True)  # type: ignore[no-untyped-call]
         if self.counterexample is not None:
-            display(self.counterexample.lab(title=str(self.counterexample.violation)))
+            lab = self.counterexample.lab(title=str(self.counterexample.violation))
+            display(lab)  # type: ignore[no-untyped-call]
+
+
+def _difference_html(difference: Difference) -> str:
+    comparison = f"{escape(difference.expected)} {escape(difference.found)}"
+    return f"{escape(difference.situation)}<br>{comparison}<br><em>{escape(difference.rule)}</em>"
+
+
+def _invitation_html(counterexample: Counterexample) -> str:
+    """Invite the student to watch the run in the lab below the verdict."""
+    count = len(counterexample.actions)
+    steps = f"{count} steps" if count > 1 else f"{count} step"
+    run = "The shortest run that shows this" if counterexample.shortest else "This run"
+    return f"{run} has {steps}. Press <b>Step</b> below to walk through it, or <b>Play</b>."

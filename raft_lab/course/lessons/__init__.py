@@ -1,7 +1,7 @@
 """The exercises, puzzles and experiments of the lessons: one module for each lesson.
 
-An exercise is declared once, by `LESSON.exercise(...)` in the module of its lesson. The names that `raft_lab.course`
-exports, the grader's register and the copies for nbgrader follow from these declarations.
+An exercise is declared once, by `LESSON.exercise(...)` in the module of its lesson. The grader's register and the
+copies for nbgrader follow from these declarations. Notebooks import it by the name in `course/__init__.pyi`.
 """
 
 import lazy_loader

@@ -11,22 +11,33 @@ from typing import Any
 @cache
 def modules() -> tuple[str, ...]:
     """Return the names of the lessons' modules, in order."""
-    found = (module.name for module in iter_modules([str(Path(__file__).parent)]))
-    return tuple(f"{__package__}.{name}" for name in sorted(found) if name.startswith("lesson_"))
+    names = sorted(module.name for module in iter_modules([str(Path(__file__).parent)]))
+    return tuple(f"{__package__}.{name}" for name in names if name.startswith("lesson_"))
 
 
 def declared(name: str) -> Any:
-    """Return the exercise or puzzle that a lesson declares under this name, or None.
+    """Return the exercise or puzzle that a lesson declares under a name, or None.
 
     Lessons are imported in order up to the one that declares it, since the later ones also load etcd and Kubernetes.
+
+    Args:
+        name: the name by which notebooks import it, such as "REQUEST_VOTE".
     """
-    return next((found for lesson in modules() if (found := _in(import_module(lesson)).get(name))), None)
+    for lesson in modules():
+        exercises = _exercises_in(import_module(lesson))
+        if name in exercises:
+            return exercises[name]
+    return None
 
 
 def all_declared() -> list[str]:
     """Return the names of all exercises and puzzles. This imports every lesson."""
-    return [name for lesson in modules() for name in _in(import_module(lesson))]
+    names: list[str] = []
+    for lesson in modules():
+        names += _exercises_in(import_module(lesson))
+    return names
 
 
-def _in(lesson: ModuleType) -> dict[str, Any]:
+def _exercises_in(lesson: ModuleType) -> dict[str, Any]:
+    """Return a lesson's exercises and puzzles by name: its constants that have a method `check`."""
     return {name: value for name, value in vars(lesson).items() if name.isupper() and hasattr(value, "check")}

@@ -22,15 +22,26 @@ class Checks(Protocol):
 
 
 class Task(Value):
-    """An exercise, and the place of its answer in a notebook."""
+    """An exercise, and the place of its answer in a notebook.
 
-    name: str  # the exercise's name in tables of results, and the `grade_id` of the answer's cell for nbgrader
-    title: str  # what it asks for, in a few words
-    lesson: str  # the notebook's name, without ".ipynb"
-    cell: str  # the id of the cell in which the answer is written
-    defines: str  # the cell's name for the answer: a class, a function, or a literal such as a string, read as data
-    exercise: Checks  # what checks the answer
-    solution: str  # the lines that replace the draft between the marks of the cell, without their indentation
+    Attributes:
+        name: the exercise's name in tables of results, and the `grade_id` of the answer's cell for nbgrader.
+        title: what it asks for, in a few words.
+        lesson: the notebook's name, without ".ipynb".
+        cell: the id of the cell in which the answer is written.
+        defines: the cell's name for the answer. The answer is a class, a function, or a literal such as a string, which
+            is read as data.
+        exercise: what checks the answer.
+        solution: the lines that replace the draft between the marks of the cell, without their indentation.
+    """
+
+    name: str
+    title: str
+    lesson: str
+    cell: str
+    defines: str
+    exercise: Checks
+    solution: str
 
 
 _TASKS: list[Task] = []  # those of all lessons that have been imported
@@ -38,14 +49,30 @@ _SOLUTIONS: dict[str, str] = tomllib.loads(Path(__file__).with_name("solutions.t
 
 
 class Lesson:
-    """A notebook and its exercises."""
+    """A notebook and its exercises.
+
+    Attributes:
+        notebook: the notebook's name, without ".ipynb".
+        tasks: its exercises, in order.
+    """
 
     def __init__(self, notebook: str) -> None:
-        self.notebook = notebook  # its name, without ".ipynb"
+        self.notebook = notebook
         self.tasks: list[Task] = []
 
     def exercise(self, name: str, title: str, check: Checks, *, cell: str, defines: str) -> None:
-        """Declare an exercise, in the order of the notebook. See `Task` for the arguments."""
+        """Declare an exercise, in the order of the notebook.
+
+        Args:
+            name: the exercise's name in tables of results, and the key of its solution in `solutions.toml`.
+            title: what it asks for, in a few words.
+            check: what checks the answer, such as an `Exercise`.
+            cell: the id of the cell in which the answer is written.
+            defines: the name that this cell gives to the answer.
+
+        Raises:
+            KeyError: if `solutions.toml` has no solution with this name.
+        """
         task = Task(name, title, self.notebook, cell, defines, check, _SOLUTIONS[name])
         self.tasks.append(task)
         _TASKS.append(task)
@@ -54,6 +81,7 @@ class Lesson:
 def task_of(exercise: object) -> Task | None:
     """Return the task that is graded with this exercise or puzzle, or None if no lesson has declared one."""
     for task in _TASKS:
-        if exercise is task.exercise or exercise is getattr(task.exercise, "puzzle", task.exercise):
+        puzzle = getattr(task.exercise, "puzzle", None)  # a `RunExercise` has one
+        if exercise is task.exercise or (puzzle is not None and exercise is puzzle):
             return task
     return None

@@ -1,27 +1,27 @@
 """Lesson 01: leader election."""
 
 from raft_lab import Bounds, Cluster, RequestVote
-from raft_lab.course.exercises.exercise import Exercise, opened_by_raft
+from raft_lab.course.exercises.exercise import Exercise, new_cluster, opened_by_raft
 from raft_lab.course.exercises.puzzle import Puzzle, ever, leaders
 from raft_lab.course.exercises.topics import Topic
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.sim import scenarios
 
 LESSON = Lesson("01-leader-election")
-_TAUGHT = frozenset[Topic]()
+_TAUGHT = frozenset[Topic]()  # nothing yet besides elections and replication
 
 TWO_LEADERS = Puzzle(
     task="Make two servers believe that they are the leader at the same time.",
     begin=scenarios.led,
-    milestones={"Two leaders are running, in different terms.": ever(lambda w: len(leaders(w)) > 1)},
+    milestones={"Two leaders are running, in different terms.": ever(lambda world: len(leaders(world)) > 1)},
     budget=8,
     hint="Keep news of the new term away from the old leader. The new leader needs three votes.",
 )
 
 LOG_IS_UP_TO_DATE = Exercise(
-    ("log_is_up_to_date",),
-    ("RequestVote",),
-    (
+    missing=("log_is_up_to_date",),
+    kinds=("RequestVote",),
+    stages=(
         (scenarios.committed_without_s3, Bounds(term=2, states=3_000)),
         (scenarios.longer_but_older, Bounds(term=4, states=4_000)),
     ),
@@ -34,13 +34,13 @@ LESSON.exercise(
 )
 
 REQUEST_VOTE = Exercise(
-    ("on_request_vote", "may_vote_for"),
-    ("RequestVote",),
-    (
-        (lambda server: Cluster(3, server=server), Bounds(term=1, crashes=1, states=4_000)),
+    missing=("on_request_vote", "may_vote_for"),
+    kinds=("RequestVote",),
+    stages=(
+        (new_cluster(3), Bounds(term=1, crashes=1, states=4_000)),
         (scenarios.committed_without_s3, Bounds(term=2, states=3_000)),
         (scenarios.longer_but_older, Bounds(term=4, states=4_000)),
-        (lambda server: Cluster(3, server=server), Bounds(term=2, duplicates=1, states=4_000)),
+        (new_cluster(3), Bounds(term=2, duplicates=1, states=4_000)),
     ),
     taught=_TAUGHT,
 )
@@ -54,7 +54,7 @@ def _two_candidates() -> Cluster:
     for candidate, voter in (("S1", "S3"), ("S2", "S4")):
         cluster.timeout(candidate)
         cluster.deliver(candidate, voter)
-    return scenarios.Director(cluster).lose_all(lambda m: isinstance(m, RequestVote)).cluster
+    return scenarios.Director(cluster).lose_all(lambda message: isinstance(message, RequestVote)).cluster
 
 
 @opened_by_raft
@@ -69,12 +69,12 @@ def _late_vote() -> Cluster:
 
 
 TALLY = Exercise(
-    ("on_request_vote_reply", "tally"),
-    ("RequestVoteReply",),
-    (
+    missing=("on_request_vote_reply", "tally"),
+    kinds=("RequestVoteReply",),
+    stages=(
         (_late_vote, Bounds(term=2, states=2_000)),
         (_two_candidates, Bounds(term=1, duplicates=2, states=2_000)),
-        (lambda server: Cluster(4, server=server), Bounds(term=1, messages=12, states=4_000)),
+        (new_cluster(4), Bounds(term=1, messages=12, states=4_000)),
     ),
     taught=_TAUGHT,
 )

@@ -1,8 +1,11 @@
 """Lesson 02: log replication."""
 
-from raft_lab import AppendEntries, AppendEntriesReply, Bounds, Cluster, Server, with_rules
+from itertools import dropwhile
+from typing import NamedTuple
+
+from raft_lab import AppendEntries, AppendEntriesReply, Bounds, Cluster, Log, Server, with_rules
 from raft_lab.course.exercises.checking import checks_an_answer
-from raft_lab.course.exercises.exercise import Exercise, opened_by_raft
+from raft_lab.course.exercises.exercise import Exercise, new_cluster, opened_by_raft
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
 from raft_lab.course.exercises.topics import Topic
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
@@ -11,42 +14,74 @@ from raft_lab.sim import World, scenarios
 from raft_lab.sim.scenarios import Director
 
 LESSON = Lesson("02-log-replication")
-_TAUGHT = frozenset[Topic]()
+_TAUGHT = frozenset[Topic]()  # nothing yet besides elections and replication
 
 
 # --- Commit with two servers down ---
+def _two_are_down(world: World) -> bool:
+    return len(world.crashed) >= 2
+
+
 def _committed_while_down(run: Run) -> bool:
-    down_since = [step.world.ghosts.committed.last_index for step in run if len(step.world.crashed) >= 2]
-    return bool(down_since) and run[-1].world.ghosts.committed.last_index > down_since[0]
+    went_down = next((step for step in run if _two_are_down(step.world)), None)
+    if went_down is None:
+        return False
+    return run[-1].world.ghosts.committed.last_index > went_down.world.ghosts.committed.last_index
 
 
 COMMIT_WITH_TWO_DOWN = Puzzle(
     task="Crash two of the five servers. Then get a new command committed.",
     begin=scenarios.led,
     milestones={
-        "Two servers are down.": ever(lambda w: len(w.crashed) >= 2),
+        "Two servers are down.": ever(_two_are_down),
         "A new entry has been committed since they went down.": _committed_while_down,
     },
     budget=8,
     hint="The leader and two followers are a majority of five.",
 )
 
-# --- Go back by whole terms --------------------------------------------------------------------------
+# --- Go back by whole terms ---
 
 _conflict = opened_by_raft(scenarios.log_conflict_start)
-_PAIRS: tuple[tuple[tuple[int, ...], tuple[int, ...]], ...] = (
-    ((1, 2), (1,)),
-    ((1, 1, 1, 3), (1, 2, 2, 2)),
-    ((1, 1, 3, 3, 3, 3), (1, 1, 2, 2, 2, 2)),
-    ((1, 1, 1, 1, 4), (1, 1, 2, 2, 3, 3)),
-    ((1, 4, 4, 4, 4, 4), (1, 1, 1, 1)),
-    ((1, 1, 1, 4, 4, 5, 5, 6, 6, 6), (1, 1, 1, 4, 4, 4, 4)),
-    ((1, 1, 1, 4, 4, 5, 5, 6, 6, 6), (1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3)),
-    ((1,) * 20 + (4,), (1,) * 8),
-    ((1,) * 4 + (2,) * 4 + (3,) * 4 + (4,) * 4 + (5,) * 4 + (9,), (1,) * 4 + (2,) * 4 + (3,) * 4 + (4,) * 4 + (6,) * 3),
-    ((1,) * 20 + (4,), (1,) * 4 + (2,) * 8 + (3,) * 8),
+
+
+class _Logs(NamedTuple):
+    """The terms of the entries in the leader's log and in a follower's, with one digit for each entry."""
+
+    leader: str
+    follower: str
+
+    def common_length(self) -> int:
+        """Return how many entries at the beginning of both logs are the same."""
+        shorter = min(len(self.leader), len(self.follower))
+        return next((place for place in range(shorter) if self.leader[place] != self.follower[place]), shorter)
+
+    def refusals_needed(self) -> int:
+        """Return how often the follower may refuse: once per conflicting term, once more, and once if it is shorter."""
+        conflicting_terms = set(self.follower[self.common_length() :])
+        needed = len(conflicting_terms) + 1
+        if len(self.follower) < len(self.leader):
+            needed += 1
+        return needed
+
+    def resends_needed(self) -> int:
+        """Return how many common entries the leader may send again: those of the last term that the logs share."""
+        common = self.follower[: self.common_length()]
+        return common.count(common[-1]) if common else 0
+
+
+_LOGS_TO_REPAIR = (
+    _Logs("12", "1"),
+    _Logs("1113", "1222"),
+    _Logs("113333", "112222"),
+    _Logs("11114", "112233"),
+    _Logs("144444", "1111"),
+    _Logs("1114455666", "1114444"),  # this pair and the next are from the paper's Figure 7
+    _Logs("1114455666", "11122233333"),
+    _Logs("111111111111111111114", "11111111"),
+    _Logs("111122223333444455559", "1111222233334444666"),
+    _Logs("111111111111111111114", "11112222222233333333"),
 )
-"""Terms of the leader's log and of a follower's. Some are from the paper's Figure 7."""
 
 
 class _BackUp(Exercise):
@@ -58,59 +93,68 @@ class _BackUp(Exercise):
         verdict = super().check(answer, seed=seed)
         if not verdict.passed:
             return verdict
-        for number, (leader, follower) in enumerate(_PAIRS, start=1):
-            if slow := _slow(_led_by(answer, leader, follower), leader, follower):
-                terms = " ".join(map(str, leader)), " ".join(map(str, follower))
-                logs = "The terms are {} in the leader's log and {} in the follower's.".format(*terms)
-                return Verdict(False, slow, looked=logs, layer=SITUATIONS, states=number)
+        for number, logs in enumerate(_LOGS_TO_REPAIR, start=1):
+            if waste := _waste_in_repair(answer, logs):
+                leader, follower = " ".join(logs.leader), " ".join(logs.follower)
+                details = f"The terms are {leader} in the leader's log and {follower} in the follower's."
+                return Verdict(False, waste, looked=details, layer=SITUATIONS, states=number)
         return verdict
 
 
-def _led_by(server: type[Server], leader: tuple[int, ...], follower: tuple[int, ...]) -> Cluster:
-    """S1 leads with S3's vote, and its first AppendEntries is on its way to S2."""
-    logs = {name: [(term, f"{term}.{n}") for n, term in enumerate(terms)] for name, terms in
-            (("S1", leader), ("S2", follower), ("S3", leader[:1]))}  # fmt: skip
-    cluster = Cluster(3, logs=logs)
+def _entries(terms: str) -> list[tuple[int, str]]:
+    return [(int(term), f"{term}.{place}") for place, term in enumerate(terms)]
+
+
+def _before_the_repair(server: type[Server], logs: _Logs) -> Cluster:
+    """S1 leads with S3's vote, and its first AppendEntries is on its way to S2, which has the follower's log."""
+    entries = {"S1": _entries(logs.leader), "S2": _entries(logs.follower), "S3": _entries(logs.leader[0])}
+    cluster = Cluster(3, logs=entries)
     Director(cluster).elect("S1", "S3").lose_to("S3")
     cluster.drop("S1", "S2", "RequestVote")
     cluster.swap(server)
     return cluster
 
 
-def _slow(cluster: Cluster, leader: tuple[int, ...], follower: tuple[int, ...]) -> str:
-    """Bring S2's log up to date, and return what takes too many requests or entries, or ''."""
-    ends = min(len(leader), len(follower))
-    common = next((n for n in range(ends) if leader[n] != follower[n]), ends)
-    enough = len(set(follower[common:])) + 1 + (len(follower) < len(leader))
-    refusals, prev = 0, -1
-    while prev < 0:
+def _repair(cluster: Cluster, most_refusals: int) -> tuple[AppendEntries, int] | None:
+    """Deliver requests until S2 accepts one. Return it and the number of refusals, or None if S2 accepts none."""
+    for refusals in range(most_refusals + 1):
         request = next((m for m in cluster.messages if isinstance(m, AppendEntries) and m.dst == "S2"), None)
-        if request is None or refusals > len(leader):
-            return "With your methods, S2 never receives the entries that it is missing."
+        if request is None:
+            break
         cluster.deliver(request)
         reply = next(m for m in cluster.messages if isinstance(m, AppendEntriesReply) and m.src == "S2")
         if reply.success:
-            prev = request.prev_log_index
-        else:
-            refusals += 1
-            cluster.deliver(reply)
-    if refusals > enough:
-        return f"It works, but S2 refuses {refusals} requests before it accepts one. {enough} are enough (end of §5.3)."
-    again, term = common - prev, follower[:common].count(follower[common - 1]) if common else 0
-    if again > term:
+            return request, refusals
+        cluster.deliver(reply)
+    return None
+
+
+def _waste_in_repair(server: type[Server], logs: _Logs) -> str:
+    """Bring S2's log up to date, and say what takes too many requests or entries. Return '' if nothing does."""
+    repair = _repair(_before_the_repair(server, logs), most_refusals=len(logs.leader))
+    if repair is None:
+        return "With your methods, S2 never receives the entries that it is missing."
+    accepted, refusals = repair
+    if refusals > logs.refusals_needed():
         return (
-            f"It works, but the leader resends {again} entries that S2 already has. Going back term by term "
-            f"would resend at most {term} (end of §5.3)."
+            f"It works, but S2 refuses {refusals} requests before it accepts one. {logs.refusals_needed()} are enough "
+            "(end of §5.3)."
+        )
+    resent = logs.common_length() - accepted.prev_log_index
+    if resent > logs.resends_needed():
+        return (
+            f"It works, but the leader resends {resent} entries that S2 already has. Going back term by term "
+            f"would resend at most {logs.resends_needed()} (end of §5.3)."
         )
     return ""
 
 
 BACK_UP = _BackUp(
-    ("refuse_entries", "retry_from"),
-    ("AppendEntries", "AppendEntriesReply"),
-    (
+    missing=("refuse_entries", "retry_from"),
+    kinds=("AppendEntries", "AppendEntriesReply"),
+    stages=(
         (_conflict, Bounds(term=4, states=3_000)),
-        (lambda server: Cluster(3, server=server), Bounds(term=1, commands=1, messages=4, states=2_000)),
+        (new_cluster(3), Bounds(term=1, commands=1, messages=4, states=2_000)),
     ),
     source="the end of §5.3",
     taught=_TAUGHT,
@@ -127,12 +171,12 @@ def figure_8(server: type[Server]) -> Cluster:
 
 
 ADVANCE_COMMIT_INDEX = Exercise(
-    ("advance_commit_index", "may_commit"),
-    ("AppendEntriesReply", "HeartbeatTimeout", "ClientRequest"),
-    (
+    missing=("advance_commit_index", "may_commit"),
+    kinds=("AppendEntriesReply", "HeartbeatTimeout", "ClientRequest"),
+    stages=(
         (figure_8, Bounds(term=5, states=4_000)),
         (opened_by_raft(scenarios.two_commands_on_their_way), Bounds(term=1, states=2_000)),
-        (lambda server: Cluster(3, server=server), Bounds(term=1, commands=1, states=3_000)),
+        (new_cluster(3), Bounds(term=1, commands=1, states=3_000)),
     ),
     source="Figure 2, rules for leaders,",
     taught=_TAUGHT,
@@ -153,20 +197,26 @@ def _on_majority(world: World) -> bool:
     return len(_holders(world)) >= 3
 
 
+def _has_another_entry_2(log: Log) -> bool:
+    return log.last_index >= 2 and log.term(2) != 2
+
+
 def _overwritten(run: Run) -> bool:
-    holders: set[str] = set()
+    """Return whether a server of a majority that stored the entry has replaced it since."""
+    in_a_majority: set[str] = set()
     for step in run:
-        holders |= _holders(step.world) if _on_majority(step.world) else set()
-        logs = (step.world.servers[name].log for name in sorted(holders))
-        if any(log.last_index >= 2 and log.term(2) != 2 for log in logs):
+        if _on_majority(step.world):
+            in_a_majority |= _holders(step.world)
+        if any(_has_another_entry_2(step.world.servers[name].log) for name in sorted(in_a_majority)):
             return True
     return False
 
 
 def _new_leader_lacks_it(run: Run) -> bool:
-    since = next((n for n, step in enumerate(run) if _on_majority(step.world)), len(run))
-    logs = (step.world.servers[name].log for step in run[since:] for name in leaders(step.world))
-    return any(log.last_index >= 2 and log.term(2) != 2 for log in logs)
+    for step in dropwhile(lambda step: not _on_majority(step.world), run):
+        if any(_has_another_entry_2(step.world.servers[name].log) for name in leaders(step.world)):
+            return True
+    return False
 
 
 FIGURE_8 = Puzzle(
@@ -187,7 +237,7 @@ LESSON.exercise("figure-8", "A run: Figure 8", FIGURE_8_RUN, cell="l2-figure-8-r
 
 # --- AppendEntries ---
 @opened_by_raft
-def _repeated() -> Cluster:
+def _repeated_request() -> Cluster:
     """A request with one entry is on its way twice when the leader gets a second entry to send."""
     cluster = Cluster(3, seed=1)
     director = Director(cluster).elect("S1", "S2").lose_to("S3")
@@ -199,12 +249,12 @@ def _repeated() -> Cluster:
 
 
 APPEND_ENTRIES = Exercise(
-    ("on_append_entries", "store_entries", "log_matches", "conflicts", "known_match"),
-    ("AppendEntries",),
-    (
+    missing=("on_append_entries", "store_entries", "log_matches", "conflicts", "known_match"),
+    kinds=("AppendEntries",),
+    stages=(
         (_conflict, Bounds(term=4, states=3_000)),
-        (lambda server: Cluster(3, server=server), Bounds(term=1, commands=1, messages=4, states=3_000)),
-        (_repeated, Bounds(term=1, states=3_000)),
+        (new_cluster(3), Bounds(term=1, commands=1, messages=4, states=3_000)),
+        (_repeated_request, Bounds(term=1, states=3_000)),
     ),
     taught=_TAUGHT,
 )

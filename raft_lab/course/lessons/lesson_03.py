@@ -24,16 +24,18 @@ def _snapshot_arrived(run: Run) -> bool:
     return any(isinstance(step.action, Deliver) and isinstance(step.action.message, InstallSnapshot) for step in run)
 
 
+def _caught_up_by_snapshot(run: Run) -> bool:
+    world = run[-1].world
+    return _snapshot_arrived(run) and world.servers["S3"].commit_index == world.ghosts.committed.last_index
+
+
 LEFT_BEHIND = Puzzle(
     task="Let S3 fall so far behind that log entries no longer help: it needs a snapshot.",
     begin=lambda: scenarios.led(3),
     milestones={
-        "The leader has compacted its log.": ever(lambda w: w.servers["S1"].log.first_index > 1),
+        "The leader has compacted its log.": ever(lambda world: world.servers["S1"].log.first_index > 1),
         "S3 has received a snapshot.": _snapshot_arrived,
-        "S3 has caught up with every committed entry.": lambda run: (
-            _snapshot_arrived(run)
-            and run[-1].world.servers["S3"].commit_index == run[-1].world.ghosts.committed.last_index
-        ),
+        "S3 has caught up with every committed entry.": _caught_up_by_snapshot,
     },
     budget=10,
     hint="Cut S3 off. Commit a command on the others, and compact the leader's log. Then reconnect S3.",
@@ -60,9 +62,9 @@ def _more_than_applied() -> Cluster:
 _in_a_session = opened_by_raft(scenarios.with_a_session)  # all have applied alice's command, but she has no reply yet
 
 COMPACT = Exercise(
-    ("on_compact",),
-    ("Compact",),
-    (
+    missing=("on_compact",),
+    kinds=("Compact",),
+    stages=(
         (_more_than_applied, Bounds(term=1, compactions=2, crashes=1, states=2_000)),
         (_in_a_session, Bounds(term=1, compactions=1, crashes=1, states=1_500)),
     ),
@@ -72,7 +74,7 @@ COMPACT = Exercise(
 )
 LESSON.exercise("compact", "Take a snapshot", COMPACT, cell="l3-compact-answer", defines="Compacts")
 
-# --- What must be on disk ----------------------------------------------------------------------------
+# --- What must be on disk ---
 
 
 class Persists(Server):
@@ -86,16 +88,24 @@ class Persists(Server):
     def crashed(cls, state: State) -> State:
         """Return the state after a restart: the initial one, except for what was written."""
         written = _written(cls, state)
-        log = written.get("log", Log(Snapshot(state.log.configuration_at(state.log.snapshot.last_included_index))))
-        on_disk = State(state.id, written.get("current_term", 0), written.get("voted_for"), log, extra=state.extra)
-        kept = {name: written[name] for name in ("commit_index", "last_applied", "machine", "role") if name in written}
-        return replace(super().crashed(on_disk), **kept)
+        configuration = state.log.configuration_at(state.log.snapshot.last_included_index)
+        empty_log = Log(Snapshot(configuration))
+        term, vote = written.get("current_term", 0), written.get("voted_for")
+        restarted = super().crashed(State(state.id, term, vote, written.get("log", empty_log), extra=state.extra))
+        # Raft resets the volatile fields in a restart. If the student has written them to disk, they survive.
+        return replace(restarted, **{name: written[name] for name in _VOLATILE if name in written})
+
+
+_VOLATILE = ("commit_index", "last_applied", "machine", "role")
 
 
 def _written(cls: type[Persists], state: State) -> dict[str, Any]:
     """Return what `persist` returns, and check that these are fields of a server."""
-    begin = f"{cls.__name__}.persist failed on {state.id}"
-    written = explained(begin, limited, cls, f"{state.id} while writing to disk", lambda: cls(state).persist())
+
+    def persist_with_a_limit() -> object:
+        return limited(cls, f"{state.id} while writing to disk", lambda: cls(state).persist())
+
+    written = explained(f"{cls.__name__}.persist failed on {state.id}", persist_with_a_limit)
     if not isinstance(written, Mapping):
         raise HandlerError(f"{cls.__name__}.persist must return a dict of names and values, not {written!r:.80}")
     for name, value in written.items():
@@ -119,9 +129,9 @@ def _one_voted() -> Cluster:
 
 
 PERSIST = Exercise(
-    ("persist",),
-    ("Crash",),
-    (
+    missing=("persist",),
+    kinds=("Crash",),
+    stages=(
         (_one_voted, Bounds(term=1, crashes=1, states=3_000)),
         (scenarios.committed_without_s3, Bounds(term=2, crashes=1, states=3_000)),
         (_in_a_session, Bounds(term=2, crashes=1, compactions=1, states=2_000)),
@@ -136,7 +146,7 @@ LESSON.exercise("persist", "What must be on disk", PERSIST, cell="l3-persist-ans
 
 # --- InstallSnapshot ---
 @opened_by_raft
-def _late() -> Cluster:
+def _late_snapshot() -> Cluster:
     """S3 got a snapshot and a newer entry that is about to be committed. Now the same snapshot arrives again."""
     cluster = scenarios.stray_tail_start()
     cluster.duplicate("S1", "S3", "InstallSnapshot")
@@ -147,10 +157,10 @@ def _late() -> Cluster:
 
 
 INSTALL_SNAPSHOT = Exercise(
-    ("on_install_snapshot", "keeps_tail"),
-    ("InstallSnapshot",),
-    (
-        (_late, Bounds(term=2, messages=6, states=2_000)),
+    missing=("on_install_snapshot", "keeps_tail"),
+    kinds=("InstallSnapshot",),
+    stages=(
+        (_late_snapshot, Bounds(term=2, messages=6, states=2_000)),
         (opened_by_raft(scenarios.stray_tail_start), Bounds(term=2, commands=1, log=4, states=2_000)),
     ),
     source="Figure 13",

@@ -17,35 +17,51 @@ from raft_lab.sim.scenarios import Director
 LESSON = Lesson("04-membership-changes")
 _TAUGHT = frozenset({Topic.SNAPSHOTS, Topic.MEMBERS})
 
-# --- Move to other servers ---------------------------------------------------------------------------
+# --- Move to other servers ---
 
+_OLD_HOUSE = frozenset({"S1", "S2", "S3"})
 _NEW_HOUSE = frozenset({"S4", "S5", "S6"})
 
 
 def _moved(world: World) -> bool:
     committed = world.ghosts.committed
-    now = committed.configuration_at(committed.last_index)
-    return now.voters == _NEW_HOUSE and not now.is_joint
+    configuration = committed.configuration_at(committed.last_index)
+    return configuration.voters == _NEW_HOUSE and not configuration.is_joint
+
+
+def _new_servers_are_learners(world: World) -> bool:
+    return world.ghosts.committed.configuration.learners >= _NEW_HOUSE
+
+
+def _new_servers_are_alone(world: World) -> bool:
+    return _moved(world) and world.crashed >= _OLD_HOUSE
 
 
 def _goes_on_alone(run: Run) -> bool:
-    world = run[-1].world
-    alone = next((s.world.ghosts.committed for s in run if _moved(s.world) and s.world.crashed >= THREE.voters), None)
-    if alone is None or world.ghosts.committed.last_index <= alone.last_index:
+    """Return whether a command was committed after the move, when the old servers were already down."""
+    first_alone = next((step for step in run if _new_servers_are_alone(step.world)), None)
+    if first_alone is None:
         return False
-    return any(isinstance(entry.value, Command) for entry in world.ghosts.committed.after(alone.last_index))
+    index_then = first_alone.world.ghosts.committed.last_index
+    committed = run[-1].world.ghosts.committed
+    if committed.last_index <= index_then:
+        return False
+    return any(isinstance(entry.value, Command) for entry in committed.after(index_then))
+
+
+def _x_is_still_1(run: Run) -> bool:
+    ghosts = run[-1].world.ghosts
+    return bool(ghosts.machine(ghosts.committed.last_index).data.get("x") == "1")
 
 
 MOVE_HOUSE = Puzzle(
     task="Move the cluster from S1, S2, S3 to S4, S5, S6. Then crash the old servers. x must keep its value.",
     begin=scenarios.before_the_move,
     milestones={
-        "S4, S5 and S6 are learners.": ever(lambda w: w.ghosts.committed.configuration.learners >= _NEW_HOUSE),
+        "S4, S5 and S6 are learners.": ever(_new_servers_are_learners),
         "A configuration with S4, S5 and S6 as its only voters is committed.": ever(_moved),
         "S1, S2 and S3 are down, and a new command is committed without them.": _goes_on_alone,
-        "x is still 1.": lambda run: (
-            run[-1].world.ghosts.machine(run[-1].world.ghosts.committed.last_index).data.get("x") == "1"
-        ),
+        "x is still 1.": _x_is_still_1,
     },
     budget=12,
     hint="Add the new servers as learners, and let the clock run until they have caught up. Then change all voters at "
@@ -73,8 +89,8 @@ _CONFIGURATIONS = (
     FIVE,
     WITH_LEARNER,
     JOINT,
-    Configuration(frozenset({"S2", "S3"}), THREE.voters),
-    Configuration(frozenset({"S1", "S2", "S3", "S4"}), frozenset({"S1", "S2"}), frozenset({"S5"})),
+    Configuration(frozenset({"S2", "S3"}), old=THREE.voters),
+    Configuration(frozenset({"S1", "S2", "S3", "S4"}), old=frozenset({"S1", "S2"}), learners=frozenset({"S5"})),
 )
 
 
@@ -85,15 +101,23 @@ class _Quorum(Exercise):
         """Return the smallest set of servers that the answer misjudges, or what any exercise finds."""
         for tried, (configuration, agreed) in enumerate(_sets_of_servers(), start=1):
             server = answer(make_state(1, configuration=configuration))
-            right = configuration.has_quorum(agreed)
-            found = explained(f"{answer.__name__} failed on S1", server.has_quorum, frozenset(agreed))
-            if bool(found) != right:
-                scene = f"The configuration is {configuration}. These servers agree: {', '.join(agreed) or 'none'}."
-                said = 'None. Did you forget "return"?' if found is None else f"{not right}."
-                compared = f"has_quorum should return {right};", f"yours returns {said}"
-                rule = "A quorum is a majority of the voters; in joint consensus, of both lists (§6)."
-                return Difference(scene, *compared, rule, "quorum", tried=tried)
+            result = explained(f"{answer.__name__} failed on S1", server.has_quorum, frozenset(agreed))
+            if bool(result) != configuration.has_quorum(agreed):
+                return _misjudged(configuration, agreed, result, tried)
         return super().compared(answer)
+
+
+def _misjudged(configuration: Configuration, agreed: tuple[str, ...], result: object, tried: int) -> Difference:
+    names = ", ".join(agreed) or "none"
+    found = 'yours returns None. Did you forget "return"?' if result is None else f"yours returns {bool(result)}."
+    return Difference(
+        situation=f"The configuration is {configuration}. These servers agree: {names}.",
+        expected=f"has_quorum should return {configuration.has_quorum(agreed)};",
+        found=found,
+        rule="A quorum is a majority of the voters; in joint consensus, of both lists (§6).",
+        about="quorum",
+        tried=tried,
+    )
 
 
 def _sets_of_servers() -> Iterator[tuple[Configuration, tuple[str, ...]]]:
@@ -104,9 +128,9 @@ def _sets_of_servers() -> Iterator[tuple[Configuration, tuple[str, ...]]]:
 
 
 HAS_QUORUM = _Quorum(
-    ("has_quorum",),
-    ("RequestVoteReply",),
-    ((_two_elections, Bounds(term=2, messages=14, states=3_000)),),
+    missing=("has_quorum",),
+    kinds=("RequestVoteReply",),
+    stages=((_two_elections, Bounds(term=2, messages=14, states=3_000)),),
     source="§6",
     taught=_TAUGHT,
 )
@@ -137,39 +161,39 @@ def _just_begun() -> Cluster:
 
 
 @opened_by_raft
-def _something_before_it() -> Cluster:
+def _command_before_the_change() -> Cluster:
     """S1 has appended a command and then C_old,new. Only the command is on its way to S2."""
     cluster = scenarios.led(3)
     cluster.propose("set x 1", "S1")
     cluster.drop("S1", "S3")
     cluster.reconfigure(voters={"S1", "S2"}, server="S1")
     command = cluster.messages[0]
-    return Director(cluster).lose_all(lambda m: m != command).cluster
+    return Director(cluster).lose_all(lambda message: message != command).cluster
 
 
-def _is_over(world: World) -> bool:
+def _change_is_over(world: World) -> bool:
     """Return whether C_new is committed."""
     committed = world.ghosts.committed
     return bool(committed.configuration_index) and not committed.configuration.is_joint
 
 
 LEAVE_JOINT = Exercise(
-    ("after_commit",),
-    ("AppendEntriesReply",),
-    (
+    missing=("after_commit",),
+    kinds=("AppendEntriesReply",),
+    stages=(
         (_just_begun, Bounds(term=1, messages=8, states=2_000)),
-        (_something_before_it, Bounds(term=1, heartbeats=1, states=1_000)),
+        (_command_before_the_change, Bounds(term=1, heartbeats=1, states=1_000)),
         (_leader_lost, Bounds(term=3, log=5, messages=8, states=4_000)),
     ),
     source="§6",
     taught=_TAUGHT,
     goals=(
-        Goal("the change never ends: the old servers stay in the configuration", _just_begun, _is_over),
+        Goal("the change never ends: the old servers stay in the configuration", _just_begun, _change_is_over),
         Goal(
             "after a change of leaders, the cluster never leaves joint consensus: the new leader commits C_old,new "
             "together with its own first entry, which comes later in the log. A leader must then append C_new (§6)",
             _leader_lost,
-            _is_over,
+            _change_is_over,
         ),
     ),
 )

@@ -1,14 +1,14 @@
 """Lesson 05: client access."""
 
 from statistics import median, median_low
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from raft_lab import Bounds, Cluster, Server
 from raft_lab.course.exercises.exercise import Exercise, opened_by_raft
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.raft import Applied, ReadDone
-from raft_lab.sim import scenarios
+from raft_lab.sim import Step, scenarios
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -23,9 +23,10 @@ def _new_value_committed(run: Run) -> bool:
 
 
 def _stale_answer(run: Run) -> bool:
-    for end, step in enumerate(run, start=1):
+    """Return whether a client reads the old value at a step before which the new one was committed."""
+    for number, step in enumerate(run):
         reads = [answer for answer in step.transition.answers if isinstance(answer, ReadDone)]
-        if any(read.data.get("x") == "old" for read in reads) and _new_value_committed(run[: end - 1]):
+        if any(read.data.get("x") == "old" for read in reads) and _new_value_committed(run[:number]):
             return True
     return False
 
@@ -70,9 +71,9 @@ def _asked_after_a_crash(server: type[Server]) -> Cluster:
 
 
 APPLY_IN_SESSION = Exercise(
-    ("apply_in_session", "was_applied"),
-    ("AppendEntries", "AppendEntriesReply"),
-    (
+    missing=("apply_in_session", "was_applied"),
+    kinds=("AppendEntries", "AppendEntriesReply"),
+    stages=(
         (_asked_again, Bounds(term=1, crashes=1, compactions=1, log=8, states=2_000)),
         (_asked_after_a_crash, Bounds(term=2, heartbeats=1, log=8, states=1_000)),
     ),
@@ -82,12 +83,12 @@ LESSON.exercise(
     "sessions", "A repeated command happens once", APPLY_IN_SESSION, cell="l5-sessions-answer", defines="Once"
 )
 
-# --- Reads -------------------------------------------------------------------------------------------
+# --- Reads ---
 
 ANSWER_READS = Exercise(
-    ("answer_reads", "is_confirmed", "may_take_read_index"),
-    ("AppendEntriesReply", "InstallSnapshotReply", "ReadRequest"),
-    (
+    missing=("answer_reads", "is_confirmed", "may_take_read_index"),
+    kinds=("AppendEntriesReply", "InstallSnapshotReply", "ReadRequest"),
+    stages=(
         (opened_by_raft(scenarios.deposed), Bounds(term=2, reads=1, messages=8, states=1_500)),
         (opened_by_raft(scenarios.just_elected), Bounds(term=2, reads=1, messages=8, states=1_500)),
     ),
@@ -96,42 +97,75 @@ ANSWER_READS = Exercise(
 LESSON.exercise("answer-reads", "When a read may be answered", ANSWER_READS, cell="l5-build-answer", defines="Mine")
 
 
+# --- What a read costs ---
+_THROUGH_THE_LOG = "through the log"
+_IS_STRONG = {_THROUGH_THE_LOG: "yes", "read-index": "yes", "lease": "if clocks are good", "local": "no"}
+"""The ways of reading, and whether they always return the latest value."""
+
+
+class _Cost(NamedTuple):
+    latency_ms: float
+    messages: int
+
+
 def reads_compared(trials: int = 20) -> "pd.DataFrame":
     """Measure each way of reading on five servers whose disks take a few milliseconds for a write.
 
-    Each row has the median latency in milliseconds, the median number of messages, and the entries written to the log,
-    over `trials` reads with the seeds 0, 1, 2 …
+    Args:
+        trials: how many reads to measure for each way, with the seeds 0, 1, 2 and so on.
+
+    Returns:
+        One row for each way. It has the median latency in milliseconds, the median number of messages, the entries
+        written to the log, and whether the read is strong: whether it always returns the latest value.
+
+    Example:
+        >>> from raft_lab.course import reads_compared
+        >>> reads_compared(trials=1)["entries written"].to_dict()
+        {'through the log': 1, 'read-index': 0, 'lease': 0, 'local': 0}
     """
     import pandas as pd
 
     rows = {}
-    for how in ("through the log", "read-index", "lease", "local"):
-        costs = [_cost(how, seed) for seed in range(trials)]
+    for how, is_strong in _IS_STRONG.items():
+        costs = [_cost_of_a_read(how, seed) for seed in range(trials)]
         rows[how] = {
-            "ms until the answer (median)": round(median(ms for ms, _ in costs), 1),
-            "messages": median_low(messages for _, messages in costs),
-            "entries written": int(how == "through the log"),
-            "strong": {"lease": "if clocks are good", "local": "no"}.get(how, "yes"),
+            "ms until the answer (median)": round(median(cost.latency_ms for cost in costs), 1),
+            "messages": median_low(cost.messages for cost in costs),
+            "entries written": 1 if how == _THROUGH_THE_LOG else 0,
+            "strong": is_strong,
         }
     return pd.DataFrame.from_dict(rows, orient="index")
 
 
-def _cost(how: str, seed: int) -> tuple[float, int]:
-    """Return the milliseconds until a read is answered, and the number of messages that it takes."""
+def _quiet_cluster(seed: int) -> Cluster:
+    """Return a cluster in which all servers know that x is 1, and no message is in flight."""
     cluster = Cluster(5, seed=seed, rules=["leader stickiness", "slow disk"])
+
+    def all_have_committed(_: Cluster) -> bool:
+        return cluster.leader is not None and all(state.commit_index == 2 for state in cluster.world.servers.values())
+
     cluster.run_until(leader=True)
     cluster.propose("set x 1")
-    cluster.run_until(lambda c: c.leader is not None and all(s.commit_index == 2 for s in c.world.servers.values()))
-    cluster.run_until(lambda c: not c.messages)
-    asked, begun = len(cluster.history), cluster.schedule.now_us
-    if how == "through the log":
+    cluster.run_until(all_have_committed)
+    cluster.run_until(lambda _: not cluster.messages)
+    return cluster
+
+
+def _cost_of_a_read(how: str, seed: int) -> _Cost:
+    cluster = _quiet_cluster(seed)
+    earlier_steps = len(cluster.history)
+    begun_us = cluster.schedule.now_us
+    if how == _THROUGH_THE_LOG:
         cluster.propose("get x")
     else:
         cluster.read(how=how)
-    cluster.run_until(lambda c: any(_is_answer(one) for step in c.history[asked:] for one in step.transition.answers))
-    sent = [m for step in cluster.history[asked:] for m in step.transition.sent]
-    return (cluster.schedule.now_us - begun) / 1000, len(sent)
+    cluster.run_until(lambda _: any(map(_answers_the_read, cluster.history[earlier_steps:])))
+    messages = sum(len(step.transition.sent) for step in cluster.history[earlier_steps:])
+    return _Cost((cluster.schedule.now_us - begun_us) / 1000, messages)
 
 
-def _is_answer(answer: object) -> bool:
-    return isinstance(answer, ReadDone) or (isinstance(answer, Applied) and answer.command.op == "get x")
+def _answers_the_read(step: Step) -> bool:
+    return any(
+        isinstance(answer, ReadDone) or (isinstance(answer, Applied) and answer.command.op == "get x")
+        for answer in step.transition.answers
+    )

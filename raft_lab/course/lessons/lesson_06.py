@@ -3,7 +3,7 @@
 import functools
 import itertools
 from collections.abc import Callable, Generator, Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab import ActionRefused, Cluster
 from raft_lab.base.errors import HandlerError
@@ -19,10 +19,11 @@ from raft_lab.sim.schedule import draw
 
 LESSON = Lesson("06-etcd")
 
-# --- Revisions ---------------------------------------------------------------------------------------
+# --- Revisions ---
 
-_Op = Put | DeleteRange
-_TRANSACTIONS: tuple[tuple[_Op, ...], ...] = (
+_Transaction = tuple[Put | DeleteRange, ...]
+
+_TRANSACTIONS: tuple[_Transaction, ...] = (
     (Put(b"a", b"1"),),
     (Put(b"a", b"2"),),
     (Put(b"b", b"1"),),
@@ -31,54 +32,8 @@ _TRANSACTIONS: tuple[tuple[_Op, ...], ...] = (
     (Put(b"b", b"2"), DeleteRange(b"a")),
     (),
 )
-
-
-def _sequences(seed: int) -> Iterator[Case]:
-    """Yield all short sequences of transactions, and some longer ones drawn by the seed."""
-    for length in (1, 2, 3):
-        for run in itertools.product(_TRANSACTIONS, repeat=length):
-            yield functools.partial(_wrong, run)
-    for number in range(50):
-        run = tuple(_TRANSACTIONS[draw("revisions", seed, number, n) % len(_TRANSACTIONS)] for n in range(8))
-        yield functools.partial(_wrong, run)
-
-
-def _wrong(run: tuple[tuple[_Op, ...], ...], change: Callable[..., Any]) -> str:
-    """Do some transactions with `change`, and return what is wrong compared with the store, or ''."""
-    store = Store()
-    keys: dict[Any, Any] = {}
-    revision = store.revision
-    for number, ops in enumerate(run, start=1):
-        store, _ = apply(store, Txn(success=ops))
-        given = dict(keys)
-        done = "After " + ", then ".join(map(_words, run[:number]))
-        changed = change(keys, revision, ops)
-        if keys != given:
-            return f"{done}: change() modified the keys that it was given. Work on a copy: dict(keys)."
-        if not (isinstance(changed, tuple) and len(changed) == 2 and isinstance(changed[0], dict)):
-            return f"change() must return the new keys and the new revision, but yours returned {changed!r:.80}."
-        keys, revision = changed
-        if revision != store.revision:
-            return f"{done}: the store is at revision {store.revision}, but yours is at {revision!r:.40}. {_REVISION}"
-        if wrong := _differs(done, {kv.key: kv for kv in store.keys}, keys):
-            return wrong
-    return ""
-
-
-def _differs(done: str, right: dict[bytes, KeyValue], keys: dict[bytes, Any]) -> str:
-    for key in sorted(right.keys() | keys.keys(), key=str):
-        one, other = right.get(key), keys.get(key)
-        name = key.decode() if isinstance(key, bytes) else repr(key)
-        if one is None or other is None:
-            return f"{done}: {name} should {'not ' if one is None else ''}be in the keys that you return."
-        for field, rule in _FIELDS.items():
-            if getattr(one, field) != (said := getattr(other, field, None)):
-                return f"{done}: {field} of {name} is {getattr(one, field)}, but yours is {said!r:.40}. {rule}"
-    return ""
-
-
-_REVISION = "A transaction creates one new revision if it changes any keys, and none if it changes nothing."
-_FIELDS = {
+_REVISION_RULE = "A transaction creates one new revision if it changes any keys, and none if it changes nothing."
+_FIELD_RULES = {
     "value": "A put stores the value.",
     "create_revision": "create_revision is the revision of the put that last created the key.",
     "mod_revision": "mod_revision is the revision of the key's last put.",
@@ -86,63 +41,136 @@ _FIELDS = {
 }
 
 
-def _words(ops: tuple[_Op, ...]) -> str:
-    words = [f"put {o.key.decode()} {o.value.decode()}" if isinstance(o, Put) else f"del {o.key.decode()}" for o in ops]
-    return " and ".join(words) or "an empty transaction"
+def _transaction_cases(seed: int) -> Iterator[Case]:
+    """Yield all short sequences of transactions, and some longer ones drawn by the seed."""
+    for length in (1, 2, 3):
+        for transactions in itertools.product(_TRANSACTIONS, repeat=length):
+            yield functools.partial(_compare_with_etcd, transactions)
+    for number in range(50):
+        choices = (draw("revisions", seed, number, place) % len(_TRANSACTIONS) for place in range(8))
+        yield functools.partial(_compare_with_etcd, tuple(_TRANSACTIONS[choice] for choice in choices))
 
 
-CHANGE = FunctionExercise("change", _sequences, "Your keys and revisions match etcd's.", points=4.0)
+def _compare_with_etcd(transactions: tuple[_Transaction, ...], change: Callable[..., Any]) -> str:
+    """Do transactions with the student's `change` and in a real store. Return the first difference, or ''."""
+    store = Store()
+    keys: dict[Any, Any] = {}
+    revision = store.revision
+    for count, transaction in enumerate(transactions, start=1):
+        store, _ = apply(store, Txn(success=transaction))
+        after = "After " + ", then ".join(map(_transaction_text, transactions[:count]))
+        keys_before = dict(keys)
+        result = change(keys, revision, transaction)
+        if keys != keys_before:
+            return f"{after}: change() modified the keys that it was given. Work on a copy: dict(keys)."
+        if not (isinstance(result, tuple) and len(result) == 2 and isinstance(result[0], dict)):
+            return f"change() must return the new keys and the new revision, but yours returned {result!r:.80}."
+        keys, revision = result
+        if difference := _difference_from(store, keys, revision):
+            return f"{after}: {difference}"
+    return ""
+
+
+def _difference_from(store: Store, keys: dict[Any, Any], revision: object) -> str:
+    """Say how the student's keys and revision differ from the store, or return ''."""
+    if revision != store.revision:
+        return f"the store is at revision {store.revision}, but yours is at {revision!r:.40}. {_REVISION_RULE}"
+    stored = {kv.key: kv for kv in store.keys}
+    for key in sorted(stored.keys() | keys.keys(), key=str):
+        name = key.decode() if isinstance(key, bytes) else repr(key)
+        if difference := _difference_in_key(name, stored.get(key), keys.get(key)):
+            return difference
+    return ""
+
+
+def _difference_in_key(name: str, expected: KeyValue | None, given: object) -> str:
+    if expected is None:
+        return f"{name} should not be in the keys that you return."
+    if given is None:
+        return f"{name} should be in the keys that you return."
+    for field, rule in _FIELD_RULES.items():
+        expected_value, given_value = getattr(expected, field), getattr(given, field, None)
+        if expected_value != given_value:
+            return f"{field} of {name} is {expected_value}, but yours is {given_value!r:.40}. {rule}"
+    return ""
+
+
+def _transaction_text(transaction: _Transaction) -> str:
+    return " and ".join(map(_request_text, transaction)) or "an empty transaction"
+
+
+def _request_text(request: Put | DeleteRange) -> str:
+    if isinstance(request, Put):
+        return f"put {request.key.decode()} {request.value.decode()}"
+    return f"del {request.key.decode()}"
+
+
+CHANGE = FunctionExercise("change", _transaction_cases, "Your keys and revisions match etcd's.", points=4.0)
 LESSON.exercise("revisions", "What a transaction makes of revisions", CHANGE, cell="l6-change-answer", defines="change")
 
-# --- A counter ---------------------------------------------------------------------------------------
+# --- A counter ---
 
 _Increment = Callable[[str], Program]  # a program (see `raft_lab.kv.clients`) that adds 1 to the number at a key
 _RUNS = 5  # how many runs are tried with each number of clients
 _MOST_STEPS = 6_000  # give up on programs that are not done after this many steps of the cluster
+_MOST_REQUESTS_SHOWN = 12
+_KEY = "visits"
 
 
-def _loads(seed: int) -> Iterator[Case]:
-    """Yield runs with more and more clients. In the last ones, the leader crashes meanwhile."""
-    for people, times, crash in ((1, 2, False), (2, 1, False), (3, 4, False), (3, 4, True)):
+class _Load(NamedTuple):
+    """How many clients count at the same time, how often each of them counts, and whether the leader crashes."""
+
+    clients: int
+    times: int
+    leader_crashes: bool = False
+
+
+_LOADS = (_Load(1, times=2), _Load(2, times=1), _Load(3, times=4), _Load(3, times=4, leader_crashes=True))
+
+
+def _counting_cases(seed: int) -> Iterator[Case]:
+    for load in _LOADS:
         for run in range(_RUNS):
-            yield functools.partial(_count, people, times, crash, seed * _RUNS + run)
+            yield functools.partial(_count_together, load, seed * _RUNS + run)
 
 
-def _count(people: int, times: int, crash: bool, seed: int, increment: _Increment) -> str:
+def _count_together(load: _Load, seed: int, increment: _Increment) -> str:
     """Let clients count at the same time on three servers. Return what is wrong, and their requests, or ''."""
-    if not isinstance(increment("visits"), Generator):
+    if not isinstance(increment(_KEY), Generator):
         return "increment must be a generator function: it yields each request."
     cluster = Cluster(3, server=KVServer, seed=seed)
     cluster.run_until(leader=True)
     clients = Clients(cluster)
-
-    def counting(number: int) -> Program:
-        for count in range(times):
-            try:
-                yield from increment("visits")
-            except Exception as error:  # in the grader, the answer's process has already put it into these words
-                raise error if isinstance(error, HandlerError) else HandlerError(where_it_failed(error)) from None
-            yield Pause(1 + draw("counting", seed, number, count) % 40_000)
-
-    running = [clients.start(counting(number)) for number in range(people)]
-    if crash:
+    processes = [clients.start(_counting(increment, load.times, seed, client)) for client in range(load.clients)]
+    if load.leader_crashes:
         clients.run(150)
         cluster.crash(cluster.leader or "S1")
     try:
-        clients.run_until(lambda: all(process.done for process in running), _MOST_STEPS)
+        clients.run_until(lambda: all(process.done for process in processes), _MOST_STEPS)
     except ActionRefused:
-        return f"It takes too long. Return after a success. After a failure, read again and retry.\n{_told(clients)}"
-    told = _told(clients)
-    failed = next((process.error for process in running if process.error is not None), None)
-    if failed is not None:
-        return f"It fails: {failed}\n{told}"
-    found, wanted = clients.finish(clients.start(_read("visits"))), people * times
-    if found == str(wanted):
+        advice = "Return after a success. After a failure, read again and retry."
+        return f"It takes too long. {advice}\n{_requests_text(clients)}"
+    requests = _requests_text(clients)  # before our own read becomes one of them
+    for process in processes:
+        if process.error is not None:
+            return f"It fails: {process.error}\n{requests}"
+    counter = clients.finish(clients.start(_read(_KEY)))
+    expected = load.clients * load.times
+    if counter == str(expected):
         return ""
-    who = "One client" if people == 1 else f"{people} clients"
-    often = {1: "once", 2: "twice"}.get(times, f"{times} times")
-    each = "" if people == 1 else " each"
-    return f"{who} counted {often}{each}, but the counter says {found or 'nothing'}, not {wanted}.\n{told}"
+    return f"{_load_text(load)}, but the counter says {counter or 'nothing'}, not {expected}.\n{requests}"
+
+
+def _counting(increment: _Increment, times: int, seed: int, client: int) -> Program:
+    """Count several times, with a random pause of up to 40 ms after each."""
+    for count in range(times):
+        try:
+            yield from increment(_KEY)
+        except HandlerError:  # in the grader, the answer's process has already said where it failed
+            raise
+        except Exception as error:
+            raise HandlerError(where_it_failed(error)) from None
+        yield Pause(1 + draw("counting", seed, client, count) % 40_000)
 
 
 def _read(key: str) -> Program:
@@ -150,14 +178,23 @@ def _read(key: str) -> Program:
     return response.kvs[0].value.decode(errors="replace") if response.kvs else ""
 
 
-def _told(clients: Clients) -> str:
-    """Return the first dozen requests with their results."""
-    lines = [f"{asked.client}: {asked.call.request} got {_short(asked.call.outcome)}" for asked in clients.asked[:12]]
-    more = f"; and {len(clients.asked) - 12} more" if len(clients.asked) > 12 else ""
-    return "; ".join(lines) + more
+def _load_text(load: _Load) -> str:
+    how_often = {1: "once", 2: "twice"}.get(load.times, f"{load.times} times")
+    if load.clients == 1:
+        return f"One client counted {how_often}"
+    return f"{load.clients} clients counted {how_often} each"
 
 
-def _short(outcome: Any) -> str:
+def _requests_text(clients: Clients) -> str:
+    """Return the first requests with their results, in one line."""
+    shown = clients.asked[:_MOST_REQUESTS_SHOWN]
+    parts = [f"{asked.client}: {asked.call.request} got {_outcome_text(asked.call.outcome)}" for asked in shown]
+    if len(clients.asked) > len(shown):
+        parts.append(f"and {len(clients.asked) - len(shown)} more")
+    return "; ".join(parts)
+
+
+def _outcome_text(outcome: Any) -> str:
     match outcome:
         case RangeResponse(_, kvs):
             return kvs[0].value.decode(errors="replace") if kvs else "nothing"
@@ -173,11 +210,19 @@ class _Counting(FunctionExercise):
     """Write `increment(key)` so that no count is lost."""
 
     def check(self, increment: _Increment, *, seed: int = 0) -> Verdict:
-        """Let clients count at the same time on three servers, and compare the counter with what they counted."""
+        """Let clients count at the same time on three servers, and compare the counter with what they counted.
+
+        Args:
+            increment: your generator function. It gets a key, and yields the requests that add 1 to its number.
+            seed: chooses the runs.
+        """
         return super().check(increment, seed=seed)
 
 
 INCREMENT = _Counting(
-    "increment", _loads, "No count was lost: not by three clients at once, and not when the leader crashed.", points=5.0
+    "increment",
+    _counting_cases,
+    "No count was lost: not by three clients at once, and not when the leader crashed.",
+    points=5.0,
 )
 LESSON.exercise("increment", "A counter that loses no count", INCREMENT, cell="l6-build-answer", defines="increment")

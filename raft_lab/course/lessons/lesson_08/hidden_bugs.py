@@ -1,19 +1,17 @@
 """Check whether a bug is well hidden, and whether a step is the one at which a server departs from Raft."""
 
-from typing import Any
-
 from raft_lab import ActionRefused, Bounds, Cluster, HandlerError, Server
 from raft_lab.compare.differences import departure, differences
 from raft_lab.compare.purity import refuse_impure
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
-from raft_lab.course.exercises.exercise import Exercise, StartingPoint
+from raft_lab.course.exercises.exercise import Exercise, StartingPoint, new_cluster
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.raft.guard.student_code import student_code
 from raft_lab.sim import scenarios
 
 _STARTING_POINTS: tuple[StartingPoint, ...] = (
-    (lambda server: Cluster(3, server=server), Bounds(term=1, crashes=1, states=3_000)),
+    (new_cluster(3), Bounds(term=1, crashes=1, states=3_000)),
     (scenarios.committed_without_s3, Bounds(term=2, states=2_000)),
     (scenarios.longer_but_older, Bounds(term=4, states=2_000)),
     (scenarios.log_conflict_start, Bounds(term=4, states=2_000)),
@@ -23,7 +21,6 @@ _STARTING_POINTS: tuple[StartingPoint, ...] = (
 """Where to look for the harm that a bug does, and how far."""
 
 
-_WELL_HIDDEN = "Well hidden: everything works as long as nothing fails. But after the {} steps of this run, {}"
 _HARMLESS = (
     "Your servers behave differently from Raft, but the check found no run in which this does harm. It may only cost "
     "time, or be another correct way to do the same."
@@ -38,41 +35,51 @@ class HideABug(Exercise):
     praise = "Well hidden: "
 
     def __init__(self) -> None:
-        super().__init__((), (), _STARTING_POINTS, base=Server)
+        super().__init__(missing=(), kinds=(), stages=_STARTING_POINTS, base=Server)
 
     @checks_an_answer
     def check(self, answer: type[Server], *, seed: int = 0) -> Verdict:
         """Return whether there is a bug, whether it is hidden, and a run in which it does harm.
 
-        The random runs are the same for every `seed`. They must find the harm for the answer to pass, so other runs
-        could only take away points that the student has seen.
+        Args:
+            answer: your subclass of `Server`, with the method that you broke.
+            seed: is ignored. The random runs must find the harm for the answer to pass, so other runs could only take
+                away points that the student has seen.
         """
-        runs_elsewhere = hasattr(answer, "does_as_raft")  # and was checked there
-        if refusal := "" if runs_elsewhere else self.refusal(answer):
+        is_proxy = hasattr(answer, "does_as_raft")  # in the grader; the process with the real class has checked it
+        if not is_proxy and (refusal := self.refusal(answer)):
             return Verdict(False, refusal)
         try:
-            refuse_impure(answer)
-            if seen := _seen_in_fair_weather(answer):
-                return Verdict(False, seen)
-            departs = differences(answer)
-            harm = self.shortest_run(answer)[0] or self.random_run(answer, seed=0)[0]
+            return self._judge(answer)
         except HandlerError as error:
             return Verdict(False, str(error))
+
+    def _judge(self, answer: type[Server]) -> Verdict:
+        refuse_impure(answer)
+        if too_obvious := _trouble_without_failures(answer):
+            return Verdict(False, too_obvious)
+        difference = differences(answer)
+        harm, _ = self.shortest_run(answer)
+        if harm is None:
+            harm, _ = self.random_run(answer, seed=0)
         if harm is not None:
-            said = _WELL_HIDDEN.format(len(harm.actions), harm.violation)
-            return Verdict(True, said, departs, harm, points=self.points)
-        if departs is not None:
-            return Verdict(False, _HARMLESS, departs)
+            summary = (
+                "Well hidden: everything works as long as nothing fails. "
+                f"But after the {len(harm.actions)} steps of this run, {harm.violation}"
+            )
+            return Verdict(True, summary, difference, harm, points=self.points)
+        if difference is not None:
+            return Verdict(False, _HARMLESS, difference)
         return Verdict(False, f"{answer.__name__} did what Raft does in every run that was tried. Where is the bug?")
 
-    def refusal(self, answer: Any) -> str:
+    def refusal(self, answer: object) -> str:
         """Return why `answer` cannot be checked, or ''."""
         if not (isinstance(answer, type) and issubclass(answer, Server)) or not student_code(answer).functions:
             return "Give check() your class Mine(Server), which contains the method that you broke."
         return not_allowed(answer)
 
 
-def _seen_in_fair_weather(answer: type[Server]) -> str:
+def _trouble_without_failures(answer: type[Server]) -> str:
     """Return what goes wrong even with a good network and no crashes, or ''."""
     cluster = Cluster(3, seed=1, server=answer)
     try:
@@ -89,20 +96,26 @@ def _seen_in_fair_weather(answer: type[Server]) -> str:
 
 
 class FindTheStep:
-    """Play with servers that have a mistake until one does something that Raft would not do, and stop right there."""
+    """Play with servers that have a mistake until one does something that Raft would not do, and stop right there.
+
+    Attributes:
+        points: how many points the right step earns.
+    """
 
     points = 5.0
 
     def check(self, cluster: Cluster) -> Verdict:
         """Return whether a server does something in the current step of `cluster` that Raft would not do."""
-        here = cluster.now
-        if here.parent is None:
+        step = cluster.now
+        if step.parent is None:
             return Verdict(False, "Nothing has happened yet. Play until something goes wrong, and stop right after it.")
-        name = getattr(cluster.world.behaviour, "__name__", "this class")
-        number = len(here.path()) - 1
-        if departs := departure(here):
-            return Verdict(True, f"Yes, step {number}: here {name} breaks a rule of Raft.", departs, points=self.points)
-        said = f"Step {number} and all steps before it follow the rules of Raft. Play on, or try something else."
-        if any(map(departure, here.path())):
-            said = f"Step {number} follows the rules of Raft, but an earlier step does not. Go further back."
-        return Verdict(False, said)
+        number = len(step.path()) - 1
+        if difference := departure(step):
+            name = getattr(cluster.world.behaviour, "__name__", "this class")
+            summary = f"Yes, step {number}: here {name} breaks a rule of Raft."
+            return Verdict(True, summary, difference, points=self.points)
+        if any(departure(earlier) for earlier in step.path()):
+            summary = f"Step {number} follows the rules of Raft, but an earlier step does not. Go further back."
+        else:
+            summary = f"Step {number} and all steps before it follow the rules of Raft. Play on, or try something else."
+        return Verdict(False, summary)

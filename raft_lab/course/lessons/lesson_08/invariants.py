@@ -3,6 +3,7 @@
 import functools
 from collections.abc import Callable
 from itertools import combinations
+from typing import NamedTuple
 
 from raft_lab import Bounds, Cluster, Counterexample, RaftLabError, RequestVote, Server, explore, with_rules, without
 from raft_lab.check.fuzz.mixes import Mix
@@ -19,6 +20,19 @@ from raft_lab.sim.scenarios import Director
 
 Predicate = Callable[[World], bool]
 
+_RANDOM_RUNS = 4  # how many random runs of Raft are tried
+_ACTIONS_PER_RUN = 150
+_PLAIN_RUNS = Mix("invariant", sizes=(3, 5))  # without snapshots and changes of members
+_REFUTED = Violation("Your invariant", "This run follows all rules of Raft.")
+
+
+class _BrokenRaft(NamedTuple):
+    """A rule, with a starting point from which Raft without this rule soon does harm."""
+
+    rule: str
+    begin: Opening
+    bounds: Bounds
+
 
 def _two_candidates(server: type[Server]) -> Cluster:
     """S1 and S3 are candidates of one term, S2 has answered both, and a client sends a command to each."""
@@ -27,7 +41,7 @@ def _two_candidates(server: type[Server]) -> Cluster:
     cluster.timeout("S3")
     for candidate in ("S1", "S3"):
         Director(cluster).ask(candidate, "S2", "RequestVote").attempt("propose", f"set x {candidate}", candidate)
-    return Director(cluster).lose_all(lambda m: isinstance(m, RequestVote)).cluster
+    return Director(cluster).lose_all(lambda message: isinstance(message, RequestVote)).cluster
 
 
 def _committed_without_s2(server: type[Server]) -> Cluster:
@@ -41,124 +55,145 @@ def _committed_without_s2(server: type[Server]) -> Cluster:
 
 
 _led_by_three = functools.partial(scenarios.led, 3)
-RAFT: tuple[StartingPoint, ...] = (
+_STARTING_POINTS: tuple[StartingPoint, ...] = (
     (_led_by_three, Bounds(term=2, commands=1, crashes=1, states=1_500)),
     (figure_8, Bounds(term=5, states=1_500)),
     (scenarios.log_conflict_start, Bounds(term=4, states=500)),
     (_two_candidates, Bounds(term=1, commands=1, states=500)),
 )
 """Starting points from which Raft is explored with all its rules."""
-BROKEN: tuple[tuple[str, Opening, Bounds], ...] = (
-    ("current-term commit", figure_8, Bounds(term=5, states=9_000)),
-    ("election restriction", scenarios.committed_without_s3, Bounds(term=2, states=1_000)),
-    ("log consistency check", scenarios.log_conflict_start, Bounds(term=4, heartbeats=1, states=1_000)),
-    ("log consistency check", _committed_without_s2, Bounds(term=4, states=500)),
-    ("step down on a higher term", _led_by_three, Bounds(term=2, commands=1, states=6_000)),
-    ("one vote per term", _two_candidates, Bounds(term=1, states=5_000)),
+
+_BROKEN = (
+    _BrokenRaft("current-term commit", figure_8, Bounds(term=5, states=9_000)),
+    _BrokenRaft("election restriction", scenarios.committed_without_s3, Bounds(term=2, states=1_000)),
+    _BrokenRaft("log consistency check", scenarios.log_conflict_start, Bounds(term=4, heartbeats=1, states=1_000)),
+    _BrokenRaft("log consistency check", _committed_without_s2, Bounds(term=4, states=500)),
+    _BrokenRaft("step down on a higher term", _led_by_three, Bounds(term=2, commands=1, states=6_000)),
+    _BrokenRaft("one vote per term", _two_candidates, Bounds(term=1, states=5_000)),
 )
-"""Rules, each with a starting point from which Raft without this rule soon does harm."""
 
 
 class InvariantExercise:
-    """Write State Machine Safety as a predicate over a world. Each missing rule that it notices earns some points."""
+    """Write State Machine Safety as a predicate over a world.
+
+    Attributes:
+        points: how many points a right answer earns. A predicate that holds for Raft, but notices only some of the
+            missing rules, earns a share of them.
+        praise: the beginning of the sentence that a right answer gets.
+    """
 
     points = 3.0
     praise = "Your invariant holds for Raft, and fails"
 
     @checks_an_answer
     def check(self, answer: Predicate, *, seed: int = 0) -> Verdict:
-        """Return whether the predicate holds in all states of Raft, and fails where a rule is missing."""
+        """Return whether the predicate holds in all states of Raft, and fails where a rule is missing.
+
+        Args:
+            answer: your function. It gets a `World`, and returns True or False.
+            seed: chooses the random runs.
+        """
         if not callable(answer) or isinstance(answer, type):
             return Verdict(False, "Give check() your function, agree(world), which returns True or False.")
         if refusal := not_allowed(answer):
             return Verdict(False, refusal)
-        says = getattr(answer, "says", None)
-        if says is not None and says((expected := _expected(seed))[0]):
-            return self._passed(expected[1])
+        # In the grader, the answer is a proxy for a function in another process. Its `says` makes many calls at once.
+        if says := getattr(answer, "says", None):
+            calls, states = _calls_of_a_right_answer(seed)
+            if says(calls):
+                return self._passed(states)
         try:
-            refuted, seen = _legal_run_that_refutes(answer, seed)
-            if refuted is not None:
-                return Verdict(False, _TOO_MUCH, None, refuted, layer=EXPLORATION, states=seen)
-            missed = [one[0] for one in BROKEN if not _notices(answer, *one)]
+            return self._judge(answer, seed)
         except RaftLabError as error:
-            told = error.__cause__ if isinstance(error.__cause__, RaftLabError) else error
-            return Verdict(False, f"Your invariant fails: {told}")
+            reason = error.__cause__ if isinstance(error.__cause__, RaftLabError) else error
+            return Verdict(False, f"Your invariant fails: {reason}")
+
+    def _judge(self, answer: Predicate, seed: int) -> Verdict:
+        refutation, states = _legal_run_that_refutes(answer, seed)
+        if refutation is not None:
+            summary = "Your invariant fails in a correct run of Raft, so it asks for more than Raft promises."
+            return Verdict(False, summary, counterexample=refutation, layer=EXPLORATION, states=states)
+        missed = [broken.rule for broken in _BROKEN if not _notices(answer, broken)]
         if not missed:
-            return self._passed(seen)
-        points = round(self.points * (len(BROKEN) - len(missed)) / len(BROKEN), 2)
-        said = _TOO_LITTLE.format(missed[0])
-        return Verdict(False, said, looked=_looked(seen), points=points, layer=EXPLORATION, states=seen)
+            return self._passed(states)
+        summary = (
+            f'Servers without the rule "{missed[0]}" commit different entries at one index, but your invariant still '
+            "holds."
+        )
+        noticed = len(_BROKEN) - len(missed)
+        points = round(self.points * noticed / len(_BROKEN), 2)
+        return Verdict(False, summary, looked=_looked(states), points=points, layer=EXPLORATION, states=states)
 
-    def _passed(self, seen: int) -> Verdict:
-        said = "Your invariant holds for Raft, and fails wherever a rule of Raft is missing."
-        return Verdict(True, said, looked=_looked(seen), points=self.points)
-
-
-def _looked(seen: int) -> str:
-    return f"The check tried {seen:,} states of Raft, and {len(BROKEN)} situations in which a rule is missing."
-
-
-RUNS, STEPS = 4, 150  # the number of random runs of Raft, and of actions in each
-_PLAIN_RUNS = Mix("invariant", sizes=(3, 5))  # without snapshots and changes of members
-_REFUTED = Violation("Your invariant", "This run follows all rules of Raft.")
-_TOO_MUCH = "Your invariant fails in a correct run of Raft, so it asks for more than Raft promises."
-_TOO_LITTLE = 'Servers without the rule "{}" commit different entries at one index, but your invariant still holds.'
+    def _passed(self, states: int) -> Verdict:
+        summary = "Your invariant holds for Raft, and fails wherever a rule of Raft is missing."
+        return Verdict(True, summary, looked=_looked(states), points=self.points)
 
 
-def _breaks(answer: Predicate) -> Predicate:
-    def broken(world: World) -> bool:
+def _looked(states: int) -> str:
+    return f"The check tried {states:,} states of Raft, and {len(_BROKEN)} situations in which a rule is missing."
+
+
+def _negated(answer: Predicate) -> Predicate:
+    """Return a predicate that is true where the answer is false. It raises a `RaftLabError` if the answer fails."""
+
+    def is_violated(world: World) -> bool:
         try:
-            said = answer(world)
+            holds = answer(world)
         except RaftLabError:
             raise
         except Exception as error:
             raise RaftLabError(f"{type(error).__name__}: {error}") from error
-        if not is_truth_value(said):
-            raise RaftLabError(f"it returned {said!r:.60} instead of True or False.")
-        return not said
+        if not is_truth_value(holds):
+            raise RaftLabError(f"it returned {holds!r:.60} instead of True or False.")
+        return not holds
 
-    return broken
+    return is_violated
 
 
 def _legal_run_that_refutes(answer: Predicate, seed: int) -> tuple[Counterexample | None, int]:
     """Return a run of Raft in which the predicate fails, the shortest if possible, and how many states were checked."""
-    breaks = _breaks(answer)
-    reports = [*explore_from(((begin(Server), bounds) for begin, bounds in RAFT), until=breaks)]
-    seen = sum(report.states for report in reports)
+    is_violated = _negated(answer)
+    starts = ((begin(Server), bounds) for begin, bounds in _STARTING_POINTS)
+    reports = list(explore_from(starts, until=is_violated))  # it stops at the first run that it finds
+    states = sum(report.states for report in reports)
     if run := reports[-1].found:
-        return Counterexample(run.start, run.actions, _REFUTED, True, run.origin), seen
-    for number in range(RUNS):
+        return Counterexample(run.start, run.actions, _REFUTED, shortest=True, origin=run.origin), states
+    for number in range(_RANDOM_RUNS):
         random_run = RandomRun(f"{seed}/{number}", mix=_PLAIN_RUNS)
         actions: list[Action] = []
-        for _, action, done in random_run.steps(STEPS):
+        for _, action, transition in random_run.steps(_ACTIONS_PER_RUN):
             actions.append(action)
-            seen += 1
-            if breaks(done.world):
-                return Counterexample(random_run.start, tuple(actions), _REFUTED, False), seen
-    return None, seen
+            states += 1
+            if is_violated(transition.world):
+                return Counterexample(random_run.start, tuple(actions), _REFUTED, shortest=False), states
+    return None, states
 
 
-def _notices(answer: Predicate, rule: str, begin: Opening, bounds: Bounds) -> bool:
-    """Return whether the predicate fails in a run without this rule."""
-    return explore(begin(without(Server, rule)), bounds=bounds, invariants=(), until=_breaks(answer)).found is not None
+def _notices(answer: Predicate, broken: _BrokenRaft) -> bool:
+    """Return whether the predicate fails in some run of Raft without the rule."""
+    cluster = broken.begin(without(Server, broken.rule))
+    return explore(cluster, bounds=broken.bounds, invariants=(), until=_negated(answer)).found is not None
 
 
-# --- For a whole class ---
+# --- For the grader ---
+_Call = tuple[tuple[World], bool]  # the arguments of a predicate, and its result
+
+
 @functools.lru_cache(maxsize=2)
-def _expected(seed: int) -> tuple[list[tuple[tuple[World], bool]], int]:
-    """Return every call of a correct predicate with its result, and how many states are checked.
+def _calls_of_a_right_answer(seed: int) -> tuple[list[_Call], int]:
+    """Return every call that a check makes of a right predicate, and how many states of Raft it checks.
 
-    Which worlds are checked depends only on these answers. So a predicate that gives the same ones is right, too.
+    Which worlds are checked depends only on the results. So a predicate that gives the same ones is right, too.
     """
-    calls: list[tuple[tuple[World], bool]] = []
+    calls: list[_Call] = []
 
-    def right(world: World) -> bool:
+    def right_answer(world: World) -> bool:
         pairs = combinations(world.servers.values(), 2)
         agree = all(a.log.same_prefix(b.log, min(a.commit_index, b.commit_index)) for a, b in pairs)
         calls.append(((world,), agree))
         return agree
 
-    refuted, seen = _legal_run_that_refutes(right, seed)
-    if refuted is not None or not all(_notices(right, *one) for one in BROKEN):
+    refutation, states = _legal_run_that_refutes(right_answer, seed)
+    if refutation is not None or not all(_notices(right_answer, broken) for broken in _BROKEN):
         raise RuntimeError("State Machine Safety is not what this exercise asks for")
-    return calls, seen
+    return calls, states

@@ -1,0 +1,15 @@
+"""The exercises of lesson 08."""
+
+from raft_lab.course.lessons.declaration import Lesson
+from raft_lab.course.lessons.lesson_08.hidden_bugs import FindTheStep, HideABug
+from raft_lab.course.lessons.lesson_08.invariants import InvariantExercise
+
+LESSON = Lesson("08-break-it")
+
+AGREE = InvariantExercise()
+LESSON.exercise("invariant", "Write an invariant", AGREE, cell="l8-agree-answer", defines="agree")
+
+HIDE_A_BUG = HideABug()
+LESSON.exercise("hide-a-bug", "Hide a bug", HIDE_A_BUG, cell="l8-hide-answer", defines="Mine")
+
+FIND_THE_STEP = FindTheStep()  # it is not graded
