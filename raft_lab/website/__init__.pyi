@@ -1,1 +1,3 @@
-from .publishing import CannotPublish as CannotPublish, build_lite as build_lite, publish as publish
+from .errors import CannotPublish as CannotPublish
+from .jupyterlite import build_lite as build_lite
+from .publishing import publish as publish

@@ -67,15 +67,21 @@ class LabPage:
         self.troubles: list[str] = []
         self.listeners = {
             "pageerror": lambda error: self.troubles.append(f"error: {error}"),
-            "console": lambda line: line.type in ("error", "warning") and self.troubles.append(line.text),
-            "request": lambda ask: (
-                ask.url.startswith(("data:", "blob:", "about:")) or self.troubles.append(f"request: {ask.url}")
-            ),
+            "console": self._note_complaint,
+            "request": self._note_request,
         }
         for event, listener in self.listeners.items():
             page.on(event, listener)
         page.goto("about:blank")
         page.set_content(PAGE)
+
+    def _note_complaint(self, line: Any) -> None:
+        if line.type in ("error", "warning"):
+            self.troubles.append(line.text)
+
+    def _note_request(self, request: Any) -> None:
+        if not request.url.startswith(("data:", "blob:", "about:")):
+            self.troubles.append(f"request: {request.url}")
 
     def leave(self) -> None:
         for event, listener in self.listeners.items():
@@ -103,10 +109,10 @@ class LabPage:
 
     def sent(self, *kinds: str) -> list[dict[str, Any]]:
         """Return the messages to the kernel, without their numbers."""
-        said = self.page.evaluate("model.sent")
-        return [
-            {k: v for k, v in content.items() if k != "n"} for content in said if not kinds or content["do"] in kinds
-        ]
+        messages = self.page.evaluate("model.sent")
+        for message in messages:
+            message.pop("n", None)
+        return [message for message in messages if not kinds or message["do"] in kinds]
 
     def kernel_says(self, **content: Any) -> None:
         """Send a message from a kernel that has read all messages of the lab."""

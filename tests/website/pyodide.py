@@ -35,15 +35,32 @@ NEEDED = (
 
 def assemble(folder: Path) -> Path:
     """Write the copy into a new folder."""
+    _unpack_core(folder)
+    path = folder / "pyodide-lock.json"
+    lock = json.loads(path.read_text(encoding="utf-8"))
+    kept = _needed_packages(lock["packages"])
+    wheels = _download_pure_packages(kept, lock["info"]["python"], folder)
+    for name, package in kept.items():
+        wheel = _standin(folder, name, package["version"]) if name in COMPILED else wheels[name]
+        package |= {"file_name": wheel.name, "sha256": hashlib.sha256(wheel.read_bytes()).hexdigest()}
+        package["depends"] = [other for other in package["depends"] if other in kept]
+    lock["packages"] = kept
+    path.write_text(json.dumps(lock), encoding="utf-8")
+    return folder
+
+
+def _unpack_core(folder: Path) -> None:
     with tempfile.TemporaryDirectory() as work:
         subprocess.run(["npm", "pack", f"pyodide@{VERSION}"], cwd=work, check=True, capture_output=True)
         [archive] = Path(work).glob("*.tgz")
         shutil.unpack_archive(archive, work)
         shutil.copytree(Path(work, "package"), folder)
-    path = folder / "pyodide-lock.json"
-    lock = json.loads(path.read_text(encoding="utf-8"))
-    packages = lock["packages"]
-    kept, waiting = {}, [*NEEDED, *COMPILED]
+
+
+def _needed_packages(packages: dict[str, dict]) -> dict[str, dict]:
+    """Return the entries of the lock file that the lessons need, with their dependencies. Stand-ins have none."""
+    kept = {}
+    waiting = [*NEEDED, *COMPILED]
     while waiting:
         name = waiting.pop()
         if name in packages and name not in kept:
@@ -52,17 +69,15 @@ def assemble(folder: Path) -> Path:
                 kept[name]["depends"] = []
             waiting += kept[name]["depends"]
     kept.pop("pyrsistent", None)
-    pure = [f"{name}=={package['version']}" for name, package in kept.items() if name not in COMPILED]
+    return kept
+
+
+def _download_pure_packages(packages: dict[str, dict], python: str, folder: Path) -> dict[str, Path]:
+    """Download the wheels of the packages that are not compiled, and return them by package."""
+    pure = [f"{name}=={package['version']}" for name, package in packages.items() if name not in COMPILED]
     download = [sys.executable, "-m", "pip", "download", "-q", "--no-deps", "--only-binary=:all:", "-d", folder]
-    subprocess.run([*download, "--python-version", lock["info"]["python"], *pure], check=True)
-    wheels = {wheel.name.partition("-")[0].lower().replace("_", "-"): wheel for wheel in folder.glob("*.whl")}
-    for name, package in kept.items():
-        wheel = _standin(folder, name, package["version"]) if name in COMPILED else wheels[name]
-        package |= {"file_name": wheel.name, "sha256": hashlib.sha256(wheel.read_bytes()).hexdigest()}
-        package["depends"] = [other for other in package["depends"] if other in kept]
-    lock["packages"] = kept
-    path.write_text(json.dumps(lock), encoding="utf-8")
-    return folder
+    subprocess.run([*download, "--python-version", python, *pure], check=True)
+    return {wheel.name.partition("-")[0].lower().replace("_", "-"): wheel for wheel in folder.glob("*.whl")}
 
 
 def _standin(folder: Path, name: str, version: str) -> Path:

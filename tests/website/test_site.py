@@ -182,7 +182,7 @@ def test_the_wheel_needs_only_what_the_first_cell_needs(tmp_path):
     with zipfile.ZipFile(build_wheel(tmp_path / "wheel")) as wheel:
         names = wheel.namelist()
         [metadata] = [wheel.read(name).decode() for name in names if name.endswith("/METADATA")]
-    assert "raft_lab/raft/rules.toml" in names
+    assert "raft_lab/view/lab/parts.toml" in names
     assert not any("__pycache__" in name for name in names)
     needs = [Requirement(line) for line in email.message_from_string(metadata).get_all("Requires-Dist")]
     in_a_tab = {need.name for need in needs if not need.marker or need.marker.evaluate({"sys_platform": "emscripten"})}

@@ -1,0 +1,96 @@
+"""Let JupyterLite build the part of the site in which notebooks run: JupyterLab, and Python for browsers (Pyodide)."""
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+from raft_lab.view.payload import Json
+from raft_lab.website.errors import CannotPublish
+
+_EXTENSIONS = (
+    "@jupyter-widgets/jupyterlab-manager",
+    "@jupyterlite/pyodide-kernel-extension",
+    "anywidget",
+    "jupyterlab-plotly",
+)
+_APPLICATION = {
+    "enableServiceWorkerCache": "true",
+    "exposeAppInBrowser": True,
+    "appName": "raft_lab",
+    # A saved workspace would reopen earlier lessons, each with a Python of its own.
+    "enableMemoryStorage": True,
+    "workspacesStorageDrivers": ["memoryStorageDriver"],
+}
+_SETTINGS = {
+    "@jupyterlab/notebook-extension:tracker": {"codeCellConfig": {"lineWrap": True}},
+    "@jupyterlab/docmanager-extension:plugin": {"autosaveInterval": 10},  # seconds
+    "@jupyterlab/apputils-extension:themes": {"adaptive-theme": True},
+}
+_LINES_OF_A_FAILURE = 15  # how many of JupyterLite's last lines are shown if it fails
+
+
+def build_lite(work: Path, pyodide: Path | None, packages: Json) -> None:
+    """Let JupyterLite make the folder `work/site`.
+
+    Args:
+        work: a scratch folder. The files for the site must be in `work/files`.
+        pyodide: a folder with Pyodide, which then becomes part of the site; None to load it from its CDN.
+        packages: options of JupyterLite's `PyodideLockAddon` about the Python packages on the site.
+
+    Raises:
+        CannotPublish: if JupyterLite fails.
+    """
+    lock = {"enabled": True, "excludes_extra": ["jupyterlab-widgets", "widgetsnbextension"], **packages}
+    if pyodide is not None:
+        (work / "static").mkdir()
+        (work / "static" / "pyodide").symlink_to(pyodide.resolve(), target_is_directory=True)
+        lock["pyodide_lock_url"] = (pyodide.resolve() / "pyodide-lock.json").as_uri()
+    _write_configuration(work, lock)
+    _run_jupyterlite(work)
+    if pyodide is not None:
+        _make_lock_file_relative(work / "site", pyodide)
+
+
+def _write_configuration(work: Path, lock: Json) -> None:
+    extensions = [Path(sys.prefix, "share", "jupyter", "labextensions", name) for name in _EXTENSIONS]
+    build = {
+        "contents": [str(work / "files")],
+        "output_dir": str(work / "site"),
+        "apps": ["lab"],
+        "no_sourcemaps": True,
+        "no_unused_shared_packages": True,
+        "ignore_sys_prefix": ["federated_extensions"],
+        "federated_extensions": [str(path) for path in extensions if path.exists()],
+    }
+    files = {
+        "overrides.json": _SETTINGS,
+        "jupyter_lite_config.json": {"LiteBuildConfig": build, "PyodideLockAddon": lock},
+        "jupyter-lite.json": {"jupyter-lite-schema-version": 0, "jupyter-config-data": _APPLICATION},
+    }
+    for name, content in files.items():
+        (work / name).write_text(json.dumps(content), encoding="utf-8")
+
+
+def _run_jupyterlite(work: Path) -> None:
+    process = subprocess.run(  # noqa: S603
+        [sys.executable, "-m", "jupyterlite_core", "build", "--lite-dir", work],
+        cwd=work,
+        env={**os.environ, "UV_PYTHON_DOWNLOADS": "never"},  # uv is only needed to look up packages
+        capture_output=True,
+        text=True,
+        errors="replace",
+        check=False,
+    )
+    if process.returncode:
+        lines = [line for line in (process.stdout + process.stderr).splitlines() if line.strip()]
+        last_lines = "\n".join(lines[-_LINES_OF_A_FAILURE:])
+        raise CannotPublish(f"JupyterLite could not build the site. It said:\n{last_lines}")
+
+
+def _make_lock_file_relative(site: Path, pyodide: Path) -> None:
+    """Replace the packages' paths on this machine, which JupyterLite wrote, by their paths on the site."""
+    lock_file = site / "static" / "pyodide-lock" / "pyodide-lock.json"
+    text = lock_file.read_text(encoding="utf-8")
+    lock_file.write_text(text.replace(f"{pyodide.resolve().as_uri()}/", "../pyodide/"), encoding="utf-8")
