@@ -1,8 +1,12 @@
-"""The Kubernetes API on top of the store. Objects are keys, resource versions are revisions, updates are transactions.
+"""The Kubernetes API on top of the store, and leader election with it.
 
-from raft_lab.kube import Create, perform
+Objects are keys, resource versions are revisions, and updates are transactions.
 
-kv.run(perform(Create("leases", "default", {"metadata": {"name": "x"}}), clock))
+- `scenarios.three_pods()` and `Electors` start pods that elect a leader. `Settings` and `Faults` configure them.
+- `Get`, `List`, `Create`, `Update`, `Patch`, `Delete` and `Watch` are the requests of the API. Send one with
+  `electors.ask(request)`, or run it on any store with `kv.run(perform(request, clock))`.
+- `explain` explains a Lease, field by field.
+- `lease_trial` pauses a leader at the worst moment, and `can_two_work` searches all runs.
 """
 
 import lazy_loader

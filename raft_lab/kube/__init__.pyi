@@ -10,7 +10,9 @@ from .api.requests import (
     Watch as Watch,
 )
 from .api.watch import events as events
+from .election.settings import Settings as Settings
 from .explain import explain as explain
 from .pods.electors import Electors as Electors
+from .pods.network import Faults as Faults
 from .search.answer import can_two_work as can_two_work
 from .trials import lease_trial as lease_trial

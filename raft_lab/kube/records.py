@@ -12,6 +12,10 @@ from raft_lab.kube.api.fields import parse_time, print_micro_time, print_time
 ANNOTATION = "control-plane.alpha.kubernetes.io/leader"
 """The annotation of an Endpoints or ConfigMap object that contains the record (`LeaderElectionRecordAnnotationKey`)."""
 
+# The one field whose name differs between the two forms.
+TRANSITIONS_IN_SPEC = "leaseTransitions"
+TRANSITIONS_IN_ANNOTATION = "leaderTransitions"
+
 
 class BadRecord(RaftLabError):
     """The value is not the record of an election."""
@@ -39,66 +43,93 @@ class LeaderElectionRecord(Value):
     preferred_holder: str = ""
 
 
-def _parsed(text: object) -> int | None:
-    if text is None:
-        return None
-    try:
-        return parse_time(text if isinstance(text, str) else repr(text))
-    except ApiError:
-        raise BadRecord(f"{text!r} is no time such as 2019-02-27T18:00:00Z"[:200]) from None
-
-
-def _fields(record: LeaderElectionRecord, transitions: str, printed: Callable[[int], str]) -> dict[str, Any]:
-    """Return the record's fields in client-go's order. The last two are only there in coordinated elections."""
-    times = [None if us is None else printed(us) for us in (record.acquire_time_us, record.renew_time_us)]
-    fields = {
-        "holderIdentity": record.holder_identity,
-        "leaseDurationSeconds": record.lease_duration_seconds,
-        "acquireTime": times[0],
-        "renewTime": times[1],
-        transitions: record.leader_transitions,
-    }
-    more = {"strategy": record.strategy, "preferredHolder": record.preferred_holder}
-    return {**fields, **{name: value for name, value in more.items() if value}}
-
-
 def spec_of(record: LeaderElectionRecord) -> dict[str, Any]:
     """Return the record as the `spec` of a Lease (client-go's LeaderElectionRecordToLeaseSpec)."""
-    return _fields(record, "leaseTransitions", print_micro_time)
+    return _as_fields(record, TRANSITIONS_IN_SPEC, print_micro_time)
 
 
 def of_spec(spec: Mapping[str, Any]) -> LeaderElectionRecord:
-    """Return the record in the `spec` of a Lease. Missing fields are empty."""
-    return _record(spec, "leaseTransitions")
+    """Return the record in the `spec` of a Lease. Missing fields are empty.
+
+    Raises:
+        BadRecord: a field has the wrong type, or a time is malformed.
+    """
+    return _from_fields(spec, TRANSITIONS_IN_SPEC)
 
 
 def annotation_of(record: LeaderElectionRecord) -> str:
     """Return the record as the text of an annotation: JSON in client-go's order, with times in whole seconds."""
-    return json.dumps(_fields(record, "leaderTransitions", print_time), separators=(",", ":"))
+    return json.dumps(_as_fields(record, TRANSITIONS_IN_ANNOTATION, print_time), separators=(",", ":"))
 
 
 def of_annotation(text: str) -> LeaderElectionRecord:
-    """Return the record in the text of an annotation."""
+    """Return the record in the text of an annotation. Missing fields are empty.
+
+    Raises:
+        BadRecord: the text is not a JSON object, a field has the wrong type, or a time is malformed.
+    """
     try:
-        parts = json.loads(text)
+        fields = json.loads(text)
     except ValueError as error:
         raise BadRecord(f"the annotation {ANNOTATION} is not JSON: {error}") from None
-    if not isinstance(parts, dict):
+    if not isinstance(fields, dict):
         raise BadRecord(f"the annotation {ANNOTATION} holds no record but {text!r}"[:200])
-    return _record(parts, "leaderTransitions")
+    return _from_fields(fields, TRANSITIONS_IN_ANNOTATION)
 
 
-def _record(parts: Mapping[str, Any], transitions: str) -> LeaderElectionRecord:
-    holder, strategy, preferred = (_part(parts, name, "") for name in ("holderIdentity", "strategy", "preferredHolder"))
-    duration, changes = (_part(parts, name, 0) for name in ("leaseDurationSeconds", transitions))
-    acquired, renewed = (_parsed(parts.get(name)) for name in ("acquireTime", "renewTime"))
-    return LeaderElectionRecord(holder, duration, acquired, renewed, changes, strategy, preferred)
+def _as_fields(
+    record: LeaderElectionRecord, transitions_field: str, format_time: Callable[[int], str]
+) -> dict[str, Any]:
+    """Return the record's fields in client-go's order. The last two are only there in coordinated elections."""
+    fields = {
+        "holderIdentity": record.holder_identity,
+        "leaseDurationSeconds": record.lease_duration_seconds,
+        "acquireTime": None if record.acquire_time_us is None else format_time(record.acquire_time_us),
+        "renewTime": None if record.renew_time_us is None else format_time(record.renew_time_us),
+        transitions_field: record.leader_transitions,
+    }
+    if record.strategy:
+        fields["strategy"] = record.strategy
+    if record.preferred_holder:
+        fields["preferredHolder"] = record.preferred_holder
+    return fields
 
 
-def _part(parts: Mapping[str, Any], name: str, usual: Any) -> Any:
-    value = parts.get(name)
+def _from_fields(fields: Mapping[str, Any], transitions_field: str) -> LeaderElectionRecord:
+    return LeaderElectionRecord(
+        holder_identity=_text(fields, "holderIdentity"),
+        strategy=_text(fields, "strategy"),
+        preferred_holder=_text(fields, "preferredHolder"),
+        lease_duration_seconds=_number(fields, "leaseDurationSeconds"),
+        leader_transitions=_number(fields, transitions_field),
+        acquire_time_us=_time_us(fields, "acquireTime"),
+        renew_time_us=_time_us(fields, "renewTime"),
+    )
+
+
+def _text(fields: Mapping[str, Any], name: str) -> str:
+    value = fields.get(name)
     if value is None:
-        return usual
-    if type(value) is not type(usual):
-        raise BadRecord(f"{name} must be {'text' if usual == '' else 'a whole number'}, not {value!r}"[:200])
+        return ""
+    if type(value) is not str:
+        raise BadRecord(f"{name} must be text, not {value!r}"[:200])
     return value
+
+
+def _number(fields: Mapping[str, Any], name: str) -> int:
+    value = fields.get(name)
+    if value is None:
+        return 0
+    if type(value) is not int:
+        raise BadRecord(f"{name} must be a whole number, not {value!r}"[:200])
+    return value
+
+
+def _time_us(fields: Mapping[str, Any], name: str) -> int | None:
+    value = fields.get(name)
+    if value is None:
+        return None
+    try:
+        return parse_time(value if isinstance(value, str) else repr(value))
+    except ApiError:
+        raise BadRecord(f"{value!r} is no time such as 2019-02-27T18:00:00Z"[:200]) from None

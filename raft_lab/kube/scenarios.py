@@ -1,12 +1,13 @@
 """Scenarios for lessons and experiments about leader election in Kubernetes."""
 
-from typing import Any
+from typing import Unpack
 
-from raft_lab.kube.election.settings import SIDECAR
+from raft_lab.kube.election.settings import SIDECAR, SettingChanges
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.guarded import NONE
+from raft_lab.kube.pods.network import Faults
 from raft_lab.kv import KVServer, Put, Txn
-from raft_lab.sim import Cluster, Timing
+from raft_lab.sim import Cluster, Step, Timing
 from raft_lab.sim.actions import Propose
 
 PODS = ("pod-a", "pod-b", "pod-c")
@@ -14,8 +15,17 @@ CALM = Timing(heartbeat_us=250_000, election_timeout_us=(1_000_000, 2_000_000))
 """Slower than etcd's own settings (heartbeats of 100 ms, election timeouts of 1 s), since these runs take minutes."""
 
 
+class ElectionOptions(SettingChanges, total=False):
+    """The keyword arguments that `three_pods` passes on to `Electors`."""
+
+    election: str
+    namespace: str
+    latency: tuple[float, float]
+    faults: Faults
+
+
 def three_pods(
-    *, servers: int = 3, seed: int = 7, fencing: str = NONE, timing: Timing = CALM, **settings: Any
+    *, servers: int = 3, seed: int = 7, fencing: str = NONE, timing: Timing = CALM, **settings: Unpack[ElectionOptions]
 ) -> Electors:
     """Start three pods that have elected a leader.
 
@@ -26,11 +36,23 @@ def three_pods(
         seed: determines the whole run.
         fencing: "none", "resourceVersion" or "leaseTransitions"; see `Electors`.
         timing: the timing of the etcd members.
-        settings: see `raft_lab.kube.election.settings.Settings`; durations are seconds.
+        **settings: fields of `Settings` for all pods, such as `lease_duration=20`; durations are seconds. You can also
+            pass `election`, `namespace`, `latency` and `faults`; see `Electors`.
+
+    Raises:
+        BadConfig: client-go refuses the durations.
+        TypeError: there is no such setting.
+        ValueError: a setting or `fencing` is invalid.
+
+    Example:
+        >>> from raft_lab.kube import scenarios
+        >>> scenarios.three_pods()
+        <Electors of default/demo: pod-a: running, believes that it leads, works; pod-b: running; pod-c: running>
     """
     cluster = Cluster(servers, server=KVServer, seed=seed, timing=timing)
     cluster.run_until(leader=True)
-    electors = Electors(cluster, fencing=fencing, **{"restart_after": 20.0, **settings})
+    options: ElectionOptions = {"restart_after": 20.0, **settings}
+    electors = Electors(cluster, fencing=fencing, **options)
     for pod in PODS:
         electors.start(pod)
         electors.run(0.2)  # if two sidecars start at once, both create the object, and one of them ends
@@ -40,22 +62,44 @@ def three_pods(
 def demo_of_2019(*, seed: int = 7, ttl: float = 10.0) -> Electors:
     """Start the demo application: three pods with the sidecar `leader-elector:0.5`, whose record is an annotation.
 
-    `ttl` is the duration of a lease in seconds (the sidecar's `--ttl`), and `seed` determines the whole run.
+    Args:
+        seed: determines the whole run.
+        ttl: the duration of a lease in seconds (the sidecar's `--ttl`).
+
+    Example:
+        >>> from raft_lab.kube import scenarios
+        >>> electors = scenarios.demo_of_2019()
+        >>> print(electors["pod-b"].answer)
+        {"name":"pod-a"}
     """
     return three_pods(seed=seed, kind=SIDECAR, ttl=ttl)
 
 
 def one_renewal(*, seed: int = 7) -> Cluster:
-    """Return the cluster behind three pods, just before the leader's renewal arrives. Its tape has what follows."""
+    """Return the etcd cluster behind three pods, just before a renewal of the lease arrives.
+
+    The following steps are already on the cluster's tape, so you can watch the renewal go through Raft.
+
+    Args:
+        seed: determines the whole run.
+
+    Example:
+        >>> from raft_lab.kube import scenarios
+        >>> cluster = scenarios.one_renewal()
+        >>> cluster.servers
+        ('S1', 'S2', 'S3')
+    """
     electors = three_pods(seed=seed)
     electors.run(9)
-    cluster: Cluster = electors.cluster
-    renewals = [step for step in cluster.history if isinstance(step.action, Propose) and _is_renewal(step.action.op)]
-    before = renewals[-2].parent
+    cluster = electors.cluster
+    renewals = [step for step in cluster.history if _proposes_a_renewal(step)]
+    before = renewals[-2].parent  # the last renewal may not be finished yet
     assert before is not None
     cluster.goto(before)
     return cluster
 
 
-def _is_renewal(op: object) -> bool:
-    return isinstance(op, Txn) and any(isinstance(done, Put) and b"/leases/" in done.key for done in op.success)
+def _proposes_a_renewal(step: Step) -> bool:
+    if not (isinstance(step.action, Propose) and isinstance(step.action.op, Txn)):
+        return False
+    return any(isinstance(request, Put) and b"/leases/" in request.key for request in step.action.op.success)

@@ -131,6 +131,20 @@ def test_release_gives_the_lease_back_and_says_so():
     assert spec["renewTime"] == spec["acquireTime"]
 
 
+def test_release_keeps_the_number_of_transitions():
+    """The number is a fencing token. If it started again, a former leader would have a newer token than the next."""
+    api = OneObject()
+    api.written(object_with(Record("baz", 10, leader_transitions=4)))
+    baz = Candidate(api)
+    baz.observes(Record("baz", 10, leader_transitions=4), BEGIN)
+
+    assert baz.do(baz.elector.release())
+    assert (api.object["spec"]["holderIdentity"], api.object["spec"]["leaseTransitions"]) == ("", 4)
+
+    assert baz.do(baz.elector.try_acquire_or_renew(baz.context))
+    assert (api.object["spec"]["holderIdentity"], api.object["spec"]["leaseTransitions"]) == ("baz", 5)
+
+
 def test_release_tries_again_when_a_renewal_has_come_in_between():
     conflicts = iter([CONFLICT])
     api = ScriptedApi(

@@ -1,5 +1,8 @@
 """Several electors on a real API in simulated time. Every fact was observed with client-go itself."""
 
+from dataclasses import fields
+from typing import get_type_hints
+
 import pytest
 
 from kube.worlds import QUICK, SECOND, TIGHT, last_renewal, quiet, started, when, with_raft
@@ -8,6 +11,7 @@ from raft_lab.kube import scenarios
 from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.api.requests import Delete, Get, Patch
 from raft_lab.kube.election.elector import BadConfig
+from raft_lab.kube.election.settings import SettingChanges, Settings
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.network import Faults
 from raft_lab.kube.pods.timeline import BELIEVES, MAY, PAUSED, WORKS
@@ -405,3 +409,8 @@ def test_a_renewal_below_the_pods_is_a_transaction_that_becomes_an_entry():
     cluster.forward()
     assert "txn if mod(/registry/leases/default/demo) = " in str(cluster.now.sentence)
     assert len(cluster[cluster.leader].log) == before + 1
+
+
+def test_editors_know_every_setting_and_help_explains_it():
+    assert get_type_hints(SettingChanges) == {field.name: field.type for field in fields(Settings)}
+    assert [field.name for field in fields(Settings) if f" {field.name}: " not in Settings.__doc__] == []

@@ -13,15 +13,15 @@ from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.election.context import Ask, Context, NoAnswer
 from raft_lab.kube.election.elector import SECOND, LeaderCallbacks, LeaderElectionConfig, LeaderElector
 from raft_lab.kube.records import LeaderElectionRecord
-from raft_lab.kube.search.elector import Rules
-from raft_lab.kube.search.pod import Pod
+from raft_lab.kube.search.elector import Phase, Rules
+from raft_lab.kube.search.pod import Pod, Verb
 from raft_lab.kube.search.search import Question, Search
 
 RUNS = int(os.environ.get("RAFT_LAB_RUNS", "300"))
 SETTINGS = [(15, 10, 2), (6, 4, 1), (5, 4, 3), (9, 4, 2)]
 
 
-class Lease:
+class FakeLease:
     """The Lease at the API server."""
 
     record: LeaderElectionRecord | None = None
@@ -100,58 +100,58 @@ class RunningPod:
         except StopIteration:
             self.wish = None
 
-    def do(self, verb: str, lease: Lease) -> None:
+    def do(self, verb: Verb, lease: FakeLease) -> None:
         match verb:
-            case "start":
+            case Verb.START:
                 self.proceed()
-            case "wake":
+            case Verb.WAKE:
                 self.answer = None
                 self.proceed(self.wish.context.error or NoAnswer("late") if isinstance(self.wish, Ask) else None)
-            case "answer" | "take" | "renew":
+            case Verb.ANSWER | Verb.TAKE | Verb.RENEW:
                 late = self.wish.context.deadline_us < self.now_us()
                 answer = lease.perform(*self.wish.request)
                 self.answer = NoAnswer("late") if late else answer
-            case "mend" if self.answer is not None and self.wish.context.deadline_us < self.now_us():
+            case Verb.MEND if self.answer is not None and self.wish.context.deadline_us < self.now_us():
                 self.answer = NoAnswer("late")
-            case "hear":
+            case Verb.HEAR:
                 answer, self.answer = self.answer, None
                 self.proceed(answer)
-            case "slow_clocks":
+            case Verb.SLOW_CLOCK:
                 self.slow = True
 
     def expect_same(self, pod: Pod) -> None:
         """Check that the pod of the search is in the same state."""
         elector = pod.elector
-        if elector.waits_for == "start":
+        if elector.phase is Phase.NOT_STARTED:
             return
-        assert (self.wish is None) == (elector.waits_for == "end")
+        assert (self.wish is None) == (elector.phase is Phase.ENDED)
         if self.wish is None:
             return
         assert self.elector.is_leader == elector.leads
         assert bool(self.work and not self.work[0].canceled) == (elector.turn is not None)
-        verbs = {"": "", "take": "update", "renew": "update", "create": "create"}
+        verbs = {Phase.SLEEPING: "", Phase.TAKING: "update", Phase.RENEWING: "update", Phase.CREATING: "create"}
         verb, record, _ = self.wish.request if isinstance(self.wish, Ask) else ("", None, 0)
-        assert verb == verbs.get(elector.waits_for, "read")
+        assert verb == verbs.get(elector.phase, "read")
         assert record is None or record.leader_transitions == elector.transitions
 
 
 def run(seed: int) -> None:
     """Let both do the same for a while."""
     pick = random.Random(seed)
-    lease, duration, deadline, retry = Lease(), *pick.choice(SETTINGS)
+    lease, duration, deadline, retry = FakeLease(), *pick.choice(SETTINGS)
     rules = Rules(duration, deadline, retry, (False,) * duration + (True,))
-    faults = ("pauses", "cuts") * 5 + ("slow_clocks", "deleted_leases", "deleted_leases")
+    faults = (Verb.PAUSE, Verb.CUT) * 5 + (Verb.SLOW_CLOCK, Verb.DELETE_LEASE, Verb.DELETE_LEASE)
     search = Search(Question(rules, faults, lambda *_: (True, None), by_transitions=True))
     world, running = search.start(), [RunningPod(name, rules) for name in ("pod-a", "pod-b")]
     for _ in range(300):
         moves = list(search.following(world))
         rare = [move for move in moves if move[0] in faults]
-        usual = [move for move in moves if move not in rare and move[0] != "write"]
+        usual = [move for move in moves if move not in rare and move[0] is not Verb.WRITE]
         verb, pod, world = pick.choice(rare if rare and pick.random() < 0.05 else usual or moves)
-        if verb == "second":
+        if verb is Verb.TICK:
             for one in running:
                 one.now += 1 if one.slow else 2
-        elif verb == "deleted_leases":
+        elif verb is Verb.DELETE_LEASE:
             lease.record = None
         else:
             running[pod].do(verb, lease)

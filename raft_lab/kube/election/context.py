@@ -17,10 +17,13 @@ DEADLINE_EXCEEDED = "context deadline exceeded"
 
 
 class Clock(Protocol):
-    """The clocks of a process."""
+    """The two clocks of a process."""
 
-    def now_us(self) -> int: ...  # microseconds since some fixed moment. It never jumps (Go's monotonic reading).
-    def wall_us(self) -> int: ...  # the time of day in microseconds since 1970. It may be wrong, and may jump.
+    def now_us(self) -> int:
+        """Return the microseconds since some fixed moment. This clock never jumps (Go's monotonic reading)."""
+
+    def wall_us(self) -> int:
+        """Return the time of day in microseconds since 1970. This clock may be wrong, and may jump."""
 
 
 class NoAnswer(RaftLabError):
@@ -34,8 +37,9 @@ class Context:
         self.clock = clock
         self._parent = parent
         self._canceled = False
-        deadlines = [deadline_us, parent.deadline_us if parent else None]
-        self.deadline_us: int | None = min((d for d in deadlines if d is not None), default=None)  # by its own clock
+        if parent is not None and parent.deadline_us is not None:
+            deadline_us = parent.deadline_us if deadline_us is None else min(deadline_us, parent.deadline_us)
+        self.deadline_us: int | None = deadline_us  # by `clock`; never later than the parent's
 
     def with_timeout(self, us: int) -> "Context":
         """Return a child whose deadline is this many microseconds from now."""
@@ -61,6 +65,7 @@ class Context:
 
     @property
     def done(self) -> bool:
+        """Whether the context has ended."""
         return self.error is not None
 
 

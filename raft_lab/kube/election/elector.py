@@ -35,22 +35,38 @@ class BadConfig(RaftLabError, ValueError):
 
 
 class LeaderCallbacks(Value):
-    """The callbacks of an elector. client-go runs the first and the last in their own goroutines."""
+    """The callbacks of an elector. client-go runs the first and the last in their own goroutines.
 
-    on_started_leading: Callable[[Context], None]  # gets the context of the work, which is canceled when that must end
-    on_stopped_leading: Callable[[], None]  # always called at the end, even if the elector never led
-    on_new_leader: Callable[[str], None] = lambda _: None  # gets the identity of each new leader, including its own
+    Attributes:
+        on_started_leading: gets the context of the leader's work, which is canceled when the work must end.
+        on_stopped_leading: is always called at the end, even if the elector never led.
+        on_new_leader: gets the identity of each new leader, including the elector's own.
+    """
+
+    on_started_leading: Callable[[Context], None]
+    on_stopped_leading: Callable[[], None]
+    on_new_leader: Callable[[str], None] = lambda _: None
 
 
 class LeaderElectionConfig(Value):
-    """The configuration of an elector. The default durations are those of Kubernetes' own components."""
+    """The configuration of an elector. The default durations are those of Kubernetes' own components.
 
-    lock: Lock  # the object that contains the record
+    Attributes:
+        lock: the object that contains the record.
+        callbacks: how the application learns that it leads, or no longer leads.
+        lease_duration_us: how long other candidates wait after the last change that they saw. The record contains it in
+            whole seconds, rounded down.
+        renew_deadline_us: how long a leader tries to renew before it gives up.
+        retry_period_us: the pause between attempts.
+        release_on_cancel: release the lease at the end, so that the next leader need not wait. Use this only if the
+            work has ended by then.
+    """
+
+    lock: Lock
     callbacks: LeaderCallbacks
-    lease_duration_us: int = 15 * SECOND  # how long others wait after the last change they saw, cut to whole seconds
-    renew_deadline_us: int = 10 * SECOND  # how long a leader tries to renew before it gives up
-    retry_period_us: int = 2 * SECOND  # the pause between attempts
-    # Release the lease at the end, so that the next leader need not wait. Use this only if the work has ended by then.
+    lease_duration_us: int = 15 * SECOND
+    renew_deadline_us: int = 10 * SECOND
+    retry_period_us: int = 2 * SECOND
     release_on_cancel: bool = False
 
     def check(self) -> None:
@@ -59,29 +75,40 @@ class LeaderElectionConfig(Value):
         client-go does not check that the lease lasts longer than RenewDeadline + RetryPeriod, although two candidates
         may lead at the same time otherwise.
         """
-        longest_pause_us = int(JITTER_FACTOR * self.retry_period_us)
-        objections = (
-            (self.lease_duration_us <= self.renew_deadline_us, "leaseDuration must be greater than renewDeadline"),
-            (self.renew_deadline_us <= longest_pause_us, "renewDeadline must be greater than retryPeriod*JitterFactor"),
-            (self.lease_duration_us < 1, "leaseDuration must be greater than zero"),
-            (self.renew_deadline_us < 1, "renewDeadline must be greater than zero"),
-            (self.retry_period_us < 1, "retryPeriod must be greater than zero"),
-            (self.lock.identity == "", "Lock identity is empty"),
-        )
-        for wrong, why in objections:
-            if wrong:
-                raise BadConfig(why)
+        if self.lease_duration_us <= self.renew_deadline_us:
+            raise BadConfig("leaseDuration must be greater than renewDeadline")
+        if self.renew_deadline_us <= int(JITTER_FACTOR * self.retry_period_us):
+            raise BadConfig("renewDeadline must be greater than retryPeriod*JitterFactor")
+        if self.lease_duration_us < 1:
+            raise BadConfig("leaseDuration must be greater than zero")
+        if self.renew_deadline_us < 1:
+            raise BadConfig("renewDeadline must be greater than zero")
+        if self.retry_period_us < 1:
+            raise BadConfig("retryPeriod must be greater than zero")
+        if self.lock.identity == "":
+            raise BadConfig("Lock identity is empty")
 
 
 class LeaderElector:
-    """One candidate."""
+    """One candidate. To try another rule, override a method and pass the class as the setting `elector`.
+
+    Methods that return a `Program` wait for requests or for time; call them with `yield from`.
+
+    Args:
+        config: the lock, the callbacks and the durations.
+        clock: the clocks of the candidate's process.
+        jitter: returns random numbers from 0 to 1, which vary the pauses between attempts to acquire the lease.
+
+    Raises:
+        BadConfig: client-go refuses this configuration.
+    """
 
     def __init__(self, config: LeaderElectionConfig, clock: Clock, jitter: Callable[[], float] = lambda: 0.5) -> None:
         config.check()
         self.lock = config.lock
         self.config = config
         self.clock = clock
-        self.jitter = jitter  # returns random numbers from 0 to 1, which vary the pauses
+        self.jitter = jitter
         self.observed_record = LeaderElectionRecord()
         self.observed_raw_record = b""
         self.observed_time_us = NEVER  # when this candidate last wrote the record or saw it change, by its own clock
@@ -142,27 +169,29 @@ class LeaderElector:
     def _renew_in_time(self, context: Context) -> Program:
         """Try at once, then after every RetryPeriod, for up to RenewDeadline (PollUntilContextTimeout)."""
         context = context.with_timeout(self.config.renew_deadline_us)
-        begun, period = self.clock.now_us(), self.config.retry_period_us
-        tick = begun + period
+        period_us = self.config.retry_period_us
+        began_us = self.clock.now_us()
+        next_attempt_us = began_us + period_us
         while not context.done:
             if (yield from self.try_acquire_or_renew(context)):
                 return True
-            now = self.clock.now_us()
-            if now < tick:  # otherwise the next attempt is already due
-                yield Sleep(tick - now, context)
-                now = self.clock.now_us()
-            tick = begun + period * ((now - begun) // period + 1)
+            wait_us = next_attempt_us - self.clock.now_us()
+            if wait_us > 0:
+                yield Sleep(wait_us, context)
+            # Attempts follow a fixed beat, like Go's ticker. Beats that were missed are skipped.
+            beats = (self.clock.now_us() - began_us) // period_us
+            next_attempt_us = began_us + (beats + 1) * period_us
         return False
 
     # One attempt
 
     def try_acquire_or_renew(self, context: Context) -> Program:
         """Take the lease if it is free or expired, or renew it if this candidate has it. Return whether that worked."""
-        now = self.clock.now_us()
+        now_us = self.clock.now_us()
         record = self._new_record()
 
         # 1. The leader assumes that nobody has written since its last write.
-        if self.is_leader and self.is_lease_valid(now):
+        if self.is_leader and self.is_lease_valid(now_us):
             record = self._following(self.observed_record, record)
             if (yield from self._write(self.lock.update(context, record), record)):
                 return True
@@ -179,7 +208,7 @@ class LeaderElector:
         if raw != self.observed_raw_record:
             self.set_observed_record(old)
             self.observed_raw_record = raw
-        if not self.may_take(old, now):
+        if not self.may_take(old, now_us):
             return False
 
         # 4. Write it.
@@ -187,8 +216,13 @@ class LeaderElector:
         return (yield from self._write(self.lock.update(context, record), record))
 
     def _new_record(self) -> LeaderElectionRecord:
-        wall = self.clock.wall_us()
-        return LeaderElectionRecord(self.lock.identity, self.config.lease_duration_us // SECOND, wall, wall)
+        wall_us = self.clock.wall_us()
+        return LeaderElectionRecord(
+            holder_identity=self.lock.identity,
+            lease_duration_seconds=self.config.lease_duration_us // SECOND,
+            acquire_time_us=wall_us,
+            renew_time_us=wall_us,
+        )
 
     def _following(self, old: LeaderElectionRecord, new: LeaderElectionRecord) -> LeaderElectionRecord:
         """Return `new` as it follows `old`. A renewal keeps the acquire time and the number of transitions."""
@@ -197,6 +231,7 @@ class LeaderElector:
         return replace(new, leader_transitions=old.leader_transitions + 1)
 
     def _write(self, writing: Program, record: LeaderElectionRecord) -> Program:
+        """Run a create or an update of `record`, and return whether it succeeded."""
         try:
             yield from writing
         except FAILURES:
@@ -216,8 +251,7 @@ class LeaderElector:
                 old, _ = yield from self.lock.get(context)
                 if not self.is_leader:
                     return True
-                wall = self.clock.wall_us()
-                record = LeaderElectionRecord("", 1, wall, wall, old.leader_transitions)
+                record = self._released(old)
                 yield from self.lock.update(context, record)
             except FAILURES as error:
                 if reason_of(error) == "Conflict":  # a renewal that was still under way has arrived
@@ -225,6 +259,17 @@ class LeaderElector:
                 return False
             self.set_observed_record(record)
             return True
+
+    def _released(self, old: LeaderElectionRecord) -> LeaderElectionRecord:
+        """Return a record without a holder. It keeps the number of transitions, which may be a fencing token."""
+        wall_us = self.clock.wall_us()
+        return LeaderElectionRecord(
+            holder_identity="",
+            lease_duration_seconds=1,
+            acquire_time_us=wall_us,
+            renew_time_us=wall_us,
+            leader_transitions=old.leader_transitions,
+        )
 
     def is_lease_valid(self, now_us: int) -> bool:
         """Return whether the record changed within the lease duration that it names."""
@@ -235,6 +280,7 @@ class LeaderElector:
         return not record.holder_identity or self.is_leader or not self.is_lease_valid(now_us)
 
     def set_observed_record(self, record: LeaderElectionRecord) -> None:
+        """Remember a record, and that it has changed just now."""
         self.observed_record = record
         self.observed_time_us = self.clock.now_us()
 
@@ -254,7 +300,10 @@ def elector_with(may_take_over: MayTakeOver) -> type[LeaderElector]:
 
     class Mine(LeaderElector):
         def may_take(self, record: LeaderElectionRecord, now_us: int) -> bool:
-            day_us = self.clock.wall_us() - self.clock.now_us()  # the record contains times of day
-            return self.is_leader or bool(may_take_over(record, self.observed_time_us + day_us, now_us + day_us))
+            if self.is_leader:
+                return True
+            # The record contains times of day, so the function gets times of day, too.
+            offset_us = self.clock.wall_us() - self.clock.now_us()
+            return bool(may_take_over(record, self.observed_time_us + offset_us, now_us + offset_us))
 
     return Mine

@@ -23,31 +23,40 @@ class LockError(RaftLabError):
 
 @dataclass(eq=False)
 class ObjectLock:
-    """A lock that uses one object of the API. Its first three methods are programs.
+    """A lock that uses one object of the API. `get`, `create` and `update` are programs.
 
     This is a Lease of coordination.k8s.io/v1, the only lock in client-go since v0.28, or an annotation of an Endpoints
     object or a ConfigMap, as in client-go until v0.23.
+
+    Attributes:
+        resource: "leases", "endpoints" or "configmaps".
+        namespace: the object's namespace.
+        name: the object's name.
+        identity: the identity that this candidate writes into the record.
+        recorder: receives events, such as "pod-a became leader".
+        timeout_us: the timeout of a request; None to use only its context.
+        object: the object as it was last read or written. An update sends its resourceVersion. If an update fails, this
+            stays unchanged, so every further update fails until the object is read again.
     """
 
-    resource: str  # "leases", "endpoints" or "configmaps"
+    resource: str
     namespace: str
     name: str
-    identity: str  # the identity that this candidate writes into the record
-    recorder: Callable[[str], None] = lambda _: None  # receives events, such as "pod-a became leader"
-    timeout_us: int | None = None  # the timeout of a request; None to use only its context
+    identity: str
+    recorder: Callable[[str], None] = lambda _: None
+    timeout_us: int | None = None
     object: dict[str, Any] | None = None
-    """The object as it was last read or written. An update sends its resourceVersion. If an update fails, this stays
-    unchanged, so every further update fails until the object is read again."""
 
     def get(self, context: Context) -> Program:
         """Read the record. Return it, and its bytes, which show whether it has changed."""
-        found = yield self._ask(Get(self.resource, self.namespace, self.name), context)
-        self.object = found
-        return self._record_in(found)
+        stored = yield self._ask(Get(self.resource, self.namespace, self.name), context)
+        self.object = stored
+        return self._record_in(stored)
 
     def create(self, context: Context, record: LeaderElectionRecord) -> Program:
-        made = self._with_record({"metadata": {"name": self.name, "namespace": self.namespace}}, record)
-        self.object = yield self._ask(Create(self.resource, self.namespace, made), context)
+        """Create the object with this record."""
+        new = self._with_record({"metadata": {"name": self.name, "namespace": self.namespace}}, record)
+        self.object = yield self._ask(Create(self.resource, self.namespace, new), context)
 
     def update(self, context: Context, record: LeaderElectionRecord) -> Program:
         """Replace the record that was last read or written."""
@@ -57,6 +66,7 @@ class ObjectLock:
         self.object = yield self._ask(Update(self.resource, self.namespace, self.name, changed), context)
 
     def record_event(self, text: str) -> None:
+        """Report an event of this candidate, such as "became leader"."""
         self.recorder(f"{self.identity} {text}")
 
     @property
@@ -64,23 +74,26 @@ class ObjectLock:
         """The version of the object that was last read or written, or ""."""
         return str(self.object["metadata"].get("resourceVersion", "")) if self.object else ""
 
-    def _record_in(self, found: dict[str, Any]) -> tuple[LeaderElectionRecord, bytes]:
+    def _record_in(self, stored: dict[str, Any]) -> tuple[LeaderElectionRecord, bytes]:
         """Return the record in an object, and its bytes."""
         if self.resource == "leases":
-            record = of_spec(found.get("spec") or {})
+            record = of_spec(stored.get("spec") or {})
             return record, annotation_of(record).encode()  # in whole seconds, so two quick renewals look equal
-        text = (found["metadata"].get("annotations") or {}).get(ANNOTATION)
-        return (LeaderElectionRecord(), b"") if text is None else (of_annotation(text), text.encode())
+        text = (stored["metadata"].get("annotations") or {}).get(ANNOTATION)
+        if text is None:
+            return LeaderElectionRecord(), b""
+        return of_annotation(text), text.encode()
 
     def _with_record(self, before: dict[str, Any], record: LeaderElectionRecord) -> dict[str, Any]:
-        kind, metadata = KINDS[self.resource], before["metadata"]
+        kind = KINDS[self.resource]
         changed = {"apiVersion": kind.api_version, "kind": kind.name, **before}
         if self.resource == "leases":
             return {**changed, "spec": spec_of(record)}
+        metadata = before["metadata"]
         annotations = {**(metadata.get("annotations") or {}), ANNOTATION: annotation_of(record)}
         return {**changed, "metadata": {**metadata, "annotations": annotations}}
 
-    def _ask(self, request: Any, context: Context) -> Ask:
+    def _ask(self, request: Get | Create | Update, context: Context) -> Ask:
         return Ask(request, context if self.timeout_us is None else context.with_timeout(self.timeout_us))
 
 
@@ -100,6 +113,7 @@ class MultiLock:
         self.identity: str = primary.identity
 
     def get(self, context: Context) -> Program:
+        """Read both records. If their holders differ, the holder is `UNKNOWN_LEADER`."""
         record, raw = yield from self.primary.get(context)
         try:
             other, other_raw = yield from self.secondary.get(context)
@@ -113,6 +127,7 @@ class MultiLock:
         return record, raw + b"," + other_raw
 
     def create(self, context: Context, record: LeaderElectionRecord) -> Program:
+        """Create both objects. The primary one may already exist."""
         try:
             yield from self.primary.create(context, record)
         except ApiError as error:
@@ -121,6 +136,7 @@ class MultiLock:
         yield from self.secondary.create(context, record)
 
     def update(self, context: Context, record: LeaderElectionRecord) -> Program:
+        """Update both objects. Create the secondary one if an old elector has left it out."""
         yield from self.primary.update(context, record)
         try:
             yield from self.secondary.get(context)
@@ -150,11 +166,25 @@ def reason_of(error: Exception) -> str:
 LOCK_TYPES = ("leases", "endpoints", "configmaps", "endpointsleases", "configmapsleases")  # all that client-go has had
 
 
-def new_lock(lock_type: str, namespace: str, name: str, identity: str, **options: Any) -> Lock:
-    """Return a lock of one of the `LOCK_TYPES`."""
-    if lock_type in ("leases", "endpoints", "configmaps"):
-        return ObjectLock(lock_type, namespace, name, identity, **options)
-    if lock_type in ("endpointsleases", "configmapsleases"):
-        primary = new_lock(lock_type.removesuffix("leases"), namespace, name, identity, **options)
-        return MultiLock(primary, new_lock("leases", namespace, name, identity, **options))
+def new_lock(
+    lock_type: str,
+    namespace: str,
+    name: str,
+    identity: str,
+    *,
+    recorder: Callable[[str], None] = lambda _: None,
+    timeout_us: int | None = None,
+) -> Lock:
+    """Return a lock of one of the `LOCK_TYPES`. `ObjectLock` explains the other arguments."""
+
+    def lock_of(resource: str) -> ObjectLock:
+        return ObjectLock(resource, namespace, name, identity, recorder, timeout_us)
+
+    match lock_type:
+        case "leases" | "endpoints" | "configmaps":
+            return lock_of(lock_type)
+        case "endpointsleases":
+            return MultiLock(lock_of("endpoints"), lock_of("leases"))
+        case "configmapsleases":
+            return MultiLock(lock_of("configmaps"), lock_of("leases"))
     raise LockError(f"Invalid lock-type {lock_type}")

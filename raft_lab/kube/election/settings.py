@@ -1,8 +1,8 @@
 """The settings of a pod's candidate."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import fields, replace
-from typing import Any
+from typing import Any, TypedDict
 
 from raft_lab.base.values import Value
 from raft_lab.kube.election.context import Clock, Context
@@ -10,29 +10,62 @@ from raft_lab.kube.election.elector import SECOND, LeaderCallbacks, LeaderElecti
 from raft_lab.kube.election.locks import LOCK_TYPES, ObjectLock, new_lock
 from raft_lab.kube.election.sidecar import Sidecar
 
-CLIENT_GO, SIDECAR = "client-go", "sidecar"
+CLIENT_GO = "client-go"
+SIDECAR = "sidecar"
 LONGEST_S = 1e9  # about thirty years
 
 
 class Settings(Value):
-    """How a pod takes part in an election. Durations are seconds, with the defaults of Kubernetes' own components."""
+    """How a pod takes part in an election. Durations are seconds, with the defaults of Kubernetes' own components.
 
-    kind: str = CLIENT_GO  # "client-go", or "sidecar" for the elector of 2016
-    lock: str = "leases"  # one of `LOCK_TYPES`. A sidecar always uses "endpoints".
-    lease_duration: float = 15.0  # how long others wait after the last change that they saw
-    renew_deadline: float = 10.0  # how long a leader tries to renew
-    retry_period: float = 2.0  # the pause between attempts
-    release_on_cancel: bool = False  # release the lease when the pod is told to stop
-    ttl: float = 10.0  # a sidecar's lease duration. Its renew deadline is half of that, and its retry period a quarter.
-    request_timeout: float | None = None  # None for client-go's default: half of renew_deadline, but at least 1 s
-    speed: float = 1.0  # the speed of the pod's clock; 1 is correct
-    offset: float = 0.0  # the error of its wall clock
-    work_every: float = 1.0  # how often the leader writes to the guarded key; 0 for never
-    restart_after: float | None = None  # how long the pod waits to replace a process that has ended; None for never
-    # Give every process its own identity, as Kubernetes' own components do (host name and a UUID). Otherwise a
-    # restarted process believes that it holds the lease of its predecessor.
+    Pass these fields as keywords: to `Electors` for all pods, or to `Electors.start` for one pod.
+
+    Attributes:
+        kind: "client-go", or "sidecar" for the elector of 2016 (`leader-elector:0.5`).
+        lock: the object that contains the record: "leases", "endpoints" or "configmaps", or two of them at once,
+            "endpointsleases" or "configmapsleases". A sidecar always uses "endpoints".
+        lease_duration: how long other pods wait after the last change that they saw, before they take the lease.
+        renew_deadline: how long a leader tries to renew its lease before it stops working.
+        retry_period: the pause between two attempts to acquire or renew the lease.
+        release_on_cancel: release the lease when the pod is asked to stop, so that the next leader need not wait.
+        ttl: a sidecar's lease duration. Its renew deadline is half of that, and its retry period a quarter.
+        request_timeout: how long a "client-go" pod waits for an answer of the API server. None means client-go's
+            default: half of `renew_deadline`, but at least 1 s.
+        speed: the speed of the pod's clock; 1 is correct, and 0.5 is half as fast.
+        offset: how far the pod's wall clock is ahead; negative if it is behind.
+        work_every: the pause between the leader's writes to the guarded key; 0 for no writes.
+        restart_after: how long the pod waits before it replaces a process that has ended or crashed; None for never.
+        unique_identity: give every process its own identity, as Kubernetes' own components do. Otherwise a restarted
+            process believes that it holds the lease of its predecessor.
+        elector: the class of a "client-go" candidate: `LeaderElector`, or your subclass of it.
+
+    Raises:
+        ValueError: a field has the wrong type or an impossible value. Whether the three durations fit together is
+            checked when a pod starts.
+
+    Example:
+        >>> from raft_lab.kube import scenarios
+        >>> electors = scenarios.three_pods(lease_duration=6, renew_deadline=4, retry_period=1)
+        >>> electors.settings.lease_duration
+        6
+        >>> electors.start("pod-d", speed=0.5).settings.speed
+        0.5
+    """
+
+    kind: str = CLIENT_GO
+    lock: str = "leases"
+    lease_duration: float = 15.0
+    renew_deadline: float = 10.0
+    retry_period: float = 2.0
+    release_on_cancel: bool = False
+    ttl: float = 10.0
+    request_timeout: float | None = None
+    speed: float = 1.0
+    offset: float = 0.0
+    work_every: float = 1.0
+    restart_after: float | None = None
     unique_identity: bool = False
-    elector: type[LeaderElector] = LeaderElector  # the class of a "client-go" candidate
+    elector: type[LeaderElector] = LeaderElector
 
     def __post_init__(self) -> None:
         if self.kind not in (CLIENT_GO, SIDECAR):
@@ -57,36 +90,76 @@ class Settings(Value):
             return "endpoints"
         return "leases" if self.lock.endswith("leases") else self.lock
 
-    def with_changes(self, changes: dict[str, Any]) -> "Settings":
+    def with_changes(self, changes: Mapping[str, Any]) -> "Settings":
+        """Return a copy in which the fields named in `changes` have their new values.
+
+        Raises:
+            TypeError: there is no such field.
+            ValueError: a value is invalid.
+        """
         known = [field.name for field in fields(Settings)]
-        if unknown := sorted(changes.keys() - set(known)):
+        unknown = sorted(changes.keys() - set(known))
+        if unknown:
             raise TypeError(f"there is no setting {unknown[0]!r}; there are {', '.join(known)}")
         return replace(self, **changes)
 
-    def candidate(
-        self,
-        place: tuple[str, str],
-        identity: str,
-        clock: Clock,
-        jitter: Callable[[], float],
-        started: Callable[[Context], None],
-        note: Callable[[str], None],
-    ) -> LeaderElector | Sidecar:
-        """Create an elector or a sidecar. `started` gets the context of the leader's work, and `note` gets events."""
-        namespace, election = place
-        if self.kind == SIDECAR:
-            lock = ObjectLock("endpoints", namespace, election, identity, recorder=note)
-            return Sidecar(lock, clock, to_us(self.ttl), jitter, started)
-        timeout = max(1.0, self.renew_deadline / 2) if self.request_timeout is None else self.request_timeout
-        record = new_lock(self.lock, namespace, election, identity, recorder=note, timeout_us=to_us(timeout))
-        told = LeaderCallbacks(started, lambda: note("OnStoppedLeading"), lambda name: note(f"OnNewLeader {name!r}"))
-        durations = to_us(self.lease_duration), to_us(self.renew_deadline), to_us(self.retry_period)
-        return self.elector(LeaderElectionConfig(record, told, *durations, self.release_on_cancel), clock, jitter)
+
+class SettingChanges(TypedDict, total=False):
+    """The fields of `Settings` as keyword arguments, for editors and type checkers."""
+
+    kind: str
+    lock: str
+    lease_duration: float
+    renew_deadline: float
+    retry_period: float
+    release_on_cancel: bool
+    ttl: float
+    request_timeout: float | None
+    speed: float
+    offset: float
+    work_every: float
+    restart_after: float | None
+    unique_identity: bool
+    elector: type[LeaderElector]
+
+
+def new_candidate(
+    settings: Settings,
+    *,
+    namespace: str,
+    election: str,
+    identity: str,
+    clock: Clock,
+    jitter: Callable[[], float],
+    on_started_leading: Callable[[Context], None],
+    on_event: Callable[[str], None],
+) -> LeaderElector | Sidecar:
+    """Create the elector or the sidecar that the settings describe."""
+    if settings.kind == SIDECAR:
+        endpoints = ObjectLock("endpoints", namespace, election, identity, recorder=on_event)
+        return Sidecar(endpoints, clock, to_us(settings.ttl), jitter, on_started_leading)
+    timeout_s = settings.request_timeout
+    if timeout_s is None:
+        timeout_s = max(1.0, settings.renew_deadline / 2)
+    config = LeaderElectionConfig(
+        lock=new_lock(settings.lock, namespace, election, identity, recorder=on_event, timeout_us=to_us(timeout_s)),
+        callbacks=LeaderCallbacks(
+            on_started_leading=on_started_leading,
+            on_stopped_leading=lambda: on_event("OnStoppedLeading"),
+            on_new_leader=lambda leader: on_event(f"OnNewLeader {leader!r}"),
+        ),
+        lease_duration_us=to_us(settings.lease_duration),
+        renew_deadline_us=to_us(settings.renew_deadline),
+        retry_period_us=to_us(settings.retry_period),
+        release_on_cancel=settings.release_on_cancel,
+    )
+    return settings.elector(config, clock, jitter)
 
 
 def to_us(seconds: float) -> int:
     """Return a number of seconds in microseconds."""
-    if not (isinstance(seconds, int | float) and not isinstance(seconds, bool) and abs(seconds) < LONGEST_S):
+    is_number = isinstance(seconds, int | float) and not isinstance(seconds, bool)
+    if not (is_number and abs(seconds) < LONGEST_S):
         raise ValueError(f"{seconds!r} is no number of seconds"[:100])
     return round(seconds * SECOND)
 

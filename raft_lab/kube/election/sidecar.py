@@ -39,32 +39,34 @@ class SidecarElector(LeaderElector):
 
         The deadline does not end a request. While one has no answer, the elector waits, and the sidecar names itself.
         """
-        period = self.config.retry_period_us
-        end = self.clock.now_us() + self.config.renew_deadline_us
+        period_us = self.config.retry_period_us
+        deadline_us = self.clock.now_us() + self.config.renew_deadline_us
         while not context.done:
-            rest = end - self.clock.now_us()
-            yield Sleep(min(period, max(rest, 0)), context)
+            rest_us = deadline_us - self.clock.now_us()
+            yield Sleep(min(period_us, max(rest_us, 0)), context)
             if (yield from self.try_acquire_or_renew(context)):
                 return True
-            if rest <= period:
+            if rest_us <= period_us:
                 return False
         return False
 
     def try_acquire_or_renew(self, context: Context) -> Program:
-        now, record = self.clock.now_us(), self._new_record()
+        """Read the record, and write it if it is this candidate's own or has expired. Return whether that worked."""
+        now_us = self.clock.now_us()
+        record = self._new_record()
         try:
             old, raw = yield from self.lock.get(context)
         except FAILURES as error:
             if reason_of(error) != "NotFound":
                 return False
             return (yield from self._write(self.lock.create(context, record), record))
-        mine = old.holder_identity == self.lock.identity
-        if raw:
+        is_mine = old.holder_identity == self.lock.identity
+        if raw:  # the object has a record
             if old != self.observed_record:
                 self.set_observed_record(old)
-            if self.observed_time_us + self.config.lease_duration_us > now and not mine:
+            if self.observed_time_us + self.config.lease_duration_us > now_us and not is_mine:
                 return False
-        if mine:
+        if is_mine:
             record = replace(record, acquire_time_us=old.acquire_time_us)  # leader_transitions becomes 0
         else:
             record = replace(record, leader_transitions=old.leader_transitions + 1)
@@ -74,8 +76,12 @@ class SidecarElector(LeaderElector):
 class Sidecar:
     """The container `leader-elector:0.5`: `--election=name --election-namespace=namespace --id=identity --ttl=10s`.
 
-    `lock` is the Endpoints object with the name of the election, and the identity is the pod's host name. `ttl_us` is
-    the duration of a lease. `on_started_leading` gets the context of the work: the image does none, but its pod may.
+    Args:
+        lock: the Endpoints object with the name of the election. Its identity is the pod's host name.
+        clock: the clocks of the pod.
+        ttl_us: the duration of a lease. The renew deadline is half of it, and the retry period a quarter.
+        jitter: returns random numbers from 0 to 1, which vary the pauses.
+        on_started_leading: gets the context of the leader's work. The sidecar does no work itself, but its pod may.
     """
 
     def __init__(
@@ -98,32 +104,36 @@ class Sidecar:
         return json.dumps({"name": self.name}, separators=(",", ":"))
 
     def run(self, context: Context) -> Program:
-        """Run until the container is killed. If the sidecar ends by itself, return the reason.
-
-        First it creates the object without a record. If two sidecars do so at the same time, the second one ends here:
-        it expects a Conflict, but gets AlreadyExists. Kubernetes then restarts the container.
-        """
+        """Run until the container is killed. If the sidecar ends by itself, return the reason."""
         try:
-            try:
-                yield from self._read(context)
-            except ApiError as error:
-                if error.reason != "NotFound":
-                    raise
-                metadata = {"name": self.lock.name, "namespace": self.lock.namespace}
-                made = {"apiVersion": "v1", "kind": "Endpoints", "metadata": metadata}
-                yield Ask(Create("endpoints", self.lock.namespace, made), context)
-            self.name = yield from self._read(context)
+            yield from self._create_if_missing(context)
+            self.name = yield from self._read_leader(context)
         except FAILURES as error:
             return f"failed to create election: {error}"
         while not context.done:
             yield from self.elector.run(context)
             try:
-                self.name = yield from self._read(context)
+                self.name = yield from self._read_leader(context)
             except FAILURES:
                 self.name = ""
         return ""
 
-    def _read(self, context: Context) -> Program:
+    def _create_if_missing(self, context: Context) -> Program:
+        """Create the object without a record.
+
+        If two sidecars do so at the same time, the second one fails here and ends: it expects a Conflict, but gets
+        AlreadyExists. Kubernetes then restarts the container.
+        """
+        try:
+            yield from self.lock.get(context)
+        except ApiError as error:
+            if error.reason != "NotFound":
+                raise
+            metadata = {"name": self.lock.name, "namespace": self.lock.namespace}
+            endpoints = {"apiVersion": "v1", "kind": "Endpoints", "metadata": metadata}
+            yield Ask(Create("endpoints", self.lock.namespace, endpoints), context)
+
+    def _read_leader(self, context: Context) -> Program:
         record, _ = yield from self.lock.get(context)
         return record.holder_identity
 

@@ -13,77 +13,103 @@ from raft_lab.kv import EtcdError, Unknown
 from raft_lab.kv.clients.clients import Program
 from raft_lab.kv.protocol.requests import Compare, CompareResult, CompareTarget, Put, Range, Txn, TxnResponse
 
-NONE, RESOURCE_VERSION, TRANSITIONS = "none", "resourceVersion", "leaseTransitions"
+NONE = "none"
+RESOURCE_VERSION = "resourceVersion"
+TRANSITIONS = "leaseTransitions"
 FENCING = (NONE, RESOURCE_VERSION, TRANSITIONS)
 """What a write must contain: nothing, the resourceVersion at which the lease was acquired, or the lease's number of
 transitions. The resourceVersion grows with every write to etcd. The number of transitions starts again if someone
 deletes the lease."""
 
 
+def check_fencing(fencing: str) -> None:
+    """Raise a `ValueError` unless `fencing` is one of `FENCING`."""
+    if fencing not in FENCING:
+        raise ValueError(f"fencing must be one of {', '.join(FENCING)}, not {fencing!r}")
+
+
 class Write(Value):
-    """An accepted write."""
+    """A write to the guarded key.
+
+    Attributes:
+        revision: the store's revision after it accepted or rejected the write.
+        token: the fencing token of its writer, even if no token is required.
+        turn: the writer's turn as leader, named by the revision at which it acquired the lease.
+        who: the writer's identity.
+        number: the number of the write in this turn, from 1.
+    """
 
     revision: int
-    token: int  # the token of its writer, even if no token is required
-    turn: int  # the writer's turn as leader, named by the revision at which it acquired the lease
+    token: int
+    turn: int
     who: str
-    number: int  # the number of the write in this turn, from 1
+    number: int
 
 
 class Guarded:
-    """A key that only the leader should write."""
+    """A key that only the leader should write.
+
+    Attributes:
+        key: its name in etcd.
+        fencing: the token that a write must contain: "none", "resourceVersion" or "leaseTransitions".
+        writes: all accepted writes, in the store's order.
+        rejected: the writes that had an older token than the last accepted one.
+    """
 
     def __init__(self, key: str = "guarded", fencing: str = NONE) -> None:
-        if fencing not in FENCING:
-            raise ValueError(f"fencing must be one of {', '.join(FENCING)}, not {fencing!r}")
+        check_fencing(fencing)
         self.key = key
         self.fencing = fencing
-        self.writes: list[Write] = []  # all accepted writes, in the store's order
-        self.rejected: list[Write] = []  # writes with an older token than the last accepted one
+        self.writes: list[Write] = []
+        self.rejected: list[Write] = []
 
-    def request(self, token: int, turn: int, who: str, number: int) -> Any:
-        """Return the request that writes. The value begins with the token, so that the store can compare it."""
+    def request(self, token: int, turn: int, who: str, number: int) -> Put | Txn:
+        """Return the request that writes, unless the key has a newer token. `Write` explains the arguments."""
+        # The store compares values as bytes. So a value begins with its token, padded to a fixed length.
         key = self.key.encode()
-        write = Put(key, f"{token:020} {turn} {number} {who}".encode())
+        put = Put(key, f"{token:020} {turn} {number} {who}".encode())
         if self.fencing == NONE:
-            return write
-        newer = Compare(key, CompareTarget.VALUE, CompareResult.GREATER, f"{token:020}~".encode())
-        return Txn((newer,), (Range(key),), (write,))
+            return put
+        # "~" sorts after the space, so all values with the same token are smaller than this one.
+        has_newer_token = Compare(key, CompareTarget.VALUE, CompareResult.GREATER, f"{token:020}~".encode())
+        return Txn((has_newer_token,), success=(Range(key),), failure=(put,))
 
     def record_write(self, value: bytes, revision: int) -> None:
-        self.writes.append(_write(value, revision))
+        """Record a value that the store has accepted."""
+        self.writes.append(_parse_write(value, revision))
 
     def is_rejected(self, response: Any) -> bool:
         """Return whether this response means that the store rejected the write."""
-        return isinstance(response, TxnResponse) and response.succeeded
+        return isinstance(response, TxnResponse) and response.succeeded  # its condition is that a newer token exists
 
     def token_of(self, request: Any) -> int:
         """Return the token of a write, even if no token is required."""
         put: Any = request.failure[0] if isinstance(request, Txn) else request
-        return _write(put.value, 0).token
+        return _parse_write(put.value, 0).token
 
     def newest_token(self, refusal: TxnResponse) -> int:
         """Return the newest token that the store had seen when it rejected a write."""
-        found: Any = refusal.responses[0]
-        return _write(found.kvs[0].value, 0).token
+        read: Any = refusal.responses[0]
+        return _parse_write(read.kvs[0].value, 0).token
 
     def record_answer(self, request: Any, response: Any) -> None:
         """Record the write if the store rejected it."""
         if self.is_rejected(response):
-            self.rejected.append(_write(request.failure[0].value, response.revision))
+            self.rejected.append(_parse_write(request.failure[0].value, response.revision))
 
     @property
     def interleaved(self) -> list[Write]:
         """The writes of an earlier turn that came after writes of a later one. Fencing prevents them."""
-        newest, found = 0, []
+        newest_turn = 0
+        late_writes = []
         for write in self.writes:
-            if write.turn < newest:
-                found.append(write)
-            newest = max(newest, write.turn)
-        return found
+            if write.turn < newest_turn:
+                late_writes.append(write)
+            newest_turn = max(newest_turn, write.turn)
+        return late_writes
 
 
-def _write(value: bytes, revision: int) -> Write:
+def _parse_write(value: bytes, revision: int) -> Write:
     token, turn, number, who = value.decode().split(" ", 3)
     return Write(revision, int(token), int(turn), who, int(number))
 

@@ -19,8 +19,25 @@ class PodHistory(PodLifecycle):
     """Going back deletes nothing. An action in the past begins a new branch of the cluster's tape."""
 
     def goto(self, seconds: float) -> None:
-        """Go to this time of the present branch."""
-        us, steps = to_us(seconds), self._branch()
+        """Go to a time of the present branch. What you do there begins a new branch.
+
+        Args:
+            seconds: the cluster's time. The run goes to its last step that is not later.
+
+        Raises:
+            ActionRefused: the run has not reached this time.
+
+        Example:
+            >>> from raft_lab.kube import scenarios
+            >>> electors = scenarios.three_pods()
+            >>> electors.run(5)
+            >>> electors.crash("pod-a")
+            >>> electors.goto(4)
+            >>> electors["pod-a"].state
+            'running'
+        """
+        us = to_us(seconds)
+        steps = self._branch()
         first_us, last_us = steps[0].schedule.now_us, steps[-1].schedule.now_us
         if not first_us <= us <= last_us:
             span = f"from {first_us / SECOND:g} to {last_us / SECOND:g} s"
@@ -28,7 +45,19 @@ class PodHistory(PodLifecycle):
         self.cluster.goto(next(step for step in reversed(steps) if step.schedule.now_us <= us))
 
     def undo(self) -> None:
-        """Go back to the moment before the latest action on pods or servers."""
+        """Go back to the moment before the latest action on pods or servers.
+
+        Raises:
+            ActionRefused: there has been no action since the election began.
+
+        Example:
+            >>> from raft_lab.kube import scenarios
+            >>> electors = scenarios.three_pods()
+            >>> electors.crash("pod-a")
+            >>> electors.undo()
+            >>> electors["pod-a"].state
+            'running'
+        """
         last = next(filter(is_chosen, reversed(self._steps())), None)
         if last is None or last.parent is None:
             raise ActionRefused("there is nothing to undo")
@@ -40,7 +69,7 @@ class PodHistory(PodLifecycle):
 
     @property
     def present_us(self) -> int:
-        """The time at the end of the present branch."""
+        """The cluster's time at the end of the present branch, in microseconds."""
         return self._branch()[-1].schedule.now_us
 
     def _branch(self) -> list[Step]:
@@ -51,60 +80,112 @@ class PodHistory(PodLifecycle):
         return steps
 
     def _steps(self, since: Step | None = None) -> list[Step]:
-        """Return the steps after this one, up to the present one; by default, those after the election began."""
+        """Return the steps after `since`, up to the present one; by default, those after the election began."""
         path = self.cluster.history
-        begins = (step for step in path if isinstance(step.action, Instruct) and step.action.client == self.name)
-        first = since if since in path else next(begins, path[-1])
-        return path[path.index(first) + 1 :]
+        if since is not None and since in path:
+            return path[path.index(since) + 1 :]
+        for index, step in enumerate(path):
+            if isinstance(step.action, Instruct) and step.action.client == self.name:
+                return path[index + 1 :]
+        return []
 
     def code(self, since: Step | None = None) -> str:
-        """Return Python code that repeats what users did after this step; by default, since the election began."""
-        lines, passed_us = list[str](), 0
+        """Return Python code that repeats what users did.
+
+        Args:
+            since: a step of the cluster, after which the code begins. By default it begins with the election.
+
+        Example:
+            >>> from raft_lab.kube import scenarios
+            >>> electors = scenarios.three_pods()
+            >>> now = electors.cluster.history[-1]
+            >>> electors.pause("pod-a", 30)
+            >>> electors.cut("pod-b")
+            >>> print(electors.code(since=now))
+            electors.pause('pod-a', 30)
+            electors.cut('pod-b')
+        """
+        lines: list[str] = []
+        passed_us = 0
         for step in self._steps(since):
             assert step.parent is not None
             passed_us += step.schedule.now_us - step.parent.schedule.now_us
             if is_chosen(step):
-                lines += [_run(passed_us), self._call(step)]
+                if passed_us:
+                    lines.append(_run_code(passed_us))
+                lines.append(self._action_code(step))
                 passed_us = 0
-        return "\n".join(line for line in [*lines, _run(passed_us)] if line)
+        if passed_us:
+            lines.append(_run_code(passed_us))
+        return "\n".join(lines)
 
-    def _call(self, step: Step) -> str:
+    def _action_code(self, step: Step) -> str:
         """Return the call that did this, or a comment if another client or election did it."""
         action = step.action
         if not isinstance(action, Instruct):
             return f"electors.{step_code(step)}"
-        return f"electors.{action.what}({action.how})" if action.client == self.name else f"# {step.sentence}"
+        if action.client != self.name:
+            return f"# {step.sentence}"
+        return f"electors.{action.what}({action.how})"
 
     # Files
 
     def share(self) -> str:
         """Return the run up to the present step as a short line of text for `from_share`.
 
-        Raise a `TraceError` if the run contains something that cannot be written, such as an elector of your own.
+        Raises:
+            TraceError: the run contains something that cannot be written, such as an elector of your own.
+
+        Example:
+            >>> from raft_lab.kube import Electors, scenarios
+            >>> line = scenarios.three_pods().share()
+            >>> Electors.from_share(line).leader
+            'pod-a'
         """
         return self.cluster.share(with_clients=True)
 
     @warns_on_instances
     @classmethod
     def from_share(cls, text: str, *servers: type[Server]) -> Self:
-        """Return the pods whose `share()` returned `text`, after repeating the run; see `Cluster.from_share`.
+        """Repeat a shared run, and return its pods.
 
-        Raise a `TraceError` if the text is damaged, has a newer version, or contains no pods.
+        Args:
+            text: the line that `share()` returned.
+            *servers: your own subclasses of `Server`, if the run uses any; see `Cluster.from_share`.
+
+        Raises:
+            TraceError: the text is damaged, has a newer version, or contains no pods.
         """
-        return cls._in(Cluster.from_share(text, *servers))
+        return cls._of_cluster(Cluster.from_share(text, *servers))
 
     def save(self, path: str | PathLike[str]) -> None:
-        """Write the run with all its branches to a file for `load`, or raise a `TraceError`; see `share`."""
+        """Write the run with all its branches to a file for `load`.
+
+        Args:
+            path: the file to write.
+
+        Raises:
+            TraceError: the file cannot be written, or the run contains something that cannot be saved, such as an
+                elector of your own.
+        """
         self.cluster.save(path, with_clients=True)
 
     @warns_on_instances
     @classmethod
     def load(cls, path: str | PathLike[str], *servers: type[Server]) -> Self:
-        """Return the pods that `save` wrote to a file; see `Cluster.load`, and `from_share` for errors."""
-        return cls._in(Cluster.load(path, *servers))
+        """Repeat a saved run, and return its pods.
+
+        Args:
+            path: the file that `save` wrote.
+            *servers: your own subclasses of `Server`, if the run uses any; see `Cluster.load`.
+
+        Raises:
+            TraceError: the file cannot be read, is damaged, has a newer version, or contains no pods.
+        """
+        return cls._of_cluster(Cluster.load(path, *servers))
 
     @classmethod
-    def _in(cls, cluster: Cluster) -> Self:
+    def _of_cluster(cls, cluster: Cluster) -> Self:
         for electors in clients_of(cluster).elections.values():
             if isinstance(electors, cls):
                 return electors
@@ -116,5 +197,5 @@ def is_chosen(step: Step) -> bool:
     return not step.timed and not isinstance(step.action, Wait)
 
 
-def _run(us: int) -> str:
-    return f"electors.run({us / SECOND:.12g})" if us else ""
+def _run_code(us: int) -> str:
+    return f"electors.run({us / SECOND:.12g})"

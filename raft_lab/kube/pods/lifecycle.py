@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from raft_lab.kube.election.context import DEADLINE_EXCEEDED, Ask, Context, NoAnswer, Sleep, Wait
-from raft_lab.kube.election.settings import Settings, duration_us, to_us
+from raft_lab.kube.election.settings import Settings, duration_us, new_candidate, to_us
 from raft_lab.kube.pods.guarded import TRANSITIONS, Guarded, Turn, work
 from raft_lab.kube.pods.network import Chance, Network
 from raft_lab.kube.pods.observer import Observer
@@ -13,51 +13,62 @@ from raft_lab.kube.pods.timeline import BELIEVES, CUT, DOWN, PAUSED, WORKS, Time
 from raft_lab.kv.client import KV
 from raft_lab.kv.clients.clients import Clients, Process, Program
 from raft_lab.kv.clients.process import NOBODY, Until
+from raft_lab.sim import Cluster
 
 
 class PodLifecycle:
     """Pods, and everything between them and the cluster. `Electors` adds the actions for users.
 
-    All this follows from the steps of the cluster; see `raft_lab.kv.clients.Clients`. So when the cluster goes to
-    another step, the pods go along: they start over, and do the same again.
+    Everything here follows from the steps of the cluster; see `raft_lab.kv.clients.clients.Clients`. When the cluster
+    goes back to an earlier step, the pods start over and repeat what they did up to that step.
     """
 
     def _join(self, clients: Clients, name: str) -> None:
-        self.name = name  # of these pods together, on the tape of the cluster
-        self.cluster = clients.cluster
+        self.name = name  # the name of these pods together, on the cluster's tape
+        self.cluster: Cluster = clients.cluster
         self.kv = KV(clients.cluster, name="kubectl")
         self._clients = clients
 
     @classmethod
     def usual(cls) -> dict[str, Any]:
-        """Return the usual arguments, by name."""
+        """Return the defaults of the keyword arguments of `Electors`. Saved runs omit arguments that have them."""
         return dict(cls.__init__.__kwdefaults__ or {})
 
     def start_over(self) -> None:
-        """Forget everything."""
-        given = {**self.usual(), **self._given}
-        latency, faults, seed = (given.pop(name) for name in ("latency", "faults", "seed"))
-        latency_us = (duration_us(latency[0]), duration_us(latency[1]))
-        if latency_us[0] > latency_us[1]:
-            raise ValueError(f"latency must be the shortest and the longest time of a message, not {latency!r}")
-        self.namespace = given.pop("namespace")
-        self.election = given.pop("election")
-        self.guarded = Guarded(f"guarded/{self.namespace}/{self.election}", given.pop("fencing"))
-        self.settings = Settings().with_changes(given)
+        """Forget the pods and all that they did. The cluster's clients call this before they repeat a run."""
+        arguments = {**self.usual(), **self._given}
+        latency_us = _latency_us(arguments.pop("latency"))
+        faults = arguments.pop("faults")
+        seed = arguments.pop("seed")
+        self.namespace: str = arguments.pop("namespace")
+        self.election: str = arguments.pop("election")
+        self.guarded = Guarded(f"guarded/{self.namespace}/{self.election}", arguments.pop("fencing"))
+        self.settings = Settings().with_changes(arguments)  # all remaining arguments are settings
+
         self.has_begun = False
         self.pods: dict[str, Pod] = {}
         self.timeline = Timeline()
         self.views: list[tuple[int, tuple[PodView, ...]]] = []
-        self._views: dict[str, PodView] = {}  # the latest of each pod
+        self._latest_views: dict[str, PodView] = {}
         self._chance = Chance(self.cluster.seed if seed is None else seed)
         self._observer = Observer(
-            (self.namespace, self.election), self.settings.resource, self.guarded, self.timeline, self._clients
+            self.namespace, self.election, self.settings.resource, self.guarded, self.timeline, self._clients
         )
-        answered = self._observer.server_answered
-        self.network = Network(self._clients, self._chance, latency_us, faults, answered, self.name)
+        self.network = Network(
+            self._clients,
+            self._chance,
+            latency_us,
+            faults,
+            on_performed=self._observer.server_answered,
+            owner=self.name,
+        )
 
     def begin(self, given: Mapping[str, Any]) -> None:
-        """Begin the election, with these arguments of `Electors` that are not the usual ones. There are no pods yet."""
+        """Begin the election, without any pods. The cluster's clients call this when they reach its step on the tape.
+
+        Args:
+            given: the keyword arguments of `Electors` that differ from their defaults.
+        """
         self._given = given
         self.start_over()
         self._observer.listen()
@@ -65,31 +76,37 @@ class PodLifecycle:
 
     @property
     def now_us(self) -> int:
+        """The cluster's time, in microseconds."""
         return self._clients.now_us
 
     # Processes
 
-    def _start_process(self, name: str, identity: str, settings: dict[str, Any]) -> Pod:
-        """Start a pod's first process, or the next one."""
-        before = self.pods.get(name)
-        starts = before.starts + 1 if before else 1
-        mine = (before or self).settings.with_changes(settings)
-        if not identity and mine.unique_identity:
+    def _start_process(self, name: str, identity: str, changes: Mapping[str, Any]) -> Pod:
+        """Start a pod's first process, or the next one. It inherits the settings and the cuts of the previous one."""
+        previous = self.pods.get(name)
+        starts = previous.starts + 1 if previous else 1
+        inherited = previous.settings if previous else self.settings
+        settings = inherited.with_changes(changes)
+        if not identity and settings.unique_identity:
             identity = f"{name}_{starts}"
-        identity = identity or (before.identity if before else name)
-        clock = PodClock(lambda: self.now_us, mine.speed, to_us(mine.offset))
-        pod: Pod
-        candidate = mine.candidate(
-            (self.namespace, self.election),
-            identity,
-            clock,
-            lambda: self._chance.fraction(f"jitter {name} {starts}"),
-            lambda work_context: self._started_leading(pod, work_context),
-            lambda text: self._note(pod, text),
+        elif not identity:
+            identity = previous.identity if previous else name
+
+        clock = PodClock(lambda: self.now_us, settings.speed, to_us(settings.offset))
+        pod: Pod  # the callbacks use it only after it exists
+        candidate = new_candidate(
+            settings,
+            namespace=self.namespace,
+            election=self.election,
+            identity=identity,
+            clock=clock,
+            jitter=lambda: self._chance.fraction(f"jitter {name} {starts}"),
+            on_started_leading=lambda work_context: self._started_leading(pod, work_context),
+            on_event=lambda text: self._note(pod, text),
         )
-        pod = Pod(name, identity, mine, clock, Context(clock), starts, candidate)
-        if before:
-            pod.cuts = before.cuts
+        pod = Pod(name, identity, settings, clock, Context(clock), starts, candidate)
+        if previous:
+            pod.cuts = previous.cuts
         self.pods[name] = pod
         self._start_thread(pod, candidate.run(pod.context))
         self._changed(pod, "starts")
@@ -97,70 +114,85 @@ class PodLifecycle:
 
     def _started_leading(self, pod: Pod, work_context: Context) -> None:
         """Handle OnStartedLeading: start the leader's work, with its fencing token."""
-        pod.work = work_context
         version = int(pod.candidate.lock.resource_version)
-        counts = self.guarded.fencing == TRANSITIONS
-        pod.turn = Turn(pod.identity, version, pod.elector.observed_record.leader_transitions if counts else version)
+        transitions = pod.elector.observed_record.leader_transitions
+        token = transitions if self.guarded.fencing == TRANSITIONS else version
+        pod.work = work_context
+        pod.turn = Turn(pod.identity, version, token)
         self._note(pod, f"OnStartedLeading, acquired at resourceVersion {version}")
-        if every := pod.settings.work_every:
-            self._start_thread(pod, work(self.guarded, pod.turn, to_us(every), work_context))
+        if pod.settings.work_every:
+            self._start_thread(pod, work(self.guarded, pod.turn, to_us(pod.settings.work_every), work_context))
 
     def _start_thread(self, pod: Pod, program: Program) -> None:
         thread = Process(NOBODY, program)
-        thread.program, thread.wakes_us = self._run(pod, thread, program), self.now_us
+        thread.program = self._run_thread(pod, thread, program)
+        thread.wakes_us = self.now_us
         pod.threads.append(thread)
         self._clients.processes.append(thread)
 
-    def _run(self, pod: Pod, thread: Process, program: Program) -> Program:
-        """Run a program of a pod as a client of the cluster."""
-        told: Any = None
+    def _run_thread(self, pod: Pod, thread: Process, program: Program) -> Program:
+        """Run a pod's program, which yields `Ask` and `Sleep`, as a program of the cluster's clients."""
+        result: Any = None
         while True:
             try:
-                wish = program.throw(told) if isinstance(told, Exception) else program.send(told)
+                wait = program.throw(result) if isinstance(result, Exception) else program.send(result)
             except StopIteration as end:
-                is_main = thread is pod.threads[0]
-                pod.threads.remove(thread)
-                if is_main:
-                    self._end(pod, ENDED, f"ends: {end.value}" if end.value else "ends")
-                else:
-                    self._changed(pod)
+                self._thread_ended(pod, thread, reason=end.value)
                 return
-            call = self.network.send(pod, wish.request) if isinstance(wish, Ask) and not wish.context.done else None
+            call = None
+            if isinstance(wait, Ask) and not wait.context.done:
+                call = self.network.send(pod, wait.request)
             self._changed(pod)
-            told = yield from self._wait(pod, wish, call)
+            result = yield from self._wait(pod, wait, call)
 
-    def _wait(self, pod: Pod, wish: Wait, call: Call | None) -> Program:
-        """Wait by the pod's own clock until its program can go on, and return what the program is told then."""
-        clock, context, is_answered = pod.clock, wish.context, False
-        ends = [context.deadline_us, clock.now_us() + wish.us if isinstance(wish, Sleep) else None]
+    def _thread_ended(self, pod: Pod, thread: Process, reason: str | None) -> None:
+        """Remove a thread. If it was the candidate, the whole process ends."""
+        is_candidate = thread is pod.threads[0]
+        pod.threads.remove(thread)
+        if is_candidate:
+            self._end(pod, ENDED, f"ends: {reason}" if reason else "ends")
+        else:
+            self._changed(pod)
+
+    def _wait(self, pod: Pod, wait: Wait, call: Call | None) -> Program:
+        """Wait until a pod's program can go on. Return the answer or the error of a request, and None after a sleep."""
+        limit_us = _limit_us(wait, pod.clock)
+        is_answered = False
         due_us = FOREVER_US
         try:
+            # Every change of the pod wakes this thread, so the loop notices answers, pauses and a new clock speed.
             while due_us > self.now_us or pod.state != RUNNING:
-                due = [clock.real_us(us) for us in ends if us is not None]
+                due_us = FOREVER_US if limit_us is None else pod.clock.real_us(limit_us)
                 if call is not None and call.received_us is not None:
                     # An answer counts if it came before the deadline, even if the pod was paused then.
-                    is_answered = call.received_us <= min(due, default=FOREVER_US)
-                    due.append(call.received_us)
-                due_us = self.now_us if context.canceled else min(due, default=FOREVER_US)
-                yield Until(due_us if pod.state == RUNNING else due_us + FOREVER_US)
-        finally:
+                    is_answered = call.received_us <= due_us
+                    due_us = min(due_us, call.received_us)
+                if wait.context.canceled:
+                    due_us = self.now_us
+                yield Until(pod.alarm_us(due_us))
+        finally:  # also if the process is killed while it waits
             if call is not None and not is_answered:
                 call.given_up = True
+        if isinstance(wait, Sleep):
+            return None
         if call is not None and is_answered:
             return call.outcome
-        return (context.error or NoAnswer(DEADLINE_EXCEEDED)) if isinstance(wish, Ask) else None
+        return wait.context.error or NoAnswer(DEADLINE_EXCEEDED)
 
-    def _end(self, pod: Pod, state: str, words: str) -> None:
+    def _end(self, pod: Pod, state: str, event: str) -> None:
+        """End a pod's process, and plan the next one if its settings say so."""
         for thread in pod.threads:
             self._clients.end(thread)
-        pod.state, pod.threads = state, []
-        after = pod.settings.restart_after
-        if after is not None and state != DELETED:
-            self._clients.at(self.now_us + to_us(after), lambda: self._restart(pod))
-        self._changed(pod, words)
+        pod.threads = []
+        pod.state = state
+        restart_after = pod.settings.restart_after
+        if restart_after is not None and state != DELETED:
+            self._clients.at(self.now_us + to_us(restart_after), lambda: self._restart(pod))
+        self._changed(pod, event)
 
     def _restart(self, pod: Pod) -> None:
-        if self.pods[pod.name] is pod and pod.state != DELETED:
+        is_replaced = self.pods[pod.name] is not pod
+        if not is_replaced and pod.state != DELETED:
             self._start_process(pod.name, "", {})
 
     def _resume(self, pod: Pod) -> None:
@@ -170,17 +202,42 @@ class PodLifecycle:
 
     # Records
 
-    def _note(self, pod: Pod, what: str) -> None:
-        self.timeline.note(self.now_us, pod.name, what)
+    def _note(self, pod: Pod, event: str) -> None:
+        self.timeline.note(self.now_us, pod.name, event)
 
-    def _changed(self, pod: Pod, what: str = "") -> None:
-        """Record the new state of a pod, and in a few words what has happened."""
-        if what:
-            self._note(pod, what)
+    def _changed(self, pod: Pod, event: str = "") -> None:
+        """Wake a pod's threads, and record its new state. `event` says in a few words what has happened."""
+        if event:
+            self._note(pod, event)
         pod.wake(self.now_us)
-        now = self._views[pod.name] = view(pod)
-        self.views.append((self._clients.heard.id, tuple(self._views.values())))
-        is_paused = now.state == PAUSED
-        facts = (BELIEVES, now.believes), (WORKS, now.works and not is_paused), (PAUSED, is_paused), (CUT, now.cut)
-        for fact, is_so in (*facts, (DOWN, not pod.lives)):
-            self.timeline.mark(self.now_us, pod.name, fact, is_so)
+
+        seen = view(pod)
+        self._latest_views[pod.name] = seen
+        self.views.append((self._clients.heard.id, tuple(self._latest_views.values())))
+
+        is_paused = seen.state == PAUSED
+        facts = {
+            BELIEVES: seen.believes,
+            WORKS: seen.works and not is_paused,
+            PAUSED: is_paused,
+            CUT: seen.cut,
+            DOWN: not pod.lives,
+        }
+        for fact, is_true in facts.items():
+            self.timeline.mark(self.now_us, pod.name, fact, is_true)
+
+
+def _latency_us(latency: tuple[float, float]) -> tuple[int, int]:
+    shortest_us, longest_us = duration_us(latency[0]), duration_us(latency[1])
+    if shortest_us > longest_us:
+        raise ValueError(f"latency must be the shortest and the longest time of a message, not {latency!r}")
+    return shortest_us, longest_us
+
+
+def _limit_us(wait: Wait, clock: PodClock) -> int | None:
+    """Return when a wait ends at the latest, by the pod's clock; None for a request without a deadline."""
+    deadline_us = wait.context.deadline_us
+    if isinstance(wait, Ask):
+        return deadline_us
+    end_us = clock.now_us() + wait.us
+    return end_us if deadline_us is None else min(end_us, deadline_us)

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from enum import Enum, auto
 from typing import Any
 
 from raft_lab.base.values import Value
@@ -9,7 +10,7 @@ from raft_lab.kube.api.dispatch import perform
 from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.api.requests import Request
 from raft_lab.kube.election.context import NoAnswer
-from raft_lab.kube.pods.pod import EPOCH_US, FOREVER_US, Call, Pod
+from raft_lab.kube.pods.pod import API, BACK, EPOCH_US, FOREVER_US, STORE, THERE, Call, Pod
 from raft_lab.kv.clients.call import Caller, Unknown
 from raft_lab.kv.clients.clients import Clients, Pause, Process, Program
 from raft_lab.kv.clients.process import NOBODY, Until, one_request
@@ -18,26 +19,68 @@ from raft_lab.sim.schedule import DRAWS, Draws
 
 API_FAILED = ApiError(500, "InternalError", "Internal error occurred: the API server fails")
 
-FAILURES = ("errors", "hangs", "refuses")  # an API server answers with status 500, never answers, or refuses to connect
+
+class Fault(Enum):
+    """What goes wrong with one request to the API server; see `Faults`."""
+
+    ERROR = auto()
+    LATE_ERROR = auto()
+    HANG = auto()
+    LOST_ANSWER = auto()
+    SLOW = auto()
+    REFUSAL = auto()  # the server refuses the connection
+
+
+_OUTAGES = {"errors": Fault.ERROR, "hangs": Fault.HANG, "refuses": Fault.REFUSAL}
+FAILURES = tuple(_OUTAGES)  # the ways in which `Electors.fail_api` can let all requests fail
 
 
 class Faults(Value):
-    """The probabilities with which the API server fails a request."""
+    """The probabilities with which the API server fails a pod's request. A request has at most one fault.
 
-    error: float = 0.0  # it answers with status 500 and does nothing
-    late_error: float = 0.0  # it answers with status 500, but has performed the request
-    hang: float = 0.0  # it does nothing and never answers
-    lost_answer: float = 0.0  # it performs the request, but the answer is lost
-    slow: float = 0.0  # the answer is delayed by `slow_us`
-    slow_us: tuple[int, int] = (500_000, 4_000_000)  # the shortest and the longest delay
+    Attributes:
+        error: the server answers with status 500, and does nothing.
+        late_error: the server answers with status 500, but has performed the request.
+        hang: the server does nothing, and never answers.
+        lost_answer: the server performs the request, but the answer is lost.
+        slow: the server performs the request, and the answer is delayed.
+        slow_us: the shortest and the longest delay of a slow answer, in microseconds.
+
+    Raises:
+        ValueError: a probability is not between 0 and 1, their sum exceeds 1, or `slow_us` is not a positive range.
+
+    Example:
+        >>> from raft_lab.kube import Faults, scenarios
+        >>> electors = scenarios.three_pods(faults=Faults(error=1.0))
+        >>> print(electors.network.calls[0])
+        pod-a: get leases: Internal error occurred: the API server fails
+    """
+
+    error: float = 0.0
+    late_error: float = 0.0
+    hang: float = 0.0
+    lost_answer: float = 0.0
+    slow: float = 0.0
+    slow_us: tuple[int, int] = (500_000, 4_000_000)
 
     def __post_init__(self) -> None:
-        odds = (self.error, self.late_error, self.hang, self.lost_answer, self.slow)
-        if not (all(isinstance(o, int | float) and 0 <= o <= 1 for o in odds) and sum(odds) <= 1):
+        odds = _odds(self).values()
+        are_probabilities = all(isinstance(number, int | float) and 0 <= number <= 1 for number in odds)
+        if not are_probabilities or sum(odds) > 1:
             raise ValueError("each fault must be a probability, and their sum must not exceed 1")
-        low, high = self.slow_us
-        if not 0 < low <= high:
+        shortest_us, longest_us = self.slow_us
+        if not 0 < shortest_us <= longest_us:
             raise ValueError("slow_us must be two numbers of microseconds, 0 < shortest <= longest")
+
+
+def _odds(faults: Faults) -> dict[Fault, float]:
+    return {
+        Fault.ERROR: faults.error,
+        Fault.LATE_ERROR: faults.late_error,
+        Fault.HANG: faults.hang,
+        Fault.LOST_ANSWER: faults.lost_answer,
+        Fault.SLOW: faults.slow,
+    }
 
 
 class Chance(Draws):
@@ -50,32 +93,43 @@ class Chance(Draws):
         """Return a number from 0 up to, but not including, 1."""
         return self.draw(purpose) / DRAWS
 
-    def fault(self, purpose: str, faults: Faults) -> str:
-        """Return the name of the fault that happens now, or ""."""
-        at = self.fraction(purpose)
-        for name in ("error", "late_error", "hang", "lost_answer", "slow"):
-            odds = getattr(faults, name)
-            if at < odds:
-                return name
-            at -= odds
-        return ""
+    def fault(self, purpose: str, faults: Faults) -> Fault | None:
+        """Return the fault that happens now, if any."""
+        drawn = self.fraction(purpose)
+        for fault, probability in _odds(faults).items():
+            if drawn < probability:
+                return fault
+            drawn -= probability
+        return None
 
 
 @dataclass(eq=False)
 class Network:
-    """Carry calls from pods to the servers and back, and let the servers perform them."""
+    """Carry calls from pods to the servers and back, and let the servers perform them.
 
-    clients: Clients  # the clients of the cluster; the API server uses them to call etcd
-    chance: Chance  # chooses latencies and faults
-    latency_us: tuple[int, int]  # the shortest and the longest time for one direction
+    Attributes:
+        clients: the clients of the cluster. The API server uses them to call etcd.
+        chance: chooses latencies and faults.
+        latency_us: the shortest and the longest time of a message in one direction.
+        faults: how often the API server fails at random.
+        on_performed: is called with a call and its outcome when a server has performed it.
+        owner: the name of the pods together. It makes the names of their API server's clients unique.
+        calls: all calls, in the order in which they were sent.
+        fails: how the API server fails all requests during an outage; one of `FAILURES`.
+        fails_until_us: when that outage ends.
+    """
+
+    clients: Clients
+    chance: Chance
+    latency_us: tuple[int, int]
     faults: Faults
-    done: Callable[[Call, Any], None]  # called with a call and its outcome when a server has performed it
-    owner: str  # the name of the pods together. It makes the names of their API server's clients unique.
-    calls: list[Call] = field(default_factory=list)  # all calls, in the order in which they were sent
-    fails: str = ""  # one of `FAILURES`, until `fails_until_us`
+    on_performed: Callable[[Call, Any], None]
+    owner: str
+    calls: list[Call] = field(default_factory=list)
+    fails: str = ""
     fails_until_us: int = 0
-    _idle: list[Caller] = field(default_factory=list)
-    _callers: int = 0
+    _idle_callers: list[Caller] = field(default_factory=list)
+    _caller_count: int = 0
 
     def wall_us(self) -> int:
         """Return the time of the API server's clock, which is correct."""
@@ -83,7 +137,7 @@ class Network:
 
     def send(self, pod: Pod, request: Any) -> Call:
         """Send a request for a pod."""
-        to = "api" if isinstance(request, Request) else "store"
+        to = API if isinstance(request, Request) else STORE
         call = Call(pod.name, to, request, self.clients.now_us)
         self.calls.append(call)
         call.carrier = self.clients.begin(Process(NOBODY, self._carry(pod, call)))
@@ -99,55 +153,65 @@ class Network:
 
     def _carry(self, pod: Pod, call: Call) -> Program:
         """Carry a call to its server, let the server perform it, and carry the answer back."""
-        yield from self._travel(pod, call, "there")
-        fault = self._fault(pod) if call.to == "api" else ""
-        slow_us = 0
-        if fault in ("hang", "hangs"):
-            return
-        if fault in ("error", "errors", "refuses"):
-            outcome: Any = NoAnswer("connect: connection refused") if fault == "refuses" else API_FAILED
-        else:
-            outcome = yield from self._perform(call)
-            if fault == "lost_answer":
+        yield from self._travel(pod, call, THERE)
+
+        fault = self._next_fault(pod) if call.to == API else None
+        outcome: Any
+        match fault:
+            case Fault.HANG:
                 return
-            outcome = API_FAILED if fault == "late_error" else outcome
-            slow_us = self.chance.between(f"slow {pod.name}", *self.faults.slow_us) if fault == "slow" else 0
-        call.answered_us, call.outcome = self.clients.now_us, outcome
-        yield from self._travel(pod, call, "back", slow_us)
+            case Fault.LOST_ANSWER:
+                yield from self._perform(call)
+                return
+            case Fault.REFUSAL:
+                outcome = NoAnswer("connect: connection refused")
+            case Fault.ERROR:
+                outcome = API_FAILED
+            case Fault.LATE_ERROR:
+                yield from self._perform(call)
+                outcome = API_FAILED
+            case _:
+                outcome = yield from self._perform(call)
+        call.answered_us = self.clients.now_us
+        call.outcome = outcome
+
+        delay_us = self.chance.between(f"slow {pod.name}", *self.faults.slow_us) if fault is Fault.SLOW else 0
+        yield from self._travel(pod, call, BACK, delay_us)
         call.received_us = self.clients.now_us
         pod.wake(self.clients.now_us)
 
-    def _travel(self, pod: Pod, call: Call, way: str, longer_us: int = 0) -> Program:
-        arrived = False
-        while not arrived:
-            yield Pause(self.chance.between(f"latency {pod.name} {call.to} {way}", *self.latency_us) + longer_us)
-            arrived, longer_us = (call.to, way) not in pod.cuts, 0
-            if not arrived:
-                call.stuck_way = way
-                pod.stuck.append(call)
-                yield Until(FOREVER_US)  # or `reconnect`
+    def _travel(self, pod: Pod, call: Call, way: str, delay_us: int = 0) -> Program:
+        """Wait until a message has arrived. If its direction is cut, it is sent again when the cut is mended."""
+        purpose = f"latency {pod.name} {call.to} {way}"
+        yield Pause(self.chance.between(purpose, *self.latency_us) + delay_us)
+        while (call.to, way) in pod.cuts:
+            call.stuck_way = way
+            pod.stuck.append(call)
+            yield Until(FOREVER_US)  # `reconnect` ends this wait
+            yield Pause(self.chance.between(purpose, *self.latency_us))
 
-    def _fault(self, pod: Pod) -> str:
+    def _next_fault(self, pod: Pod) -> Fault | None:
         if self.clients.now_us < self.fails_until_us:
-            return self.fails
+            return _OUTAGES[self.fails]
         return self.chance.fault(f"fault {pod.name}", self.faults)
 
     def _perform(self, call: Call) -> Program:
-        """Perform a call as one of the API server's clients of etcd."""
-        caller = self._idle.pop() if self._idle else self.new_caller("apiserver")
+        """Perform a call as one of the API server's clients of etcd. Return the answer or the error."""
+        caller = self._idle_callers.pop() if self._idle_callers else self.new_caller("apiserver")
         assert call.carrier is not None
         call.carrier.caller = caller
-        outcome: Any
+        program = perform(call.request, self.wall_us) if call.to == API else one_request(call.request)
         try:
-            outcome = yield from perform(call.request, self.wall_us) if call.to == "api" else one_request(call.request)
+            outcome = yield from program
         except (ApiError, EtcdError, Unknown) as error:
             outcome = error
-        self._idle.append(caller)
-        self.done(call, outcome)
+        self._idle_callers.append(caller)
+        self.on_performed(call, outcome)
         return outcome
 
     def new_caller(self, name: str) -> Caller:
         """Return a new client of etcd, with a session of its own."""
-        self._callers += 1
-        session = f"{name} {self.owner.removeprefix('electors')}-{self._callers}"
+        self._caller_count += 1
+        election_number = self.owner.removeprefix("electors")  # "" for the first election of a cluster
+        session = f"{name} {election_number}-{self._caller_count}"
         return Caller(session, self.clients.cluster.servers, self.clients.patience)

@@ -8,10 +8,10 @@ from typing import Any
 
 from raft_lab.base.values import Value
 from raft_lab.kube.api.objects import from_store, kind_of
-from raft_lab.kube.api.requests import Create, Patch, Update
+from raft_lab.kube.api.requests import Create, Object, Patch, Update
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.guarded import Guarded
-from raft_lab.kube.pods.pod import Call
+from raft_lab.kube.pods.pod import STORE, Call
 from raft_lab.kube.pods.timeline import MAY, Timeline
 from raft_lab.kube.records import ANNOTATION, BadRecord, LeaderElectionRecord, of_annotation, of_spec
 from raft_lab.kv.clients.clients import Clients, Process, Program
@@ -19,43 +19,55 @@ from raft_lab.kv.clients.process import NOBODY
 from raft_lab.kv.protocol.requests import Event, WatchCreate, as_bytes, only_reads
 
 LATEST_CALLS = 100  # among how many calls to look for the one that wrote a revision
+_GENERATED_NAME = re.compile(r"^c\d+$")  # the name of a client that the user has not named, such as "c3"
+_SESSION_NUMBER = re.compile(r" \d*-?\d+$")  # the end of a name such as "kubectl 2-5"
 
 
-class Lease(Value):
-    """A version of the lease."""
+class LeaseVersion(Value):
+    """One version of the lease, as the store has written it.
 
-    us: int  # when it was written
-    revision: int  # the revision of the store, which is the object's resourceVersion
-    record: LeaderElectionRecord | None  # None if the object was deleted
-    writer: str = ""  # the pod that wrote it; "" for another client, such as kubectl
-    client: str = ""  # the name of that other client, if it is known
+    Attributes:
+        us: when it was written, in the cluster's time.
+        revision: the revision of the store, which is the object's resourceVersion.
+        record: the record of the election; None if the object was deleted, or has no valid record.
+        writer: the pod that wrote it; "" for another client, such as kubectl.
+        client: the name of that other client, if it is known.
+    """
+
+    us: int
+    revision: int
+    record: LeaderElectionRecord | None
+    writer: str = ""
+    client: str = ""
 
 
 @dataclass(eq=False)
 class Observer:
     """Watch the store, and learn from the API server what it has written, which is faster than the watch."""
 
-    place: tuple[str, str]  # the namespace and name of the election
-    resource: str  # the plural of the object that contains the record: "leases", "endpoints" or "configmaps"
+    namespace: str
+    election: str  # the name of the object that contains the record
+    resource: str  # the plural of its kind: "leases", "endpoints" or "configmaps"
     guarded: Guarded
     timeline: Timeline  # records who holds a valid lease
     clients: Clients
-    leases: list[Lease] = field(default_factory=list)
+    leases: list[LeaseVersion] = field(default_factory=list)
 
     def listen(self) -> None:
         """Start watching both keys."""
-        lease = kind_of(self.resource).key(*self.place)
-        self.clients.begin(Process(NOBODY, _watch_key(lease, self._lease_changed)))
+        lease_key = kind_of(self.resource).key(self.namespace, self.election)
+        self.clients.begin(Process(NOBODY, _watch_key(lease_key, self._lease_changed)))
         self.clients.begin(Process(NOBODY, _watch_key(as_bytes(self.guarded.key), self._guarded_changed)))
 
     def server_answered(self, call: Call, outcome: Any) -> None:
         """Record the write if a call was about the guarded key or the lease."""
         request = call.request
-        if call.to == "store":
+        if call.to == STORE:
             self.guarded.record_answer(request, outcome)
         elif isinstance(request, Create | Update | Patch) and isinstance(outcome, dict):
             metadata = outcome["metadata"]
-            if (request.resource, metadata.get("namespace"), metadata["name"]) == (self.resource, *self.place):
+            written = (request.resource, metadata.get("namespace"), metadata["name"])
+            if written == (self.resource, self.namespace, self.election):
                 self._lease_written(int(metadata["resourceVersion"]), outcome, call.pod)
 
     def _lease_changed(self, event: Event) -> None:
@@ -65,26 +77,33 @@ class Observer:
         if event.type == "PUT":
             self.guarded.record_write(event.kv.value, event.kv.mod_revision)
 
-    def _lease_written(self, revision: int, found: dict[str, Any] | None, writer: str = "") -> None:
+    def _lease_written(self, revision: int, stored: Object | None, writer: str = "") -> None:
+        """Record a version of the lease. `stored` is None if the object was deleted."""
         if self.leases and self.leases[-1].revision >= revision:
-            return
-        now, record = self.clients.now_us, _record_in(found) if found else None
-        self.leases.append(Lease(now, revision, record, writer, "" if writer else self._client_of(revision)))
-        for who in self.timeline.now(MAY):
-            if record is None or who != record.holder_identity:
-                self.timeline.mark(now, who, MAY, False)
+            return  # the API server's answer and the watch both report the same write
+        record = _record_in(stored) if stored else None
+        client = "" if writer else self._client_of(revision)
+        self.leases.append(LeaseVersion(self.clients.now_us, revision, record, writer, client))
+        self._mark_holder(record, revision)
+
+    def _mark_holder(self, record: LeaderElectionRecord | None, revision: int) -> None:
+        """Record on the timeline that only this record's holder has a valid lease, until that expires."""
+        now_us = self.clients.now_us
+        for identity in self.timeline.now(MAY):
+            if record is None or identity != record.holder_identity:
+                self.timeline.mark(now_us, identity, MAY, False)
         if record is not None and record.holder_identity:
-            self.timeline.mark(now, record.holder_identity, MAY, True)
-            ends = now + record.lease_duration_seconds * SECOND
-            self.clients.at(ends, lambda: self._lease_expired(revision, record.holder_identity))
+            self.timeline.mark(now_us, record.holder_identity, MAY, True)
+            expires_us = now_us + record.lease_duration_seconds * SECOND
+            self.clients.at(expires_us, lambda: self._lease_expired(revision, record.holder_identity))
 
     def _client_of(self, revision: int) -> str:
         """Return the name of the client that has just written this revision, or "" if it has no name of its own."""
         for asked in islice(reversed(self.clients.asked), LATEST_CALLS):
-            told = asked.call.outcome
-            wrote = not only_reads(asked.call.request) and getattr(told, "succeeded", True)
-            if wrote and getattr(told, "revision", 0) == revision:
-                return re.sub(r"^c\d+$| \d*-?\d+$", "", asked.client)
+            response = asked.call.outcome
+            wrote = not only_reads(asked.call.request) and getattr(response, "succeeded", True)
+            if wrote and getattr(response, "revision", 0) == revision:
+                return "" if _GENERATED_NAME.match(asked.client) else _SESSION_NUMBER.sub("", asked.client)
         return ""
 
     def _lease_expired(self, revision: int, holder: str) -> None:
@@ -92,19 +111,19 @@ class Observer:
             self.timeline.mark(self.clients.now_us, holder, MAY, False)
 
 
-def _watch_key(key: bytes, tell: Callable[[Event], None]) -> Program:
+def _watch_key(key: bytes, on_event: Callable[[Event], None]) -> Program:
     watch = yield WatchCreate(key)
     while True:
         for response in (yield watch):
             for event in response.events:
-                tell(event)
+                on_event(event)
 
 
-def _record_in(found: dict[str, Any]) -> LeaderElectionRecord | None:
+def _record_in(stored: Object) -> LeaderElectionRecord | None:
     try:
-        if "spec" in found:
-            return of_spec(found["spec"])
-        text = (found["metadata"].get("annotations") or {}).get(ANNOTATION)
+        if "spec" in stored:
+            return of_spec(stored["spec"])
+        text = (stored["metadata"].get("annotations") or {}).get(ANNOTATION)
         return None if text is None else of_annotation(text)
     except BadRecord:
         return None

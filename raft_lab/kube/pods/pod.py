@@ -16,28 +16,51 @@ from raft_lab.kv.clients.clients import Process
 
 EPOCH_US = 1_551_286_800 * SECOND  # the correct wall-clock time at the cluster's time 0: 27 February 2019, 17:00 UTC
 
-FOREVER_US = 1 << 60
-RUNNING, CRASHED, ENDED, DELETED = "running", "crashed", "ended", "deleted"
-"""With `PAUSED`, the states of a pod's process. A deleted pod starts no new process."""
+FOREVER_US = 1 << 60  # later than every time of a run
+
+# The states of a pod's process, besides `PAUSED`
+RUNNING = "running"
+CRASHED = "crashed"
+ENDED = "ended"
+DELETED = "deleted"  # a deleted pod starts no new process
+
+# The servers that a pod talks to
+API = "api"
+STORE = "store"  # etcd itself, which has the guarded key
+
+# The directions of a message
+THERE = "there"  # from the pod to the server
+BACK = "back"
 
 
 class PodClock:
-    """A clock that may run fast or slow, and show a wrong time of day."""
+    """A clock that may run fast or slow, and show a wrong time of day.
 
-    def __init__(self, real: Callable[[], int], speed: float = 1.0, offset_us: int = 0) -> None:
-        self._real = real  # returns the cluster's time
-        self._since_us = self._showed_us = real()
-        self.speed = speed  # 1 is correct, 1.1 is fast
-        self.offset_us = offset_us  # the error of its wall clock. It does not affect how long a process waits.
+    Attributes:
+        speed: how fast it runs; 1 is correct, 1.1 is fast.
+        offset_us: the error of its wall clock. It does not affect how long a process waits.
+    """
+
+    def __init__(self, real_now_us: Callable[[], int], speed: float = 1.0, offset_us: int = 0) -> None:
+        self._real_now_us = real_now_us  # returns the cluster's time
+        self._since_us = real_now_us()  # the cluster's time when the speed last changed
+        self._showed_us = self._since_us  # what this clock showed then
+        self.speed = speed
+        self.offset_us = offset_us
 
     def now_us(self) -> int:
-        return self._showed_us + int((self._real() - self._since_us) * self.speed)
+        """Return the monotonic time, by which the process waits."""
+        return self._showed_us + int((self._real_now_us() - self._since_us) * self.speed)
 
     def wall_us(self) -> int:
+        """Return the time of day in microseconds since 1970."""
         return EPOCH_US + self.now_us() + self.offset_us
 
     def run_at(self, speed: float) -> None:
-        self._showed_us, self._since_us, self.speed = self.now_us(), self._real(), speed
+        """Change the speed from now on, without a jump."""
+        self._showed_us = self.now_us()
+        self._since_us = self._real_now_us()
+        self.speed = speed
 
     def real_us(self, us: int) -> int:
         """Return the cluster's time at which this clock shows `us`."""
@@ -46,51 +69,92 @@ class PodClock:
 
 @dataclass(slots=True)
 class Call:
-    """A request on its way to a server, or its answer on the way back."""
+    """A request on its way to a server, or its answer on the way back. Times are the cluster's.
 
-    pod: str  # the name of the sender
-    to: str  # "api", or "store" for requests that go to etcd directly
+    Attributes:
+        pod: the name of the sender.
+        to: "api", or "store" for requests that go to etcd directly.
+        request: a request of the API or of etcd.
+        sent_us: when it was sent.
+        answered_us: when the server answered; None until then.
+        received_us: when the answer reached the pod; None until then.
+        outcome: the answer or the error.
+        given_up: whether the sender no longer waits for the answer.
+        stuck_way: "there" or "back" while the message is stuck in a disconnected network; otherwise "".
+        carrier: the simulated process that carries the message.
+    """
+
+    pod: str
+    to: str
     request: Any
-    sent_us: int  # when it was sent
-    answered_us: int | None = None  # when the server answered; None until then, like the following time
-    received_us: int | None = None  # when the answer reached the pod
-    outcome: Any = None  # the answer or the error
-    given_up: bool = False  # whether the sender no longer waits for the answer
-    stuck_way: str = ""  # "there" or "back" while the message is stuck in a disconnected network
-    carrier: Process | None = None  # what carries the message
+    sent_us: int
+    answered_us: int | None = None
+    received_us: int | None = None
+    outcome: Any = None
+    given_up: bool = False
+    stuck_way: str = ""
+    carrier: Process | None = None
 
     def __str__(self) -> str:
         what = f"{type(self.request).__name__.lower()} {getattr(self.request, 'resource', self.to)}"
         if isinstance(self.outcome, Exception):
             return f"{self.pod}: {what}: {self.outcome}"
-        if self.received_us is None:
-            return f"{self.pod}: {what}{': no answer' if self.given_up else ' …'}"
-        return f"{self.pod}: {what}"
+        if self.received_us is not None:
+            return f"{self.pod}: {what}"
+        if self.given_up:
+            return f"{self.pod}: {what}: no answer"
+        return f"{self.pod}: {what} …"
 
 
 @dataclass(eq=False)
 class Pod:
-    """A process that takes part in an election, and works while it leads."""
+    """A process that takes part in an election, and works while it leads. A restart creates a new `Pod`.
+
+    Attributes:
+        name: the pod's name.
+        identity: its identity in the lease.
+        settings: its settings. Its next process has the same, unless `restart` changes them.
+        clock: its own clock.
+        context: ends when the pod is asked to stop.
+        starts: how many processes this pod has started.
+        candidate: its elector or its sidecar.
+        threads: its running programs. The first one is its candidate, and the others do the leader's work.
+        state: "running", "paused", "crashed", "ended" or "deleted".
+        paused_until_us: when its pause ends, in the cluster's time.
+        cuts: the disconnected directions, such as ("api", "back").
+        work: the context of its latest work; None if it has never led.
+        turn: its latest turn as leader, with the fencing token; None if it has never led.
+        stuck: the messages that wait until the network is connected again.
+    """
 
     name: str
-    identity: str  # its identity in the lease
-    settings: Settings  # also those of its next process, unless `restart` changes them
+    identity: str
+    settings: Settings
     clock: PodClock
-    context: Context  # ends when the pod is asked to stop
-    starts: int  # how many processes this pod has started
-    candidate: LeaderElector | Sidecar  # its elector or its sidecar
-    threads: list[Process] = field(default_factory=list)  # its programs that run; the first one is its candidate
-    state: str = RUNNING  # "running", "paused", "crashed", "ended" or "deleted"
-    paused_until_us: int = 0  # when a pause ends
-    cuts: set[tuple[str, str]] = field(default_factory=set)  # the disconnected directions, such as ("api", "back")
-    work: Context | None = None  # the context of its work; None if it has never led
+    context: Context
+    starts: int
+    candidate: LeaderElector | Sidecar
+    threads: list[Process] = field(default_factory=list)
+    state: str = RUNNING
+    paused_until_us: int = 0
+    cuts: set[tuple[str, str]] = field(default_factory=set)
+    work: Context | None = None
     turn: Turn | None = None
-    stuck: list[Call] = field(default_factory=list)  # messages that wait until the network is connected again
+    stuck: list[Call] = field(default_factory=list)
+
+    def alarm_us(self, due_us: int) -> int:
+        """Return when to wake a thread that is due at `due_us`.
+
+        A paused process must not wake, but its threads must keep their order for the time after the pause. So their
+        alarms move beyond the end of time, and `wake` moves them back.
+        """
+        return due_us if self.state == RUNNING else due_us + FOREVER_US
 
     def wake(self, now_us: int) -> None:
-        """Let its programs find out whether they can go on now. After a pause, the one that was due first is first."""
+        """Let its threads find out whether they can go on now. After a pause, the one that was due first is first."""
         for thread in self.threads:
-            thread.wakes_us = min(now_us, (thread.wakes_us or 0) % FOREVER_US)
+            due_us = (thread.wakes_us or 0) % FOREVER_US  # the reverse of `alarm_us`
+            thread.wakes_us = min(now_us, due_us)
 
     @property
     def lives(self) -> bool:
@@ -123,12 +187,28 @@ class Pod:
         return self.candidate.answer() if self.state == RUNNING and isinstance(self.candidate, Sidecar) else None
 
     def __str__(self) -> str:
-        so = [word for word, is_so in (("believes that it leads", self.believes), ("works", self.works)) if is_so]
-        return f"{self.name}: {', '.join([self.state, *so])}"
+        facts = [self.state]
+        if self.believes:
+            facts.append("believes that it leads")
+        if self.works:
+            facts.append("works")
+        return f"{self.name}: {', '.join(facts)}"
 
 
 class PodView(Value):
-    """The state of a pod after a step of the cluster."""
+    """The state of a pod after a step of the cluster.
+
+    Attributes:
+        name: the pod's name.
+        identity: its identity in the lease.
+        state: "running", "paused", "crashed", "ended" or "deleted".
+        believes: whether it believes that it leads.
+        works: whether the context of its work is active, even if the pod is paused.
+        leader: the leader, as far as the pod knows.
+        observed_us: when it last saw the record change, in the cluster's time; None if it never did.
+        cut: whether it is disconnected from the API server.
+        answer: its sidecar's HTTP answer; None if it has no sidecar, or does not run.
+    """
 
     name: str
     identity: str
@@ -136,14 +216,22 @@ class PodView(Value):
     believes: bool
     works: bool
     leader: str
-    observed_us: int | None  # when it last saw the record change, in the cluster's time; None if it never did
-    cut: bool  # whether it is disconnected from the API server
+    observed_us: int | None
+    cut: bool
     answer: str | None
 
 
 def view(pod: Pod) -> PodView:
     """Return the current state of a pod."""
     observed_us = pod.elector.observed_time_us
-    observed = pod.clock.real_us(observed_us) if observed_us > 0 else None
-    cut = pod.state != DELETED and any(where == "api" for where, _ in pod.cuts)
-    return PodView(pod.name, pod.identity, pod.state, pod.believes, pod.works, pod.leader, observed, cut, pod.answer)
+    return PodView(
+        name=pod.name,
+        identity=pod.identity,
+        state=pod.state,
+        believes=pod.believes,
+        works=pod.works,
+        leader=pod.leader,
+        observed_us=pod.clock.real_us(observed_us) if observed_us > 0 else None,
+        cut=pod.state != DELETED and any(server == API for server, _ in pod.cuts),
+        answer=pod.answer,
+    )

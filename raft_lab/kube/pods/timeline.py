@@ -14,19 +14,38 @@ KINDS = (BELIEVES, MAY, WORKS, PAUSED, CUT, DOWN)
 
 
 class Interval(Value):
-    """A period during which something was true for a pod."""
+    """A period during which something was true for a pod.
 
-    who: str  # the pod. For `MAY`, the identity in the lease.
-    what: str  # one of the constants above
+    Attributes:
+        who: the pod's name. For "may", the identity in the lease.
+        what: "believes", "may", "works", "paused", "cut" or "down".
+        begin_us: when it became true, in the cluster's time.
+        end_us: when it became false; None if it is still true.
+    """
+
+    who: str
+    what: str
     begin_us: int
-    end_us: int | None = None  # the end; None if it is still true
+    end_us: int | None = None
+
+    def until_us(self, now_us: int) -> int:
+        """Return its end, or `now_us` if it has not ended."""
+        return now_us if self.end_us is None else self.end_us
 
     def lasts_us(self, now_us: int) -> int:
-        return (now_us if self.end_us is None else self.end_us) - self.begin_us
+        """Return its length, up to `now_us` if it has not ended."""
+        return self.until_us(now_us) - self.begin_us
 
 
 class Overlap(Value):
-    """A period during which something was true for two pods."""
+    """A period during which something was true for two pods.
+
+    Attributes:
+        first: the pod for which it became true first.
+        second: the other pod.
+        begin_us: when the period began, in the cluster's time.
+        end_us: when it ended, or the present time if it has not ended.
+    """
 
     first: str
     second: str
@@ -39,7 +58,13 @@ class Overlap(Value):
 
 
 class PodEvent(Value):
-    """Something that happened to a pod."""
+    """Something that happened to a pod.
+
+    Attributes:
+        us: when it happened, in the cluster's time.
+        who: the pod's name, or "api" for the API server.
+        what: what happened, in a few words.
+    """
 
     us: int
     who: str
@@ -50,43 +75,59 @@ class PodEvent(Value):
 
 
 class Timeline:
-    """All intervals and events, in the order in which they were recorded."""
+    """All intervals and events of an election.
+
+    Attributes:
+        events: all events, in the order in which they were recorded.
+    """
 
     def __init__(self) -> None:
         self.events: list[PodEvent] = []
         self._closed: list[Interval] = []
-        self._open: dict[tuple[str, str], int] = {}
+        self._open: dict[tuple[str, str], int] = {}  # when each interval began, by its `what` and `who`
 
     def note(self, us: int, who: str, what: str) -> None:
+        """Record an event."""
         self.events.append(PodEvent(us, who, what))
 
-    def mark(self, us: int, who: str, what: str, is_so: bool) -> None:
+    def mark(self, us: int, who: str, what: str, is_true: bool) -> None:
         """Record that something becomes true or false for a pod."""
         key = (what, who)
-        if is_so:
+        if is_true:
             self._open.setdefault(key, us)
         elif key in self._open:
-            begin = self._open.pop(key)
-            if begin < us:
-                self._closed.append(Interval(who, what, begin, us))
+            begin_us = self._open.pop(key)
+            if begin_us < us:
+                self._closed.append(Interval(who, what, begin_us, us))
 
     def now(self, what: str) -> tuple[str, ...]:
         """Return the pods for which this is true now."""
         return tuple(who for kind, who in sorted(self._open) if kind == what)
 
     def intervals(self, what: str = "", who: str = "") -> list[Interval]:
-        """Return all intervals, or those of one kind or one pod, ordered by their start."""
+        """Return intervals, ordered by their start.
+
+        Args:
+            what: only those of this kind: "believes", "may", "works", "paused", "cut" or "down"; "" for all.
+            who: only those of this pod; "" for all.
+
+        Raises:
+            ValueError: there is no such kind.
+        """
         if what not in ("", *KINDS):
             raise ValueError(f"there are no intervals of the kind {what!r}; the kinds are {', '.join(KINDS)}")
-        still = [Interval(who, what, begin) for (what, who), begin in self._open.items()]
-        found = [i for i in (*self._closed, *still) if what in ("", i.what) and who in ("", i.who)]
-        return sorted(found, key=lambda i: (i.begin_us, i.who, i.what))
+        intervals = self._closed + [Interval(pod, kind, begin_us) for (kind, pod), begin_us in self._open.items()]
+        if what:
+            intervals = [interval for interval in intervals if interval.what == what]
+        if who != "":
+            intervals = [interval for interval in intervals if interval.who == who]
+        return sorted(intervals, key=lambda interval: (interval.begin_us, interval.who, interval.what))
 
     def overlaps(self, what: str, now_us: int) -> list[Overlap]:
-        """Return the periods during which this was true for two pods."""
-        found = []
+        """Return the periods up to `now_us` during which `what` was true for two pods."""
+        overlaps = []
         for first, second in combinations(self.intervals(what), 2):
-            end = min(now_us if i.end_us is None else i.end_us for i in (first, second))
-            if second.begin_us < end and first.who != second.who:
-                found.append(Overlap(first.who, second.who, second.begin_us, end))
-        return found
+            end_us = min(first.until_us(now_us), second.until_us(now_us))
+            if second.begin_us < end_us and first.who != second.who:
+                overlaps.append(Overlap(first.who, second.who, second.begin_us, end_us))
+        return overlaps

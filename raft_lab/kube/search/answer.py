@@ -1,27 +1,32 @@
 """Can two pods work at the same time? Ask the search, and put its answer into words."""
 
-import sys
-from collections.abc import Callable
-from contextlib import redirect_stdout
+from collections.abc import Mapping
 from math import gcd
-from typing import Any
+from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict, Unpack
 
-from raft_lab.base.errors import HandlerError
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import in_lines
-from raft_lab.kube.election.elector import SECOND, LeaderCallbacks, LeaderElectionConfig, LeaderElector, elector_with
+from raft_lab.kube.election.elector import (
+    SECOND,
+    LeaderCallbacks,
+    LeaderElectionConfig,
+    LeaderElector,
+    MayTakeOver,
+    elector_with,
+)
 from raft_lab.kube.election.locks import new_lock
 from raft_lab.kube.election.settings import to_us
 from raft_lab.kube.pods.electors import Electors
-from raft_lab.kube.pods.guarded import NONE, TRANSITIONS, Guarded
-from raft_lab.kube.records import LeaderElectionRecord
+from raft_lab.kube.pods.guarded import NONE, TRANSITIONS, check_fencing
 from raft_lab.kube.search.elector import Rules
-from raft_lab.kube.search.pod import FAULTS
-from raft_lab.kube.search.replay import AHEAD_S, PODS, replay, sentences
-from raft_lab.kube.search.search import FIRST_TOKEN, Fence, Question, Search
-from raft_lab.raft.guard.printing import FirstLines
-from raft_lab.raft.guard.step import explained
-from raft_lab.raft.guard.work_limit import limited
+from raft_lab.kube.search.pod import FAULTS, Verb
+from raft_lab.kube.search.replay import PODS, replay
+from raft_lab.kube.search.search import FIRST_TOKEN, Fence, Question, Search, Step
+from raft_lab.kube.search.sentences import describe
+from raft_lab.kube.search.student_functions import checked, takeover_table
+
+if TYPE_CHECKING:
+    from raft_lab.view.elections.widget import ElectorsLab
 
 MOST_UNITS = 1000  # how many units of time a lease lasts at most
 _YES = """\
@@ -33,27 +38,41 @@ Perhaps. The search has found this run, but the lab's pods did something else:
 {run}"""
 _NEVER = """\
 Never. {fact} in any of the {visited:,} situations within these limits:
-  - {limits}"""
+{limits}"""
 _NOT_FOUND = """\
-Not found in {visited:,} situations, but there are more.{known}
+Not found in {visited:,} situations, but there are more.{partial_result}
 Allow fewer faults, choose shorter durations, or raise `most`.
 The search had these limits:
-  - {limits}"""
+{limits}"""
 
 
 class ElectionAnswer(Value):
-    """The answer of a search."""
+    """The answer of `can_two_work`.
 
-    possible: bool | None  # whether it can happen; None if the search does not know
-    text: str  # the run in which it happens, or the limits of the search
-    situations: int  # how many were visited
-    electors: Electors | None = None  # the same run with the lab's pods; None if no run was found
+    Attributes:
+        possible: whether it can happen; None if the search does not know.
+        text: the run in which it happens, or the limits of the search.
+        situations: how many situations the largest of the searches visited.
+        electors: the same run with the lab's pods; None if no run was found.
+    """
 
-    def lab(self, **options: Any) -> Any:
-        """Show the run in the picture of an election."""
+    possible: bool | None
+    text: str
+    situations: int
+    electors: Electors | None = None
+
+    def lab(self, *, title: str = "") -> "ElectorsLab":
+        """Show the run in the picture of an election.
+
+        Args:
+            title: a heading for the picture.
+
+        Raises:
+            ValueError: the search has found no run.
+        """
         if self.electors is None:
             raise ValueError("there is no run to show, because the search has found none")
-        return self.electors.lab(**options)
+        return self.electors.lab(title=title)
 
     def __repr__(self) -> str:
         return self.text
@@ -62,46 +81,78 @@ class ElectionAnswer(Value):
         return in_lines(self.text)
 
 
+class FaultCounts(TypedDict, total=False):
+    """How often each fault may happen in a run; see `can_two_work`."""
+
+    pauses: int
+    cuts: int
+    slow_clocks: int
+    deleted_leases: int
+    delayed_writes: int
+
+
+class _Durations(NamedTuple):
+    lease_us: int
+    deadline_us: int
+    retry_us: int
+
+
 def can_two_work(
     lease_duration: float = 15,
     renew_deadline: float = 10,
     retry_period: float = 2,
     *,
     fence: str | Fence | None = None,
-    may_take_over: Callable[..., bool] | None = None,
+    may_take_over: MayTakeOver | None = None,
     most: int = 300_000,
-    **faults: int,
+    **faults: Unpack[FaultCounts],
 ) -> ElectionAnswer:
-    """Search for a run in which two pods work at the same time, as in `can_two_work(pauses=1)`.
+    """Search all runs of two pods for one in which both work at the same time.
 
-    If you name a fence, search for a late write: a guarded resource accepts a former leader after its successor.
+    If you name a fence, search for a late write instead: a guarded resource accepts a write of a former leader after
+    a write of its successor.
 
     Args:
         lease_duration: how long the others wait after the last change that they saw, in seconds.
-        renew_deadline: how long a leader tries to renew.
-        retry_period: the pause between attempts.
+        renew_deadline: how long a leader tries to renew, in seconds.
+        retry_period: the pause between attempts, in seconds.
         fence: the token that the resource compares: "none", "resourceVersion" or "leaseTransitions", as in
             `Electors`; or your `may_write` of lesson 07.
         may_take_over: your function of lesson 07, which decides whether a pod takes another pod's lease.
         most: how many situations to visit before giving up.
-        **faults: how often something may go wrong: `pauses` of pods, `cuts` between a pod and the API server,
-            `slow_clocks` (at half speed), `deleted_leases`, and `delayed_writes` to the resource.
+        **faults: how often each of these may happen in a run, from 0 (the default) to 9:
+            `pauses`: a pod is paused, for any length of time.
+            `cuts`: a pod is cut off from the API server, for any length of time.
+            `slow_clocks`: a pod's clock starts to run at half speed.
+            `deleted_leases`: another client deletes the Lease.
+            `delayed_writes`: the network delays a write to the guarded resource.
+
+    Returns:
+        The answer. Print it to read the run, or call its `lab()` to see it. Its `possible` is True, False, or None if
+        the search does not know.
 
     Raises:
-        BadConfig: client-go refuses these settings.
-        HandlerError: your function fails, takes too long, or returns something else than it must.
+        BadConfig: client-go refuses these durations.
+        ValueError: a fault or the fence is unknown, a count is out of range, or the durations are not round enough.
+        HandlerError: your function fails, takes too long, or returns the wrong kind of value.
+
+    Example:
+        >>> from raft_lab.kube import can_two_work
+        >>> can_two_work(5, 4, 3).possible
+        False
+        >>> can_two_work(5, 4, 3, cuts=1)
+        Yes, this can happen:
+           0 s  pod-a takes the lease.
+           0 s  pod-a is cut off from the API server, just after it has renewed the lease.
+           5 s  pod-b has seen no change for 5 s, and takes the lease.
+                Now both pods work.
+        The lab's pods did the same. To see them, call .lab().
     """
-    callbacks = LeaderCallbacks(lambda _: None, lambda: None)
-    lease_us, deadline_us, retry_us = map(to_us, (lease_duration, renew_deadline, retry_period))
-    LeaderElectionConfig(new_lock("leases", "", "", PODS[0]), callbacks, lease_us, deadline_us, retry_us).check()
-    for name, count in faults.items():
-        if name not in FAULTS or count not in range(10):
-            raise ValueError(f"faults are numbers from 0 to 9 of {', '.join(FAULTS)}; there is no {name}={count!r}")
-    # Few situations are possible if the durations are small multiples of a longer unit, so that comes first.
-    longest_us = gcd(lease_us, deadline_us, retry_us)
-    if lease_us > MOST_UNITS * longest_us:
-        raise ValueError("the search needs rounder durations, such as 15, 10 and 2")
-    units_us = [longest_us, *([SECOND] if longest_us > SECOND and longest_us % SECOND == 0 else [])]
+    durations = _Durations(to_us(lease_duration), to_us(renew_deadline), to_us(retry_period))
+    _check_like_client_go(durations)
+    counts = _fault_counts(faults)
+    units_us = _units_us(durations)
+
     limits = [
         f"two pods with lease_duration={lease_duration:g}, renew_deadline={renew_deadline:g} and "
         f"retry_period={retry_period:g}",
@@ -110,97 +161,153 @@ def can_two_work(
         f"all times are multiples of {units_us[-1] / SECOND:g} s",
         "a request takes less than that, unless its pod is cut off or paused",
     ]
-    elector, accepts, decide = LeaderElector, None, None
     if may_take_over is not None:
-        decide = _checked(may_take_over, bool, "True or False")
-        elector = elector_with(decide)
+        may_take_over = checked(may_take_over, bool, "True or False")
         limits.append("your function was asked about 12 records; it may decide otherwise about others")
     if callable(fence):
-        accepts = _checked(fence, tuple, "True or False, and what to remember")
         limits.append(f"the fencing tokens are {FIRST_TOKEN}, {FIRST_TOKEN + 1} …")
-    elif fence is not None:
-        accepts = _newest if Guarded(fencing=fence).fencing != NONE else lambda *_: (True, None)
-    allowed = tuple(name for name in faults for _ in range(int(faults[name])))
-    parts = list[Question]()
+
+    accepts = _as_function(fence)
+    questions = []
     for unit_us in units_us:
-        lease = lease_us // unit_us
-        takes = _decisions(decide, lease, unit_us) if decide else [False] * lease + [True]
-        rules = Rules(lease, deadline_us // unit_us, retry_us // unit_us, tuple(takes))
-        whole = Question(rules, allowed, accepts, fence == TRANSITIONS, unit_us)
-        # Runs with one kind of fault are the simplest. Runs in which requests race are hard to repeat.
-        parts += [whole._replace(faults=(name,) * allowed.count(name), races=False) for name in allowed]
-        parts += [whole._replace(races=False), whole]
-    return _answer(parts, elector, NONE if callable(fence) or fence is None else fence, most, "\n  - ".join(limits))
+        rules = _rules(durations, unit_us, may_take_over)
+        whole = Question(rules, _listed(counts), accepts, by_transitions=fence == TRANSITIONS, unit_us=unit_us)
+        questions += _simplest_first(whole)
+    # The store cannot run a student's fence. So it accepts all writes, and the replay applies the fence to them.
+    fencing = fence if isinstance(fence, str) else NONE
+    return _answer(questions, may_take_over, fencing, most, limits)
 
 
+# --- From the arguments to questions ---
+def _check_like_client_go(durations: _Durations) -> None:
+    lock = new_lock("leases", "", "", PODS[0])
+    no_callbacks = LeaderCallbacks(lambda _: None, lambda: None)
+    LeaderElectionConfig(lock, no_callbacks, durations.lease_us, durations.deadline_us, durations.retry_us).check()
+
+
+def _fault_counts(faults: Mapping[str, Any]) -> dict[Verb, int]:
+    """Check the faults that a user allows, and return how often each may happen."""
+    counts = {}
+    for name, count in faults.items():
+        if name not in FAULTS or count not in range(10):
+            raise ValueError(f"faults are numbers from 0 to 9 of {', '.join(FAULTS)}; there is no {name}={count!r}")
+        counts[Verb(name)] = int(count)
+    return counts
+
+
+def _listed(counts: dict[Verb, int]) -> tuple[Verb, ...]:
+    return tuple(fault for fault, count in counts.items() for _ in range(count))
+
+
+def _units_us(durations: _Durations) -> list[int]:
+    """Return the units of time to search with. The longest comes first, since it has the fewest situations."""
+    longest_us = gcd(*durations)
+    if durations.lease_us > MOST_UNITS * longest_us:
+        raise ValueError("the search needs rounder durations, such as 15, 10 and 2")
+    if longest_us > SECOND and longest_us % SECOND == 0:
+        return [longest_us, SECOND]
+    return [longest_us]
+
+
+def _as_function(fence: str | Fence | None) -> Fence | None:
+    if fence is None:
+        return None
+    if callable(fence):
+        return checked(fence, tuple, "True or False, and what to remember")
+    check_fencing(fence)
+    return _accept_all if fence == NONE else _accept_unless_older
+
+
+def _accept_all(_remembered: None, _token: int) -> tuple[bool, None]:
+    return True, None
+
+
+def _accept_unless_older(newest: int | None, token: int) -> tuple[bool, int]:
+    newest = newest or 0
+    return token >= newest, max(token, newest)
+
+
+def _rules(durations: _Durations, unit_us: int, may_take_over: MayTakeOver | None) -> Rules:
+    lease = durations.lease_us // unit_us
+    if may_take_over is None:
+        takes = tuple(waited == lease for waited in range(lease + 1))
+    else:
+        takes = takeover_table(may_take_over, lease, unit_us)
+    return Rules(lease, durations.deadline_us // unit_us, durations.retry_us // unit_us, takes)
+
+
+def _simplest_first(whole: Question) -> list[Question]:
+    """Return smaller questions, and then the whole one, so that the run that is found first is a simple one.
+
+    Runs with one kind of fault are the easiest to understand. Runs in which requests race are hard to repeat.
+    """
+    without_races = whole._replace(races=False)
+    questions = []
+    for kind in whole.faults:
+        only_this_kind = tuple(fault for fault in whole.faults if fault is kind)
+        questions.append(without_races._replace(faults=only_this_kind))
+    questions += [without_races, whole]
+    return list(dict.fromkeys(questions))  # without repetitions
+
+
+# --- From questions to the answer ---
 def _answer(
-    parts: list[Question], elector: type[LeaderElector], fencing: str, most: int, limits: str
+    questions: list[Question], may_take_over: MayTakeOver | None, fencing: str, most: int, limits: list[str]
 ) -> ElectionAnswer:
-    """Search one part after the other. Only the last one contains all situations."""
-    visited, perhaps, known = 0, None, ""
-    for question in dict.fromkeys(parts):
+    """Search one question after the other, until the lab's pods confirm a run. Only the last has all situations."""
+    whole = questions[-1]
+    visited = 0
+    unconfirmed = None
+    proven_safe: dict[Question, int] = {}  # the complete searches that found no run, and how much they visited
+    for question in questions:
         search = Search(question)
         run = search.run(most)
         visited = max(visited, search.visited)
-        if not run:
-            if run is not None and question.races:
-                known = f" If all times are multiples of {question.unit_us / SECOND:g} s, it never happens."
+        if run is None:
             continue
-        for ahead in ("",) if elector is LeaderElector else PODS[::-1]:
-            electors, harmful = replay(run, question, elector, fencing, ahead)
-            told = [f"{0:4} s  {ahead}'s clock is an hour ahead."] if ahead else []
-            told += [f"{second:4g} s  {sentence}" for second, sentence in sentences(run, question.unit_us)]
-            told.append(f"{'':8}{'The resource accepts this write.' if question.fence else 'Now both pods work.'}")
-            text = (_YES if harmful else _PERHAPS).format(run="\n".join(told))
-            answer = ElectionAnswer(harmful or None, text, visited, electors)
-            if harmful:
-                return answer
-            if question.unit_us == parts[-1].unit_us:
-                perhaps = perhaps or answer
-    if perhaps:
-        return perhaps
-    if run is None:
-        return ElectionAnswer(None, _NOT_FOUND.format(visited=visited, known=known, limits=limits), visited)
-    fact = "No late write is accepted" if question.fence else "No two pods work at the same time"
-    return ElectionAnswer(False, _NEVER.format(fact=fact, visited=search.visited, limits=limits), visited)
+        if not run:
+            proven_safe[question] = search.visited
+            continue
+        answer = _try_in_the_lab(run, question, may_take_over, fencing, visited)
+        if answer.possible:
+            return answer
+        if unconfirmed is None and question.unit_us == whole.unit_us:
+            unconfirmed = answer
+    if unconfirmed is not None:
+        return unconfirmed
+
+    listed_limits = "\n".join(f"  - {limit}" for limit in limits)
+    if whole in proven_safe:
+        fact = "No late write is accepted" if whole.fence else "No two pods work at the same time"
+        text = _NEVER.format(fact=fact, visited=proven_safe[whole], limits=listed_limits)
+        return ElectionAnswer(False, text, visited)
+    text = _NOT_FOUND.format(visited=visited, partial_result=_partial_result(proven_safe), limits=listed_limits)
+    return ElectionAnswer(None, text, visited)
 
 
-def _checked(function: Callable[..., Any], kind: type, expected: str) -> Callable[..., Any]:
-    """Return a student's function. Now it explains its mistakes, and prints only a few lines."""
-    name = getattr(function, "__name__", "your function")
-    out = FirstLines(sys.stdout)
-
-    def ask(*arguments: Any) -> Any:
-        with redirect_stdout(out):
-            given = explained(f"{name} fails", limited, function, "your function", function, *arguments)
-        if not isinstance(given, kind):
-            raise HandlerError(f"{name} must return {expected}, but yours returned {given!r:.60}.")
-        explained(f"{name} must remember something that cannot change", hash, given)
-        return given
-
-    return ask
+def _partial_result(proven_safe: dict[Question, int]) -> str:
+    """Return a sentence about a search with a longer unit of time that was complete, or ""."""
+    for question in proven_safe:
+        if question.races:
+            return f" If all times are multiples of {question.unit_us / SECOND:g} s, it never happens."
+    return ""
 
 
-def _decisions(may_take_over: Callable[..., bool], lease: int, unit_us: int) -> list[bool]:
-    """Return whether it may decide to take the lease, for each time without a change; see `Rules.takes`.
-
-    It may also look at other fields of the record, so it is asked about several records, whose clocks differ.
-    """
-    seen, takes = 1_000_000 * SECOND, []
-    records = [
-        LeaderElectionRecord(holder, lease * unit_us // SECOND, renewed - acquired, renewed, acquired)
-        for holder in PODS
-        for renewed in (seen, seen - AHEAD_S * SECOND, seen + AHEAD_S * SECOND)
-        for acquired in (0, 1)
-    ]
-    for now in range(seen, seen + (4 * lease + 1) * unit_us, unit_us):
-        asked = [may_take_over(record, seen, now) for record in records]  # all of them: it may remember them
-        takes.append(True in asked)
-    while len(takes) > lease + 1 and takes[-1] == takes[-2]:
-        takes.pop()
-    return takes
-
-
-def _newest(seen: Any, token: int) -> tuple[bool, Any]:
-    """Accept a write unless a newer token has been seen."""
-    return token >= (seen or 0), max(token, seen or 0)
+def _try_in_the_lab(
+    run: list[Step], question: Question, may_take_over: MayTakeOver | None, fencing: str, visited: int
+) -> ElectionAnswer:
+    """Repeat a run with the lab's pods. The answer is "yes" if they do the same harm, and otherwise "perhaps"."""
+    elector = LeaderElector
+    pods_ahead: list[str | None] = [None]
+    if may_take_over is not None:
+        # A student's function may trust the times in the record, so try a wrong clock on each pod.
+        elector = elector_with(may_take_over)
+        pods_ahead = [PODS[1], PODS[0]]
+    unconfirmed = []
+    for pod_ahead in pods_ahead:
+        electors, is_harmful = replay(run, question, elector, fencing, pod_ahead)
+        story = describe(run, question, pod_ahead)
+        if is_harmful:
+            return ElectionAnswer(True, _YES.format(run=story), visited, electors)
+        unconfirmed.append(ElectionAnswer(None, _PERHAPS.format(run=story), visited, electors))
+    return unconfirmed[0]

@@ -1,31 +1,68 @@
-"""One pod, and everything that can happen to it.
+"""One pod in the search, and everything that can happen to it.
 
 A pod does not know names or versions, only how it relates to the present Lease. So two pods are equal if the same can
 happen to them from now on.
 """
 
+from __future__ import annotations
+
 from collections.abc import Iterator
-from typing import Any, NamedTuple
+from enum import StrEnum
+from typing import NamedTuple
 
-from raft_lab.kube.search.elector import Answer, Elector, Rules, Turn
-
-FAULTS = ("pauses", "cuts", "slow_clocks", "deleted_leases", "delayed_writes")  # users count faults by these names
+from raft_lab.kube.search.elector import READS, ApiReply, Elector, Outcome, Phase, Rules, Turn
 
 
-class Lease(NamedTuple):
-    """The Lease at the API server."""
+class Verb(StrEnum):
+    """The kinds of moves. The value of a fault is the argument of `can_two_work` that allows it."""
+
+    TICK = "tick"  # a second passes for both pods
+    # The elector
+    START = "start"
+    HEAR = "hear"  # it receives a reply
+    WAKE = "wake"  # its sleep or its timeout is over
+    # The API server
+    TAKE = "take"  # it performs a write that begins a turn
+    RENEW = "renew"  # it performs a leader's write
+    ANSWER = "answer"  # it performs a request that changes nothing
+    # The guarded resource
+    WRITE = "write"
+    ARRIVE = "arrive"  # a delayed write arrives
+    # Faults, and their ends
+    PAUSE = "pauses"
+    CUT = "cuts"
+    SLOW_CLOCK = "slow_clocks"
+    DELETE_LEASE = "deleted_leases"
+    DELAY_WRITE = "delayed_writes"
+    RESUME = "resume"
+    MEND = "mend"
+
+
+FAULTS = (Verb.PAUSE, Verb.CUT, Verb.SLOW_CLOCK, Verb.DELETE_LEASE, Verb.DELAY_WRITE)
+
+
+class ClockState(StrEnum):
+    """The state of a pod's clock. A slow clock needs two seconds to count one."""
+
+    CORRECT = "correct"
+    SLOW_FIRST_HALF = "slow, first half"
+    SLOW_SECOND_HALF = "slow, second half"
+
+
+class LeaseState(NamedTuple):
+    """What the search needs to know about the Lease at the API server."""
 
     exists: bool = False
     transitions: int = 0
-    turns: int = 0  # how many turns as leader it has begun
+    turns: int = 0  # how many turns as leader have begun
 
 
 class Move(NamedTuple):
     """Something that can happen to a pod."""
 
-    verb: str
-    pod: Any  # the pod after it
-    lease: Lease | None = None  # the Lease after it, if it has changed
+    verb: Verb
+    pod: Pod  # the pod after the move
+    lease: LeaseState | None = None  # the Lease after the move, if it has changed
     writes: Turn | None = None  # the turn whose write reaches the guarded resource
 
 
@@ -33,105 +70,150 @@ class Pod(NamedTuple):
     """A process, and its connection to the API server."""
 
     elector: Elector = Elector()
-    asks: bool = False  # whether its request is on the way to the API server
-    answer: Answer | None = None  # an answer on the way back
-    named: bool = False  # whether the Lease names it
-    knows: bool = False  # whether it would send the Lease's present resourceVersion
+    request_in_flight: bool = False  # whether its request is on the way to the API server
+    reply: ApiReply | None = None  # a reply on the way back
+    is_holder: bool = False  # whether the Lease names it
+    knows_version: bool = False  # whether it would send the Lease's present resourceVersion
     has_read: bool = False  # whether the record that it read last is the present one
-    wrote: bool = False  # whether its present attempt wrote this record
+    has_written: bool = False  # whether its present attempt wrote the present record
     paused: bool = False
     cut: bool = False
-    slow: int = 0  # 0 if its clock is right. A slow clock needs two seconds for one: 1 and 2.
-    delayed: Turn | None = None  # a write to the guarded resource that the network delays
+    clock: ClockState = ClockState.CORRECT
+    delayed_write: Turn | None = None  # a write to the guarded resource that the network delays
 
     @property
     def works(self) -> bool:
+        """Whether it does the leader's work."""
         return self.elector.turn is not None and not self.paused
 
     @property
+    def runs(self) -> bool:
+        """Whether its process has neither ended nor been paused."""
+        return self.elector.phase is not Phase.ENDED and not self.paused
+
+    @property
     def is_asking(self) -> bool:
-        """Whether a request or its answer is on the way, and nothing stops it."""
-        return not self.cut and (self.asks or (self.answer is not None and not self.paused))
-
-    def moves(self, lease: Lease, rules: Rules) -> Iterator[Move]:
-        """Return everything that can happen to this pod, except that time passes."""
-        if self.elector.waits_for == "start":
-            yield self._step("start", None, rules)
-            return
-        runs = self.elector.waits_for != "end" and not self.paused
-        if self.asks and not self.cut:
-            yield self._served(lease)
-        if runs and self.answer and not self.cut:
-            yield self._step("hear", self.answer, rules)
-        elif runs and self.elector.wakes <= 0:
-            yield self._step("wake", None, rules)
-        if self.works:
-            yield Move("write", self, writes=self.elector.turn)
-        if self.delayed:
-            yield Move("arrive", self._replace(delayed=None), writes=self.delayed)
-        elif self.works:
-            yield Move("delayed_writes", self._replace(delayed=self.elector.turn))
-        if self.paused:
-            yield Move("resume", self._replace(paused=False))
-        elif runs:
-            yield Move("pauses", self._replace(paused=True))
+        """Whether a request or its reply is on the way, and nothing stops it."""
         if self.cut:
-            answer = Answer("late") if self.answer and self.elector.wakes < 0 else self.answer
-            yield Move("mend", self._replace(cut=False, answer=answer))
-        elif runs:
-            yield Move("cuts", self._replace(cut=True))
-        if runs and not self.slow:
-            yield Move("slow_clocks", self._replace(slow=1))
-        if lease.exists:
-            yield Move("deleted_leases", self.outdated(), lease._replace(exists=False))
+            return False
+        return self.request_in_flight or (self.reply is not None and not self.paused)
 
-    def later(self, rules: Rules) -> "Pod | None":
-        """Return this pod one second later, or None if it has to do something before."""
+    def moves(self, lease: LeaseState, rules: Rules) -> Iterator[Move]:
+        """Yield everything that can happen to this pod, except that time passes."""
+        if self.elector.phase is Phase.NOT_STARTED:
+            yield Move(Verb.START, self._after_step(None, rules))
+            return
+        yield from self._election_moves(lease, rules)
+        yield from self._resource_moves()
+        yield from self._fault_moves(lease)
+
+    def later(self, rules: Rules) -> Pod | None:
+        """Return this pod one second later, or None if it has to do something before time can pass."""
         elector = self.elector
-        if elector.waits_for in ("start", "end"):
+        if elector.phase in (Phase.NOT_STARTED, Phase.ENDED):
             return self
-        if self.is_asking or (elector.wakes <= elector.latest(rules) and not self.paused):
+        must_wake = not self.paused and elector.wakes_in <= -elector.longest_delay(rules)
+        if self.is_asking or must_wake:
             return None
-        if self.slow == 1:
-            return self._replace(slow=2)
-        return self._replace(slow=self.slow // 2, elector=elector.later(rules))
+        if self.clock is ClockState.SLOW_FIRST_HALF:
+            return self._replace(clock=ClockState.SLOW_SECOND_HALF)
+        if self.clock is ClockState.SLOW_SECOND_HALF:
+            return self._replace(clock=ClockState.SLOW_FIRST_HALF, elector=elector.later(rules))
+        return self._replace(elector=elector.later(rules))
 
     def acts_now(self, rules: Rules) -> bool:
         """Return whether its elector must do something in this second, or has just done it."""
-        due = self.elector.turn is not None and self.elector.wakes <= 0 and not self.paused
-        return due or (self.elector.waits_for == "" and self.elector.wakes == rules.retry)
+        is_due = self.works and self.elector.wakes_in <= 0
+        just_fell_asleep = self.elector.phase is Phase.SLEEPING and self.elector.wakes_in == rules.retry
+        return is_due or just_fell_asleep
 
-    def outdated(self) -> "Pod":
+    def outdated(self) -> Pod:
         """Return this pod after another client has written or deleted the Lease."""
-        answer = self.answer and self.answer._replace(current=False)
-        return self._replace(answer=answer, named=False, knows=False, has_read=False, wrote=False)
+        reply = self.reply._replace(is_current=False) if self.reply else None
+        return self._replace(reply=reply, is_holder=False, knows_version=False, has_read=False, has_written=False)
 
-    def _served(self, lease: Lease) -> Move:
-        """Let the API server perform its request."""
-        elector, move = self.elector, Move("answer", self)
-        if elector.waits_for in ("read", "read again"):
-            record = Answer("record", self.named, not self.has_read, lease.transitions)
-            answer = record if lease.exists else Answer("missing")
-        elif self.wrote:  # the same record again changes nothing, not even the resourceVersion
-            answer = Answer("written")
-        elif lease.exists if elector.waits_for == "create" else not self.knows:
-            answer = Answer("refused")
-        else:
-            turn = None if elector.turn else Turn(lease.turns + 1, elector.transitions)
-            after = Lease(True, elector.transitions, turn.number if turn else lease.turns)
-            move = Move("take" if turn else "renew", self.outdated()._replace(named=True, wrote=True), after)
-            answer = Answer("written", turn=turn)
-        answer = Answer("late") if elector.wakes < 0 else answer
-        return move._replace(pod=move.pod._replace(asks=False, answer=answer))
+    def _election_moves(self, lease: LeaseState, rules: Rules) -> Iterator[Move]:
+        if self.request_in_flight and not self.cut:
+            yield self._serve_request(lease)
+        if not self.runs:
+            return
+        if self.reply and not self.cut:
+            yield Move(Verb.HEAR, self._after_step(self.reply, rules))
+        elif self.elector.wakes_in <= 0:
+            yield Move(Verb.WAKE, self._after_step(None, rules))
 
-    def _step(self, verb: str, answer: Answer | None, rules: Rules) -> Move:
-        """Let the elector handle an answer, or None."""
-        elector = self.elector.step(answer, rules)
-        if elector.waits_for == "end":
-            return Move(verb, Pod(elector, delayed=self.delayed))
-        pod = self._replace(elector=elector, asks=elector.waits_for != "", answer=None)
-        pod = pod._replace(wrote=self.wrote and elector.waits_for in ("read again", "take"))
-        if answer and answer.what in ("record", "written"):
-            has_read = answer.current if answer.what == "record" else self.has_read
-            pod = pod._replace(knows=answer.current, has_read=has_read)
-        return Move(verb, pod)
+    def _resource_moves(self) -> Iterator[Move]:
+        if self.works:
+            yield Move(Verb.WRITE, self, writes=self.elector.turn)
+        if self.delayed_write:
+            yield Move(Verb.ARRIVE, self._replace(delayed_write=None), writes=self.delayed_write)
+        elif self.works:
+            yield Move(Verb.DELAY_WRITE, self._replace(delayed_write=self.elector.turn))
+
+    def _fault_moves(self, lease: LeaseState) -> Iterator[Move]:
+        runs = self.runs
+        if self.paused:
+            yield Move(Verb.RESUME, self._replace(paused=False))
+        elif runs:
+            yield Move(Verb.PAUSE, self._replace(paused=True))
+        if self.cut:
+            reply = self._unless_late(self.reply) if self.reply else None
+            yield Move(Verb.MEND, self._replace(cut=False, reply=reply))
+        elif runs:
+            yield Move(Verb.CUT, self._replace(cut=True))
+        if runs and self.clock is ClockState.CORRECT:
+            yield Move(Verb.SLOW_CLOCK, self._replace(clock=ClockState.SLOW_FIRST_HALF))
+        if lease.exists:
+            yield Move(Verb.DELETE_LEASE, self.outdated(), lease._replace(exists=False))
+
+    def _serve_request(self, lease: LeaseState) -> Move:
+        """Let the API server perform the pod's request."""
+        if self.elector.phase in READS:
+            return Move(Verb.ANSWER, self._with_reply(self._reply_to_read(lease)))
+        if self.has_written:  # the same record again changes nothing, not even the resourceVersion
+            return Move(Verb.ANSWER, self._with_reply(ApiReply(Outcome.WRITTEN)))
+        is_refused = lease.exists if self.elector.phase is Phase.CREATING else not self.knows_version
+        if is_refused:
+            return Move(Verb.ANSWER, self._with_reply(ApiReply(Outcome.REFUSED)))
+        return self._write_lease(lease)
+
+    def _reply_to_read(self, lease: LeaseState) -> ApiReply:
+        if not lease.exists:
+            return ApiReply(Outcome.MISSING)
+        changed = not self.has_read
+        return ApiReply(Outcome.RECORD, names_me=self.is_holder, changed=changed, transitions=lease.transitions)
+
+    def _write_lease(self, lease: LeaseState) -> Move:
+        holder = self.outdated()._replace(is_holder=True, has_written=True)
+        written = lease._replace(exists=True, transitions=self.elector.transitions)
+        if self.elector.turn:
+            return Move(Verb.RENEW, holder._with_reply(ApiReply(Outcome.WRITTEN)), written)
+        turn = Turn(lease.turns + 1, self.elector.transitions)
+        reply = ApiReply(Outcome.WRITTEN, turn=turn)
+        return Move(Verb.TAKE, holder._with_reply(reply), written._replace(turns=turn.number))
+
+    def _with_reply(self, reply: ApiReply) -> Pod:
+        return self._replace(request_in_flight=False, reply=self._unless_late(reply))
+
+    def _unless_late(self, reply: ApiReply) -> ApiReply:
+        """Return the reply, or only the news that it is late if the request has timed out."""
+        return ApiReply(Outcome.LATE) if self.elector.wakes_in < 0 else reply
+
+    def _after_step(self, reply: ApiReply | None, rules: Rules) -> Pod:
+        """Return the pod after its elector has handled a reply, or None for the end of a wait."""
+        elector = self.elector.step(reply, rules)
+        if elector.phase is Phase.ENDED:
+            return Pod(elector, delayed_write=self.delayed_write)
+        is_same_attempt = elector.phase in (Phase.READING_AGAIN, Phase.TAKING)
+        pod = self._replace(
+            elector=elector,
+            request_in_flight=elector.phase is not Phase.SLEEPING,
+            reply=None,
+            has_written=self.has_written and is_same_attempt,
+        )
+        match reply:
+            case ApiReply(Outcome.RECORD):
+                return pod._replace(knows_version=reply.is_current, has_read=reply.is_current)
+            case ApiReply(Outcome.WRITTEN):
+                return pod._replace(knows_version=reply.is_current)
+        return pod
