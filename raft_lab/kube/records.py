@@ -7,7 +7,7 @@ from typing import Any
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.kube.api.errors import ApiError
-from raft_lab.kube.api.fields import parse_time, print_micro_time, print_time
+from raft_lab.kube.api.times import parse_time, print_micro_time, print_time
 
 ANNOTATION = "control-plane.alpha.kubernetes.io/leader"
 """The annotation of an Endpoints or ConfigMap object that contains the record (`LeaderElectionRecordAnnotationKey`)."""

@@ -16,7 +16,7 @@ import pytest
 from raft_lab import Cluster, RaftLabError, serve
 from raft_lab.base.terminal import shell_command
 from raft_lab.kube.api.errors import timeout
-from raft_lab.kube.api.requests import Answer, Delete, Request
+from raft_lab.kube.api.requests import ApiResponse, Delete, Request
 from raft_lab.kv import KV, KVServer
 from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.serve.kubernetes_api.apiserver import Kubernetes
@@ -224,7 +224,7 @@ def test_a_collection_that_the_store_does_not_delete_is_an_error(
     assert rest is not None
     work = rest.ask
 
-    async def only_read(request: Request, client: str = "") -> Answer:
+    async def only_read(request: Request, client: str = "") -> ApiResponse:
         if isinstance(request, Delete):
             raise timeout("no majority")
         return await work(request, client)

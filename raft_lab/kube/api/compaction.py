@@ -12,16 +12,21 @@ SECONDS = 300.0
 
 
 def compact(version: int = 0, revision: int = 0) -> Program:
-    """Compact the store, unless another API server did it since the last time. Return the next arguments.
+    """Compact the store, unless another API server has done so since the last call.
 
-    `version` is the key's version after the last compaction, so it counts the compactions. `revision` is the store's
-    revision at that time. What is older is removed now.
+    Args:
+        version: the key's version after the last call, which counts the compactions.
+        revision: the store's revision at the last call. Older revisions are removed now.
+
+    Returns:
+        A program that returns `(version, revision)` for the next call.
     """
     is_next = Compare(KEY, CompareTarget.VERSION, CompareResult.EQUAL, version)
-    done = yield Txn((is_next,), (Put(KEY, str(revision).encode()),), (Range(KEY),))
-    if not done.succeeded:
-        kvs = done.responses[0].kvs
-        return kvs[0].version if kvs else 0, done.revision
+    response = yield Txn((is_next,), (Put(KEY, str(revision).encode()),), (Range(KEY),))
+    if not response.succeeded:  # another API server was first
+        kvs = response.responses[0].kvs
+        current_version = kvs[0].version if kvs else 0
+        return current_version, response.revision
     if revision:
         yield Compaction(revision)
-    return version + 1, done.revision
+    return version + 1, response.revision

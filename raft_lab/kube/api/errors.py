@@ -12,19 +12,27 @@ from raft_lab.kube.api.kinds import Kind
 
 @dataclass
 class ApiError(RaftLabError):
-    """The API refused a request. The request changed nothing, unless the error is a `timeout`."""
+    """The API refused a request. The request changed nothing, unless the error is a timeout (504).
+
+    Attributes:
+        code: the HTTP status code, such as 404 or 409.
+        reason: Kubernetes' name for the error, such as "NotFound" or "Conflict".
+        message: what went wrong, in Kubernetes' words.
+        details: the object and the causes, for programs.
+        metadata: the metadata of the Status. For an expired list, it has a token with which the list can continue.
+    """
 
     code: int
-    reason: str  # Kubernetes' name for the error, such as "Conflict"
+    reason: str
     message: str
-    details: dict[str, Any] = field(default_factory=dict)  # the object and the causes, for programs
-    metadata: dict[str, Any] = field(default_factory=dict)  # of the Status; an expired list has a token to continue
+    details: dict[str, Any] = field(default_factory=dict)
+    metadata: dict[str, Any] = field(default_factory=dict)
 
     def status(self) -> dict[str, Any]:
         """Return the Status object, which is the body of the HTTP response."""
         head = {"kind": "Status", "apiVersion": "v1", "metadata": self.metadata, "status": "Failure"}
-        parts = {"message": self.message, "reason": self.reason, "details": self.details}
-        return {**head, **{name: part for name, part in parts.items() if part}, "code": self.code}
+        description = _without_empty({"message": self.message, "reason": self.reason, "details": self.details})
+        return {**head, **description, "code": self.code}
 
     def __str__(self) -> str:
         return self.message
@@ -45,13 +53,18 @@ def invalid_value(path: str, value: object, why: str) -> Cause:
 
 def unsupported(path: str, value: object, *known: str) -> Cause:
     """Report a value that is not one of the known ones."""
-    listed = ", ".join(f'"{one}"' for one in known)
+    listed = ", ".join(f'"{supported}"' for supported in known)
     return Cause("FieldValueNotSupported", path, f"Unsupported value: {json.dumps(value)}: supported values: {listed}")
 
 
 def required(path: str, why: str = "") -> Cause:
     """Report a missing field."""
-    return Cause("FieldValueRequired", path, "Required value" + (f": {why}" if why else ""))
+    return Cause("FieldValueRequired", path, f"Required value: {why}" if why else "Required value")
+
+
+def too_long(path: str, most_bytes: int) -> Cause:
+    """Report a field that is too long."""
+    return Cause("FieldValueTooLong", path, f"Too long: may not be more than {most_bytes} bytes")
 
 
 def forbidden(path: str, why: str) -> Cause:
@@ -75,12 +88,18 @@ def conflict(kind: Kind, name: str, why: str = MODIFIED) -> ApiError:
 
 def invalid(group: str, kind: str, name: str, causes: Sequence[Cause]) -> ApiError:
     """Report invalid fields of an object."""
-    told = [f"{cause.field}: {cause.message}" for cause in causes]
-    what = f"{kind}.{group}" if group else kind
-    message = f'{what} "{name}" is invalid: ' + (told[0] if len(told) == 1 else f"[{', '.join(told)}]")
-    listed = [{"reason": cause.reason, "message": cause.message, "field": cause.field} for cause in causes]
-    named = {"name": name, "group": group, "kind": kind}
-    return ApiError(422, "Invalid", message, {**{k: v for k, v in named.items() if v}, "causes": listed})
+    problems = ", ".join(f"{cause.field}: {cause.message}" for cause in causes)
+    if len(causes) != 1:
+        problems = f"[{problems}]"
+    qualified_kind = f"{kind}.{group}" if group else kind
+    details = _without_empty({"name": name, "group": group, "kind": kind})
+    details["causes"] = [{"reason": cause.reason, "message": cause.message, "field": cause.field} for cause in causes]
+    return ApiError(422, "Invalid", f'{qualified_kind} "{name}" is invalid: {problems}', details)
+
+
+def invalid_patch(cause: Cause) -> ApiError:
+    """Report an invalid patch. Like Kubernetes, name no object."""
+    return invalid(group="", kind="", name="", causes=[cause])
 
 
 def bad_request(message: str) -> ApiError:
@@ -108,3 +127,7 @@ def timeout(why: str) -> ApiError:
 def store_failed(why: str) -> ApiError:
     """Report an error of the store."""
     return ApiError(500, "", why)
+
+
+def _without_empty(fields: dict[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in fields.items() if value}

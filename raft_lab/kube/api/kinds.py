@@ -40,8 +40,8 @@ class Kind(Value):
 
     def details(self, name: str) -> dict[str, Any]:
         """Return the details of a Status about one object."""
-        named = {"name": name, "group": self.group, "kind": self.plural}
-        return {key: value for key, value in named.items() if value}
+        details = {"name": name, "group": self.group, "kind": self.plural}
+        return {key: value for key, value in details.items() if value}
 
     def key(self, namespace: str, name: str = "") -> bytes:
         """Return the key of an object; without a name, the prefix of its namespace; without both, that of the kind."""

@@ -3,8 +3,9 @@
 import json
 from typing import Any
 
+from raft_lab.kube.api.canonical import canonical
 from raft_lab.kube.api.errors import ApiError, bad_request, store_failed
-from raft_lab.kube.api.fields import STRUCTS, canonical
+from raft_lab.kube.api.fields import STRUCTS
 from raft_lab.kube.api.kinds import KINDS, Kind
 from raft_lab.kube.api.requests import Object
 from raft_lab.kv.protocol.requests import KeyValue
@@ -21,11 +22,14 @@ def read_object(kind: Kind, given: Any, unknown: list[str] | None = None) -> Obj
     """Return a client's object in canonical form, or raise an `ApiError`. `unknown` collects the dropped fields."""
     if not isinstance(given, dict):
         raise bad_request(f"a {kind.name} is an object, not {json.dumps(given, default=str)[:40]}")
-    for name, expected in (("apiVersion", kind.api_version), ("kind", kind.name)):
-        if given.get(name) not in (None, "", expected):
-            what = "API version" if name == "apiVersion" else "kind"
-            raise bad_request(f"the {what} in the data ({given[name]}) does not match the expected {what} ({expected})")
+    _check_matches("API version", given.get("apiVersion"), kind.api_version)
+    _check_matches("kind", given.get("kind"), kind.name)
     return {"kind": kind.name, "apiVersion": kind.api_version, **canonical(kind.name, given, unknown)}
+
+
+def _check_matches(what: str, given: object, expected: str) -> None:
+    if given not in (None, "", expected):
+        raise bad_request(f"the {what} in the data ({given}) does not match the expected {what} ({expected})")
 
 
 def to_store(obj: Object) -> bytes:

@@ -4,7 +4,7 @@ import json
 from collections.abc import Callable
 from typing import Any
 
-from raft_lab.kube.api.errors import bad_request, invalid, invalid_value, required
+from raft_lab.kube.api.errors import bad_request, invalid_patch, invalid_value, required
 from raft_lab.kv.protocol.errors import MissingLibrary
 
 
@@ -24,13 +24,13 @@ def merged(obj: Any, patch: Any) -> Any:
     """Apply a JSON merge patch: remove what is null, merge objects, and replace everything else (RFC 7386)."""
     if not isinstance(patch, dict):
         return patch
-    out = dict(obj) if isinstance(obj, dict) else {}
+    result = dict(obj) if isinstance(obj, dict) else {}
     for name, change in patch.items():
         if change is None:
-            out.pop(name, None)
+            result.pop(name, None)
         else:
-            out[name] = merged(out.get(name), change)
-    return out
+            result[name] = merged(result.get(name), change)
+    return result
 
 
 MERGE_KEYS = {("metadata", "ownerReferences"): "uid", ("metadata", "finalizers"): ""}
@@ -53,24 +53,31 @@ def strategically_merged(obj: Any, patch: Any, path: tuple[str, ...] = ()) -> An
         return merged({}, change)
     if directive != "merge":
         raise bad_request(f'Unknown patch type: "{directive}" in {json.dumps(patch)}')
-    out = dict(obj) if isinstance(obj, dict) else {}
+    result = dict(obj) if isinstance(obj, dict) else {}
     if "$retainKeys" in patch:
-        out = {name: value for name, value in out.items() if name in patch["$retainKeys"]}
+        result = {name: value for name, value in result.items() if name in patch["$retainKeys"]}
     for name, value in change.items():
-        if name.startswith("$deleteFromPrimitiveList/"):
-            field = name.partition("/")[2]
-            out[field] = [item for item in out.get(field, []) if item not in value]
-        elif value is None:
-            out.pop(name, None)
-        elif (*path, name) in MERGE_KEYS and isinstance(value, list):
-            out[name] = _merged_list(out.get(name, []), value, MERGE_KEYS[(*path, name)])
-        elif not name.startswith("$setElementOrder/"):
-            out[name] = strategically_merged(out.get(name), value, (*path, name))
-    return out
+        _merge_field(result, name, value, path)
+    return result
+
+
+def _merge_field(obj: dict[str, Any], name: str, value: Any, path: tuple[str, ...]) -> None:
+    """Apply one field of a strategic merge patch to `obj`, the object at `path`, in place."""
+    field_path = (*path, name)
+    if name.startswith("$deleteFromPrimitiveList/"):
+        field = name.partition("/")[2]
+        obj[field] = [item for item in obj.get(field, []) if item not in value]
+    elif value is None:
+        obj.pop(name, None)
+    elif field_path in MERGE_KEYS and isinstance(value, list):
+        obj[name] = _merged_list(obj.get(name, []), value, MERGE_KEYS[field_path])
+    elif not name.startswith("$setElementOrder/"):
+        obj[name] = strategically_merged(obj.get(name), value, field_path)
 
 
 def _merged_list(items: list[Any], changes: list[Any], key: str) -> list[Any]:
-    if not key:
+    """Merge `changes` into a list whose items are identified by the field `key`."""
+    if not key:  # a set of strings
         return [*items, *(text for text in changes if text not in items)]
     if any(isinstance(change, dict) and change.get("$patch") == "replace" for change in changes):
         return [change for change in changes if "$patch" not in change]
@@ -97,13 +104,14 @@ def json_patched(obj: Any, operations: Any) -> Any:
     except (jsonpatch.InvalidJsonPatch, TypeError, AttributeError) as error:
         raise bad_request(f"a JSON patch is a list of operations with op and path: {error}") from None
     except (jsonpatch.JsonPatchException, jsonpointer.JsonPointerException) as error:
-        raise invalid("", "", "", [invalid_value("patch", json.dumps(operations), str(error))]) from None
+        raise invalid_patch(invalid_value("patch", json.dumps(operations), str(error))) from None
 
 
 def applied(obj: Any, patch: dict[str, Any]) -> Any:
-    """Apply a patch like server-side apply, but without owners (see managed_fields.py)."""
-    if not patch.get("apiVersion") or not patch.get("kind"):
-        raise invalid("", "", "", [required("apiVersion" if not patch.get("apiVersion") else "kind")])
+    """Apply a patch like server-side apply, but without owners (see apply.py)."""
+    for field in ("apiVersion", "kind"):
+        if not patch.get(field):
+            raise invalid_patch(required(field))
     return strategically_merged(obj, patch)
 
 

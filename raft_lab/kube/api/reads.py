@@ -3,141 +3,156 @@
 import base64
 import json
 from dataclasses import replace
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab.kube.api import errors
+from raft_lab.kube.api.kinds import Kind
 from raft_lab.kube.api.objects import from_store, kind_of
 from raft_lab.kube.api.requests import Get, List, Object, Watch
-from raft_lab.kube.api.selectors import selector
+from raft_lab.kube.api.selectors import Selector, selector
 from raft_lab.kv.clients.clients import Pause, Program
 from raft_lab.kv.protocol.errors import COMPACTED, FUTURE_REVISION, EtcdError
 from raft_lab.kv.protocol.requests import Range, RangeResponse, prefix_end
 
-FRESHNESS_TIMEOUT_US, POLL_US = 3_000_000, 250_000  # how long to wait for a future revision, and how often to check
+FRESHNESS_TIMEOUT_US = 3_000_000  # how long to wait for a revision that the store has not reached yet
+POLL_US = 250_000  # how often to check for it
+_TOKEN_VERSION = "meta.k8s.io/v1"  # noqa: S105 - the format of continue tokens, which are no secrets
+
+
+class _Position(NamedTuple):
+    """Where a page of a list begins."""
+
+    revision: int  # the revision that the page shows; 0 for the newest
+    key: bytes
 
 
 def get(request: Get) -> Program:
     """Read one object."""
     kind = kind_of(request.resource)
-    found = yield from read(Range(kind.key(request.namespace, request.name)), request.resource_version)
-    if not found.kvs:
+    response = yield from read(Range(kind.key(request.namespace, request.name)), request.resource_version)
+    if not response.kvs:
         raise errors.not_found(kind, request.name)
-    return from_store(found.kvs[0])
+    return from_store(response.kvs[0])
 
 
-def read(wanted: Range, resource_version: str) -> Program:
+def read(keys: Range, resource_version: str) -> Program:
     """Read keys with the requested freshness: "" for the newest state, "0" for any, or N for revision N or newer."""
-    least = parse_resource_version(resource_version)
+    oldest_acceptable = parse_resource_version(resource_version)
     if resource_version == "":
-        return (yield wanted)
+        return (yield keys)
     # Any member may answer from its own state, as kube-apiserver does from its cache.
-    found = yield replace(wanted, serializable=True)
-    waited = 0
-    while found.revision < least:
-        if waited >= FRESHNESS_TIMEOUT_US:
-            raise errors.too_large_resource_version(least, found.revision)
-        if waited:
+    response = yield replace(keys, serializable=True)
+    waited_us = 0
+    while response.revision < oldest_acceptable:
+        if waited_us >= FRESHNESS_TIMEOUT_US:
+            raise errors.too_large_resource_version(oldest_acceptable, response.revision)
+        if waited_us:  # the first time, that member may only be behind, so ask for the newest state at once
             yield Pause(POLL_US)
-        found = yield wanted
-        waited += POLL_US
-    return found
+        response = yield keys
+        waited_us += POLL_US
+    return response
 
 
 def parse_resource_version(text: str) -> int:
     """Return the revision that a resourceVersion names, or 0 if it is empty."""
-    if text != "" and not (text.isascii() and text.isdecimal() and int(text) < 1 << 63):
+    if text == "":
+        return 0
+    if not (text.isascii() and text.isdecimal() and int(text) < 1 << 63):
         why = "a resource version is a whole number, as the API has given it"
         raise errors.bad_request(f'Invalid value: "{text}": {why}')
-    return int(text or 0)
+    return int(text)
 
 
 def key_range(request: List | Watch) -> tuple[bytes, bytes]:
-    """Return the keys that a list or watch covers: a whole kind, one namespace, or a single object."""
+    """Return the first key and the range end of a list or watch: a whole kind, one namespace, or a single object."""
     kind = kind_of(request.resource)
-    named = [part for part in request.field_selector.split(",") if part.startswith("metadata.name=")]
-    if named and (request.namespace or not kind.namespaced):
-        return kind.key(request.namespace, named[0].partition("=")[2].removeprefix("=")), b""
+    name = _selected_name(request.field_selector)
+    if name is not None and (request.namespace or not kind.namespaced):
+        return kind.key(request.namespace, name), b""
     prefix = kind.key(request.namespace)
     return prefix, prefix_end(prefix)
 
 
-def _continue_token(revision: int, start: str) -> str:
-    """Return what clients send to get the next page: the revision that all pages show, and the page's first key."""
-    words = {"v": "meta.k8s.io/v1", "rv": revision or -1, "start": start}
-    return base64.urlsafe_b64encode(json.dumps(words, separators=(",", ":")).encode()).rstrip(b"=").decode()
-
-
-def _parse_continue(token: str) -> tuple[int, str]:
-    """Return the revision, or 0 for the newest, and the first key."""
-    try:
-        words = json.loads(base64.urlsafe_b64decode(token + "=" * (-len(token) % 4)))
-        revision, start = words["rv"], words["start"]
-        if words["v"] != "meta.k8s.io/v1" or type(revision) is not int or not start or ".." in start.split("/"):
-            raise ValueError
-        return max(revision, 0), str(start)
-    except (ValueError, KeyError, TypeError, AttributeError):
-        raise errors.bad_request("continue key is not valid: give it as an earlier list has given it") from None
+def _selected_name(field_selector: str) -> str | None:
+    """Return the name in a selector with "metadata.name=x" or "metadata.name==x", or None."""
+    for requirement in field_selector.split(","):
+        if requirement.startswith("metadata.name="):
+            return requirement.removeprefix("metadata.name=").removeprefix("=")
+    return None
 
 
 def list_objects(request: List) -> Program:
     """Read many objects. The program returns the list."""
     kind = kind_of(request.resource)
-    wanted = selector(kind, request.label_selector, request.field_selector)
+    is_selected = selector(kind, request.label_selector, request.field_selector)
     _check_version_match(request)
-    begin, end = key_range(request)
     prefix = kind.key(request.namespace)
-    revision, start = _start_of(request, begin, prefix)
+    first_key, end = key_range(request)
+    position = _first_position(request, first_key, prefix)
+    # A list that continues after its revision was compacted has no common revision. Each read shows the newest state.
+    is_consistent = not request.continue_ or position.revision != 0
+
+    # Selectors drop objects after they are read, so one page may need several reads.
     items: list[Object] = []
     while True:
-        left = request.limit - len(items) if request.limit else 0
-        found: RangeResponse = yield from _page(request, Range(start, end, left, revision), prefix)
-        if not request.continue_ or revision:
-            revision = revision or found.revision
-        items += [item for kv in found.kvs if wanted(item := from_store(kv))]
-        if not found.more or (request.limit and len(items) >= request.limit):
-            break
-        start = found.kvs[-1].key + b"\0"
-    meta: dict[str, Any] = {"resourceVersion": str(revision or found.revision)}
-    if found.more:
-        last = found.kvs[-1].key + b"\0"
-        meta["continue"] = _continue_token(revision or found.revision, last.removeprefix(prefix).decode())
-        if not request.label_selector and not request.field_selector:
-            meta["remainingItemCount"] = found.count - len(found.kvs)
-    return {
-        "kind": f"{kind.name}List",
-        "apiVersion": kind.api_version,
-        "metadata": meta,
-        # Only the list has a kind and an apiVersion.
-        "items": [{name: item[name] for name in item if name not in ("kind", "apiVersion")} for item in items],
-    }
+        limit = request.limit - len(items) if request.limit else 0
+        keys = Range(position.key, end, limit, position.revision)
+        response: RangeResponse = yield from _read_part(request, keys, prefix)
+        items += _selected_objects(response, is_selected)
+        revision = position.revision or response.revision
+        if not response.more:
+            return _as_list(kind, items, {"resourceVersion": str(revision)})
+        next_key = response.kvs[-1].key + b"\0"
+        if request.limit and len(items) >= request.limit:
+            return _as_list(kind, items, _page_metadata(request, response, _Position(revision, next_key), prefix))
+        position = _Position(revision if is_consistent else 0, next_key)
 
 
-def _start_of(request: List, begin: bytes, prefix: bytes) -> tuple[int, bytes]:
-    """Return the revision and the first key of a page."""
+def _check_version_match(request: List) -> None:
+    match = request.resource_version_match
+    if not match:
+        return
+    field = "resourceVersionMatch"
+    causes = []
+    if not request.resource_version:
+        causes.append(errors.forbidden(field, "resourceVersionMatch is forbidden unless resourceVersion is provided"))
+    if request.continue_:
+        causes.append(errors.forbidden(field, "resourceVersionMatch is forbidden when continue is provided"))
+    if match == "Exact" and request.resource_version == "0":
+        causes.append(errors.forbidden(field, 'resourceVersionMatch "exact" is forbidden for resourceVersion "0"'))
+    if match not in ("Exact", "NotOlderThan"):
+        causes.append(errors.unsupported(field, match, "Exact", "NotOlderThan", ""))
+    if causes:
+        raise errors.invalid("meta.k8s.io", "ListOptions", "", causes)
+
+
+def _first_position(request: List, first_key: bytes, prefix: bytes) -> _Position:
     if request.continue_:
         if request.resource_version not in ("", "0"):
             raise errors.bad_request("specifying resource version is not allowed when using continue")
-        revision, start = _parse_continue(request.continue_)
-        return revision, prefix + start.encode()
+        return _parse_continue_token(request.continue_, prefix)
     # A list with a limit is exact by default, so that all its pages show the same version.
-    match = request.resource_version_match or ("Exact" if request.limit else "")
-    return (parse_resource_version(request.resource_version) if match == "Exact" else 0), begin
+    is_exact_by_default = request.limit and not request.resource_version_match
+    if is_exact_by_default or request.resource_version_match == "Exact":
+        return _Position(parse_resource_version(request.resource_version), first_key)
+    return _Position(0, first_key)
 
 
-def _page(request: List, wanted: Range, prefix: bytes) -> Program:
+def _read_part(request: List, keys: Range, prefix: bytes) -> Program:
+    """Read some keys of a list, and turn the store's complaints about the revision into errors of the API."""
     try:
-        if wanted.revision or request.continue_:
-            return (yield wanted)
-        return (yield from read(wanted, request.resource_version))
+        if keys.revision or request.continue_:
+            return (yield keys)
+        return (yield from read(keys, request.resource_version))
     except EtcdError as error:
         if error == COMPACTED:
-            raise _expired(request, wanted, prefix) from None
+            raise _expired(request, keys.key, prefix) from None
         if error == FUTURE_REVISION:
-            raise errors.too_large_resource_version(wanted.revision, 0) from None
+            raise errors.too_large_resource_version(keys.revision, 0) from None
         raise
 
 
-def _expired(request: List, wanted: Range, prefix: bytes) -> Exception:
+def _expired(request: List, next_key: bytes, prefix: bytes) -> errors.ApiError:
     if not request.continue_:
         return errors.expired("The resourceVersion for the provided list is too old.")
     message = (
@@ -146,18 +161,44 @@ def _expired(request: List, wanted: Range, prefix: bytes) -> Exception:
         "results. Continuing with the provided token results in an inconsistent list - objects that were created, "
         "modified, or deleted between the time the first chunk was returned and now may show up in the list."
     )
-    return errors.expired(message, {"continue": _continue_token(0, wanted.key.removeprefix(prefix).decode())})
+    return errors.expired(message, {"continue": _continue_token(_Position(0, next_key), prefix)})
 
 
-def _check_version_match(request: List) -> None:
-    match, given, field = request.resource_version_match, request.resource_version, "resourceVersionMatch"
-    refused = {
-        "resourceVersionMatch is forbidden unless resourceVersion is provided": not given,
-        "resourceVersionMatch is forbidden when continue is provided": request.continue_,
-        'resourceVersionMatch "exact" is forbidden for resourceVersion "0"': match == "Exact" and given == "0",
+def _selected_objects(response: RangeResponse, is_selected: Selector) -> list[Object]:
+    return [obj for obj in map(from_store, response.kvs) if is_selected(obj)]
+
+
+def _page_metadata(request: List, last_read: RangeResponse, next_page: _Position, prefix: bytes) -> dict[str, Any]:
+    """Return the metadata of a page that is not the last one."""
+    metadata: dict[str, Any] = {
+        "resourceVersion": str(next_page.revision),
+        "continue": _continue_token(next_page, prefix),
     }
-    causes = [errors.forbidden(field, why) for why, so in refused.items() if so]
-    if match not in ("Exact", "NotOlderThan"):
-        causes.append(errors.unsupported(field, match, "Exact", "NotOlderThan", ""))
-    if match and causes:
-        raise errors.invalid("meta.k8s.io", "ListOptions", "", causes)
+    if not request.label_selector and not request.field_selector:  # otherwise the number is unknown
+        metadata["remainingItemCount"] = last_read.count - len(last_read.kvs)
+    return metadata
+
+
+def _as_list(kind: Kind, objects: list[Object], metadata: dict[str, Any]) -> Object:
+    # Only the list has a kind and an apiVersion.
+    items = [{name: obj[name] for name in obj if name not in ("kind", "apiVersion")} for obj in objects]
+    return {"kind": f"{kind.name}List", "apiVersion": kind.api_version, "metadata": metadata, "items": items}
+
+
+def _continue_token(position: _Position, prefix: bytes) -> str:
+    """Return what clients send to get the next page. As in Kubernetes, -1 stands for the newest revision."""
+    fields = {"v": _TOKEN_VERSION, "rv": position.revision or -1, "start": position.key.removeprefix(prefix).decode()}
+    text = json.dumps(fields, separators=(",", ":"))
+    return base64.urlsafe_b64encode(text.encode()).rstrip(b"=").decode()
+
+
+def _parse_continue_token(token: str, prefix: bytes) -> _Position:
+    try:
+        padding = "=" * (-len(token) % 4)
+        fields = json.loads(base64.urlsafe_b64decode(token + padding))
+        revision, start = fields["rv"], fields["start"]
+        if fields["v"] != _TOKEN_VERSION or type(revision) is not int or not start or ".." in start.split("/"):
+            raise ValueError
+    except (ValueError, KeyError, TypeError, AttributeError):
+        raise errors.bad_request("continue key is not valid: give it as an earlier list has given it") from None
+    return _Position(max(revision, 0), prefix + start.encode())

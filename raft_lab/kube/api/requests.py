@@ -11,9 +11,21 @@ Object: TypeAlias = dict[str, Any]  # an object of the API with its apiVersion, 
 
 
 class Get(Value):
-    """Read one object. `namespace` is "" if the kind has none.
+    """Read one object.
 
-    `resource_version` is "" for the newest version, "0" for any that an etcd member has, or the oldest acceptable one.
+    Attributes:
+        resource: the plural of the kind: "leases", "endpoints", "configmaps", "events" or "namespaces".
+        namespace: the object's namespace; "" if its kind has none.
+        name: the object's name.
+        resource_version: how fresh the object must be: "" for the newest version, "0" for any that an etcd member has,
+            or the oldest acceptable version.
+
+    Example:
+        >>> from raft_lab.kube import Get, scenarios
+        >>> electors = scenarios.three_pods()
+        >>> lease = electors.ask(Get("leases", "default", "demo"))
+        >>> lease["spec"]["holderIdentity"]
+        'pod-a'
     """
 
     resource: str
@@ -26,13 +38,22 @@ class List(Value):
     """Read all objects of a kind.
 
     Attributes:
-        namespace: the namespace; "" for all.
-        label_selector: such as "app=web,tier!=db".
-        field_selector: such as "metadata.name=web".
+        resource: the plural of the kind: "leases", "endpoints", "configmaps", "events" or "namespaces".
+        namespace: only objects in this namespace; "" for all.
+        label_selector: only objects with these labels, such as "app=web,tier!=db".
+        field_selector: only objects with these fields, such as "metadata.name=web".
         limit: the largest number of objects to return; 0 for all.
-        continue_: the metadata.continue of the previous page.
-        resource_version: see `Get` and the next attribute.
-        resource_version_match: "Exact" for the state at this version, or "NotOlderThan".
+        continue_: the metadata.continue of the previous page, to get the next one.
+        resource_version: how fresh the list must be; see `Get` and the next attribute.
+        resource_version_match: "Exact" for the state at this version, or "NotOlderThan". With "", a list with a limit
+            is exact, and other lists are not older.
+
+    Example:
+        >>> from raft_lab.kube import List, scenarios
+        >>> electors = scenarios.three_pods()
+        >>> leases = electors.ask(List("leases"))
+        >>> [lease["metadata"]["name"] for lease in leases["items"]]
+        ['demo']
     """
 
     resource: str
@@ -46,13 +67,22 @@ class List(Value):
 
 
 class Create(Value):
-    """Create an object.
+    """Create an object. If it exists, the API refuses with 409 AlreadyExists.
 
     Attributes:
-        object: the object, with a name or metadata.generateName.
+        resource: the plural of the kind: "leases", "endpoints", "configmaps", "events" or "namespaces".
+        namespace: the object's namespace; "" if its kind has none.
+        object: the object, with metadata.name or metadata.generateName.
         strict: refuse fields that Kubernetes does not know, instead of dropping them.
         dry_run: return the object without writing it.
         manager: who owns the written fields in metadata.managedFields; "" to record no owner.
+
+    Example:
+        >>> from raft_lab.kube import Create, scenarios
+        >>> electors = scenarios.three_pods()
+        >>> config = {"metadata": {"name": "colors"}, "data": {"sky": "blue"}}
+        >>> electors.ask(Create("configmaps", "default", config))["data"]
+        {'sky': 'blue'}
     """
 
     resource: str
@@ -64,7 +94,29 @@ class Create(Value):
 
 
 class Update(Value):
-    """Replace an object. If metadata.resourceVersion is set, only that version is replaced. See `Create`."""
+    """Replace an object.
+
+    Attributes:
+        resource: the plural of the kind: "leases", "endpoints", "configmaps", "events" or "namespaces".
+        namespace: the object's namespace; "" if its kind has none.
+        name: the object's name.
+        object: the new object. If it has a metadata.resourceVersion and the stored object has another one, the API
+            refuses with 409 Conflict. An update of an existing Lease must have one.
+        strict: refuse fields that Kubernetes does not know, instead of dropping them.
+        dry_run: return the object without writing it.
+        manager: who owns the written fields in metadata.managedFields; "" to record no owner.
+
+    Example:
+        >>> from raft_lab.kube import ApiError, Get, Update, scenarios
+        >>> electors = scenarios.three_pods()
+        >>> lease = electors.ask(Get("leases", "default", "demo"))
+        >>> electors.run(3)  # the leader renews the lease in the meantime
+        >>> try:
+        ...     electors.ask(Update("leases", "default", "demo", lease))
+        ... except ApiError as error:
+        ...     print(error.code, error.reason)
+        409 Conflict
+    """
 
     resource: str
     namespace: str
@@ -79,10 +131,23 @@ class Patch(Value):
     """Change parts of an object.
 
     Attributes:
+        resource: the plural of the kind: "leases", "endpoints", "configmaps", "events" or "namespaces".
+        namespace: the object's namespace; "" if its kind has none.
+        name: the object's name.
         patch: the change: a list of operations for "json", otherwise an object.
         how: "json" (RFC 6902), "merge" (RFC 7386), "strategic" (Kubernetes' own), or "apply" (server-side apply).
-        manager: see `Create`. Without a manager, "apply" only merges.
+        strict: refuse fields that Kubernetes does not know, instead of dropping them.
+        dry_run: return the object without writing it.
+        manager: who owns the written fields in metadata.managedFields; "" to record no owner.
+            Without a manager, "apply" only merges.
         force: let "apply" take over fields that other managers own, instead of reporting a conflict.
+
+    Example:
+        >>> from raft_lab.kube import Patch, scenarios
+        >>> electors = scenarios.three_pods()
+        >>> change = {"spec": {"holderIdentity": "me"}}
+        >>> electors.ask(Patch("leases", "default", "demo", change))["spec"]["holderIdentity"]
+        'me'
     """
 
     resource: str
@@ -97,7 +162,22 @@ class Patch(Value):
 
 
 class Delete(Value):
-    """Delete an object. If `uid` or `resource_version` is given, delete it only if it has that uid or version."""
+    """Delete an object. An object with finalizers is only marked, and stays until they are removed.
+
+    Attributes:
+        resource: the plural of the kind: "leases", "endpoints", "configmaps", "events" or "namespaces".
+        namespace: the object's namespace; "" if its kind has none.
+        name: the object's name.
+        uid: delete the object only if it has this uid; "" for any.
+        resource_version: delete the object only if it has this version; "" for any.
+        dry_run: return the answer without deleting anything.
+
+    Example:
+        >>> from raft_lab.kube import Delete, scenarios
+        >>> electors = scenarios.three_pods()
+        >>> electors.ask(Delete("leases", "default", "demo"))["status"]
+        'Success'
+    """
 
     resource: str
     namespace: str
@@ -108,13 +188,17 @@ class Delete(Value):
 
 
 class Watch(Value):
-    """Report changes.
+    """Report changes. `raft_lab.kube.api.watch` shows how a program receives them.
 
     Attributes:
-        namespace: the namespace; "" for all.
+        resource: the plural of the kind: "leases", "endpoints", "configmaps", "events" or "namespaces".
+        namespace: only objects in this namespace; "" for all.
+        label_selector: only objects with these labels, such as "app=web,tier!=db".
+        field_selector: only objects with these fields, such as "metadata.name=web".
         resource_version: report changes after this version. With "" or "0", report all existing objects first.
         bookmarks: report the latest resourceVersion from time to time.
-        initial_events: report all existing objects first, then a bookmark that marks their end (sendInitialEvents).
+        initial_events: report all existing objects first (sendInitialEvents). With `bookmarks`, a bookmark marks
+            their end.
     """
 
     resource: str
@@ -129,9 +213,15 @@ class Watch(Value):
 Request: TypeAlias = Get | List | Create | Update | Patch | Delete | Watch
 
 
-class Answer(Value):
-    """The result of a request."""
+class ApiResponse(Value):
+    """The API's response to a successful request.
 
-    code: int  # the HTTP status code: 200, or 201 if an object was created
-    body: Any  # the object, the list, or a Status; for a `Watch`, a `raft_lab.kube.api.watch.WatchStart`
-    unknown: tuple[str, ...] = ()  # the paths of fields in the request that the kind lacks; they were dropped
+    Attributes:
+        code: the HTTP status code: 200, or 201 if an object was created.
+        body: the object, the list, or a Status. For a `Watch`, it is a `raft_lab.kube.api.watch.WatchStart`.
+        unknown_fields: the paths of the request's fields that were dropped, because the kind does not have them.
+    """
+
+    code: int
+    body: Any
+    unknown_fields: tuple[str, ...] = ()

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from raft_lab.base.values import Value
-from raft_lab.kube.api.errors import Cause, forbidden, invalid, invalid_value, required, unsupported
+from raft_lab.kube.api.errors import Cause, forbidden, invalid, invalid_value, required, too_long, unsupported
 from raft_lab.kube.api.kinds import Kind
 from raft_lab.kube.api.requests import Object
 
@@ -31,8 +31,14 @@ class Syntax(Value):
 
 
 _TABLE = tomllib.loads(Path(__file__).with_name("syntax.toml").read_text(encoding="utf-8"))
-LABEL, SUBDOMAIN, QUALIFIED, LABEL_VALUE, CONFIG_KEY = (Syntax(**row) for row in _TABLE.values())
-MEBIBYTE = 1 << 20
+LABEL = Syntax(**_TABLE["label"])
+SUBDOMAIN = Syntax(**_TABLE["subdomain"])
+QUALIFIED = Syntax(**_TABLE["qualified"])
+LABEL_VALUE = Syntax(**_TABLE["label_value"])
+CONFIG_KEY = Syntax(**_TABLE["config_key"])
+
+MOST_ANNOTATION_BYTES = 256 * 1024
+MOST_CONFIG_BYTES = 1024 * 1024
 NAMESPACE_LABEL = "kubernetes.io/metadata.name"
 
 
@@ -54,40 +60,59 @@ def _with_protocol(subset: dict[str, Any]) -> dict[str, Any]:
 
 def validate(kind: Kind, obj: Object, before: Object | None = None) -> None:
     """Check an object, and raise an `ApiError` with all invalid fields."""
-    causes = [*_metadata(kind, obj["metadata"]), *(_RULES[kind.name](obj) if kind.name in _RULES else ())]
+    causes = list(_metadata(kind, obj["metadata"]))
+    if kind.name in _RULES:
+        causes += _RULES[kind.name](obj)
     if before is not None and kind.name == "ConfigMap":
         causes += _immutable(obj, before)
     if causes:
         raise invalid(kind.group, kind.name, obj["metadata"].get("name", ""), causes)
 
 
-def _metadata(kind: Kind, meta: dict[str, Any]) -> Iterator[Cause]:
-    name = meta.get("name", "")
-    if not name:
-        yield required("metadata.name", "name or generateName is required")
-    elif why := (LABEL if kind.name == "Namespace" else SUBDOMAIN).objection(name):
-        yield invalid_value("metadata.name", name, why)
-    if kind.namespaced and not meta.get("namespace"):
-        yield required("metadata.namespace")
-    for label, value in meta.get("labels", {}).items():
-        yield from _qualified_name("metadata.labels", label)
-        if why := LABEL_VALUE.objection(value):
-            yield invalid_value("metadata.labels", value, why)
-    annotations = meta.get("annotations", {})
-    for annotation in annotations:
-        yield from _qualified_name("metadata.annotations", annotation.lower())
-    if annotations_are_too_long(annotations):
-        yield Cause("FieldValueTooLong", "metadata.annotations", "Too long: may not be more than 262144 bytes")
-    for place, owner in enumerate(meta.get("ownerReferences", ())):
-        for part in ("apiVersion", "kind", "name", "uid"):
-            if not owner.get(part):
-                why = f"{part.removeprefix('api').lower()} must not be empty"
-                yield invalid_value(f"metadata.ownerReferences[{place}].{part}", "", why)
-
-
 def annotations_are_too_long(annotations: Mapping[str, str]) -> bool:
     """Return whether the annotations of an object take more than 256 KiB."""
-    return sum(len(key.encode()) + len(value.encode()) for key, value in annotations.items()) > MEBIBYTE // 4
+    return sum(len(key.encode()) + len(value.encode()) for key, value in annotations.items()) > MOST_ANNOTATION_BYTES
+
+
+# Each of the following functions yields what is wrong with one part of an object.
+
+
+def _metadata(kind: Kind, meta: dict[str, Any]) -> Iterator[Cause]:
+    yield from _name(kind, meta.get("name", ""))
+    if kind.namespaced and not meta.get("namespace"):
+        yield required("metadata.namespace")
+    yield from _labels(meta.get("labels", {}))
+    yield from _annotations(meta.get("annotations", {}))
+    for index, owner in enumerate(meta.get("ownerReferences", ())):
+        yield from _owner(f"metadata.ownerReferences[{index}]", owner)
+
+
+def _name(kind: Kind, name: str) -> Iterator[Cause]:
+    syntax = LABEL if kind.name == "Namespace" else SUBDOMAIN
+    if not name:
+        yield required("metadata.name", "name or generateName is required")
+    elif why := syntax.objection(name):
+        yield invalid_value("metadata.name", name, why)
+
+
+def _labels(labels: Mapping[str, str]) -> Iterator[Cause]:
+    for key, value in labels.items():
+        yield from _qualified_name("metadata.labels", key)
+        if why := LABEL_VALUE.objection(value):
+            yield invalid_value("metadata.labels", value, why)
+
+
+def _annotations(annotations: Mapping[str, str]) -> Iterator[Cause]:
+    for key in annotations:
+        yield from _qualified_name("metadata.annotations", key.lower())
+    if annotations_are_too_long(annotations):
+        yield too_long("metadata.annotations", MOST_ANNOTATION_BYTES)
+
+
+def _owner(path: str, owner: Mapping[str, Any]) -> Iterator[Cause]:
+    for field, word in {"apiVersion": "version", "kind": "kind", "name": "name", "uid": "uid"}.items():
+        if not owner.get(field):
+            yield invalid_value(f"{path}.{field}", "", f"{word} must not be empty")
 
 
 def _qualified_name(path: str, text: str) -> Iterator[Cause]:
@@ -110,16 +135,19 @@ def _lease(lease: Object) -> Iterator[Cause]:
 
 
 def _endpoints(endpoints: Object) -> Iterator[Cause]:
-    for place, subset in enumerate(endpoints.get("subsets", ())):
-        path = f"subsets[{place}]"
-        addresses = [(k, i, a) for k in ("addresses", "notReadyAddresses") for i, a in enumerate(subset.get(k, ()))]
-        if not addresses:
-            yield required(path, "must specify `addresses` or `notReadyAddresses`")
-        for name, i, address in addresses:
-            yield from _address(f"{path}.{name}[{i}].ip", address["ip"])
-        ports = subset.get("ports", ())
-        for i, port in enumerate(ports):
-            yield from _port(f"{path}.ports[{i}]", port, len(ports) > 1)
+    for index, subset in enumerate(endpoints.get("subsets", ())):
+        yield from _subset(f"subsets[{index}]", subset)
+
+
+def _subset(path: str, subset: dict[str, Any]) -> Iterator[Cause]:
+    if not subset.get("addresses") and not subset.get("notReadyAddresses"):
+        yield required(path, "must specify `addresses` or `notReadyAddresses`")
+    for field in ("addresses", "notReadyAddresses"):
+        for index, address in enumerate(subset.get(field, ())):
+            yield from _address(f"{path}.{field}[{index}].ip", address["ip"])
+    ports = subset.get("ports", ())
+    for index, port in enumerate(ports):
+        yield from _port(f"{path}.ports[{index}]", port, needs_name=len(ports) > 1)
 
 
 def _address(path: str, text: str) -> Iterator[Cause]:
@@ -128,13 +156,14 @@ def _address(path: str, text: str) -> Iterator[Cause]:
     except ValueError:
         yield invalid_value(path, text, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)")
         return
-    wrong = {
-        f"unspecified ({text})": address.is_unspecified,
-        "in the loopback range (127.0.0.0/8, ::1/128)": address.is_loopback,
-        "in the link-local range (169.254.0.0/16, fe80::/10)": address.is_link_local,
-        "in the link-local multicast range (224.0.0.0/24, ff02::/10)": text.lower().startswith(("224.0.0.", "ff02:")),
-    }
-    yield from (invalid_value(path, text, f"may not be {what}") for what, is_so in wrong.items() if is_so)
+    if address.is_unspecified:
+        yield invalid_value(path, text, f"may not be unspecified ({text})")
+    if address.is_loopback:
+        yield invalid_value(path, text, "may not be in the loopback range (127.0.0.0/8, ::1/128)")
+    if address.is_link_local:
+        yield invalid_value(path, text, "may not be in the link-local range (169.254.0.0/16, fe80::/10)")
+    if text.lower().startswith(("224.0.0.", "ff02:")):
+        yield invalid_value(path, text, "may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)")
 
 
 def _port(path: str, port: dict[str, Any], needs_name: bool) -> Iterator[Cause]:
@@ -154,8 +183,10 @@ def _config_map(config: Object) -> Iterator[Cause]:
                 yield invalid_value(f"{field}[{key}]", key, CONFIG_KEY.message)
             elif field == "data" and key in binary:
                 yield invalid_value(f"{field}[{key}]", key, "duplicate of key present in binaryData")
-    if sum(len(text.encode()) for text in data.values()) + sum(len(b) * 3 // 4 for b in binary.values()) > MEBIBYTE:
-        yield Cause("FieldValueTooLong", "", f"Too long: may not be more than {MEBIBYTE} bytes")
+    text_bytes = sum(len(text.encode()) for text in data.values())
+    binary_bytes = sum(len(encoded) * 3 // 4 for encoded in binary.values())  # base64 has four letters for three bytes
+    if text_bytes + binary_bytes > MOST_CONFIG_BYTES:
+        yield too_long("", MOST_CONFIG_BYTES)
 
 
 def _immutable(config: Object, before: Object) -> Iterator[Cause]:
@@ -169,9 +200,9 @@ def _immutable(config: Object, before: Object) -> Iterator[Cause]:
 
 
 def _event(event: Object) -> Iterator[Cause]:
-    about = event["involvedObject"].get("namespace", "")
-    if (about or "default") != event["metadata"].get("namespace"):
-        yield invalid_value("involvedObject.namespace", about, "does not match event.namespace")
+    involved_namespace = event["involvedObject"].get("namespace", "")
+    if (involved_namespace or "default") != event["metadata"].get("namespace"):
+        yield invalid_value("involvedObject.namespace", involved_namespace, "does not match event.namespace")
 
 
 _RULES: dict[str, Callable[[Object], Iterator[Cause]]] = {

@@ -13,7 +13,7 @@ import socket
 import tempfile
 import warnings
 from pathlib import Path
-from typing import Any
+from typing import TypeAlias, TypedDict, Unpack
 
 from raft_lab import Cluster, RaftLabError
 from raft_lab.base.files import write_whole
@@ -37,8 +37,36 @@ except ModuleNotFoundError as missing:
     raise MissingLibrary(f"serving the Kubernetes API requires {missing.name}") from None
 
 
-def kubernetes(store: Any, **options: Any) -> "Kubernetes":
-    """Return the Kubernetes API over a store, for use in a `with`; see `Kubernetes`."""
+Store: TypeAlias = Cluster | Live | KV | str
+
+
+class KubernetesOptions(TypedDict, total=False):
+    """The keyword arguments of `Kubernetes`."""
+
+    port: int
+    host: str
+    kubeconfig: str | Path | None
+    compaction_seconds: float | None
+
+
+def kubernetes(store: Store, **options: Unpack[KubernetesOptions]) -> "Kubernetes":
+    """Return the Kubernetes API over a store, for use in a `with`.
+
+    Args:
+        store: a cluster of `KVServer`s, which then runs in real time, a client of a real etcd (`KV.connect`), or the
+            address of one.
+        **options: `port`, `host`, `kubeconfig` and `compaction_seconds`; see `Kubernetes`.
+
+    Raises:
+        ValueError: `port` is not a port number.
+
+    Example:
+        >>> from raft_lab import Cluster, serve
+        >>> from raft_lab.kv import KVServer
+        >>> with serve.kubernetes(Cluster(3, server=KVServer)) as k8s:
+        ...     k8s.kubeconfig.exists()  # pass this file to kubectl --kubeconfig
+        True
+    """
     return Kubernetes(store, **options)
 
 
@@ -53,11 +81,20 @@ class Kubernetes:
         kubeconfig: where to write the file for kubectl; by default into a temporary directory.
         compaction_seconds: how often to compact revisions older than this; 0 for never. The default is five minutes for
             a cluster, as in Kubernetes, and never for a real etcd, since others may need its history.
+
+    Attributes:
+        store: the store behind the API.
+        url: the address of the API while it is served; otherwise "".
+        kubeconfig: the path of the file for kubectl while the API is served; otherwise None.
+        rest: the handler of the HTTP requests, once the API has been started.
+
+    Raises:
+        ValueError: `port` is not a port number.
     """
 
     def __init__(
         self,
-        store: Any,
+        store: Store,
         *,
         port: int = 0,
         host: str = HERE,
@@ -72,13 +109,20 @@ class Kubernetes:
         self._address = (host, port)
         self._compaction_seconds = compaction_seconds
         self._stack = contextlib.ExitStack()
-        self._asked_for = Path(kubeconfig) if kubeconfig is not None else None
-        self.kubeconfig: Path | None = None  # the path of the file for kubectl while the API is served
-        self.url = ""  # the address of the API while it is served
+        self._kubeconfig_path = Path(kubeconfig) if kubeconfig is not None else None
+        self.kubeconfig: Path | None = None
+        self.url = ""
         self.rest: Rest | None = None
 
     def start(self) -> "Kubernetes":
-        """Start serving."""
+        """Start serving, and return this object.
+
+        Raises:
+            RaftLabError: the API is already being served.
+            OSError: the port is in use.
+            ConnectionError: no etcd answers at the store's address.
+            TypeError: the store is none of the supported kinds.
+        """
         if self.url:
             raise RaftLabError(f"this API is already running at {self.url}")
         host, port = self._address
@@ -95,14 +139,16 @@ class Kubernetes:
                 compacting = _compact_regularly(storage, self._compaction_seconds)
                 stack.callback(asyncio.run_coroutine_threadsafe(compacting, storage.loop).cancel)
             storage.call(storage.ask(bootstrap(now_us)))
-            self.url = f"http://{written(reached_at(host), listening.getsockname()[1])}"
+            actual_port = listening.getsockname()[1]
+            self.url = f"http://{written(reached_at(host), actual_port)}"
             self.kubeconfig = self._write_kubeconfig(stack)
-            self._stack = stack.pop_all()
+            self._stack = stack.pop_all()  # everything has started, so keep it open until `close`
         return self
 
     def close(self) -> None:
         """Stop serving and disconnect all watches."""
-        self.url, self.kubeconfig = "", None
+        self.url = ""
+        self.kubeconfig = None
         self._stack.close()
 
     def __enter__(self) -> "Kubernetes":
@@ -123,7 +169,7 @@ class Kubernetes:
         raise TypeError(f"store must be {known}, not {self.store!r}"[:250])
 
     def _write_kubeconfig(self, stack: contextlib.ExitStack) -> Path:
-        path = self._asked_for
+        path = self._kubeconfig_path
         if path is None:
             folder = tempfile.mkdtemp(prefix="raft-lab-")  # TemporaryDirectory would warn if nobody closes the server
             stack.callback(shutil.rmtree, folder, ignore_errors=True)
@@ -140,11 +186,11 @@ class Kubernetes:
 
 
 async def _compact_regularly(storage: Storage, seconds: float) -> None:
-    last = (0, 0)
+    version = revision = 0
     while True:
         await asyncio.sleep(seconds)
         with contextlib.suppress(RaftLabError):  # the store does not answer; try again after the next interval
-            last = await storage.ask(compact(*last))
+            version, revision = await storage.ask(compact(version, revision))
 
 
 async def _serve(rest: Rest, listening: socket.socket) -> web.AppRunner:

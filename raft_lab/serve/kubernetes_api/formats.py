@@ -2,15 +2,16 @@
 
 from dataclasses import dataclass
 from math import inf
+from typing import NamedTuple
 
 from raft_lab.kube.api.errors import ApiError
-from raft_lab.kube.api.fields import parse_time
 from raft_lab.kube.api.kinds import Kind
 from raft_lab.kube.api.requests import Object
 from raft_lab.kube.api.selectors import field_of
+from raft_lab.kube.api.times import parse_time
 
-_JSON = ("application/json", "application/*", "*/*")
-_AS = ("", "Table", "PartialObjectMetadata", "PartialObjectMetadataList")
+_JSON_MEDIA_TYPES = ("application/json", "application/*", "*/*")
+_FORMAT_NAMES = ("", "Table", "PartialObjectMetadata", "PartialObjectMetadataList")
 
 
 @dataclass
@@ -22,44 +23,65 @@ class ResponseFormat:
     include: str = "Metadata"  # how much of the object each row of a table contains: this, "Object" or "None"
     sent_columns: bool = False  # whether a watch has already sent the names of the columns
 
-    def answer(self, body: Object, now_us: int, header: bool = True) -> Object:
+    def answer(self, body: Object, now_us: int, *, with_columns: bool = True) -> Object:
         """Return an object or a list in this format. A Status stays unchanged."""
         if not self.name or body.get("kind") == "Status":
             return body
-        if self.name != "Table":
-            return metadata_only(body)
-        is_list = "items" in body
-        meta = body["metadata"] if is_list else {"resourceVersion": body["metadata"].get("resourceVersion", "")}
-        rows = [_row(self.kind, obj, now_us, self.include) for obj in (body["items"] if is_list else [body])]
-        columns = [_column(name) for name in self.kind.columns] if header else None
-        return {"kind": "Table", "apiVersion": "meta.k8s.io/v1", "metadata": meta, "columnDefinitions": columns,
-                "rows": rows}  # fmt: skip
+        if self.name == "Table":
+            return self._table(body, now_us, with_columns)
+        return metadata_only(body)
 
     def event(self, event: Object, now_us: int) -> Object:
         """Return an event of a watch in this format. Only the first table contains the names of the columns."""
-        header, self.sent_columns = not self.sent_columns, True
-        return {**event, "object": self.answer(event["object"], now_us, header)}
+        is_first = not self.sent_columns
+        self.sent_columns = True
+        return {**event, "object": self.answer(event["object"], now_us, with_columns=is_first)}
+
+    def _table(self, body: Object, now_us: int, with_columns: bool) -> Object:
+        if "items" in body:
+            objects = body["items"]
+            metadata = body["metadata"]
+        else:
+            objects = [body]
+            metadata = {"resourceVersion": body["metadata"].get("resourceVersion", "")}
+        return {
+            "kind": "Table",
+            "apiVersion": "meta.k8s.io/v1",
+            "metadata": metadata,
+            "columnDefinitions": [_column(name) for name in self.kind.columns] if with_columns else None,
+            "rows": [_row(self.kind, obj, now_us, self.include) for obj in objects],
+        }
 
 
 def negotiate(accept: str, include: str, kind: Kind) -> ResponseFormat:
     """Return the first supported format in an Accept header."""
-    for choice in accept.split(",") if accept.strip() else ["*/*"]:
-        media, *words = (part.strip() for part in choice.split(";"))
-        asked = dict(word.split("=", 1) for word in words if "=" in word)
-        name = asked.get("as", "")
-        if media not in _JSON or name not in _AS:
-            continue
-        if name and (asked.get("g") != "meta.k8s.io" or asked.get("v") not in ("v1", "v1beta1")):
-            continue
-        return ResponseFormat(kind, name.removesuffix("List"), include)
+    for choice in (accept.strip() or "*/*").split(","):
+        name = _format_name(choice)
+        if name is not None:
+            return ResponseFormat(kind, name.removesuffix("List"), include)
     raise ApiError(406, "NotAcceptable", "only the following media types are accepted: application/json")
+
+
+def _format_name(choice: str) -> str | None:
+    """Return the format in a choice such as "application/json;as=Table;v=v1;g=meta.k8s.io"; None if we lack it."""
+    media_type, *assignments = (part.strip() for part in choice.split(";"))
+    parameters = dict(assignment.split("=", 1) for assignment in assignments if "=" in assignment)
+    name = parameters.get("as", "")
+    if media_type not in _JSON_MEDIA_TYPES or name not in _FORMAT_NAMES:
+        return None
+    has_known_version = parameters.get("g") == "meta.k8s.io" and parameters.get("v") in ("v1", "v1beta1")
+    if name and not has_known_version:
+        return None
+    return name
 
 
 def metadata_only(obj: Object) -> Object:
     """Return only the metadata of an object, or those of a list and its items."""
-    items = {"items": [metadata_only(item) for item in obj["items"]]} if "items" in obj else {}
-    kind = "PartialObjectMetadataList" if items else "PartialObjectMetadata"
-    return {"kind": kind, "apiVersion": "meta.k8s.io/v1", "metadata": obj["metadata"], **items}
+    reduced = {"kind": "PartialObjectMetadata", "apiVersion": "meta.k8s.io/v1", "metadata": obj["metadata"]}
+    if "items" in obj:
+        reduced["kind"] = "PartialObjectMetadataList"
+        reduced["items"] = [metadata_only(item) for item in obj["items"]]
+    return reduced
 
 
 def _row(kind: Kind, obj: Object, now_us: int, include: str) -> Object:
@@ -73,8 +95,13 @@ def _row(kind: Kind, obj: Object, now_us: int, include: str) -> Object:
 
 
 def _column(name: str) -> Object:
-    kind, form = "integer" if name == "Data" else "string", "name" if name == "Name" else ""
-    return {"name": name, "type": kind, "format": form, "description": name, "priority": 0}
+    return {
+        "name": name,
+        "type": "integer" if name == "Data" else "string",
+        "format": "name" if name == "Name" else "",
+        "description": name,
+        "priority": 0,
+    }
 
 
 def _cell(obj: Object, column: str, path: str, now_us: int) -> str | int:
@@ -87,7 +114,8 @@ def _cell(obj: Object, column: str, path: str, now_us: int) -> str | int:
         case "Data":
             return len(obj.get("data", {})) + len(obj.get("binaryData", {}))
         case "Object":
-            return f"{field_of(obj, f'{path}.kind').lower()}/{field_of(obj, f'{path}.name')}"
+            kind, name = field_of(obj, f"{path}.kind"), field_of(obj, f"{path}.name")
+            return f"{kind.lower()}/{name}"
         case "Message":
             return field_of(obj, path).strip()
     return field_of(obj, path)
@@ -95,31 +123,55 @@ def _cell(obj: Object, column: str, path: str, now_us: int) -> str | int:
 
 def endpoints_summary(obj: Object) -> str:
     """Return the first three addresses with their ports, and the number of further ones."""
-    found = [
-        f"{address['ip']}:{port['port']}" if port else address["ip"]
-        for subset in obj.get("subsets", ())
-        for port in subset.get("ports", [None])
-        for address in subset.get("addresses", ())
-    ]
-    more = f" + {len(found) - 3} more..." if len(found) > 3 else ""
-    return ",".join(found[:3]) + more if found else "<none>"
+    endpoints = []
+    for subset in obj.get("subsets", ()):
+        ips = [address["ip"] for address in subset.get("addresses", ())]
+        if "ports" not in subset:
+            endpoints += ips
+        for port in subset.get("ports", ()):
+            endpoints += [f"{ip}:{port['port']}" for ip in ips]
+    if not endpoints:
+        return "<none>"
+    shown = ",".join(endpoints[:3])
+    if len(endpoints) > 3:
+        return f"{shown} + {len(endpoints) - 3} more..."
+    return shown
 
 
-_SECONDS = {"y": 365 * 86400, "d": 86400, "h": 3600, "m": 60, "s": 1}
-_UNITS = (("s", 120), ("ms", 600), ("m", 3 * 3600), ("hm", 8 * 3600), ("h", 48 * 3600), ("dh", 8 * 86400),
-          ("d", 730 * 86400), ("yd", 8 * 365 * 86400), ("y", inf))  # fmt: skip
-"""The units of a duration, and the number of seconds up to which each unit is used."""
+class _Unit(NamedTuple):
+    letter: str
+    seconds: int
+
+
+_SECOND = _Unit("s", 1)
+_MINUTE = _Unit("m", 60)
+_HOUR = _Unit("h", 3600)
+_DAY = _Unit("d", 24 * 3600)
+_YEAR = _Unit("y", 365 * 24 * 3600)
+
+_UNITS_BELOW = {  # the units in which kubectl prints durations below each number of seconds
+    2 * _MINUTE.seconds: (_SECOND,),
+    10 * _MINUTE.seconds: (_MINUTE, _SECOND),
+    3 * _HOUR.seconds: (_MINUTE,),
+    8 * _HOUR.seconds: (_HOUR, _MINUTE),
+    2 * _DAY.seconds: (_HOUR,),
+    8 * _DAY.seconds: (_DAY, _HOUR),
+    2 * _YEAR.seconds: (_DAY,),
+    8 * _YEAR.seconds: (_YEAR, _DAY),
+    inf: (_YEAR,),
+}
 
 
 def human_duration(us: int) -> str:
     """Format a duration as kubectl prints ages, with up to two units."""
     seconds = us // 1_000_000
-    if seconds < -1:
+    if seconds < -1:  # clocks may differ a little, but not more
         return "<invalid>"
     rest = max(seconds, 0)
-    told: list[str] = []
-    for unit in next(units for units, limit in _UNITS if rest < limit):
-        count, rest = divmod(rest, _SECONDS[unit])
-        if count or not told:
-            told.append(f"{count}{unit}")
-    return "".join(told)
+    units = next(units for limit, units in _UNITS_BELOW.items() if rest < limit)
+    text = ""
+    for unit in units:
+        count, rest = divmod(rest, unit.seconds)
+        if count or not text:
+            text += f"{count}{unit.letter}"
+    return text

@@ -8,7 +8,8 @@ from typing import Any
 from google.protobuf.message import DecodeError, Message
 
 from raft_lab.kube.api.errors import bad_request
-from raft_lab.kube.api.fields import SCHEMA, STRUCTS, print_micro_time, print_time
+from raft_lab.kube.api.fields import SCHEMA, STRUCTS
+from raft_lab.kube.api.times import print_micro_time, print_time
 from raft_lab.kv.protocol.schemas import message_classes
 
 MAGIC = b"k8s\0"
@@ -20,11 +21,11 @@ def read_protobuf(body: bytes) -> dict[str, Any]:
     """Return a protobuf body as JSON values."""
     if not body.startswith(MAGIC):
         raise bad_request("provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]")
-    outer = _parsed("Unknown", body[len(MAGIC) :])
-    kind = outer.typeMeta.kind
+    envelope = _parsed("Unknown", body.removeprefix(MAGIC))  # Kubernetes' name for a message with a kind and raw bytes
+    kind = envelope.typeMeta.kind
     if kind not in STRUCTS:
-        raise bad_request(f'no kind "{kind}" is registered for version "{outer.typeMeta.apiVersion}"')
-    return {"apiVersion": outer.typeMeta.apiVersion, "kind": kind, **_plain(_parsed(kind, outer.raw))}
+        raise bad_request(f'no kind "{kind}" is registered for version "{envelope.typeMeta.apiVersion}"')
+    return {"apiVersion": envelope.typeMeta.apiVersion, "kind": kind, **_as_json(_parsed(kind, envelope.raw))}
 
 
 def _parsed(name: str, data: bytes) -> Any:
@@ -36,25 +37,34 @@ def _parsed(name: str, data: bytes) -> Any:
     return message
 
 
-def _plain(value: Any) -> Any:
+def _as_json(value: Any) -> Any:
     """Return a message, or a part of one, as JSON values without missing fields."""
     match value:
         case bytes():
             return base64.b64encode(value).decode()
         case MutableMapping():
-            return {name: _plain(inner) for name, inner in value.items()}
+            return {name: _as_json(inner) for name, inner in value.items()}
         case MutableSequence():
-            return [_plain(item) for item in value]
+            return [_as_json(item) for item in value]
         case Message() if value.DESCRIPTOR.name in _TIMES:
-            try:
-                return _TIMES[value.DESCRIPTOR.name](value.seconds * 1_000_000 + value.nanos // 1000)
-            except OverflowError:
-                raise bad_request(f"{value.seconds} seconds after 1970 is not a valid time") from None
+            return _time_as_json(value)
         case Message() if value.DESCRIPTOR.name == "FieldsV1":
-            try:
-                return json.loads(value.Raw or b"{}")
-            except (ValueError, RecursionError) as error:
-                raise bad_request(f"managed fields are not JSON: {error}") from None
+            return _managed_fields_as_json(value.Raw)
         case Message():
-            return {field.name: _plain(inner) for field, inner in value.ListFields()}
+            return {field.name: _as_json(inner) for field, inner in value.ListFields()}
     return value
+
+
+def _time_as_json(time: Any) -> str:
+    format_time = _TIMES[time.DESCRIPTOR.name]
+    try:
+        return format_time(time.seconds * 1_000_000 + time.nanos // 1000)
+    except OverflowError:
+        raise bad_request(f"{time.seconds} seconds after 1970 is not a valid time") from None
+
+
+def _managed_fields_as_json(raw: bytes) -> Any:
+    try:
+        return json.loads(raw or b"{}")
+    except (ValueError, RecursionError) as error:
+        raise bad_request(f"managed fields are not JSON: {error}") from None

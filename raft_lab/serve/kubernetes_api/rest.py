@@ -5,7 +5,7 @@ import json
 import re
 from collections.abc import Awaitable
 from dataclasses import replace
-from typing import Any
+from typing import Any, NamedTuple
 from urllib.parse import unquote
 
 from aiohttp import web
@@ -14,7 +14,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.kube.api.dispatch import answer
 from raft_lab.kube.api.errors import ApiError, timeout
 from raft_lab.kube.api.kinds import KINDS, Kind
-from raft_lab.kube.api.requests import Answer, Create, Delete, Get, List, Patch, Request, Update, Watch
+from raft_lab.kube.api.requests import ApiResponse, Create, Delete, Get, List, Patch, Request, Update, Watch
 from raft_lab.kv.clients.process import Program, one_request
 from raft_lab.kv.protocol.requests import Range
 from raft_lab.serve.addresses import is_from_other_site
@@ -32,27 +32,49 @@ PATCH_TYPES = {  # the kinds of patches, by media type
 REQUEST_SECONDS = 60.0  # the timeout of a request that names none, and of the first step of a watch
 HEALTH_SECONDS = 2  # if the store takes longer to answer, the server is not healthy (`--etcd-healthcheck-timeout`)
 
-_PATH = re.compile(r"(/api/v1|/apis/[^/]+/v1)(?:/namespaces/([^/]+))?/([^/]+)(?:/([^/]+))?/*")
+_PATH = re.compile(
+    r"(?P<root>/api/v1|/apis/[^/]+/v1)(/namespaces/(?P<namespace>[^/]+))?/(?P<plural>[^/]+)(/(?P<name>[^/]+))?/*"
+)
 
 
-def parse_path(path: str) -> tuple[Kind, str, str] | None:
-    """Return the kind, the namespace and the name in a path, or None if it names no objects.
+class Target(NamedTuple):
+    """The object or the collection that a path names."""
 
-    The namespace and the name are "" if the path does not name them. Like Go's server, decode the path before
-    splitting it, so no name has a slash.
+    kind: Kind
+    namespace: str  # "" if the path names none
+    name: str  # "" for a collection
+
+    @property
+    def spans_namespaces(self) -> bool:
+        """Whether it covers all namespaces. Such a collection can only be read."""
+        return self.kind.namespaced and not self.namespace
+
+
+def parse_path(path: str) -> Target | None:
+    """Return what a path names, or None if it names no objects.
+
+    Like Go's server, decode the path before splitting it, so no name has a slash.
     """
-    found = _PATH.fullmatch(unquote(path))
-    kind = KINDS.get(found[3]) if found else None
-    if not found or not kind or found[1] != discovery.root_of(kind.group):
+    match = _PATH.fullmatch(unquote(path))
+    if match is None:
         return None
-    namespace, name = found[2] or "", found[4] or ""
-    if (namespace and not kind.namespaced) or (name and kind.namespaced and not namespace):
+    kind = KINDS.get(match["plural"])
+    if kind is None or match["root"] != discovery.root_of(kind.group):
         return None
-    return kind, namespace, name
+    target = Target(kind, match["namespace"] or "", match["name"] or "")
+    if target.namespace and not kind.namespaced:
+        return None
+    if target.name and target.spans_namespaces:
+        return None
+    return target
 
 
 class Rest:
-    """Answer HTTP requests. Unless `hosts` is None, pages of other sites cannot call the API."""
+    """Answer HTTP requests.
+
+    `hosts` are the names under which clients may reach the server, so that web pages of other sites cannot call it.
+    None allows all names.
+    """
 
     def __init__(self, storage: Storage, hosts: frozenset[str] | None = None) -> None:
         self.storage = storage
@@ -60,6 +82,7 @@ class Rest:
         self.watchers = 0  # the number of open watches
 
     async def handle(self, http: web.Request) -> web.StreamResponse:
+        """Answer one HTTP request. Every error becomes a Status object."""
         try:
             if is_from_other_site(http.host, http.headers.get("Origin"), self.hosts):
                 raise ApiError(403, "Forbidden", "this API accepts requests only from programs on its own machine")
@@ -75,27 +98,35 @@ class Rest:
         path = http.raw_path.partition("?")[0]
         if path.rstrip("/") in ("/healthz", "/livez", "/readyz"):
             return await self._health(path.strip("/"), "verbose" in http.query)
-        if http.method == "GET" and (document := discovery.documents().get(unquote(path.rstrip("/") or "/"))):
+        document = discovery.documents().get(unquote(path.rstrip("/") or "/"))
+        if http.method == "GET" and document:
             return _json(http, 200, document)
         if path == "/openapi/v2":  # kubectl needs an answer, but nothing in it
             return web.Response(content_type="application/com.github.proto-openapi.spec.v2.v1.0+protobuf")
-        named = parse_path(path)
-        if named is None:
+        target = parse_path(path)
+        if target is None:
             raise ApiError(404, "NotFound", "the server could not find the requested resource", {})
-        wanted = negotiate(http.headers.get("Accept", ""), http.query.get("includeObject", "Metadata"), named[0])
-        request = await self._request(http, *named)
-        seconds = parsing.parse_duration(http.query.get("timeout", "")) or REQUEST_SECONDS
-        client = parsing.client_of(http)
+        return await self._answer_about_objects(http, target)
+
+    async def _answer_about_objects(self, http: web.Request, target: Target) -> web.StreamResponse:
+        response_format = negotiate(
+            http.headers.get("Accept", ""), http.query.get("includeObject", "Metadata"), target.kind
+        )
+        request = await _read_request(http, target)
+        timeout_s = parsing.parse_duration(http.query.get("timeout", "")) or REQUEST_SECONDS
         if isinstance(request, Watch):
-            return await self._watch(http, request, wanted)
+            return await self._watch(http, request, response_format)
+
+        client = parsing.client_of(http)
         if isinstance(request, Delete) and not request.name:
-            listed = parsing.list_request(request.resource, request.namespace, http.query)
-            done = await self._within(self._delete_all(listed, request, client), seconds)
+            selection = parsing.list_request(request.resource, request.namespace, http.query)
+            result = await _within(timeout_s, self._delete_all(selection, request, client))
         else:
-            done = await self._within(self.ask(request, client), seconds)
-        response = _json(http, done.code, wanted.answer(done.body, now_us()))
-        if done.unknown and http.query.get("fieldValidation", "Warn") == "Warn":
-            for field in done.unknown:
+            result = await _within(timeout_s, self.ask(request, client))
+
+        response = _json(http, result.code, response_format.answer(result.body, now_us()))
+        if http.query.get("fieldValidation", "Warn") == "Warn":
+            for field in result.unknown_fields:
                 response.headers.add("Warning", "299 - " + json.dumps(f'unknown field "{field}"'))
         return response
 
@@ -109,61 +140,87 @@ class Rest:
             return web.Response(status=500, text=failed)
         return web.Response(text=f"[+]ping ok\n[+]etcd ok\n{check} check passed\n" if verbose else "ok")
 
-    async def _request(self, http: web.Request, named: Kind, namespace: str, name: str) -> Request:
-        kind, can_create = named.plural, not name and (namespace or not named.namespaced)
-        match http.method, bool(name):
-            case "GET", False if parsing.parse_bool(http.query, "watch"):
-                return parsing.watch_request(kind, namespace, http.query)
-            case "GET", False:
-                return parsing.list_request(kind, namespace, http.query)
-            case "GET", True:
-                return Get(kind, namespace, name, http.query.get("resourceVersion", ""))
-            case "POST", False if can_create:
-                return Create(kind, namespace, await parsing.read_body(http), **parsing.write_options(http))
-            case "PUT", True:
-                return Update(kind, namespace, name, await parsing.read_body(http), **parsing.write_options(http))
-            case "PATCH", True:
-                how = PATCH_TYPES.get(http.content_type)
-                if how is None:
-                    raise parsing.unsupported(PATCH_TYPES)
-                options = {**parsing.apply_options(http, how), **parsing.write_options(http)}
-                return Patch(kind, namespace, name, await parsing.read_body(http), how, **options)
-            case "DELETE", _ if name or can_create:
-                body = await parsing.read_body(http, empty={})
-                return parsing.delete_request(kind, namespace, name, http.query, body)
-        raise ApiError(405, "MethodNotAllowed", "the server does not allow this method on the requested resource")
-
-    async def ask(self, request: Request, client: str = "") -> Answer:
+    async def ask(self, request: Request, client: str = "") -> ApiResponse:
         """Run a request of the API for a client of this name."""
-        done: Answer = await self.storage.ask(_with_api_errors(answer(request, now_us)), client=client)
-        return done
+        result: ApiResponse = await self.storage.ask(_with_api_errors(answer(request, now_us)), client=client)
+        return result
 
-    async def _within(self, asked: Awaitable[Answer], seconds: float) -> Answer:
-        try:
-            return await asyncio.wait_for(asked, seconds)
-        except TimeoutError:
-            raise timeout("request did not complete within requested timeout - context deadline exceeded") from None
-
-    async def _watch(self, http: web.Request, request: Watch, wanted: ResponseFormat) -> web.StreamResponse:
-        start = (await self._within(self.ask(request), REQUEST_SECONDS)).body
+    async def _watch(self, http: web.Request, request: Watch, response_format: ResponseFormat) -> web.StreamResponse:
+        start = (await _within(REQUEST_SECONDS, self.ask(request))).body
         if "sendInitialEvents" in http.query and not request.initial_events:
-            start = replace(start, events=())
+            start = replace(start, events=())  # the client has explicitly asked for none
         self.watchers += 1
         try:
-            return await stream(self.storage, http, request, start, wanted)
+            return await stream(self.storage, http, request, start, response_format)
         finally:
             self.watchers -= 1
 
-    async def _delete_all(self, listed: List, options: Delete, client: str) -> Answer:
-        found = await self.ask(listed)
-        for item in found.body["items"]:
+    async def _delete_all(self, selection: List, options: Delete, client: str) -> ApiResponse:
+        """Delete the selected objects one by one, with the options of `options`. Return their list."""
+        listing = await self.ask(selection)
+        for item in listing.body["items"]:
             meta = item["metadata"]
             try:
                 await self.ask(replace(options, name=meta["name"], uid=options.uid or meta["uid"]), client)
             except ApiError as error:
-                if options.uid or options.resource_version or error.code not in (404, 409):
-                    raise  # otherwise another client has deleted it already
-        return found
+                has_preconditions = options.uid or options.resource_version
+                is_gone_already = error.code in (404, 409)  # 409: the name now belongs to a new object
+                if has_preconditions or not is_gone_already:
+                    raise
+        return listing
+
+
+async def _read_request(http: web.Request, target: Target) -> Request:
+    """Return the request of the API that an HTTP request stands for."""
+    if target.name:
+        request = await _request_for_object(http, target)
+    else:
+        request = await _request_for_collection(http, target)
+    if request is None:
+        raise ApiError(405, "MethodNotAllowed", "the server does not allow this method on the requested resource")
+    return request
+
+
+async def _request_for_object(http: web.Request, target: Target) -> Request | None:
+    kind, namespace, name = target
+    match http.method:
+        case "GET":
+            return Get(kind.plural, namespace, name, http.query.get("resourceVersion", ""))
+        case "PUT":
+            return Update(kind.plural, namespace, name, await parsing.read_body(http), **parsing.write_options(http))
+        case "PATCH":
+            how = PATCH_TYPES.get(http.content_type)
+            if how is None:
+                raise parsing.unsupported(PATCH_TYPES)
+            force = parsing.force_option(http, how)
+            options = parsing.write_options(http)
+            return Patch(kind.plural, namespace, name, await parsing.read_body(http), how, force=force, **options)
+        case "DELETE":
+            body = await parsing.read_body(http, empty={})
+            return parsing.delete_request(kind.plural, namespace, name, http.query, body)
+    return None
+
+
+async def _request_for_collection(http: web.Request, target: Target) -> Request | None:
+    resource, namespace = target.kind.plural, target.namespace
+    match http.method:
+        case "GET" if parsing.parse_bool(http.query, "watch"):
+            return parsing.watch_request(resource, namespace, http.query)
+        case "GET":
+            return parsing.list_request(resource, namespace, http.query)
+        case "POST" if not target.spans_namespaces:
+            return Create(resource, namespace, await parsing.read_body(http), **parsing.write_options(http))
+        case "DELETE" if not target.spans_namespaces:
+            body = await parsing.read_body(http, empty={})
+            return parsing.delete_request(resource, namespace, "", http.query, body)
+    return None
+
+
+async def _within(seconds: float, answering: Awaitable[ApiResponse]) -> ApiResponse:
+    try:
+        return await asyncio.wait_for(answering, seconds)
+    except TimeoutError:
+        raise timeout("request did not complete within requested timeout - context deadline exceeded") from None
 
 
 def _with_api_errors(program: Program) -> Program:
@@ -190,9 +247,15 @@ def _api_error(error: Exception) -> ApiError:
 
 
 def _json(http: web.Request, code: int, body: Any) -> web.Response:
-    """Return a response. Like Kubernetes, indent the JSON if people will read it."""
-    agent = http.headers.get("User-Agent", "")
-    pretty = http.query.get("pretty") or str(agent.startswith(("curl", "Wget", "Mozilla/5.0")))
-    style: Any = {"indent": 2} if pretty.lower() in ("true", "t", "1") else {"separators": (",", ":")}
-    text = json.dumps(body, ensure_ascii=False, **style).encode("utf-8", "replace") + b"\n"
-    return web.Response(status=code, body=text, headers=HEADERS)
+    if _is_for_people(http):
+        text = json.dumps(body, ensure_ascii=False, indent=2)
+    else:
+        text = json.dumps(body, ensure_ascii=False, separators=(",", ":"))
+    return web.Response(status=code, body=text.encode("utf-8", "replace") + b"\n", headers=HEADERS)
+
+
+def _is_for_people(http: web.Request) -> bool:
+    """Return whether to indent the JSON. Like Kubernetes, do so on request, and for curl, wget and browsers."""
+    if pretty := http.query.get("pretty"):
+        return pretty.lower() in ("true", "t", "1")
+    return http.headers.get("User-Agent", "").startswith(("curl", "Wget", "Mozilla/5.0"))

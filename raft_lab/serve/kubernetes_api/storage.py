@@ -28,50 +28,50 @@ class EtcdStorage(LoopThread):
         self.stop()
 
     async def ask(self, program: Program, *, client: str = "") -> Any:
-        """Run a program, and return its result."""
+        """Run a program, and return its result. Only a `Live` records the `client`'s name."""
         return await self.loop.run_in_executor(self.pool, self.kv.run, program)
 
-    def watch(self, request: WatchCreate, tell: Tell) -> "EtcdWatch":
-        """Start a watch. `tell` is called in the loop with new responses."""
-        return EtcdWatch(self, request, tell)
+    def watch(self, request: WatchCreate, on_responses: Tell) -> "EtcdWatch":
+        """Start a watch. `on_responses` is called in the loop with new responses."""
+        return EtcdWatch(self, request, on_responses)
 
 
 class EtcdWatch:
-    """A watch of a real etcd. The client reports changes in threads of its own, and the loop hands them on."""
+    """A watch of a real etcd. The client reports changes in threads of its own, and the loop forwards them."""
 
-    def __init__(self, storage: EtcdStorage, request: WatchCreate, tell: Tell) -> None:
+    def __init__(self, storage: EtcdStorage, request: WatchCreate, on_responses: Tell) -> None:
         self.revision = 0  # the watch has reported every change up to this revision
         self._starting = storage.pool.submit(storage.kv.connection.watch, request, None)
-        self._task = storage.loop.create_task(self._hand_on(storage, tell))
+        self._task = storage.loop.create_task(self._forward(storage, on_responses))
 
-    async def _hand_on(self, storage: EtcdStorage, tell: Tell) -> None:
+    async def _forward(self, storage: EtcdStorage, on_responses: Tell) -> None:
         try:
             watch = await asyncio.wrap_future(self._starting)
         except RaftLabError as error:  # report that the watch could not start, so that the client asks again
-            tell((WatchResponse(canceled=True, cancel_reason=str(error)),))
+            on_responses((WatchResponse(canceled=True, cancel_reason=str(error)),))
             return
-        news = asyncio.Event()
-        stop = storage.kv.connection.follow(watch, lambda: storage.loop.call_soon_threadsafe(news.set))
+        has_news = asyncio.Event()
+        stop_following = storage.kv.connection.follow(watch, lambda: storage.loop.call_soon_threadsafe(has_news.set))
         try:
             while True:
-                news.clear()
+                has_news.clear()
                 revision = watch.revision  # read it first: responses that arrive from now on are newer
                 responses = tuple(watch.responses)
                 del watch.responses[: len(responses)]
                 if responses:
-                    tell(responses)
+                    on_responses(responses)
                 self.revision = revision
-                await news.wait()
+                await has_news.wait()
         finally:
-            stop()
+            stop_following()
 
     def cancel(self) -> None:
         """End the watch. It may be called more than once."""
         self._task.cancel()
-        self._starting.add_done_callback(_cancel)
+        self._starting.add_done_callback(_cancel_if_started)
 
 
-def _cancel(starting: Future[BaseWatch]) -> None:
+def _cancel_if_started(starting: Future[BaseWatch]) -> None:
     if not starting.cancelled() and starting.exception() is None:
         starting.result().cancel()
 

@@ -6,6 +6,7 @@ import json
 import random
 import time
 from collections.abc import AsyncIterator
+from math import inf
 
 from aiohttp import web
 
@@ -34,27 +35,26 @@ def now_us() -> int:
 async def stream(
     storage: Storage, http: web.Request, request: Watch, start: WatchStart, format: ResponseFormat
 ) -> web.StreamResponse:
-    """Answer an HTTP request with the events of a watch, which go on from its `start`, in the client's format."""
+    """Answer an HTTP request with the events of a watch, from its `start` on, in the client's format."""
     seconds = parsing.parse_int(http.query, "timeoutSeconds") or random.uniform(*TIMEOUT_SECONDS)  # noqa: S311
     deadline = asyncio.timeout(seconds + SLACK_SECONDS)
     queue = asyncio.Queue[WatchResponse](MOST_WAITING)
 
-    def put(responses: tuple[WatchResponse, ...]) -> None:
+    def enqueue(responses: tuple[WatchResponse, ...]) -> None:
         try:
             for response in responses:
                 queue.put_nowait(response)
-        except asyncio.QueueFull:
+        except asyncio.QueueFull:  # the client is too far behind, so let its deadline pass now
             with contextlib.suppress(RuntimeError):  # the timeout has expired already
                 deadline.reschedule(asyncio.get_running_loop().time())
 
     answer = web.StreamResponse(headers=HEADERS)
-    watch = storage.watch(start.create, put)
+    watch = storage.watch(start.create, enqueue)
     try:
         async with deadline:
             await answer.prepare(http)
             async for changes in _changes(request, start, queue, watch, seconds):
-                told = (format.event(change, now_us()) for change in changes)
-                lines = [json.dumps(one, separators=(",", ":"), ensure_ascii=False).encode() + b"\n" for one in told]
+                lines = [_line(format.event(change, now_us())) for change in changes]
                 if lines:
                     await answer.write(b"".join(lines))
     except ConnectionError:  # the client has disconnected
@@ -67,34 +67,48 @@ async def stream(
     return answer
 
 
+def _line(event: Object) -> bytes:
+    return json.dumps(event, separators=(",", ":"), ensure_ascii=False).encode() + b"\n"
+
+
 async def _changes(
     request: Watch, start: WatchStart, queue: asyncio.Queue[WatchResponse], watch: BaseWatch | EtcdWatch, seconds: float
 ) -> AsyncIterator[tuple[Object, ...]]:
     """Yield the events to send, and a bookmark whenever one is due, until the end or an error."""
     clock = asyncio.get_running_loop().time
     end = clock() + seconds
-    last_bookmark = end - LAST_BOOKMARK_SECONDS
-    next_bookmark = min(clock() + BOOKMARK_SECONDS, last_bookmark)
+    last_bookmark_at = end - LAST_BOOKMARK_SECONDS
+    bookmark_at = min(clock() + BOOKMARK_SECONDS, last_bookmark_at) if request.bookmarks else inf
     revision = start.create.start_revision - 1  # the client knows everything up to this revision
     yield start.events
-    while (now := clock()) < end:
-        wake_up = min(end, next_bookmark) if request.bookmarks else end
-        try:
-            async with asyncio.timeout(wake_up - now):
-                response = await queue.get()
-        except TimeoutError:  # a bookmark is due, or the end
-            pass
-        else:
-            revision = response.events[-1].kv.mod_revision if response.events else revision
-            try:
-                changes = events(request, response)
-            except ApiError as error:
-                changes = (error_event(error),)
+    while clock() < end:
+        response = await _next_response(queue, until=min(end, bookmark_at))
+        if response is not None:
+            changes = _events_or_error(request, response)
             yield changes
             if any(change["type"] == "ERROR" for change in changes):
                 return
+            if response.events:
+                revision = response.events[-1].kv.mod_revision
         if queue.empty():  # the client has missed nothing, even if the store has written other keys since
             revision = max(revision, watch.revision)
-        if request.bookmarks and clock() >= next_bookmark:
+        if clock() >= bookmark_at:
             yield (bookmark(request, revision),)
-            next_bookmark = end + 1 if clock() >= last_bookmark else min(clock() + BOOKMARK_SECONDS, last_bookmark)
+            was_the_last = clock() >= last_bookmark_at
+            bookmark_at = inf if was_the_last else min(clock() + BOOKMARK_SECONDS, last_bookmark_at)
+
+
+async def _next_response(queue: asyncio.Queue[WatchResponse], until: float) -> WatchResponse | None:
+    """Return the store's next response, or None if none comes before the loop's clock shows `until`."""
+    try:
+        async with asyncio.timeout_at(until):
+            return await queue.get()
+    except TimeoutError:
+        return None
+
+
+def _events_or_error(request: Watch, response: WatchResponse) -> tuple[Object, ...]:
+    try:
+        return events(request, response)
+    except ApiError as error:
+        return (error_event(error),)
