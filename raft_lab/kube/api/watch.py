@@ -54,7 +54,7 @@ def events(request: Watch, response: WatchResponse) -> tuple[Object, ...]:
         Dicts with a "type" ("ADDED", "MODIFIED", "DELETED" or "ERROR") and an "object". An "ERROR" ends the watch.
 
     Raises:
-        ApiError: a watched key contains something else than an object of Kubernetes.
+        ApiError: a watched key contains something other than an object of Kubernetes.
     """
     if response.compact_revision:
         return (error_event(expired("The resourceVersion for the provided watch is too old.")),)

@@ -23,7 +23,7 @@ Pods go back in time with their cluster, and what you do then begins a new branc
 from collections.abc import Callable
 from contextlib import suppress
 from functools import wraps
-from typing import TYPE_CHECKING, Any, TypeVar, Unpack, cast
+from typing import TYPE_CHECKING, Any, Never, TypeVar, Unpack, cast
 
 from raft_lab.base.values import FrozenMap
 from raft_lab.kube.api.dispatch import perform
@@ -555,13 +555,14 @@ class Electors(PodHistory):
 
     # Pictures
 
-    def lab(self, *, title: str = "") -> "ElectorsLab":
+    def lab(self, *, title: str = "", **options: Never) -> "ElectorsLab":
         """Show the pods, the API server, etcd and Raft on one time axis, in a notebook.
 
         The picture is live: you can act on the pods in it, and it follows what code cells do to them.
 
         Args:
             title: a heading for the picture.
+            **options: there are no others; any other keyword is an error.
 
         Returns:
             The widget. Its `save_html` and `save_svg` write the run to a file.
@@ -575,7 +576,7 @@ class Electors(PodHistory):
         """
         from raft_lab.view.elections.widget import ElectorsLab
 
-        return ElectorsLab(self, title=title)
+        return ElectorsLab(self, title=title, **options)
 
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
         from raft_lab.view.elections.still import mimebundle
