@@ -168,102 +168,96 @@ class Toy:
 
     def deliver(self, name: str) -> int:
         message = self.frame["messages"].pop(name)
-        me, sender = self.frame["servers"][message["dst"]], self.frame["servers"][message["src"]]
-        here, there, marks = message["dst"], message["src"], []
+        receiver = message["dst"]
+        me = self.frame["servers"][receiver]
         self.frame["time_us"] = max(self.frame["time_us"], message["due_us"])
-        said = f"{here} gets {message['label']} from {there}"
         if message["term"] > me["term"]:
             me |= {"term": message["term"], "voted_for": "", "role": "follower", "votes": {}, "progress": {}}
-            self.wind(here)
+            self.wind(receiver)
+        marks: list[str] = []
         match message["kind"]:
             case "RequestVote":
-                grant = (
-                    message["term"] == me["term"]
-                    and me["voted_for"] in ("", there)
-                    and sender["last_index"] >= me["last_index"]
-                )
-                if grant:
-                    me["voted_for"] = there
-                    self.wind(here)
-                said = (
-                    f"{here} grants {there} its vote for term {me['term']}."
-                    if grant
-                    else f"{here} refuses {there} its vote: it has voted for {me['voted_for'] or 'nobody'}."
-                )
-                self.send(
-                    "RequestVoteReply",
-                    here,
-                    there,
-                    "yes" if grant else "no",
-                    f"vote {'granted' if grant else 'refused'}",
-                    ok=grant,
-                )
+                sentence = self.on_request_vote(message)
             case "RequestVoteReply" if message["ok"] and me["role"] == "candidate" and message["term"] == me["term"]:
-                me["votes"][there] = True
-                said = f"{here} has {len(me['votes'])} votes of {len(self.ids)} for term {me['term']}."
-                if len(me["votes"]) > len(self.ids) // 2:
-                    marks.append("leader")
-                    said = (
-                        f"{here} has votes from a majority, so it leads term {me['term']}; it tells everyone at once."
-                    )
-                    me |= {"role": "leader", "leader_id": here, "votes": {}}
-                    me["progress"] = {
-                        p: {"next_index": me["last_index"] + 1, "match_index": 0} for p in self.peers(here)
-                    }
-                    self.wind(here)
-                    self.add_entry(here, "no-op", "no-op")
-                    for peer in self.peers(here):
-                        self.append_to(here, peer)
+                sentence = self.on_vote(message, marks)
             case "AppendEntries" if message["term"] == me["term"]:
-                me |= {"role": "follower", "leader_id": there, "votes": {}}
-                self.wind(here)
-                prev, count = int(message["fields"]["prev_log_index"]), int(message["fields"]["entries"])
-                ok = prev <= me["last_index"] and (prev == 0 or me["log"][str(prev)] == sender["log"].get(str(prev)))
-                said = f"{here} finds no entry that matches index {prev}, and refuses."
-                if ok:
-                    for index in range(prev + 1, prev + 1 + count):
-                        me["log"][str(index)] = copy.copy(sender["log"][str(index)])
-                    if count:
-                        me["last_index"] = prev + count
-                        me["log"] = {k: v for k, v in me["log"].items() if int(k) <= me["last_index"]}
-                    self.commit(here, min(int(message["fields"]["leader_commit"]), me["last_index"]), marks)
-                    said = (
-                        f"{here} appends {count} entries after index {prev}."
-                        if count
-                        else f"{here} hears that {there} still leads."
-                    )
-                match = prev + count if ok else 0
-                self.send(
-                    "AppendEntriesReply",
-                    here,
-                    there,
-                    f"ok {match}" if ok else "no",
-                    f"{'success' if ok else 'failure'}, match {match}",
-                    ok=ok,
-                    fields={"match_index": str(match)},
-                )
+                sentence = self.on_append_entries(message, marks)
             case "AppendEntriesReply" if me["role"] == "leader":
-                progress = me["progress"][there]
-                if message["ok"]:
-                    progress["match_index"] = max(progress["match_index"], int(message["fields"]["match_index"]))
-                    progress["next_index"] = progress["match_index"] + 1
-                else:
-                    progress["next_index"] = max(1, progress["next_index"] - 1)
-                matches = sorted([me["last_index"], *(p["match_index"] for p in me["progress"].values())])
-                before = me["commit_index"]
-                self.commit(here, matches[(len(self.ids) - 1) // 2], marks)
-                said = f"{here} learns that {there} has everything up to index {progress['match_index']}."
-                if me["commit_index"] > before:
-                    said = f"Index {me['commit_index']} is on a majority, so {here} commits it."
-        return self.record(
-            "deliver",
-            here,
-            name,
-            said,
-            marks,
-            code=f"cluster.deliver('{name}')",
-            rule="Reply false if term < currentTerm",
-        )
+                sentence = self.on_append_entries_reply(message, marks)
+            case _:
+                sentence = f"{receiver} gets {message['label']} from {message['src']}"
+        code = f"cluster.deliver('{name}')"
+        return self.record("deliver", receiver, name, sentence, marks, code, rule="Reply false if term < currentTerm")
+
+    # Each of these handlers returns the sentence of its step, and adds the step's marks to `marks`.
+
+    def on_request_vote(self, message: Json) -> str:
+        voter, candidate = message["dst"], message["src"]
+        me = self.frame["servers"][voter]
+        is_up_to_date = self.frame["servers"][candidate]["last_index"] >= me["last_index"]
+        if message["term"] == me["term"] and me["voted_for"] in ("", candidate) and is_up_to_date:
+            me["voted_for"] = candidate
+            self.wind(voter)
+            self.send("RequestVoteReply", voter, candidate, "yes", "vote granted")
+            return f"{voter} grants {candidate} its vote for term {me['term']}."
+        self.send("RequestVoteReply", voter, candidate, "no", "vote refused", ok=False)
+        return f"{voter} refuses {candidate} its vote: it has voted for {me['voted_for'] or 'nobody'}."
+
+    def on_vote(self, message: Json, marks: list[str]) -> str:
+        candidate = message["dst"]
+        me = self.frame["servers"][candidate]
+        me["votes"][message["src"]] = True
+        if len(me["votes"]) <= len(self.ids) // 2:
+            return f"{candidate} has {len(me['votes'])} votes of {len(self.ids)} for term {me['term']}."
+        marks.append("leader")
+        me |= {"role": "leader", "leader_id": candidate, "votes": {}}
+        peers = self.peers(candidate)
+        me["progress"] = {peer: {"next_index": me["last_index"] + 1, "match_index": 0} for peer in peers}
+        self.wind(candidate)
+        self.add_entry(candidate, "no-op", "no-op")
+        for peer in peers:
+            self.append_to(candidate, peer)
+        return f"{candidate} has votes from a majority, so it leads term {me['term']}; it tells everyone at once."
+
+    def on_append_entries(self, message: Json, marks: list[str]) -> str:
+        follower, leader = message["dst"], message["src"]
+        me = self.frame["servers"][follower]
+        leaders_log = self.frame["servers"][leader]["log"]
+        me |= {"role": "follower", "leader_id": leader, "votes": {}}
+        self.wind(follower)
+        prev, count = int(message["fields"]["prev_log_index"]), int(message["fields"]["entries"])
+        matches = prev <= me["last_index"] and (prev == 0 or me["log"][str(prev)] == leaders_log.get(str(prev)))
+        if not matches:
+            fields = {"match_index": "0"}
+            self.send("AppendEntriesReply", follower, leader, "no", "failure, match 0", ok=False, fields=fields)
+            return f"{follower} finds no entry that matches index {prev}, and refuses."
+        last = prev + count
+        if count:
+            for index in range(prev + 1, last + 1):
+                me["log"][str(index)] = copy.copy(leaders_log[str(index)])
+            me["last_index"] = last
+            me["log"] = {index: entry for index, entry in me["log"].items() if int(index) <= last}
+        self.commit(follower, min(int(message["fields"]["leader_commit"]), me["last_index"]), marks)
+        fields = {"match_index": str(last)}
+        self.send("AppendEntriesReply", follower, leader, f"ok {last}", f"success, match {last}", fields=fields)
+        if count:
+            return f"{follower} appends {count} entries after index {prev}."
+        return f"{follower} hears that {leader} still leads."
+
+    def on_append_entries_reply(self, message: Json, marks: list[str]) -> str:
+        leader, follower = message["dst"], message["src"]
+        me = self.frame["servers"][leader]
+        progress = me["progress"][follower]
+        if message["ok"]:
+            progress["match_index"] = max(progress["match_index"], int(message["fields"]["match_index"]))
+            progress["next_index"] = progress["match_index"] + 1
+        else:
+            progress["next_index"] = max(1, progress["next_index"] - 1)
+        matches = sorted([me["last_index"], *(peer["match_index"] for peer in me["progress"].values())])
+        self.commit(leader, matches[(len(self.ids) - 1) // 2], marks)
+        if "commit" in marks:
+            return f"Index {me['commit_index']} is on a majority, so {leader} commits it."
+        return f"{leader} learns that {follower} has everything up to index {progress['match_index']}."
 
     def commit(self, server: str, index: int, marks: list[str]) -> None:
         me = self.frame["servers"][server]
@@ -363,7 +357,10 @@ class Toy:
             name = min(self.frame["messages"], key=lambda m: self.frame["messages"][m]["due_us"])
             src, dst = self.frame["messages"][name]["src"], self.frame["messages"][name]["dst"]
             lost = f"{src}>{dst}" in self.frame["cuts"] or self.frame["servers"][dst]["crashed"] or dst in but
-            self.drop(name) if lost else self.deliver(name)
+            if lost:
+                self.drop(name)
+            else:
+                self.deliver(name)
 
     def goto(self, step: int) -> None:
         self.cursor, self.frame = step, copied(self.frames[step])
@@ -410,44 +407,45 @@ class Toy:
         return step
 
     def allow(self) -> None:
+        """Write into the frame what can happen next, and why other actions are impossible."""
         for name, server in self.frame["servers"].items():
-            leads, up = server["role"] == "leader", not server["crashed"]
-            kind, due_us = server["timer"].get("kind"), server["timer"].get("due_us")
-            server["due"] = {"heartbeat" if kind == "heartbeat" else "timeout": due_us} if kind else {}
-            down = f"{name} has crashed; restart it first."
-            server["can"] = {
-                "timeout": down
-                if not up
-                else f"{name} is the leader; a leader has no election timer."
-                if leads
-                else "",
-                "heartbeat": down
-                if not up
-                else ""
-                if leads
-                else f"{name} is a {server['role']}; only a leader sends heartbeats.",
-                "propose": down
-                if not up
-                else ""
-                if leads
-                else f"{name} is a {server['role']}; only a leader takes proposals.",
-                "crash": "" if up else f"{name} has already crashed.",
-                "restart": f"{name} is running." if up else "",
-                **self.more_verbs,
-            }
+            server["due"] = {}
+            if kind := server["timer"].get("kind"):
+                verb = "heartbeat" if kind == "heartbeat" else "timeout"
+                server["due"][verb] = server["timer"]["due_us"]
+            server["can"] = self.refusals_for_server(name) | self.more_verbs
         for name, message in self.frame["messages"].items():
-            blocked = (
-                f"the link {message['src']} → {message['dst']} is cut."
-                if f"{message['src']}>{message['dst']}" in self.frame["cuts"]
-                else ""
-            )
-            message["can"] = {
-                "deliver": blocked or ("release it first." if message["held"] else ""),
-                "drop": "",
-                "duplicate": "",
-                "hold": f"{name} is already held." if message["held"] else "",
-                "release": "" if message["held"] else f"{name} is not held.",
-            }
+            message["can"] = self.refusals_for_message(name)
+        self.note_next_event()
+
+    def refusals_for_server(self, name: str) -> dict[str, str]:
+        server = self.frame["servers"][name]
+        refusals = dict.fromkeys(("timeout", "heartbeat", "propose", "crash", "restart"), "")
+        if server["crashed"]:
+            refusals |= dict.fromkeys(("timeout", "heartbeat", "propose"), f"{name} has crashed; restart it first.")
+            refusals["crash"] = f"{name} has already crashed."
+            return refusals
+        refusals["restart"] = f"{name} is running."
+        if server["role"] == "leader":
+            refusals["timeout"] = f"{name} is the leader; a leader has no election timer."
+        else:
+            refusals["heartbeat"] = f"{name} is a {server['role']}; only a leader sends heartbeats."
+            refusals["propose"] = f"{name} is a {server['role']}; only a leader takes proposals."
+        return refusals
+
+    def refusals_for_message(self, name: str) -> dict[str, str]:
+        message = self.frame["messages"][name]
+        refusals = dict.fromkeys(("deliver", "drop", "duplicate", "hold", "release"), "")
+        if message["held"]:
+            refusals["deliver"] = "release it first."
+            refusals["hold"] = f"{name} is already held."
+        else:
+            refusals["release"] = f"{name} is not held."
+        if f"{message['src']}>{message['dst']}" in self.frame["cuts"]:
+            refusals["deliver"] = f"the link {message['src']} → {message['dst']} is cut."
+        return refusals
+
+    def note_next_event(self) -> None:
         due = [(m["due_us"], f"deliver {n}") for n, m in self.frame["messages"].items() if not m["held"]]
         due += [
             (s["timer"]["due_us"], f"{n}'s {s['timer']['kind']} timeout")

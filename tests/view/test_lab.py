@@ -16,7 +16,9 @@ from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.sim.copies import Copy
 from raft_lab.view import picture
 from raft_lab.view.lab import Lab, frames
+from raft_lab.view.lab.ask import QUESTIONS
 from raft_lab.view.lab.marks import EVENTS, marks
+from raft_lab.view.lab.parts import PARTS
 
 
 class Mine(Server):
@@ -256,3 +258,7 @@ def test_while_the_lab_plays_clients_go_on_too():
     assert said["cursor"] == cluster.now.id
     assert told >= set(range(begun + 1, cluster.now.id + 1))
     assert store.get("alive").count == 1
+
+
+def test_the_help_of_a_lab_names_every_part_and_every_prediction():
+    assert [name for name in (*PARTS, *QUESTIONS) if f'"{name}"' not in Lab.__doc__] == []

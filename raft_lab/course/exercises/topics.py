@@ -25,7 +25,7 @@ class Topic(Enum):
 
 EVERYTHING = frozenset(Topic)
 
-_ACTIONS = {  # the kinds of random actions that lead to each topic; see mixes.toml
+_ACTIONS = {  # the kinds of random actions that lead to each topic; see check/fuzz/random_actions.py
     Topic.SNAPSHOTS: ("compact",),
     Topic.MEMBERS: ("boot", "learner", "joint", "single", "transfer"),
     Topic.SESSIONS: ("session",),
