@@ -1,4 +1,51 @@
-"""Grade the notebooks and programs of a class, and hand out copies of the lessons."""
+"""Grade the notebooks and programs of a class, and hand out copies of the lessons.
+
+`grade` does the work, and `raft-lab grade` calls it. The files, in the order in which homework passes through them:
+
+Handing out
+
+    register.py         all exercises that can be graded, and their points
+    assign.py           copies of the lessons for students and for nbgrader
+
+Reading what was handed in
+
+    downloads.py        the zip file of a whole class
+    listing.py          the files in a folder or in such a zip file
+    names.py            students' names and times in the names of files
+    folders.py          which files belong to which student
+    archives.py         a student's own zip or tar file
+    forms.py            the code cells of a notebook, a script or an exported page
+    notebooks.py        one student's notebooks
+    program_files.py    one student's programs
+    submission.py       all that one student handed in
+
+The instructor's tables
+
+    tables.py           CSV files, as spreadsheets write them
+    class_list.py       the students on the class list
+    roster.py           which submission belongs to which of these students
+    dates.py            dates and times in all their forms
+    deadlines.py        which files came in time
+    corrections.py      points that the instructor has changed
+
+Grading
+
+    grader.py           the whole class, on several cores; start here
+    result_keys.py      whether a saved result is still valid
+    marking.py          which of a student's answers to an exercise counts
+    drafts.py           whether the student has started the exercise
+    checking.py         the mark of one answer, which runs in sandbox/
+    programs.py         the verdict on a student's program
+    shown.py            the results that a notebook's saved output shows
+    records/            how a check in a notebook records the answer that passed
+
+Results
+
+    results.py          marks and results, and their tables and files
+    similar.py          students who gave the same answers
+    reports.py          web pages for students and for the instructor, from templates/
+    gradebook.py        the points in the form that Canvas and Moodle import
+"""
 
 import lazy_loader
 

@@ -9,50 +9,85 @@ import tarfile
 import zipfile
 from collections.abc import Iterator
 from pathlib import PureWindowsPath
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab.base.files import Unreadable
 
 MOST_FILES = 2_000  # the most files in an archive
-LARGEST = 64 * 2**20  # the most bytes in all of them together
-_COMPRESSED: dict[bytes, Any] = {b"\x1f\x8b\x08": gzip, b"BZh": bz2, b"\xfd7z": lzma}
+LARGEST_BYTES = 64 * 2**20  # of all of them together
+
+# The marks by which the formats are recognized
+_COMPRESSIONS: dict[bytes, Any] = {b"\x1f\x8b\x08": gzip, b"BZh": bz2, b"\xfd7z": lzma}
+_ZIP_STARTS = (b"PK\3\4", b"PK\5\6")  # the second is that of an empty zip file
+_ZIP_ENTRY = b"PK\1\2"
+_TAR_ENTRY = b"ustar"
+_TAR_ENTRY_OFFSET = 257
 
 
-def unpacked(name: str, data: bytes) -> Iterator[tuple[str, bytes]]:
-    """Yield the path and content of each file in an archive, without hidden ones. Yield other files as they are.
+class NamedBytes(NamedTuple):
+    """A file in memory: its path, and its content."""
 
-    Raise an `Unreadable` if the archive is damaged, too large, or needs a password.
+    name: str
+    data: bytes
+
+
+def unpacked(name: str, data: bytes) -> Iterator[NamedBytes]:
+    """Yield each file in an archive, without hidden ones. Its path begins with `name`. Yield other files as they are.
+
+    Raises:
+        Unreadable: the archive is damaged, too large, or needs a password.
     """
     try:
-        if kind := _COMPRESSED.get(data[:3]):
-            data = kind.open(io.BytesIO(data)).read(LARGEST + 1)
-        read = _zipped if data[:4] in (b"PK\3\4", b"PK\5\6") else _tarred if data[257:262] == b"ustar" else None
-        if read is None:
-            yield name, data
+        if compression := _COMPRESSIONS.get(data[:3]):
+            data = compression.open(io.BytesIO(data)).read(LARGEST_BYTES + 1)
+        if data.startswith(_ZIP_STARTS):
+            files = _files_in_zip(data)
+        elif data.startswith(_TAR_ENTRY, _TAR_ENTRY_OFFSET):
+            files = _files_in_tar(data)
+        else:
+            yield NamedBytes(name, data)
             return
-        # Count the marks of files first, since reading a long list of them takes long.
-        if len(data) > LARGEST or max(data.count(b"PK\1\2"), data.count(b"ustar")) > MOST_FILES:
-            raise ValueError(f"more than {MOST_FILES:,} files or {LARGEST >> 20} MiB")
-        for inner, content in read(io.BytesIO(data)):
-            path = PureWindowsPath(inner)  # which reads both kinds of slashes
-            parts = [part for part in path.parts if part not in ("..", path.anchor)]
+        for file in files:
+            parts = _safe_parts(file.name)
             if not any(part.startswith((".", "__MACOSX")) for part in parts):
-                yield "/".join((name, *parts)), content
+                yield NamedBytes("/".join((name, *parts)), file.data)
     except Exception as error:  # zipfile and tarfile raise a dozen kinds, depending on the damage
         raise Unreadable(f"the archive cannot be unpacked: {error}"[:200]) from None
 
 
-def _zipped(file: io.BytesIO) -> Iterator[tuple[str, bytes]]:
-    with zipfile.ZipFile(file) as archive:
-        if sum(one.file_size for one in archive.infolist()) > LARGEST:
-            raise ValueError(f"more than {LARGEST >> 20} MiB")
-        for one in archive.infolist():
-            if not one.is_dir() and not stat.S_ISLNK(one.external_attr >> 16):
-                yield one.filename, archive.open(one).read(one.file_size)  # with a limit: the size may be wrong
+def _safe_parts(name: str) -> list[str]:
+    """Return the parts of a path, without those that would lead out of the archive."""
+    path = PureWindowsPath(name)  # which reads both kinds of slashes
+    return [part for part in path.parts if part not in ("..", path.anchor)]
 
 
-def _tarred(file: io.BytesIO) -> Iterator[tuple[str, bytes]]:
-    with tarfile.open(fileobj=file, mode="r:") as archive:
-        for one in archive:
-            if one.isreg() and not one.issparse() and (content := archive.extractfile(one)):
-                yield one.name, content.read()
+def _refuse_too_large(data: bytes) -> None:
+    """Count the marks of files before opening an archive, since reading a long list of them takes long."""
+    file_count = max(data.count(_ZIP_ENTRY), data.count(_TAR_ENTRY))
+    if len(data) > LARGEST_BYTES or file_count > MOST_FILES:
+        raise ValueError(f"more than {MOST_FILES:,} files or {LARGEST_BYTES >> 20} MiB")
+
+
+def _files_in_zip(data: bytes) -> Iterator[NamedBytes]:
+    _refuse_too_large(data)
+    with zipfile.ZipFile(io.BytesIO(data)) as archive:
+        if sum(entry.file_size for entry in archive.infolist()) > LARGEST_BYTES:
+            raise ValueError(f"more than {LARGEST_BYTES >> 20} MiB")
+        for entry in archive.infolist():
+            if not entry.is_dir() and not is_link(entry):
+                content = archive.open(entry).read(entry.file_size)  # with a limit, because the size may be a lie
+                yield NamedBytes(entry.filename, content)
+
+
+def is_link(entry: zipfile.ZipInfo) -> bool:
+    """Return whether an entry of a zip file is a symbolic link."""
+    unix_mode = entry.external_attr >> 16
+    return stat.S_ISLNK(unix_mode)
+
+
+def _files_in_tar(data: bytes) -> Iterator[NamedBytes]:
+    _refuse_too_large(data)
+    with tarfile.open(fileobj=io.BytesIO(data), mode="r:") as archive:
+        for entry in archive:
+            if entry.isreg() and not entry.issparse() and (content := archive.extractfile(entry)):
+                yield NamedBytes(entry.name, content.read())

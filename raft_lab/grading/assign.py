@@ -13,14 +13,18 @@ import json
 import re
 from collections.abc import Callable, Collection, Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable, write_whole
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.register import GRADED
 
-BEGIN, END = "# YOUR CODE", "# END OF YOUR CODE"  # the marks in an answer's cell, between which students write
+# The marks in an answer's cell, between which students write
+BEGIN = "# YOUR CODE"
+END = "# END OF YOUR CODE"
+
+# The sentence in a lesson that leads to the page for instructors
 LINK = re.compile(r"(Teaching a course\? See|Instructors can) \[[\w ]+\]\(for-instructors\.md[^)]*\)[\w ]*\.")
 INSTRUCTORS_PAGE = "for-instructors.md"
 _REFERENCE_PAGES = ("glossary.md", "figure-2.md")  # students get these with every lesson
@@ -32,6 +36,20 @@ c = get_config()
 c.CourseDirectory.course_id = "raft"
 c.ExecutePreprocessor.timeout = 300  # seconds per cell; the slowest lesson needs a few
 """
+
+
+class AnswerCell(NamedTuple):
+    """The lines of an answer's cell.
+
+    Attributes:
+        before: the lines up to and including the mark `BEGIN`.
+        draft: the lines between the marks.
+        after: the mark `END` and the lines below it.
+    """
+
+    before: list[str]
+    draft: list[str]
+    after: list[str]
 
 
 def assign(
@@ -67,23 +85,15 @@ def assign(
     if seed < 0:
         raise RaftLabError("the seed must not be negative")
     refuse_unwritable(out, folder=True)
-    names = chosen(wanted)
-    first = [f"{name}.ipynb" for name in names] if wanted else [path.name for path in _documents(lessons)]
-    copies = _for_students(lessons, first, page)
-    made = {out / "students" / name: text for name, text in copies.items()}
-    for name in names:
-        source = out / "source" / name / f"{name}.ipynb"
-        _refuse_another_seed(source, seed)
-        made[source] = _text(for_instructors(_notebook(lessons / source.name), name, seed))
-    for path in made:
+    texts = _texts_by_path(lessons, out, wanted, seed, page)
+    for path in texts:  # check all files before the first one is written
         if not path.exists():
             refuse_unwritable(path)
 
-    kept = [str(path) for path, text in made.items() if path.exists() and _present_text(path) != text]
-    for path, text in {**made, out / "nbgrader_config.py": CONFIG}.items():
-        if not path.exists():
-            path.parent.mkdir(parents=True, exist_ok=True)
-            write_whole(path, text)
+    kept = [str(path) for path, text in texts.items() if path.exists() and _present_text(path) != text]
+    for path, text in texts.items():
+        _write_if_missing(path, text)
+    _write_if_missing(out / "nbgrader_config.py", CONFIG)
     if kept:
         say(
             f"These files differ from raft_lab's and were kept as they are: {', '.join(kept)}. "
@@ -92,13 +102,31 @@ def assign(
     old_page = out / "students" / INSTRUCTORS_PAGE
     if not page and old_page.exists():
         say(f"Remove {old_page} before you hand out the folder. It may contain the answers to the exam questions.")
-    return list(made)
+    return list(texts)
+
+
+def _texts_by_path(lessons: Path, out: Path, wanted: Collection[str], seed: int, page: bool) -> dict[Path, str]:
+    """Return all files of an assignment. The arguments are those of `assign`."""
+    names = chosen(wanted)
+    documents = [f"{name}.ipynb" for name in names] if wanted else [path.name for path in _documents(lessons)]
+    texts = {out / "students" / name: text for name, text in _for_students(lessons, documents, page).items()}
+    for name in names:
+        source = out / "source" / name / f"{name}.ipynb"
+        _refuse_another_seed(source, seed)
+        texts[source] = _text(for_instructors(_notebook(lessons / source.name), name, seed))
+    return texts
+
+
+def _write_if_missing(path: Path, text: str) -> None:
+    if not path.exists():
+        path.parent.mkdir(parents=True, exist_ok=True)
+        write_whole(path, text)
 
 
 def _documents(lessons: Path) -> list[Path]:
     """Return all notebooks and pages, except the one for instructors."""
-    found = [*lessons.glob("*.ipynb"), *lessons.glob("*.md")]
-    return sorted(path for path in found if path.name != INSTRUCTORS_PAGE)
+    paths = [*lessons.glob("*.ipynb"), *lessons.glob("*.md")]
+    return sorted(path for path in paths if path.name != INSTRUCTORS_PAGE)
 
 
 def _for_students(lessons: Path, names: Sequence[str], page: bool) -> dict[str, str]:
@@ -137,8 +165,8 @@ def _refuse_another_seed(source: Path, seed: int) -> None:
     """Check that an instructor's copy from an earlier call has this seed, so that both graders use the same one."""
     if not source.exists():
         return
-    found = _HIDDEN_SEED.search(_present_text(source))
-    earlier = int(found[1]) if found else 0
+    hidden = _HIDDEN_SEED.search(_present_text(source))
+    earlier = int(hidden[1]) if hidden else 0
     if earlier != seed:
         raise RaftLabError(
             f"{source} was made with the seed {earlier}, not {seed}. To keep it, use --seed {earlier}. "
@@ -147,48 +175,57 @@ def _refuse_another_seed(source: Path, seed: int) -> None:
 
 
 def chosen(wanted: Collection[str]) -> list[str]:
-    """Return the names of these lessons, or of all that have exercises."""
-    known = {task.lesson.split("-")[0]: task.lesson for task in GRADED.values()}  # by number
-    if unknown := [one for one in wanted if one not in (*known, *known.values())]:
-        raise RaftLabError(f"there is no lesson {unknown[0]!r} with exercises; choose from {', '.join(known)}")
-    return [name for number, name in known.items() if not wanted or name in wanted or number in wanted]
+    """Return the names of the lessons with these numbers or names, or of all that have exercises if there are none.
+
+    Raises:
+        RaftLabError: one of them is not a lesson with exercises.
+    """
+    by_number = {task.lesson.split("-")[0]: task.lesson for task in GRADED.values()}
+    for lesson in wanted:
+        if lesson not in by_number and lesson not in by_number.values():
+            raise RaftLabError(f"there is no lesson {lesson!r} with exercises; choose from {', '.join(by_number)}")
+    return [name for number, name in by_number.items() if not wanted or name in wanted or number in wanted]
 
 
 def for_instructors(notebook: dict[str, Any], lesson: str, seed: int = 0) -> dict[str, Any]:
     """Return a lesson as a source for nbgrader, with solutions between nbgrader's delimiters, and hidden seeds."""
-    made = copy.deepcopy(notebook)
-    cells = {cell["id"]: cell for cell in made["cells"]}
-    for graded in GRADED.values():
-        if graded.lesson == lesson:
-            answer = cells[graded.cell]
-            answer["source"] = solved(graded, "".join(answer["source"])).splitlines(keepends=True)
-            grade_id = f"{graded.name}-points"
-            points = next(c for c in made["cells"] if c["metadata"].get("nbgrader", {}).get("grade_id") == grade_id)
-            points["source"] = _seeded("".join(points["source"]), seed).splitlines(keepends=True)
-    return made
+    notebook = copy.deepcopy(notebook)
+    by_id = {cell["id"]: cell for cell in notebook["cells"]}
+    by_grade_id = {cell["metadata"].get("nbgrader", {}).get("grade_id"): cell for cell in notebook["cells"]}
+    for task in GRADED.values():
+        if task.lesson != lesson:
+            continue
+        answer = by_id[task.cell]
+        answer["source"] = solved(task, "".join(answer["source"])).splitlines(keepends=True)
+        points = by_grade_id[f"{task.name}-points"]
+        points["source"] = _seeded("".join(points["source"]), seed).splitlines(keepends=True)
+    return notebook
 
 
 def solved(task: Task, cell: str) -> str:
-    """Return the answer's cell with its draft as a comment, followed by the solution."""
+    """Return the answer's cell without its marks, and with its draft as a comment, followed by the solution."""
     before, draft, after = split(cell)
-    indent = before.pop().removesuffix(BEGIN)
+    indent = before[-1].removesuffix(BEGIN)
     comment = [f"#     {line.removeprefix(indent)}" for line in draft if line.strip()]
-    told = ["# A draft:", *comment] if comment else []
+    if comment:
+        comment.insert(0, "# A draft:")
     solution = ["# BEGIN SOLUTION", *task.solution.splitlines(), "# END SOLUTION"]
-    written = [(indent + line).rstrip() for line in told + solution]
-    return "\n".join([*before, *written, *after[1:]])
+    indented = [(indent + line).rstrip() for line in comment + solution]
+    return "\n".join([*before[:-1], *indented, *after[1:]])
 
 
-def split(cell: str) -> tuple[list[str], list[str], list[str]]:
-    """Split an answer's cell into the lines up to the first mark, the draft, and the lines from the second mark on."""
+def split(cell: str) -> AnswerCell:
+    """Split an answer's cell at its marks. Raise a `ValueError` if it does not have exactly two."""
     lines = cell.splitlines()
     marks = [number for number, line in enumerate(lines) if line.strip() in (BEGIN, END)]
     if len(marks) != 2:
         raise ValueError(f"the cell of an answer needs one {BEGIN!r} and one {END!r}, but it has {len(marks)} marks")
-    return lines[: marks[0] + 1], lines[marks[0] + 1 : marks[1]], lines[marks[1] :]
+    begin, end = marks
+    return AnswerCell(lines[: begin + 1], lines[begin + 1 : end], lines[end:])
 
 
 def _seeded(cell: str, seed: int) -> str:
+    """Let the check in a cell use a seed that nbgrader hides from students."""
     if not seed:
         return cell
     call = re.sub(r"\.check\((\w+)\)", r".check(\1, seed=seed)", cell)

@@ -30,6 +30,8 @@ def read_date(text: str) -> datetime | date | None:
 
     Return None if the text is no date, or if it can mean two different days.
 
+    Example:
+        >>> from raft_lab.grading.dates import read_date
         >>> read_date("Tuesday, October 6, 2026, 9:30 PM")
         datetime.datetime(2026, 10, 6, 21, 30)
     """
@@ -37,34 +39,41 @@ def read_date(text: str) -> datetime | date | None:
     words = _WEEKDAY.sub("", text.lower())
     meanings: set[datetime | date] = set()
     for form in _DATES:
-        if found := re.fullmatch(rf"{form}(?:(?:,? at |,? |[t-]){_CLOCK})?", words):
+        if match := re.fullmatch(rf"{form}(?:(?:,? at |,? |[t-]){_CLOCK})?", words):
             with suppress(ValueError):
-                meanings.add(_meaning(found))
-    if meanings:
-        return meanings.pop() if len(meanings) == 1 else None
+                meanings.add(_meaning(match))
+    if not meanings:
+        return _read_iso_8601(text)
+    return meanings.pop() if len(meanings) == 1 else None
+
+
+def _read_iso_8601(text: str) -> datetime | date | None:
+    """Read the forms that only programs write. A time with a time zone is converted to this computer's."""
     with suppress(ValueError):
         return date.fromisoformat(text)
-    with suppress(ValueError, OverflowError, OSError):  # ISO 8601, which may have a time zone
+    with suppress(ValueError, OverflowError, OSError):
         return datetime.fromisoformat(text).astimezone().replace(tzinfo=None)
     return None
 
 
-def _meaning(found: re.Match[str]) -> datetime | date:
+def _meaning(match: re.Match[str]) -> datetime | date:
     """Return the date and time in the parts of a text. Raise a `ValueError` if there is no such day or time."""
-    year = int(found["year"])
-    if len(found["year"]) == 2:
+    year = int(match["year"])
+    if len(match["year"]) == 2:
         year += 2000
-    day = date(year, _month(found["month"]), int(found["day"]))
-    if found["hour"] is None:
+    day = date(year, _month(match["month"]), int(match["day"]))
+    if match["hour"] is None:
         return day
-    hour = int(found["hour"])
-    if found["half"]:
+    hour = int(match["hour"])
+    if match["half"]:
         if not 1 <= hour <= 12:
             raise ValueError("the hour does not fit AM or PM")
-        hour = hour % 12 + (12 if found["half"] == "p" else 0)
-    elif found["minute"] is None:
+        hour %= 12
+        if match["half"] == "p":
+            hour += 12
+    elif match["minute"] is None:
         raise ValueError("a number alone is no time of day")
-    return datetime.combine(day, time(hour, int(found["minute"] or 0)))
+    return datetime.combine(day, time(hour, int(match["minute"] or 0)))
 
 
 def _month(text: str) -> int:

@@ -1,4 +1,8 @@
-"""Decide which files came in time. Times are texts such as 2026-10-05 23:59, in the time zone of this computer."""
+"""Decide which files came in time.
+
+Times are texts such as 2026-10-05 23:59, in the time zone of this computer. In this form, a later time is a greater
+text. An unknown time is '', and so is the deadline of a class that has none.
+"""
 
 import re
 from collections import defaultdict
@@ -9,13 +13,15 @@ from datetime import datetime
 from raft_lab.base.errors import RaftLabError
 from raft_lab.grading.dates import read_date
 from raft_lab.grading.names import LATE, ON_TIME
+from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.results import Results
 from raft_lab.grading.roster import Roster
-from raft_lab.grading.submission import Notebook, Submission
+from raft_lab.grading.submission import Submission
 
 _UNKNOWN = "Counted, although the time is not known"
 _NO_DEADLINE = ("", "-", "–", "na", "n/a", "n.a.", "#n/a", "nan", "none", "null")  # in a class list: no extension
-_LATE, _NOT_COUNTED = "Handed in late", "and not counted"
+_LATE = "Handed in late"
+_NOT_COUNTED = "and not counted"
 _MOODLES_COLUMN = "last modified (submission)"
 _LIKE_DEADLINE = re.compile(r"deadline|extension|\bdue\b")  # in the title of a column
 # The end of 2026-10-05T23:59-05 may be a time zone or seconds, and that of 2026-10-05-05:00 a time zone or a time.
@@ -24,6 +30,10 @@ _UNCLEAR_ZONE = re.compile(r".*\d:\d\d-\d\d|\d{4}-?\d\d-?\d\d ?(\+[\d:]+|-\d\d(:
 
 def local_time(text: str, deadline: bool = False) -> str:
     """Return a time in the form above, or '' if it cannot be read. A day means its last minute.
+
+    Args:
+        text: a date, with or without a time of day.
+        deadline: whether an instructor wrote it as a deadline, which must not be ignored silently.
 
     Raises:
         RaftLabError: the text is a `deadline` that cannot be read, or that can mean two days.
@@ -50,19 +60,25 @@ def in_time(submission: Submission, due: str, roster: Roster | None, latest: boo
     Raises:
         RaftLabError: the student's extension on the class list is not clear.
     """
-    extended = _extension(submission.student, due, roster)
-    notebooks, remarks = [], defaultdict(list)
+    extension = _extension(submission.student, due, roster)
+    own_due = extension or due
+    times_matter = bool(due) or latest
+    notebooks = []
+    files_by_remark = defaultdict(list)
     for notebook in submission.notebooks:
-        told_time = _told_time(notebook, submission.student, roster)
-        time = _known_time(told_time, extended or due)
-        late = time > (extended or due) if time and due else told_time == LATE and not extended
-        if late:
-            remarks[_late_remark(time, counted=not due)].append(notebook.name)
-        elif (due or latest) and not time and told_time != ON_TIME and (notebook.cells or notebook.files):
-            remarks[_UNKNOWN].append(notebook.name)
-        notebooks.append(replace(notebook, handed_in=time, too_late=bool(late and due)))
-    told = tuple(f"{why}: {', '.join(names)}." for why, names in remarks.items())
-    return replace(submission, notebooks=tuple(notebooks), remarks=told, latest=latest)
+        reported = _reported_time(notebook, submission.student, roster)
+        time = _known_time(reported, own_due)
+        # Canvas's mark is about the deadline of the class, so it says nothing about an extension.
+        is_marked_late = reported == LATE and not extension
+        is_late = time > own_due if time and own_due else is_marked_late
+        has_unknown_time = not time and reported != ON_TIME
+        if is_late:
+            files_by_remark[_late_remark(time, counted=not due)].append(notebook.name)
+        elif times_matter and has_unknown_time and (notebook.cells or notebook.files):
+            files_by_remark[_UNKNOWN].append(notebook.name)
+        notebooks.append(replace(notebook, handed_in=time, too_late=is_late and bool(due)))
+    remarks = tuple(f"{remark}: {', '.join(names)}." for remark, names in files_by_remark.items())
+    return replace(submission, notebooks=tuple(notebooks), remarks=remarks, latest=latest)
 
 
 def unchecked(submissions: Sequence[Submission], due: str, roster: Roster | None) -> Iterator[str]:
@@ -72,19 +88,28 @@ def unchecked(submissions: Sequence[Submission], due: str, roster: Roster | None
     """
     if not due:
         return
-    students, unread = [], []
+    students = []
+    unread = []
     for submission in submissions:
         if any(remark.startswith(_UNKNOWN) for remark in in_time(submission, due, roster).remarks):
             students.append(roster.listed_as(submission.student) if roster else submission.student)
-            texts = (_told_time(notebook, submission.student, roster) for notebook in submission.notebooks)
-            unread += [text for text in texts if text not in ("", LATE, ON_TIME) and not local_time(text)]
+            unread += _unreadable_times(submission, roster)
     if students:
         names = ", ".join(dict.fromkeys(students))
         yield f"The time of these students' work is not known, so it counts even if it was late: {names}."
     if unread:
         yield f"A time such as {unread[0]!r} cannot be read, or can mean two days. Use the platform in English."
-    if any(notebook.handed_in in (LATE, ON_TIME) for one in submissions for notebook in one.notebooks):
+    if any(map(_is_marked_by_canvas, submissions)):
         yield "Canvas's file names have no times. Its mark LATE decides, so check that Canvas has the same due date."
+
+
+def _unreadable_times(submission: Submission, roster: Roster | None) -> list[str]:
+    reported = [_reported_time(notebook, submission.student, roster) for notebook in submission.notebooks]
+    return [text for text in reported if text not in ("", LATE, ON_TIME) and not local_time(text)]
+
+
+def _is_marked_by_canvas(submission: Submission) -> bool:
+    return any(notebook.handed_in in (LATE, ON_TIME) for notebook in submission.notebooks)
 
 
 def extensions(due: str, roster: Roster | None) -> Iterator[str]:
@@ -95,21 +120,29 @@ def extensions(due: str, roster: Roster | None) -> Iterator[str]:
     """
     if not roster:
         return
-    for title, head in zip(roster.titles, roster.header, strict=True):
-        cells = (cell for student in roster.rows for cell in roster.cells(student, title))
-        if not _LIKE_DEADLINE.search(title) or not any(map(_is_filled, cells)):
-            continue
-        if title == "deadline" and not due:
-            yield f"The column {head} of the class list has no effect without --deadline, so all late work counts."
-        elif title != "deadline" and due:
-            yield f"The column {head} of the class list has no effect. If it has extensions, rename it to Deadline."
+    yield from _columns_without_effect(due, roster)
     if not due:
         return
-    own = {student: _listed_deadline(student, roster) for student in roster.rows}
-    if later := [f"{student} ({time})" for student, time in own.items() if time > due]:
+    listed = {student: _listed_deadline(student, roster) for student in roster.rows}
+    if later := [f"{student} ({time})" for student, time in listed.items() if time > due]:
         yield f"These students have an extension: {', '.join(later)}."
-    if earlier := [f"{student} ({time})" for student, time in own.items() if time and time < due]:
+    if earlier := [f"{student} ({time})" for student, time in listed.items() if time and time < due]:
         yield f"These dates on the class list are before the deadline, so they have no effect: {', '.join(earlier)}."
+
+
+def _columns_without_effect(due: str, roster: Roster) -> Iterator[str]:
+    """Yield a remark for each column of the class list that seems to have deadlines, but is not used."""
+    for title, heading in zip(roster.titles, roster.header, strict=True):
+        if not _LIKE_DEADLINE.search(title) or not _has_entries(roster, title):
+            continue
+        if title == "deadline" and not due:
+            yield f"The column {heading} of the class list has no effect without --deadline, so all late work counts."
+        elif title != "deadline" and due:
+            yield f"The column {heading} of the class list has no effect. If it has extensions, rename it to Deadline."
+
+
+def _has_entries(roster: Roster, column: str) -> bool:
+    return any(_is_filled(cell) for student in roster.rows for cell in roster.cells(student, column))
 
 
 def has_uncounted_files(remarks: Iterable[str]) -> bool:
@@ -138,7 +171,7 @@ def _listed_deadline(student: str, roster: Roster | None) -> str:
         raise RaftLabError(f"on the class list, for {student}, {error}") from None
 
 
-def _told_time(notebook: Notebook, student: str, roster: Roster | None) -> str:
+def _reported_time(notebook: Notebook, student: str, roster: Roster | None) -> str:
     """Return when a file came, in the words of Moodle's worksheet, or else of its name."""
     return _time_on_worksheet(student, roster) or notebook.handed_in
 
@@ -158,7 +191,8 @@ def _known_time(text: str, due: str) -> str:
     """Return when a file came, or ''. A day alone is not enough if the deadline falls within that day."""
     time = local_time(text)
     is_only_a_day = not isinstance(read_date(text), datetime)
-    if is_only_a_day and time[:10] == due[:10] and time > due:
+    is_on_the_due_day = time.partition(" ")[0] == due.partition(" ")[0]
+    if is_only_a_day and is_on_the_due_day and time > due:
         return ""
     return time
 

@@ -4,17 +4,20 @@ Nothing is unpacked to the disk, so no name in the zip file can reach another fi
 different matter: it has smaller limits, and its faults cost only that student's points. See `archives.py`.
 """
 
-import stat
 import zipfile
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.grading.archives import is_link
 
 MOST_FILES = 100_000  # the most files and folders in the zip file of a class
-LARGEST = 8 * 2**30  # the most bytes in all of them together, after unpacking
-_ENCRYPTED, _NAMES_IN_UTF_8 = 0x1, 0x800  # flags of the zip format
+LARGEST_BYTES = 8 * 2**30  # of all of them together, after unpacking
+
+# Flags of the zip format
+_ENCRYPTED = 0x1
+_NAMES_IN_UTF_8 = 0x800
 
 
 @dataclass(frozen=True)
@@ -64,17 +67,18 @@ def entries(path: Path) -> list[tuple[tuple[str, ...], Zipped]]:
     except (zipfile.BadZipFile, ValueError, NotImplementedError) as error:
         raise _unreadable(path, error) from None
     listed = archive.infolist()
-    if len(listed) > MOST_FILES or sum(entry.file_size for entry in listed) > LARGEST:
+    if len(listed) > MOST_FILES or sum(entry.file_size for entry in listed) > LARGEST_BYTES:
         raise RaftLabError(
-            f"{path} contains more than {MOST_FILES:,} files or {LARGEST >> 30} GiB. Unpack it, and grade the folder"
+            f"{path} contains more than {MOST_FILES:,} files or {LARGEST_BYTES >> 30} GiB. "
+            "Unpack it, and grade the folder"
         )
     if any(entry.flag_bits & _ENCRYPTED for entry in listed):
         raise RaftLabError(f"{path} needs a password. Unpack it, and grade the folder")
-    found = [(_parts(entry), Zipped(archive, entry)) for entry in listed if not stat.S_ISLNK(entry.external_attr >> 16)]
-    found = [(parts, file) for parts, file in found if parts and parts[0] != "__MACOSX"]
-    if all(parts[0] == path.stem for parts, _ in found):
-        return [(parts[1:], file) for parts, file in found if parts[1:]]
-    return found
+    files = [(_parts(entry), Zipped(archive, entry)) for entry in listed if not is_link(entry)]
+    files = [(parts, file) for parts, file in files if parts and parts[0] != "__MACOSX"]
+    if all(parts[0] == path.stem for parts, _ in files):
+        return [(parts[1:], file) for parts, file in files if len(parts) > 1]
+    return files
 
 
 def _parts(entry: zipfile.ZipInfo) -> tuple[str, ...]:

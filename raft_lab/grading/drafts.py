@@ -3,34 +3,56 @@
 import re
 from functools import cache
 from pathlib import Path
+from typing import NamedTuple
 
 from raft_lab.grading.assign import BEGIN, split
+from raft_lab.grading.notebooks import Notebook, read_notebook
 from raft_lab.grading.register import GRADED, called
-from raft_lab.grading.submission import Notebook, notebook
 
 
-def begun(task: str, handed_in: Notebook) -> bool:
+class HandedOut(NamedTuple):
+    """What students get for an exercise.
+
+    Attributes:
+        answer_cell: the answer's cell with its draft, as it is in the lesson.
+        drafts: the bare code of that cell, from the lesson and as nbgrader releases it.
+        cells: the bare code of all cells of the lesson, including the drafts.
+    """
+
+    answer_cell: str
+    drafts: set[str]
+    cells: set[str]
+
+
+def begun(task: str, notebook: Notebook) -> bool:
     """Return False if the notebook has the draft, and no cell of the student's own that could be an answer."""
-    name, defines = called(task), GRADED[task].defines
-    _, drafts, all_given = given(task)
-    codes = {_code(cell.source) for cell in handed_in.cells}
-    own = re.sub(rf"\b{name}\.check\({defines}\b", "", "\n".join(codes - all_given))
-    return not codes & drafts or re.search(rf"\b({name}|{defines})\b", own) is not None
+    original = handed_out(task)
+    cells = {_bare_code(cell.source) for cell in notebook.cells}
+    if cells.isdisjoint(original.drafts):
+        return True
+    exercise, answer = called(task), GRADED[task].defines
+    own_code = "\n".join(cells - original.cells)
+    own_code = re.sub(rf"\b{exercise}\.check\({answer}\b", "", own_code)  # checking the draft again is no answer
+    return re.search(rf"\b({exercise}|{answer})\b", own_code) is not None
 
 
 @cache
-def given(task: str) -> tuple[str, set[str], set[str]]:
-    """Return the answer's cell, the code of its draft in the lesson and from nbgrader, and that of all cells."""
+def handed_out(task: str) -> HandedOut:
+    """Read an exercise's draft from its lesson."""
+    cells = read_notebook(_lessons_folder() / f"{GRADED[task].lesson}.ipynb").cells
+    answer_cell = next(cell.source for cell in cells if GRADED[task].cell in cell.names)
+    before, _, after = split(answer_cell)
+    from_nbgrader = [*before, before[-1].replace(BEGIN, "raise NotImplementedError()"), *after]
+    drafts = {_bare_code(answer_cell), _bare_code("\n".join(from_nbgrader))}
+    return HandedOut(answer_cell, drafts, {_bare_code(cell.source) for cell in cells} | drafts)
+
+
+def _lessons_folder() -> Path:
     package = Path(__file__).parents[1]
-    folder = next(place for place in (package / "_lessons", package.parent / "lessons") if place.is_dir())
-    cells = notebook(folder / f"{GRADED[task].lesson}.ipynb").cells
-    draft = next(one.source for one in cells if GRADED[task].cell in one.names)
-    before, _, after = split(draft)
-    released = [*before, before[-1].replace(BEGIN, "raise NotImplementedError()"), *after]
-    drafts = {_code(draft), _code("\n".join(released))}
-    return draft, drafts, {_code(one.source) for one in cells} | drafts
+    installed = package / "_lessons"
+    return installed if installed.is_dir() else package.parent / "lessons"
 
 
-def _code(source: str) -> str:
+def _bare_code(source: str) -> str:
     """Return a cell without comments, blank lines and imports from this package."""
     return "\n".join(re.findall(r"^(?![ \t]*(?:#|from raft_lab|$)).*\S", source, re.MULTILINE))

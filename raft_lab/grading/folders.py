@@ -2,27 +2,81 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, field
 from functools import cache
-from itertools import product
 from pathlib import Path
-from unicodedata import normalize
+from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.grading.downloads import Zipped, entries
+from raft_lab.grading.downloads import Zipped
 from raft_lab.grading.forms import READ, stem_of
+from raft_lab.grading.listing import Parts, files_of_a_class
 from raft_lab.grading.names import is_from_blackboard, is_person, numbered_by_hand, student_of, time_of
 from raft_lab.grading.register import GRADED
 from raft_lab.grading.roster import Roster
 
-File = tuple[str, Path | Zipped, str]  # its path within the submission, where it is, and when it came; see `time_of`
-Parts = tuple[str, ...]  # the names of the folders on the way to a file, and its own, which is '' in an empty folder
-_NOBODY = (
+_MOST_COPIES = 4  # one student may have the same lesson under several names, such as "ada", "ada final" and "old"
+_NO_NAME = ""  # the student of a file or folder whose name does not suggest a person
+_NAMES_NOBODY = (
     "{} does not name a student: put each student's notebooks into a separate folder, or rename it like "
     "alice_01-leader-election.ipynb; to grade the folder of one student, use --student NAME"
 )
-_HIDDEN = re.compile(r"(^|/)(\.|__MACOSX)|^(__|reports(/|$)|[^/]*\.results(/|$))")
-_SUBMITTER = re.compile(r"^  - :name: (.*)\n(?:    :sid:(.*)\n)?(?:    :email:(.*)\n)?", re.MULTILINE)
+
+
+class File(NamedTuple):
+    """A file that a student handed in.
+
+    Attributes:
+        name: its path within the submission.
+        path: where it can be read.
+        time: when it came, as `time_of` returns it.
+    """
+
+    name: str
+    path: Path | Zipped
+    time: str = ""
+
+
+class _Guess(NamedTuple):
+    """The student after whom a file or folder may be named. It is certain if a platform or the class list says so."""
+
+    student: str
+    is_certain: bool
+
+
+@dataclass
+class _Contents:
+    """The names directly inside one folder, which tell whether it belongs to one student or to several.
+
+    Attributes:
+        certain: the students after whom files or folders are certainly named.
+        has_certain_folder: whether one of these is a folder.
+        by_lesson: for each lesson, the possible students who have it. They include `_NO_NAME` for other names.
+    """
+
+    certain: set[str] = field(default_factory=set)
+    has_certain_folder: bool = False
+    by_lesson: defaultdict[str, set[str]] = field(default_factory=lambda: defaultdict(set))
+
+    def are_of_a_class(self) -> bool:
+        """Return whether these are the works of several students."""
+        # One folder is enough. One file is not: a student may have a file that is named after someone else.
+        if self.has_certain_folder or len(self.certain) > 1:
+            return True
+        return any(_NO_NAME not in owners or len(owners) > _MOST_COPIES for owners in self._sharing_a_lesson())
+
+    def are_unclear(self) -> bool:
+        """Return whether several names may be those of students, although none of them is certain."""
+        if self.certain:
+            return False
+        everyone = set[str]().union(*self.by_lesson.values())
+        has_only_names_of_people = len(everyone) > 1 and _NO_NAME not in everyone
+        return has_only_names_of_people or bool(self._sharing_a_lesson())
+
+    def _sharing_a_lesson(self) -> list[set[str]]:
+        """Return the owners of each lesson that is there under the names of several people."""
+        return [owners for owners in self.by_lesson.values() if len(owners - {_NO_NAME}) > 1]
 
 
 class Folders:
@@ -30,151 +84,174 @@ class Folders:
 
     A student's folder is the first one on the way to a file that may be named after a person. But if a platform or the
     class list knows names in it, or if several of them have the same lesson, it is a course or a section of students.
+
+    Args:
+        root: a folder or zip file with the work of a class.
+        lessons: the names of the work, which are not part of a student's name. By default, those of all lessons.
+        roster: the class list, which helps to recognize names.
+
+    Attributes:
+        students: the files of each student.
+        others: the files and folders that belong to no student, each with advice on how to change that, or ''.
+        unclear: names that may belong to one student or to several.
+
+    Raises:
+        RaftLabError: `root` cannot be read, or nothing in it names a student.
     """
 
     def __init__(self, root: Path, lessons: Collection[str] = (), roster: Roster | None = None) -> None:
         self.students: defaultdict[str, list[File]] = defaultdict(list)
-        self.others: dict[str, str] = {}  # files that belong to no student, with the reason, or ''
-        self.unclear: set[str] = set()  # names that may belong to one student or to several
+        self.others: dict[str, str] = {}
+        self.unclear: set[str] = set()
         self._lessons = lessons or {task.lesson for task in GRADED.values()}
         self._roster = roster
-        self._who = cache(self._who_in)
-        files = dict(sorted(visible(root), key=lambda file: file[0]))
-        lists = [files.pop(parts) for parts in [*files] if parts[-1] == "submission_metadata.yml"]
-        owners = {folder: names for path in lists for folder, names in _by_gradescope(path)}
-        files = {one: files[parts] for parts in files for one in product(*(owners.get(part, [part]) for part in parts))}
-        classes = {(), *self._classes(files)}
-        homes = defaultdict(set)
+        self._guess = cache(self._guess_student)
+        self._found_in: defaultdict[str, set[Parts | None]] = defaultdict(set)  # None stands for any certain name
+
+        files = files_of_a_class(root)
+        class_folders = self._find_class_folders(files)
         for parts, path in files.items():
-            place = self._place(parts, classes)
-            name, stem, inner = parts[place], stem_of(parts[place]), parts[place + 1 :]
-            student = student_of(stem, self._lessons)
-            if not student and inner and name.casefold() not in self._lessons:
-                student = name
-            is_other = not inner and (name.lower() == "index.html" or (student == stem and not READ.search(name)))
-            if is_other or not student:  # a platform's list, or the instructor's own document
-                self.others["/".join(parts[: place + 1])] = "" if student else _NOBODY.format(name)
-                continue
-            time = time_of([stem_of(part) for part in (name, *inner)])
-            self.students[student] += [("/".join(inner) or name, path, time)] if parts[-1] else []
-            homes[student].add("" if self._who(name)[1] else parts[:place])
+            self._add(parts, path, depth=self._depth_of_student(parts, class_folders))
         if not self.students:
+            advice = [text for text in self.others.values() if text]
             nothing = f"there is nothing to grade: {root} contains neither folders nor notebooks"
-            raise RaftLabError(next(filter(None, self.others.values()), nothing))
-        self.unclear |= {student for student, where in homes.items() if len(where) > 1}
+            raise RaftLabError(advice[0] if advice else nothing)
+        self.unclear |= {student for student, folders in self._found_in.items() if len(folders) > 1}
         self._remove_blackboards_titles()
-
-    def _remove_blackboards_titles(self) -> None:
-        """Remove the rest of the assignment's title from usernames: Leader_Election_ada_attempt_… is ada's.
-
-        Both titles and usernames may contain underscores, so one name cannot tell where the title ends. It ends where
-        the class list knows most students, or else after the words with which all names begin.
-        """
-        by_title = defaultdict(list)
-        for student, files in self.students.items():
-            if "_" in student and any(is_from_blackboard(name) for name, _, _ in files):
-                by_title[student.partition("_")[0]].append(student)
-        for students in by_title.values():
-            words = [student.split("_") for student in students]
-            shared = 0
-            while all(len(own) > shared + 1 and own[shared] == words[0][shared] for own in words):
-                shared += 1
-            choices = [["_".join(own[length:]) for own in words] for length in range(shared + 1)]
-            usernames = max(choices, key=self._count_listed)
-            if not self._count_listed(usernames) and len(students) > 1:
-                usernames = choices[-1]
-            work = [self.students.pop(student) for student in students]
-            for username, files in zip(usernames, work, strict=True):
-                self.students[username] += files
-
-    def _count_listed(self, names: Collection[str]) -> int:
-        """Return how many of these names are on the class list."""
-        return sum(1 for name in names if self._roster and self._roster.students_called(name))
 
     def remarks(self) -> Iterator[str]:
         """Yield how many students there are, and what an instructor should check."""
         names = sorted(self.students)
-        yield f"Students found: {len(names)} ({' to '.join(names[:: max(1, len(names) - 1)])})."
+        first_to_last = names[0] if len(names) == 1 else f"{names[0]} to {names[-1]}"
+        yield f"Students found: {len(names)} ({first_to_last})."
         if self.others:
             yield f"Skipped, because they are not homework or do not name a student: {', '.join(self.others)}."
         if self.unclear:
             some = ", ".join(sorted(self.unclear)[:9])
             yield f"Names that may belong to one student or to several: {some}. To decide it, add --roster CLASS.csv."
 
-    def _who_in(self, name: str) -> tuple[str, bool]:
-        """Return the student after whom a file or folder may be named, or '', and whether that is certain."""
+    def _guess_student(self, name: str) -> _Guess:
         stem = stem_of(name)
-        if student_of(stem, ()) != stem or (self._roster and self._roster.students_called(stem)):
-            return student_of(stem, ()), True
-        if (student := numbered_by_hand(stem)) and self._count_listed([student]):
-            return student, True
+        by_platform = student_of(stem, ())
+        if by_platform != stem or self._is_listed(stem):
+            return _Guess(by_platform, is_certain=True)
+        numbered = numbered_by_hand(stem)
+        if numbered and self._is_listed(numbered):
+            return _Guess(numbered, is_certain=True)
         student = student_of(stem, self._lessons)
-        return student if is_person(student) else "", False
+        return _Guess(student if is_person(student) else _NO_NAME, is_certain=False)
 
-    def _classes(self, files: Collection[Parts]) -> Iterator[Parts]:
-        """Yield the folders that contain the work of several students."""
-        people: defaultdict[Parts, defaultdict[str, set[str]]] = defaultdict(lambda: defaultdict(set))
+    def _is_listed(self, name: str) -> bool:
+        return self._roster is not None and bool(self._roster.students_called(name))
+
+    def _find_class_folders(self, files: Collection[Parts]) -> set[Parts]:
+        """Return the folders that contain the work of several students, and note the names of doubtful ones."""
+        class_folders: set[Parts] = {()}
+        for folder, contents in self._contents_of_folders(files).items():
+            if not folder:
+                continue  # the root is always that of a class
+            guess = self._guess(folder[-1])
+            if guess.is_certain:
+                continue
+            if guess.student and contents.are_unclear():
+                self.unclear.add(folder[-1])
+            if contents.are_of_a_class():
+                class_folders.add(folder)
+        return class_folders
+
+    def _contents_of_folders(self, files: Collection[Parts]) -> dict[Parts, _Contents]:
+        folders: defaultdict[Parts, _Contents] = defaultdict(_Contents)
         for parts in files:
-            name = parts[-1].casefold()
-            lesson = next((one for one in self._lessons if one in name), name)
-            for at, (student, certain) in enumerate(map(self._who, parts)):
-                if certain:  # a folder is enough, but a student may have a file with another name
-                    people[parts[:at]][""] |= {student, *["others"] * (at < len(parts) - 1)}
-                if lesson != name or name.endswith((".ipynb", ".zip")):
-                    people[parts[:at]][lesson].add(student)
-        for folder, who_has in people.items():
-            student, certain = self._who(folder[-1]) if folder else ("", True)
-            if not certain:
-                everyone = set().union(*who_has.values())
-                shared = [who for who in who_has.values() if len(who - {""}) > 1]
-                if student and "" not in who_has and (shared or (len(everyone) > 1 and "" not in everyone)):
-                    self.unclear.add(folder[-1])
-                if any("" not in who or len(who) > 4 for who in shared):  # a student may have two or three copies
-                    yield folder
+            lesson = self._lesson_in(parts[-1].casefold())
+            for depth, name in enumerate(parts):
+                contents = folders[parts[:depth]]
+                guess = self._guess(name)
+                if guess.is_certain:
+                    contents.certain.add(guess.student)
+                    contents.has_certain_folder |= depth < len(parts) - 1
+                if lesson:
+                    contents.by_lesson[lesson].add(guess.student)
+        return folders
 
-    def _place(self, parts: Parts, classes: Collection[Parts]) -> int:
-        """Return which part of a path names the student."""
-        start = max(at for at in range(len(parts)) if parts[:at] in classes)
-        people = [at for at in range(start, len(parts) - 1) if self._who(parts[at])[0]]
-        numbers = [at for at in range(start, len(parts) - 1) if re.fullmatch(r"\d+|\w", parts[at])]
-        return [*people, *numbers, *[len(parts) - 1] * bool(self._who(parts[-1])[0]), start][0]
+    def _lesson_in(self, file_name: str) -> str:
+        """Return the lesson that is a part of a file's name, else the whole name of a notebook or archive, else ''."""
+        lesson = next((lesson for lesson in self._lessons if lesson in file_name), file_name)
+        if lesson != file_name or file_name.endswith((".ipynb", ".zip")):
+            return lesson
+        return ""
+
+    def _depth_of_student(self, parts: Parts, class_folders: Collection[Parts]) -> int:
+        """Return which part of a path names the student. It is below the innermost folder of a class."""
+        first = max(depth for depth in range(len(parts)) if parts[:depth] in class_folders)
+        last = len(parts) - 1
+        for depth in range(first, last):
+            if self._guess(parts[depth]).student:
+                return depth
+        for depth in range(first, last):
+            if re.fullmatch(r"\d+|\w", parts[depth]):  # students may also be numbered
+                return depth
+        return last if self._guess(parts[last]).student else first
+
+    def _add(self, parts: Parts, path: Path | Zipped, depth: int) -> None:
+        """File a path under the student after whom its part number `depth` is named."""
+        name = parts[depth]
+        inner = parts[depth + 1 :]
+        student = student_of(stem_of(name), self._lessons)
+        if not student and inner and name.casefold() not in self._lessons:
+            student = name  # a folder such as "07-kubernetes (2)" is still someone's
+        if not student:
+            self.others["/".join(parts[: depth + 1])] = _NAMES_NOBODY.format(name)
+            return
+        if not inner and _is_no_homework(name, student):
+            self.others["/".join(parts)] = ""
+            return
+
+        files = self.students[student]  # a student with an empty folder is listed, too
+        if parts[-1]:
+            time = time_of([stem_of(part) for part in parts[depth:]])
+            files.append(File("/".join(inner) or name, path, time))
+        self._found_in[student].add(None if self._guess(name).is_certain else parts[:depth])
+
+    def _remove_blackboards_titles(self) -> None:
+        """Remove the rest of the assignment's title from usernames: Leader_Election_ada_attempt_… is ada's."""
+        by_first_word = defaultdict(list)
+        for student, files in self.students.items():
+            if "_" in student and any(is_from_blackboard(file.name) for file in files):
+                by_first_word[student.partition("_")[0]].append(student)
+        for students in by_first_word.values():
+            usernames = self._without_title(students)
+            works = [self.students.pop(student) for student in students]
+            for username, files in zip(usernames, works, strict=True):
+                self.students[username] += files
+
+    def _without_title(self, names: Sequence[str]) -> list[str]:
+        """Return the usernames at the ends of names that begin with the same title.
+
+        Both titles and usernames may contain underscores, so one name cannot tell where the title ends. It ends where
+        the class list knows most students, or else after the words with which all names begin.
+        """
+        split_names = [name.split("_") for name in names]
+
+        def usernames_after(title_length: int) -> list[str]:
+            return ["_".join(words[title_length:]) for words in split_names]
+
+        choices = [usernames_after(length) for length in range(_count_shared_words(split_names) + 1)]
+        best = max(choices, key=lambda usernames: sum(map(self._is_listed, usernames)))
+        if len(names) > 1 and not any(map(self._is_listed, best)):
+            return choices[-1]
+        return best
 
 
-def visible(root: Path) -> Iterator[tuple[Parts, Path | Zipped]]:
-    """Yield all files and empty folders in a folder or zip file, without hidden ones and earlier grading's output."""
-    if root.is_dir():
-        return _visible_in_folder(root)
-    if root.is_file() and root.suffix.lower() == ".zip":
-        return _visible_in_zip(root)
-    raise RaftLabError(
-        f"{root} is not a folder or a zip file: choose the one with the students' work, and unpack other archives"
-    )
+def _is_no_homework(file_name: str, student: str) -> bool:
+    """Return whether a file outside of all students' folders is a platform's list or the instructor's own document."""
+    if file_name.lower() == "index.html":
+        return True
+    return student == stem_of(file_name) and not READ.search(file_name)
 
 
-def _visible_in_zip(root: Path) -> Iterator[tuple[Parts, Zipped]]:
-    shown = [(parts, file) for parts, file in entries(root) if not _HIDDEN.search("/".join(parts))]
-    with_content = {parts[:at] for parts, _ in shown for at in range(len(parts))}
-    for parts, file in shown:
-        names = tuple(normalize("NFC", name) for name in parts)
-        if not file.is_dir():
-            yield names, file
-        elif parts not in with_content:
-            yield (*names, ""), file
-
-
-def _visible_in_folder(root: Path) -> Iterator[tuple[Parts, Path]]:
-    for entry in sorted(root.iterdir()):
-        for path in (entry, *(path for path in entry.rglob("*") if not path.is_symlink())):  # to another's work
-            names = [name.encode(errors="backslashreplace").decode() for name in path.relative_to(root).parts]
-            inner = (one for one in path.iterdir() if not one.is_symlink()) if path.is_dir() else ()
-            if all(_HIDDEN.search(f"/{one.name}") for one in inner) and not _HIDDEN.search("/".join(names)):
-                yield (*(normalize("NFC", name) for name in names), *[""] * path.is_dir()), path
-
-
-def _by_gradescope(path: Path | Zipped) -> Iterator[tuple[str, list[str]]]:
-    """Yield each folder of Gradescope's export, with names that tell its students and the time."""
-    text = path.read_bytes().decode("utf-8", "replace").replace("\r\n", "\n")
-    for folder, about in re.findall(r"^(\w+):\n((?:[ -].*\n?)+)", text, re.M):
-        time = "".join(re.findall(r"^  :created_at: (.*)", about, re.M))
-        people = ([value.strip("'\" ") for value in person] for person in _SUBMITTER.findall(about))
-        yield folder, [f"{name}_{sid or email}_gradescope_{time}" for name, sid, email in people]
+def _count_shared_words(names: Sequence[Sequence[str]]) -> int:
+    """Return with how many equal words all names begin. The last word of a name does not count."""
+    count = 0
+    while all(count < len(words) - 1 and words[count] == names[0][count] for words in names):
+        count += 1
+    return count

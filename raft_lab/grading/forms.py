@@ -16,23 +16,33 @@ from raft_lab.base.files import Unreadable
 from raft_lab.base.values import Value
 from raft_lab.course.exercises.record import Record, records_in
 
-MOST_CODE = 400_000  # The most characters of code in a notebook. A lesson has about ten thousand.
+MOST_CHARACTERS = 400_000  # of all code in a notebook; a lesson has about ten thousand
+
 # The endings of files that may contain answers, and of others that students hand in. A .txt may be a renamed notebook.
 READ = re.compile(r"\.(ipynb(\.txt|\.json)?|json|py|html?|zip|tar|tgz|tar\.(gz|bz2|xz))$", re.IGNORECASE)
 DOCUMENT = re.compile(r"\.(pdf|docx?|odt|rtf|txt|pages|rar|7z)$", re.IGNORECASE)
 CONFLICT = re.compile(r"^(<{7}|>{7})( |$)", re.MULTILINE)  # the lines that Git writes where two versions differ
-_PASSED = re.compile(r'(?:"|\\n|>|[\[(] ?|[:,] )(✓ [^"<\\]+)')
+
 _BEFORE_CODE = re.compile(r'\bhl-[\w-]{1,40}">\s{0,40}<pre>')  # in nbconvert's pages; output is preformatted, too
+# Results in a cell's output, which is searched as JSON
+_PASSED = re.compile(r'(?:"|\\n|>|[\[(] ?|[:,] )(✓ [^"<\\]+)')  # at the start of a text, line, element or item
 _POINTS = re.compile(r'"text/plain": \[?"(\d+\.?\d*)"')
 
 
 class Cell(Value):
-    """A code cell."""
+    """A code cell.
 
-    names: tuple[str, ...]  # its id, and the `grade_id` that nbgrader knows it by
+    Attributes:
+        names: its id, and the `grade_id` by which nbgrader knows it.
+        source: its code.
+        shown: the results in its saved output, such as "✓ Your …" or "5.0", one in each line.
+        records: the answers that checks have recorded in that output.
+    """
+
+    names: tuple[str, ...]
     source: str
-    shown: str = ""  # the results in its saved output, such as "✓ Your …" or "5.0", one in each line
-    records: tuple[Record, ...] = ()  # the answers that checks have recorded in that output
+    shown: str = ""
+    records: tuple[Record, ...] = ()
 
 
 def stem_of(name: str) -> str:
@@ -42,85 +52,120 @@ def stem_of(name: str) -> str:
 
 def code_cells(name: str, data: bytes) -> tuple[Cell, ...]:
     """Return the code cells of a file. If there are none that can be read, raise an `Unreadable`."""
-    is_pdf = data.startswith(b"%PDF") or name.lower().endswith(".pdf")
-    if is_pdf or not (READ.search(name) or b"{" in data[:4]):
-        raise Unreadable(f"it is {'a PDF' if is_pdf else 'not a notebook'}; hand in the notebook itself (.ipynb)")
-    if not data.strip(b"\0\r\n\t "):
-        raise Unreadable("it is empty")
-    if data.startswith(b"PK"):
-        raise Unreadable("it is an archive inside an archive; unpack it")
-    try:
-        text = data.decode(json.detect_encoding(data))
-    except UnicodeDecodeError:
-        text = data.decode("cp1252", "replace")  # older editors on Windows write it
+    _refuse_other_formats(name, data)
+    text = _decoded(data)
     is_page = re.match(r"\s*<[!a-zA-Z]", text)
     try:
-        cells = tuple((_of_script if name.lower().endswith(".py") else _of_page if is_page else _of_notebook)(text))
+        if name.lower().endswith(".py"):
+            cells = tuple(_of_script(text))
+        elif is_page:
+            cells = tuple(_of_page(text))
+        else:
+            cells = tuple(_of_notebook(text))
     except (ValueError, TypeError, KeyError, RecursionError):
         raise Unreadable("it is not a valid Jupyter notebook") from None
     if is_page and not cells:
         raise Unreadable("it is a web page without code")
-    if sum(len(cell.source) for cell in cells) > MOST_CODE:
-        raise Unreadable(f"it contains more than {MOST_CODE:,} characters of code")
+    if sum(len(cell.source) for cell in cells) > MOST_CHARACTERS:
+        raise Unreadable(f"it contains more than {MOST_CHARACTERS:,} characters of code")
     return cells
+
+
+def _refuse_other_formats(name: str, data: bytes) -> None:
+    if data.startswith(b"%PDF") or name.lower().endswith(".pdf"):
+        raise Unreadable("it is a PDF; hand in the notebook itself (.ipynb)")
+    looks_like_json = b"{" in data[:4]  # a byte order mark may come first
+    if not READ.search(name) and not looks_like_json:
+        raise Unreadable("it is not a notebook; hand in the notebook itself (.ipynb)")
+    if not data.strip(b"\0\r\n\t "):
+        raise Unreadable("it is empty")
+    if data.startswith(b"PK"):
+        raise Unreadable("it is an archive inside an archive; unpack it")
+
+
+def _decoded(data: bytes) -> str:
+    try:
+        return data.decode(json.detect_encoding(data))
+    except UnicodeDecodeError:
+        return data.decode("cp1252", "replace")  # older editors on Windows write it
 
 
 def _of_script(text: str) -> Iterator[Cell]:
     """Yield the cells of a script that jupytext (`# %%`) or nbconvert (`# In[1]:`) has made."""
-    parts = re.split(r"^(# (?:%%|In ?\[).*)$", f"# %%\n{text}", flags=re.MULTILINE)
-    for mark, code in zip(parts[1::2], parts[2::2], strict=True):
-        yield Cell(tuple(re.findall(r'"grade_id": "([^"]+)"', mark)), code.strip("\n"))
+    with_first_mark = f"# %%\n{text}"
+    _, *marks_and_code = re.split(r"^(# (?:%%|In ?\[).*)$", with_first_mark, flags=re.MULTILINE)
+    for mark, code in zip(marks_and_code[::2], marks_and_code[1::2], strict=True):
+        grade_ids = re.findall(r'"grade_id": "([^"]+)"', mark)
+        yield Cell(tuple(grade_ids), code.strip("\n"))
 
 
 def _of_page(text: str) -> Iterator[Cell]:
     """Yield the cells of a page that nbconvert has made. In other pages, take all preformatted text."""
-    if not _BEFORE_CODE.search(text) and records_in(text):  # it was exported without its code
-        yield Cell((), "", result_shown("", text), records_in(text))
-    parts = _BEFORE_CODE.split(text) if _BEFORE_CODE.search(text) else text.split("<pre>")
+    if _BEFORE_CODE.search(text):
+        parts = _BEFORE_CODE.split(text)
+    else:
+        parts = text.split("<pre>")
+        if records := records_in(text):  # the notebook was exported without its code
+            yield Cell((), "", result_shown("", text), records)
     for before, part in pairwise(parts):
-        inside, _, output = part.partition("</pre>")
-        code = html.unescape(re.sub(r"<[^<>]*>", "", inside)).strip("\n")
-        names = tuple(re.findall(r'id="cell-id=([^"]+)"', before)[-1:])
-        yield Cell(names, code, result_shown(code, output), records_in(output))
+        highlighted_code, _, output = part.partition("</pre>")
+        code = html.unescape(re.sub(r"<[^<>]*>", "", highlighted_code)).strip("\n")
+        last_id = re.findall(r'id="cell-id=([^"]+)"', before)[-1:]
+        yield Cell(tuple(last_id), code, result_shown(code, output), records_in(output))
 
 
 def _of_notebook(text: str) -> Iterator[Cell]:
+    for cell in map(_mapping, _all_cells(_read_json(text))):
+        metadata = _mapping(cell.get("metadata"))
+        nbgrader = _mapping(metadata.get("nbgrader"))
+        # An answer's cell counts whatever its type is, since one key press turns it into Markdown.
+        if cell.get("cell_type") != "code" and not nbgrader.get("solution"):
+            continue
+        code = _source_of(cell)
+        ids = (cell.get("id"), metadata.get("id"), nbgrader.get("grade_id"))  # Colab stores the id in the metadata
+        names = tuple(name for name in ids if isinstance(name, str) and name)
+        output = cell.get("outputs")
+        yield Cell(names, code, result_shown(code, output), records_in(json.dumps(output)))
+
+
+def _read_json(text: str) -> dict[str, Any]:
     try:
-        content = json.loads(text)
+        return _mapping(json.loads(text))
     except json.JSONDecodeError as error:
         if CONFLICT.search(text):
             raise Unreadable(f"it contains a merge conflict, <<<<<<< (line {error.lineno})") from None
         cause = "was it edited by hand?" if text.rstrip().endswith("}") else "was the upload cut short?"
         raise Unreadable(f"it is not valid JSON (line {error.lineno}); {cause}") from None
-    cells = _mapping(content).get("cells")
-    for sheet in _mapping(content).get("worksheets", ()):  # in format 3
+
+
+def _all_cells(notebook: dict[str, Any]) -> list[Any]:
+    cells = notebook.get("cells")
+    for sheet in notebook.get("worksheets", ()):  # in version 3 of the format
         cells = [*(cells or []), *sheet["cells"]]
     if not isinstance(cells, list):
         raise Unreadable("it has no list of cells, so it is not a notebook")
-    for cell in map(_mapping, cells):
-        metadata = _mapping(cell.get("metadata"))
-        nbgrader = _mapping(metadata.get("nbgrader"))
-        if cell.get("cell_type") != "code" and not nbgrader.get("solution"):  # one key press makes it Markdown
-            continue
-        source = cell.get("source", cell.get("input", ""))
-        code = "".join(line for line in source if isinstance(line, str)) if isinstance(source, list) else source
-        if not isinstance(code, str):
-            raise Unreadable("the source of one of its cells is not text")
-        names = (cell.get("id"), metadata.get("id"), nbgrader.get("grade_id"))  # Colab stores the id in the metadata
-        own = tuple(name for name in names if isinstance(name, str) and name)
-        output = cell.get("outputs")
-        yield Cell(own, code, result_shown(code, output), records_in(json.dumps(output)))
+    return cells
+
+
+def _source_of(cell: dict[str, Any]) -> str:
+    source = cell.get("source", cell.get("input", ""))  # version 3 of the format calls it input
+    if isinstance(source, list):
+        return "".join(line for line in source if isinstance(line, str))
+    if not isinstance(source, str):
+        raise Unreadable("the source of one of its cells is not text")
+    return source
 
 
 def _mapping(value: Any) -> dict[str, Any]:
+    """Treat anything but a JSON object like an empty one."""
     return value if isinstance(value, dict) else {}
 
 
 def result_shown(code: str, output: Any) -> str:
     """Return the results that a cell's output shows, one in each line: sentences that begin with ✓, or else points."""
     text = json.dumps(output, ensure_ascii=False)  # one form for texts, lists of lines, and HTML
-    found = _PASSED.findall(text)
-    if not found and ".points" in code:
-        found = _POINTS.findall(text)
-    sentences = (" ".join(html.unescape(line).split())[:300] for line in found)
-    return "\n".join(dict.fromkeys(sentences)).encode(errors="replace").decode()
+    results = _PASSED.findall(text)
+    if not results and ".points" in code:
+        results = _POINTS.findall(text)
+    sentences = (" ".join(html.unescape(line).split())[:300] for line in results)
+    return "\n".join(dict.fromkeys(sentences)).encode(errors="replace").decode()  # without halves of surrogate pairs

@@ -4,20 +4,20 @@ Each student's result is saved as soon as it is available. If grading is started
 submissions are graded. The results do not depend on where or in which order that happens.
 """
 
-import contextlib
 import itertools
 import sys
 from collections import defaultdict
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from concurrent.futures import FIRST_COMPLETED, BrokenExecutor, Executor, Future, wait
 from dataclasses import replace
 from os import PathLike
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.grading.marking import grade_answer, key_of, unreadable
+from raft_lab.grading.marking import grade_answer
 from raft_lab.grading.names import file_name
 from raft_lab.grading.register import GRADED, POINTS
+from raft_lab.grading.result_keys import key_of
 from raft_lab.grading.results import Mark, Result, Results
 from raft_lab.grading.sandbox.sandbox import SILENCE_S
 from raft_lab.grading.submission import Submission, one, submissions
@@ -54,7 +54,11 @@ def grade(
         silence_s: how many seconds to wait for a reply from an answer that may never end.
         folder: an older name of `handed_in`.
 
+    Returns:
+        The marks of each student, with methods that turn them into tables.
+
     Raises:
+        TypeError: neither `handed_in` nor `folder` is given.
         RaftLabError: there is nothing to grade, there is no exercise of that name, or this machine has a fault, such
             as a full disk. Such a fault never becomes a grade.
     """
@@ -62,27 +66,65 @@ def grade(
 
     names = known_names(exercises)
     everyone = _submissions(folder if handed_in is None else handed_in, student)
-    keys = {submission.student: key_of(submission, names, seed) for submission in everyone}
-    files = {}
-    if keep is not None:
-        Path(keep).mkdir(parents=True, exist_ok=True)
-        files = {student: Path(keep, f"{file_name(student)}.json") for student in keys}
-    done = {student: known for student, file in files.items() if (known := _known(file, keys[student]))}
-    tasks = ((submission, name) for submission in everyone if submission.student not in done for name in names)
-    marks: defaultdict[str, dict[str, Mark]] = defaultdict(dict)
-    seldom = 0.1 if sys.stderr.isatty() else 60.0  # in a log, each update is a line
-    with tqdm(total=len(everyone) * len(names), disable=not progress, unit=" tasks", mininterval=seldom) as bar:
-        bar.update(len(done) * len(names))
+    collector = _Collector(everyone, names, seed, keep)
+    to_grade = [submission for submission in everyone if submission.student not in collector.finished]
+    tasks = itertools.product(to_grade, names)
+    interval_s = 0.1 if sys.stderr.isatty() else 60.0  # in a log, each update is a line
+    with tqdm(total=len(everyone) * len(names), disable=not progress, unit=" tasks", mininterval=interval_s) as bar:
+        bar.update(len(collector.finished) * len(names))
         for submission, mark in _graded(tasks, seed, silence_s, executor):
             bar.update()
-            student, own = submission.student, marks[submission.student]
-            own[mark.exercise] = mark
-            if len(own) == len(names):
-                unread = tuple(unreadable(one) for one in submission.notebooks if one.trouble)
-                done[student] = Result(student, keys[student], tuple(own[name] for name in names), unread)
-                if keep is not None:
-                    done[student].save(files[student])
-    return Results(tuple(replace(done[one.student], remarks=one.remarks) for one in everyone))
+            collector.add(submission, mark)
+    return Results(tuple(collector.result_of(submission) for submission in everyone))
+
+
+class _Collector:
+    """Collects marks until a student's result is complete, and then saves it in the folder `keep`, if there is one.
+
+    Attributes:
+        finished: the complete results by student. From the start, they include the saved ones that are still valid.
+    """
+
+    def __init__(
+        self, everyone: Sequence[Submission], exercises: Sequence[str], seed: int, keep: str | PathLike[str] | None
+    ) -> None:
+        self._exercises = exercises
+        self._keys = {submission.student: key_of(submission, exercises, seed) for submission in everyone}
+        self._marks: defaultdict[str, dict[str, Mark]] = defaultdict(dict)
+        self._files: dict[str, Path] = {}
+        if keep is not None:
+            Path(keep).mkdir(parents=True, exist_ok=True)
+            self._files = {student: Path(keep, f"{file_name(student)}.json") for student in self._keys}
+        self.finished = _still_valid(self._files, self._keys)
+
+    def add(self, submission: Submission, mark: Mark) -> None:
+        student = submission.student
+        marks = self._marks[student]
+        marks[mark.exercise] = mark
+        if len(marks) < len(self._exercises):
+            return
+        in_order = tuple(marks[exercise] for exercise in self._exercises)
+        unread = tuple(notebook.complaint() for notebook in submission.notebooks if notebook.trouble)
+        self.finished[student] = Result(student, self._keys[student], in_order, unread)
+        if student in self._files:
+            self.finished[student].save(self._files[student])
+
+    def result_of(self, submission: Submission) -> Result:
+        """Return a finished result. Its remarks are not saved with it, because a new deadline may change them."""
+        return replace(self.finished[submission.student], remarks=submission.remarks)
+
+
+def _still_valid(files: Mapping[str, Path], keys: Mapping[str, str]) -> dict[str, Result]:
+    """Return the saved results that are for the same submission, grader, seed and exercises, by student."""
+    results = {}
+    for student, file in files.items():
+        try:
+            result = Result.load(file)
+        except RaftLabError:  # it is missing or damaged, so the student is graded again
+            continue
+        if result.key == keys[student]:
+            results[student] = result
+    return results
 
 
 def _submissions(handed_in: str | PathLike[str] | list[Submission] | None, student: str | None) -> list[Submission]:
@@ -94,20 +136,27 @@ def _submissions(handed_in: str | PathLike[str] | list[Submission] | None, stude
 
 
 def known_names(exercises: Collection[str] | None) -> tuple[str, ...]:
-    """Return the names of the exercises in the order of the lessons, or all names if none are given."""
-    if unknown := [name for name in exercises or () if name not in POINTS]:
-        raise RaftLabError(f"there is no exercise {unknown[0]!r}; the exercises are {', '.join(GRADED)}")
-    if exercises is not None and not exercises:
+    """Check the names of exercises, and return them in the order of the lessons.
+
+    Args:
+        exercises: names of exercises or levels, or None for all exercises in notebooks.
+
+    Raises:
+        RaftLabError: a name is unknown, or `exercises` is empty.
+
+    Example:
+        >>> from raft_lab.grading import known_names
+        >>> known_names(["may-write", "request-vote"])
+        ('request-vote', 'may-write')
+    """
+    if exercises is None:
+        return tuple(GRADED)
+    if not exercises:
         raise RaftLabError("name at least one exercise")
-    return tuple(name for name in POINTS if name in (exercises or GRADED))
-
-
-def _known(file: Path, key: str) -> Result | None:
-    """Return the saved result of the same submission, grader, seed and exercises, if there is one."""
-    with contextlib.suppress(RaftLabError):
-        result = Result.load(file)
-        return result if result.key == key else None
-    return None
+    for name in exercises:
+        if name not in POINTS:
+            raise RaftLabError(f"there is no exercise {name!r}; the exercises are {', '.join(GRADED)}")
+    return tuple(name for name in POINTS if name in exercises)
 
 
 def _graded(
@@ -115,7 +164,8 @@ def _graded(
 ) -> Iterator[tuple[Submission, Mark]]:
     """Yield each submission with its mark for an exercise as soon as that is available."""
     if executor is None:
-        yield from ((submission, grade_answer(submission, name, seed, silence_s)) for submission, name in tasks)
+        for submission, name in tasks:
+            yield submission, grade_answer(submission, name, seed, silence_s)
         return
     running: dict[Future[Mark], Submission] = {}
     try:

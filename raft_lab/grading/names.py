@@ -4,8 +4,13 @@ import hashlib
 import re
 import unicodedata
 from collections.abc import Collection, Iterable, Sequence
+from itertools import product
 
-LATE, ON_TIME = "late", "on time"  # what Canvas tells
+# Canvas's file names have no time. They say only one of these two things.
+LATE = "late"
+ON_TIME = "on time"
+
+# How platforms name files. Each pattern in `_PLATFORMS` has the groups `name` and `id`, and may have `time` or `late`.
 _OWN_NUMBERS = (  # where Canvas puts the IDs of the student and of the file, people put dates and lessons
     r"0\d_"  # 07_2026_10_05
     r"|\d+_0\d_|\d{4,}_\d\d?_"  # 20231234_07_, 2026_10_05
@@ -30,53 +35,82 @@ _PLATFORMS = (  # the most distinctive ones first, because each name ends with o
     rf"(?P<name>{_CANVAS_WORDS}){_CANVAS_NUMBERS}{_CANVAS_REST}",  # group_a_LATE_12_56_07-kubernetes
     _BLACKBOARD % r"\d{4}-[\d-]+",
     rf"(?P<id>\d+)-\d+ - (?P<name>.+?) ?- (?P<time>{_BRIGHTSPACE_TIME}).*",  # 12-5 - Ada - Oct 5, 2026 930 AM
-    r"(?P<name>.+)_gradescope_(?P<time>.*)(?P<id>)",  # what `folders.py` makes of Gradescope's list
+    r"(?P<name>.+)_gradescope_(?P<time>.*)(?P<id>)",  # what `listing.py` makes of Gradescope's list
 )
-# What platforms add to the name of a file, and to that of a second upload: raft-1.py, raft (1).py
+
+# What Moodle, Blackboard, Canvas and Brightspace put in front of the name that a student gave a file
 PREFIX = (
     r"[^/]*?(_assignsubmission_file_|_attempt_[\d-]+_)"
     rf"|{_CANVAS_GROUP}_\d+_\d+_"
     r"|[^/]*?((_\d+|anon_\w{5})_\d+_|\d\s?[AP]M - |\d{4} \d{3,4} - )"
 )
+# What they add to the name of a second upload: raft-1.py, raft (1).py
 COPY = re.compile(r"(-\d{1,3}| ?\(\d{1,3}\))(?=(\.\w+)?$)")
+
 _NAME_AFTER_LESSON = r"_((?!copy|final|solution)[^\W\d_]{2}.*)"  # 07-kubernetes_bob, but not 07-kubernetes_v2
 _WORK = re.compile(  # a word that names work, not a student
     r"\w|(my|the|of|new|old|late|final|submitted|(home|course|class)?work|hw|v|(lesson|week|lab|exercise|assignment|project|task"
     r"|class|course|section|tutorial|notebook|file|folder|submission|solution|answer|version|attempt|draft|part|copy"
     r"|backup|code|raft|src|test|build|target|dist|cmd|abgabe|aufgabe)(s|n)?)?(\d{0,3}|20\d\d)"
 )
+_LOST_LETTER = re.compile("[?\ufffd]")  # what a spreadsheet writes for a letter that it cannot save
+_LAST_ACCENT = "\u036f"  # the combining marks after this one are parts of letters, such as the vowel signs of Hindi
 
 
 def student_of(stem: str, lessons: Collection[str]) -> str:
     """Return the student that a file or folder belongs to, given its name without an ending, or ''.
 
     Learning platforms add numbers and dates. Only the student's own number is kept, for namesakes.
+
+    Args:
+        stem: the name of the file or folder.
+        lessons: the names of the work, which are removed. If there are none, only a platform's names are changed.
+
+    Example:
+        >>> from raft_lab.grading.names import student_of
+        >>> student_of("turingalan_LATE_12_56_07-kubernetes", ())
+        'turingalan_12'
+        >>> student_of("ada_07-kubernetes", ["07-kubernetes"])
+        'ada'
     """
-    if found := _by_platform(stem):
-        return "_".join(filter(None, found.group("name", "id")))
+    if match := _by_platform(stem):
+        return f"{match['name']}_{match['id']}" if match["id"] else match["name"]
     if lessons and (student := numbered_by_hand(stem)):
         return student
     for lesson in lessons:
-        if found := re.search(f"(?!(?<=[a-z])[a-z]){re.escape(lesson)}", stem, re.IGNORECASE):  # Kraft is no raft
-            if before := re.sub("^copy of ", "", stem[: found.start()], flags=re.IGNORECASE).strip("_- "):
-                return before
-            after = re.fullmatch(_NAME_AFTER_LESSON, stem[found.end() :], re.IGNORECASE)
-            return after[1] if after else ""
+        not_inside_a_word = "(?!(?<=[a-z])[a-z])"  # Kraft is no raft
+        if match := re.search(not_inside_a_word + re.escape(lesson), stem, re.IGNORECASE):
+            return _name_beside_lesson(before=stem[: match.start()], after=stem[match.end() :])
     return stem
 
 
+def _name_beside_lesson(before: str, after: str) -> str:
+    """Return the student's name, given what stands before and after the lesson in a file's name, or ''."""
+    if name := re.sub("^copy of ", "", before, flags=re.IGNORECASE).strip("_- "):
+        return name
+    match = re.fullmatch(_NAME_AFTER_LESSON, after, re.IGNORECASE)
+    return match[1] if match else ""
+
+
 def _by_platform(stem: str) -> re.Match[str] | None:
-    for platform in _PLATFORMS:
-        found = re.fullmatch(platform, stem, re.IGNORECASE)
-        if found and ("late" not in found.groupdict() or is_person(found["name"])):  # hw_7_2_final is not Canvas's
-            return found
+    for pattern in _PLATFORMS:
+        match = re.fullmatch(pattern, stem, re.IGNORECASE)
+        if not match:
+            continue
+        if _is_canvas(match) and not is_person(match["name"]):  # hw_7_2_final only looks like Canvas's
+            continue
+        return match
     return None
+
+
+def _is_canvas(match: re.Match[str]) -> bool:
+    return "late" in match.re.groupindex
 
 
 def numbered_by_hand(stem: str) -> str:
     """Return the name and the first number of a file such as stone_20231234_07_kubernetes, or ''."""
-    found = re.fullmatch(r"([^_\s]+)_(\d+)_\d+_.+", stem)
-    return f"{found[1]}_{found[2]}" if found and is_person(found[1]) else ""
+    match = re.fullmatch(r"([^_\s]+)_(\d+)_\d+_.+", stem)
+    return f"{match[1]}_{match[2]}" if match and is_person(match[1]) else ""
 
 
 def students_named_in(names: Iterable[str]) -> set[str]:
@@ -92,8 +126,8 @@ def is_from_blackboard(name: str) -> bool:
 def time_of(stems: Sequence[str]) -> str:
     """Return when a file was handed in, as `time_in` does, given the names from its student's folder down to its own.
 
-    Students choose the names inside a platform's folder, so these tell nothing. Into a plain folder, an instructor may
-    have sorted a platform's files. There, a name that merely looks like Canvas's does not prove that it came in time.
+    Students choose the names inside a platform's folder, so these are ignored. An instructor may also have sorted a
+    platform's files into plain folders. There, a name that merely looks like Canvas's does not prove it came in time.
     """
     outer, *inner = stems
     if _by_platform(outer):
@@ -107,8 +141,12 @@ def time_of(stems: Sequence[str]) -> str:
 
 def time_in(stem: str) -> str:
     """Return when a file was handed in, in its platform's words, LATE or ON_TIME if only that is known, or ''."""
-    told = found.groupdict() if (found := _by_platform(stem)) else {}
-    return told.get("time") or (LATE if told.get("late") else ON_TIME if "late" in told else "")
+    match = _by_platform(stem)
+    if not match:
+        return ""
+    if _is_canvas(match):
+        return LATE if match["late"] else ON_TIME
+    return match.groupdict().get("time", "")
 
 
 def is_person(name: str) -> bool:
@@ -118,17 +156,27 @@ def is_person(name: str) -> bool:
 
 def plain(text: str) -> str:
     """Return the letters and digits of a text, without accents and in lower case. Vowel signs belong to the letters."""
-    parts = unicodedata.normalize("NFKD", text.casefold())
-    return "".join(one for one in parts if one.isalnum() or (unicodedata.category(one)[0] == "M" and one > "\u036f"))
+    decomposed = unicodedata.normalize("NFKD", text.casefold())
+    return "".join(character for character in decomposed if character.isalnum() or _is_part_of_letter(character))
+
+
+def _is_part_of_letter(character: str) -> bool:
+    return unicodedata.category(character).startswith("M") and character > _LAST_ACCENT
 
 
 def may_be_called(name: str, *ids: str) -> set[str]:
     """Return the possible names of a student's submission, as `plain` writes them: turingalan1235, alanturing, 1235."""
-    words = re.split(r"[\W_]+", name)
-    names = {plain("".join(words[at:] + words[:at])) for at in range(len(words))}
-    numbers = re.findall(r"\d+$", "\n".join(ids), re.MULTILINE)
-    own = {plain(text) for one in ids for text in (one, one.partition("@")[0]) if text}
-    return (names | own | {name + one for name in names - {""} for one in (*numbers, *own)}) - {""}
+    names = {plain(order) for order in _rotations(re.split(r"[\W_]+", name))} - {""}
+    without_domains = [text.partition("@")[0] for text in ids]
+    plain_ids = {plain(text) for text in (*ids, *without_domains)}
+    final_numbers = re.findall(r"\d+$", "\n".join(ids), re.MULTILINE)  # 501 in "Participant 501"
+    names_with_ids = {start + end for start, end in product(names, [*plain_ids, *final_numbers])}
+    return (names | plain_ids | names_with_ids) - {""}
+
+
+def _rotations(words: Sequence[str]) -> list[str]:
+    """Return the words of a name without spaces, beginning once with each: alanturing and turingalan."""
+    return ["".join([*words[first:], *words[:first]]) for first in range(len(words))]
 
 
 def fits_damaged(listed: str, name: str) -> bool:
@@ -136,12 +184,12 @@ def fits_damaged(listed: str, name: str) -> bool:
 
     For example, "?ukasz Kowalski" fits kowalskiłukasz. A name that has lost nearly all of its letters fits nothing.
     """
-    words = re.findall(r"(?:[^\W_]|[?\ufffd])+", unicodedata.normalize("NFC", listed.lower()))
-    letters = "".join(re.findall(r"[^\W_]", unicodedata.normalize("NFC", name.lower())))
-    if not re.search("[?\ufffd]", listed) or len(plain(listed)) < 4:
+    if not _LOST_LETTER.search(listed) or len(plain(listed)) < 4:
         return False
-    orders = ("".join(words[at:] + words[:at]) for at in range(len(words)))
-    return any(re.fullmatch(re.sub("[?\ufffd]", "[^a-z0-9]", order), letters) for order in orders)
+    words = re.findall(rf"(?:[^\W_]|{_LOST_LETTER.pattern})+", unicodedata.normalize("NFC", listed.lower()))
+    letters = "".join(re.findall(r"[^\W_]", unicodedata.normalize("NFC", name.lower())))
+    patterns = [_LOST_LETTER.sub("[^a-z0-9]", order) for order in _rotations(words)]
+    return any(re.fullmatch(pattern, letters) for pattern in patterns)
 
 
 def resembles(listed: str, name: str) -> bool:
@@ -149,11 +197,14 @@ def resembles(listed: str, name: str) -> bool:
     words = [plain(word) for word in re.split(r"[\W_]+", listed)]
     if any(len(word) > 2 and word in plain(name) for word in words):
         return True
-    return bool(re.search("[?\ufffd]", listed)) and not name.isascii()
+    return bool(_LOST_LETTER.search(listed)) and not name.isascii()
 
 
 def file_name(student: str) -> str:
     """Return the name for a student's files: the student's own name, if it is free and the system allows it."""
-    if student.casefold() != "index" and "/" not in student and len(student.encode()) <= 200:
+    is_free = student.casefold() != "index"  # index.html is the class page
+    if is_free and "/" not in student and len(student.encode()) <= 200:
         return student
-    return f"{student[:40].replace('/', '-')}-{hashlib.sha256(student.encode()).hexdigest()[:8]}"
+    beginning = student[:40].replace("/", "-")
+    digest = hashlib.sha256(student.encode()).hexdigest()[:8]
+    return f"{beginning}-{digest}"

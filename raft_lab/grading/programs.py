@@ -6,92 +6,150 @@ import os
 import subprocess
 import sys
 import tempfile
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from raft_lab.base.errors import HandlerError, RaftLabError
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.grading.register import LEVEL_OF, POINTS
-from raft_lab.grading.sandbox.protocol import DAMAGE
+from raft_lab.grading.sandbox.encoding import DAMAGE
 from raft_lab.programs import levels, lives, process, server
 from raft_lab.programs.machine import MachineFault, refuse_full_disk, refuse_shortage
 from raft_lab.programs.starting import command_of
 
 if sys.platform != "win32":  # so mypy misses these names there; see the first line
-    from raft_lab.grading.sandbox.confinement import NOBODY, confine_program, system_call_filter
+    from raft_lab.grading.sandbox.confinement import NOBODY, confine_program
+    from raft_lab.grading.sandbox.seccomp import system_call_filter
 
-_SYSTEM = "lib* bin usr/lib* usr/bin usr/share usr/local/lib etc/ld.so.cache etc/java* etc/ssl/*.cnf dev/*random"
-_EMPTY = {".py": ["-c", ""], ".js": ["-e", ""], ".jar": ["-version"]}  # how to start an interpreter without a program
-_KILLED = "ended with exit code -9"
-_BAD_LUCK = (process.HANGS, "could not start", _KILLED)  # a busy machine can cause these
+Start = Callable[..., "subprocess.Popen[bytes]"]  # is called like `Popen`, and starts a confined process
+
+_SYSTEM_FILES = (  # what programs and their interpreters may read, as patterns below /
+    "lib*",
+    "bin",
+    "usr/lib*",
+    "usr/bin",
+    "usr/share",
+    "usr/local/lib",
+    "etc/ld.so.cache",
+    "etc/java*",
+    "etc/ssl/*.cnf",
+    "dev/*random",
+)
 _ENVIRONMENT = {"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8", "PYTHONHASHSEED": "0", "PYTHONUTF8": "1", "TMPDIR": "."}
-_FOREIGN = " Was it built for the grader's system? If it is a script, does its #! line name an interpreter there?"
+_JAVA_OPTIONS = ["-Xms16m", "-Xmx512m", "-Djava.io.tmpdir=."]  # by default, Java takes more memory than it may have
+_TRIAL_ARGUMENTS = {".py": ["-c", ""], ".js": ["-e", ""], ".jar": ["-version"]}  # to start only the interpreter
+
+# Parts of the messages about a program that has failed
+_KILLED = "ended with exit code -9"
+_NOT_STARTED = "could not start"
+_BAD_LUCK = (process.HANGS, _NOT_STARTED, _KILLED)  # a busy machine can cause these
+_FOREIGN = "Was it built for the grader's system? If it is a script, does its #! line name an interpreter there?"
 
 
 def judge(files: Sequence[tuple[str, bytes]], exercise: str, seed: int) -> Verdict:
-    """Return the verdict on the first of these files. If this machine cannot run it, raise a `MachineFault`."""
+    """Return the verdict on a program at a level.
+
+    Args:
+        files: the name and content of the program, followed by those of the files beside it.
+        exercise: the name of the level, such as "level-1".
+        seed: chooses the random runs.
+
+    Raises:
+        MachineFault: this machine cannot run the program, which is not the student's fault.
+    """
     refuse_full_disk()
     with tempfile.TemporaryDirectory(prefix="raft-lab-") as home:
-        copy = Path(home, "submission")
-        for name, content in files:
-            try:
-                (copy / name).parent.mkdir(parents=True, exist_ok=True)
-                (copy / name).write_bytes(content)
-            except OSError as error:  # an archive can contain names that no folder can
-                refuse_shortage(error)
-        start, command = _starter(copy / files[0][0])
-        for _ in range(2):
-            runner, run = lives.Runner(command, start), None
-            try:
-                done = levels.attempt(server.Program.of(runner, "program"), LEVEL_OF[exercise], seed, levels.RUNS)
-                if done.passed:
-                    return Verdict(True, f"Nothing went wrong in {done.runs} runs.", points=POINTS[exercise])
-                said = str(run.violation) if (run := done.counterexample) else done.failure
-            except HandlerError as error:
-                said = f"The program did not start properly. {error}{_FOREIGN * ('could not start' in str(error))}"
-            except DAMAGE as error:  # one odd program must not stop the grading of a class
-                said = f"The check itself failed, which is a bug in raft_lab: {error!r}"[:300]
-            finally:
-                runner.stop()
-            if not any(words in said for words in _BAD_LUCK):
-                break
-        if _KILLED in said:  # twice, and a confined program cannot send a signal
+        folder = Path(home, "submission")
+        _write_files(files, folder)
+        program_name, _ = files[0]
+        start, command = _starter(folder / program_name)
+        verdict = _attempt(lives.Runner(command, start), exercise, seed)
+        if any(words in verdict.summary for words in _BAD_LUCK):
+            verdict = _attempt(lives.Runner(command, start), exercise, seed)
+        if _KILLED in verdict.summary:  # a confined program cannot send a signal, so it was not the student
             raise MachineFault("something else ended a program. If this machine is short of memory, use fewer workers")
-        return Verdict(False, said.replace(f"{copy}/", ""), counterexample=run)
+        return replace(verdict, summary=verdict.summary.replace(f"{folder}/", ""))
 
 
-def _starter(file: Path) -> tuple[Any, list[str]]:
+def _write_files(files: Sequence[tuple[str, bytes]], folder: Path) -> None:
+    for name, data in files:
+        try:
+            (folder / name).parent.mkdir(parents=True, exist_ok=True)
+            (folder / name).write_bytes(data)
+        except OSError as error:  # skip the file: an archive can contain names that no folder can
+            refuse_shortage(error)
+
+
+def _attempt(runner: lives.Runner, exercise: str, seed: int) -> Verdict:
+    """Run a level once, and then stop the program."""
+    try:
+        attempt = levels.attempt(server.Program.of(runner, "program"), LEVEL_OF[exercise], seed, levels.RUNS)
+        if attempt.passed:
+            return Verdict(True, f"Nothing went wrong in {attempt.runs} runs.", points=POINTS[exercise])
+        if attempt.counterexample:
+            return Verdict(False, str(attempt.counterexample.violation), counterexample=attempt.counterexample)
+        return Verdict(False, attempt.failure)
+    except HandlerError as error:
+        if _NOT_STARTED in str(error):
+            return Verdict(False, f"The program did not start properly. {error} {_FOREIGN}")
+        return Verdict(False, f"The program did not start properly. {error}")
+    except DAMAGE as error:  # one odd program must not stop the grading of a class
+        return Verdict(False, f"The check itself failed, which is a bug in raft_lab: {error!r}"[:300])
+    finally:
+        runner.stop()
+
+
+def _starter(file: Path) -> tuple[Start, list[str]]:
     """Return a replacement for `Popen` and the command for a program. Check that its interpreter starts."""
+    home = file.parent.parent
     try:
         file.chmod(0o700)
-        _hand_over(file.parent, above=file.parents[1:2])
-        first, *rest = command_of(str(file))
-        memory = ["-Xms16m", "-Xmx512m", "-Djava.io.tmpdir=."] if "-jar" in rest else []  # its defaults are too large
-        real = Path(first).resolve()
-        homes = (real.parents[1], sys.prefix, sys.base_prefix)  # not as a whole: one may be a home folder
-        own = [Path(home, part) for home in homes for part in ("lib", "lib64", "conf", "pyvenv.cfg")]
-        needed = (file.parent, real, *own, *(path for pattern in _SYSTEM.split() for path in Path("/").glob(pattern)))
-        start = functools.partial(_start, {path.resolve() for path in needed if path.exists()})
-        if empty := _EMPTY.get(file.suffix.lower()):
-            (folder := file.parents[1] / "trial" / "disk").mkdir(parents=True)
-            trial = start([first, *memory, *empty], folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-            printed = trial.communicate()[0].decode(errors="replace")
-            if trial.returncode:
-                raise RaftLabError(f"{first} does not start with the rights of a student's program: {printed[-500:]}")
+        _hand_over(file.parent, above=[home])
+        executable, *arguments = command_of(str(file))
+        interpreter = [executable, *_JAVA_OPTIONS] if "-jar" in arguments else [executable]
+        start = functools.partial(_start, _readable_paths(file, Path(executable).resolve()))
+        if trial_arguments := _TRIAL_ARGUMENTS.get(file.suffix.lower()):
+            _try_interpreter(start, interpreter + trial_arguments, folder=home / "trial" / "disk")
     except (RaftLabError, OSError) as error:
         raise MachineFault(f"this machine cannot run {file.name}: {error}") from None
-    return start, [first, *memory, *rest]
+    return start, interpreter + arguments
+
+
+def _readable_paths(program: Path, executable: Path) -> set[Path]:
+    """Return what a program may read: its own folder, its interpreter, and the system's libraries."""
+    paths = [program.parent, executable]
+    for installation in (executable.parents[1], sys.prefix, sys.base_prefix):
+        # Allow only parts of it, because it may be someone's home folder.
+        paths += [Path(installation, part) for part in ("lib", "lib64", "conf", "pyvenv.cfg")]
+    for pattern in _SYSTEM_FILES:
+        paths += Path("/").glob(pattern)
+    return {path.resolve() for path in paths if path.exists()}
+
+
+def _try_interpreter(start: Start, command: Sequence[str], folder: Path) -> None:
+    """Raise a `RaftLabError` if an interpreter fails even without a program. That must not cost a student points."""
+    folder.mkdir(parents=True)
+    trial = start(command, folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    output, _ = trial.communicate()
+    if trial.returncode:
+        last_words = output.decode(errors="replace")[-500:]
+        raise RaftLabError(f"{command[0]} does not start with the rights of a student's program: {last_words}")
 
 
 def _start(readable: set[Path], command: Sequence[str], cwd: Path, **options: Any) -> "subprocess.Popen[bytes]":
+    """Start a confined process that may write only in `cwd`. The other arguments after `readable` are `Popen`'s."""
+    call_filter = system_call_filter(for_program=True)
+    known_gaps = unprotected_programs()
+
     def confine() -> None:
-        if confine_program(readable, calls) != missing:  # never run with more rights than the instructor is told
+        if confine_program(readable, call_filter) != known_gaps:  # never run with more rights than the instructor knows
             os._exit(1)
 
-    calls, missing = system_call_filter(True), unprotected_programs()
     _hand_over(cwd, above=cwd.parents[:2])  # `Process` has made these two
-    return subprocess.Popen(command, cwd=cwd, preexec_fn=confine, **options | {"env": _ENVIRONMENT})  # noqa: S603
+    options["env"] = _ENVIRONMENT
+    return subprocess.Popen(command, cwd=cwd, preexec_fn=confine, **options)  # noqa: S603
 
 
 def _hand_over(folder: Path, above: Sequence[Path]) -> None:
@@ -107,8 +165,10 @@ def _hand_over(folder: Path, above: Sequence[Path]) -> None:
 def unprotected_programs() -> list[str]:
     """Return what this machine's system does not protect from a program, by trying it."""
 
-    def tell() -> None:
-        os.write(1, " ".join(confine_program((), system_call_filter(True))).encode())
+    def report_and_exit() -> None:
+        missing = confine_program((), system_call_filter(for_program=True))
+        os.write(1, " ".join(missing).encode())
         os._exit(0)
 
-    return subprocess.check_output(["/bin/sh"], preexec_fn=tell, text=True).split()
+    # The child process exits before the shell would start.
+    return subprocess.check_output(["/bin/sh"], preexec_fn=report_and_exit, text=True).split()

@@ -1,4 +1,7 @@
-"""The results of grading. All tables, files and pages are made from them."""
+"""The results of grading. All tables, files and pages are made from them.
+
+Saved results contain the names of the fields of `Mark` and `Result`, so these names must not change.
+"""
 
 import dataclasses
 import json
@@ -8,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from os import PathLike
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable, read_whole, write_whole
@@ -16,55 +19,117 @@ from raft_lab.base.values import Value
 from raft_lab.grading.register import GRADED, title_of
 from raft_lab.grading.tables import as_csv
 
-FORMAT, VERSION = "raft_lab grades", 1
+FORMAT = "raft_lab grades"
+VERSION = 1
+LONGEST_CODE = 20_000  # the most characters of a student's code that a mark keeps
+
 LEFT_OUT = "Lessons that nobody has handed in are not counted here."
+NOTHING_HANDED_IN = "Nothing was handed in for this exercise."
 TOO_LATE = "Handed in too late to count."
+NOT_STARTED = "not started"  # replaces the mistake in tables
 UNREAD = "notebook"  # replaces the exercise's name in tables if a whole notebook could not be read
+_NO_LAYER = "–"
 
 
 class Mark(Value):
-    """The points of one answer, and the reasons. Marks contain no times, so equal answers get equal marks."""
+    """The points of one answer, and the reasons. Marks contain no times, so equal answers get equal marks.
+
+    A text that does not apply is ''.
+
+    Attributes:
+        exercise: the name of the exercise, such as "request-vote".
+        points: the points that the answer earns.
+        max_points: the points of a right answer.
+        passed: whether the answer is right, as far as the checks look.
+        summary: the verdict in one sentence.
+        layer: the layer of the check that found the mistake.
+        states: how many situations, states or actions that layer had tried.
+        property: the name of the property that a run breaks.
+        rule: the rule that the answer breaks, with its section.
+        situation: the smallest situation in which the answer differs from the rule.
+        expected: what the rule says in that situation.
+        found: what the answer does instead.
+        steps: the shortest run that shows the mistake, one sentence for each step.
+        run: the same run in the form that the browser plays, or None.
+        looked: how much the checks have tried.
+        note: a remark, such as that a cell was there twice.
+        notebook: the file that contains the answer.
+        started: False if the answer is missing, or is still the draft that students get.
+        corrected: how and why the instructor changed the points.
+        shown: a remark that the notebook's saved output shows a better result.
+        code: the answer's code without the student's names and layout; see `sandbox/fingerprint.py`.
+        source: the code that was graded, or the answer's cell if no answer was found.
+        checked: if the notebook shows a better result, the code that earned it, as far as that is known.
+    """
 
     exercise: str
     points: float
     max_points: float
-    passed: bool  # whether the answer is right, as far as the checks look
-    summary: str  # the verdict in one sentence
-    layer: str = ""  # the layer of the check that found the mistake, or ''
-    states: int = 0  # how many situations, states or actions that layer had tried
-    property: str = ""  # the name of the property that a run breaks, or ''
-    rule: str = ""  # the rule that the answer breaks, with its section, or ''
-    situation: str = ""  # the smallest situation in which it differs from the rule, or ''
+    passed: bool
+    summary: str
+    layer: str = ""
+    states: int = 0
+    property: str = ""
+    rule: str = ""
+    situation: str = ""
     expected: str = ""
     found: str = ""
-    steps: tuple[str, ...] = ()  # the shortest run that shows the mistake, one sentence for each step
-    run: Mapping[str, Any] | None = None  # the same run in the form that the browser plays, or None
-    looked: str = ""  # how much the checks have tried
-    note: str = ""  # a remark, such as that a cell was there twice
-    notebook: str = ""  # the file that contains the answer
-    started: bool = True  # False if the answer is missing, or still the draft that students get
-    corrected: str = ""  # how and why the instructor changed the points, or ''
-    shown: str = ""  # that the notebook's saved output shows a better result, or ''
-    code: str = ""  # the answer's code without the student's names and layout; see fingerprint.py
-    source: str = ""  # the code that was graded, or the answer's cell if none was found
-    checked: str = ""  # if the notebook shows a better result: the code that it was shown for, as far as it is known
+    steps: tuple[str, ...] = ()
+    run: Mapping[str, Any] | None = None
+    looked: str = ""
+    note: str = ""
+    notebook: str = ""
+    started: bool = True
+    corrected: str = ""
+    shown: str = ""
+    code: str = ""
+    source: str = ""
+    checked: str = ""
+
+    def needs_a_look(self) -> bool:
+        """Return whether the notebook shows a better result, and the instructor has not yet decided about it."""
+        return bool(self.shown) and not self.corrected
+
+
+class Mistake(NamedTuple):
+    """A line in the table of mistakes.
+
+    Attributes:
+        exercise: the name of the exercise, or `UNREAD`.
+        reason: the broken property, else the broken rule, else the verdict's sentence.
+        layer: the layer of the check that found it, or a dash.
+    """
+
+    exercise: str
+    reason: str
+    layer: str
 
 
 class Result(Value):
-    """One student's marks."""
+    """One student's marks.
 
-    student: str  # the name under which the submission is filed
-    key: str  # differs between different submissions, graders, seeds and sets of exercises
-    marks: tuple[Mark, ...]  # one for each exercise, in the order of the lessons
-    unread: tuple[str, ...] = ()  # the notebooks that could not be read, and why
-    remarks: tuple[str, ...] = ()  # about the whole submission, such as that it came late
+    Attributes:
+        student: the name under which the submission is filed.
+        key: differs between submissions, graders, seeds and sets of exercises. It is '' if nothing was handed in.
+        marks: one for each exercise, in the order of the lessons.
+        unread: a sentence for each notebook that could not be read.
+        remarks: sentences about the whole submission, such as that it came late.
+    """
+
+    student: str
+    key: str
+    marks: tuple[Mark, ...]
+    unread: tuple[str, ...] = ()
+    remarks: tuple[str, ...] = ()
 
     @property
     def points(self) -> float:
+        """The sum of the student's points."""
         return sum(mark.points for mark in self.marks)
 
     @property
     def max_points(self) -> float:
+        """The sum of the points that were possible."""
         return sum(mark.max_points for mark in self.marks)
 
     def text(self) -> str:
@@ -73,18 +138,23 @@ class Result(Value):
         return json.dumps(content, indent=1, sort_keys=True, ensure_ascii=False) + "\n"
 
     def save(self, path: str | PathLike[str]) -> Path:
-        """Save the result. The file appears complete or not at all."""
+        """Save the result in the file `path`, which appears complete or not at all."""
         return write_whole(path, self.text())
 
     @classmethod
     def load(cls, path: str | PathLike[str]) -> "Result":
-        """Read a saved result."""
+        """Read the result that was saved in the file `path`.
+
+        Raises:
+            RaftLabError: the file is missing, damaged, or in another format.
+        """
         try:
             content = json.loads(read_whole(path))
             if content.pop("format") != FORMAT or content.pop("version") != VERSION:
                 raise RaftLabError(f"{path} has no grades that this version of raft_lab can read")
-            marks = tuple(Mark(**{**mark, "steps": tuple(mark["steps"])}) for mark in content.pop("marks"))
-            unread, remarks = tuple(content.pop("unread")), tuple(content.pop("remarks", ()))
+            marks = tuple(_mark_from_json(fields) for fields in content.pop("marks"))
+            unread = tuple(content.pop("unread"))
+            remarks = tuple(content.pop("remarks", ()))  # older files have none
             return cls(marks=marks, unread=unread, remarks=remarks, **content)
         except FileNotFoundError:
             raise RaftLabError(f"there is no file {path}") from None
@@ -99,7 +169,7 @@ class Result(Value):
                 "score": mark.points,
                 "max_score": mark.max_points,
                 "status": "passed" if mark.passed else "failed",
-                "output": "\n".join(told(mark)),
+                "output": _as_plain_text(mark),
                 "visibility": "visible",
             }
             for mark in self.marks
@@ -108,70 +178,97 @@ class Result(Value):
         return json.dumps({"score": self.points, "output": text, "tests": tests}, indent=1, ensure_ascii=False) + "\n"
 
 
-def told(mark: Mark) -> Iterator[str]:
-    """Yield a mark as lines of plain text."""
-    differs = mark.situation and f"{mark.situation} {mark.expected} {mark.found}"
-    rule = mark.rule and f"Rule: {mark.rule}"
-    remark = mark.corrected or mark.shown
-    yield from filter(None, (remark, mark.summary, differs, rule, *mark.steps, mark.note, mark.looked))
+def _mark_from_json(fields: Mapping[str, Any]) -> Mark:
+    with_tuples = {**fields, "steps": tuple(fields["steps"])}
+    return Mark(**with_tuples)
+
+
+def _as_plain_text(mark: Mark) -> str:
+    lines = [mark.corrected or mark.shown, mark.summary]
+    if mark.situation:
+        lines.append(f"{mark.situation} {mark.expected} {mark.found}")
+    if mark.rule:
+        lines.append(f"Rule: {mark.rule}")
+    lines += [*mark.steps, mark.note, mark.looked]
+    return "\n".join(line for line in lines if line)
 
 
 class Results(Value):
-    """The results of a whole class."""
+    """The results of a whole class.
+
+    Attributes:
+        results: the result of each student.
+    """
 
     results: tuple[Result, ...]
 
     @property
     def exercises(self) -> tuple[str, ...]:
         """The names of the graded exercises, in the order of the lessons."""
-        return tuple(dict.fromkeys(mark.exercise for result in self.results for mark in result.marks))
+        return tuple(dict.fromkeys(mark.exercise for mark in self._all_marks()))
+
+    def _all_marks(self) -> Iterator[Mark]:
+        for result in self.results:
+            yield from result.marks
 
     def handed_in(self) -> "Results":
-        """Leave out the lessons that nobody handed in, and say so, if all lessons were graded."""
-        there = {mark.exercise for one in self.results for mark in one.marks if mark.notebook or mark.corrected}
-        lessons = {task.lesson for name, task in GRADED.items() if name in there}
-        names = {name for name, task in GRADED.items() if task.lesson in lessons}
-        if {*self.exercises} != {*GRADED} or names in (set(), {*GRADED}):
+        """If all lessons were graded, leave out those that nobody handed in, and say so. Otherwise return `self`."""
+        if set(self.exercises) != set(GRADED):  # the instructor has chosen the exercises
             return self
-        kept = (replace(one, marks=tuple(m for m in one.marks if m.exercise in names)) for one in self.results)
-        return Results(tuple(replace(one, remarks=(*one.remarks, LEFT_OUT)) for one in kept))
+        lessons = {GRADED[mark.exercise].lesson for mark in self._all_marks() if mark.notebook or mark.corrected}
+        all_lessons = {task.lesson for task in GRADED.values()}
+        if not lessons or lessons == all_lessons:
+            return self
+        shortened = []
+        for result in self.results:
+            marks = tuple(mark for mark in result.marks if GRADED[mark.exercise].lesson in lessons)
+            shortened.append(replace(result, marks=marks, remarks=(*result.remarks, LEFT_OUT)))
+        return Results(tuple(shortened))
 
     def csv(self) -> str:
         """Return a line for each student: the points for each exercise, their sum, and remarks to check."""
-        remarks = ["; ".join(_remarks(result)) for result in self.results]
-        column = ["remarks"] if any(remarks) else []
-        rows = [["student", *self.exercises, "points", "max_points", "total", *column, "unread"]]
-        for result, own in zip(self.results, remarks, strict=True):
-            points = {mark.exercise: mark.points for mark in result.marks}
-            share = result.points / result.max_points if result.max_points else 0.0
-            numbers = [*(points.get(name, 0) for name in self.exercises), result.points, result.max_points]
-            texts = [f"{100 * share:.1f}%", *(own for _ in column), " ".join(result.unread)]
-            rows.append([result.student, *(f"{number:g}" for number in numbers), *texts])
+        exercises = self.exercises
+        has_remarks = any(_remarks_on(result) for result in self.results)
+        header = ["student", *exercises, "points", "max_points", "total"]
+        if has_remarks:
+            header.append("remarks")
+        rows = [[*header, "unread"]]
+        for result in self.results:
+            row = [result.student, *_points_as_cells(result, exercises)]
+            if has_remarks:
+                row.append(_remarks_on(result))
+            rows.append([*row, " ".join(result.unread)])
         return as_csv(rows)
 
     def to_check(self) -> list[str]:
         """Return a line that names the answers whose notebooks show a better result, or nothing."""
-        mistakes = self.mistakes(to_check=True).items()
-        found = [f"{student} ({name})" for (name, *_), who in mistakes for student in who if name != UNREAD]
-        said = f"Look at these answers, because the notebook shows a better result: {', '.join(found)}."
-        return [said] if found else []
+        answers = []
+        for mistake, students in self.mistakes(to_check=True).items():
+            if mistake.exercise != UNREAD:
+                answers += [f"{student} ({mistake.exercise})" for student in students]
+        if not answers:
+            return []
+        return [f"Look at these answers, because the notebook shows a better result: {', '.join(answers)}."]
 
-    def mistakes(self, to_check: bool = False) -> dict[tuple[str, str, str], list[str]]:
-        """Return who made each mistake. A mistake is an exercise, the broken property or rule, and the layer.
+    def mistakes(self, to_check: bool = False) -> dict[Mistake, list[str]]:
+        """Return the students who made each mistake.
 
         The most frequent mistakes of an exercise come first. Notebooks that could not be read come before all others,
-        under the name `UNREAD`. With `to_check`, include only answers whose notebooks show a better result.
+        under the name `UNREAD`.
+
+        Args:
+            to_check: whether to include only those answers whose notebooks show a better result.
         """
-        found: dict[tuple[str, str, str], list[str]] = defaultdict(list)
+        students: dict[Mistake, list[str]] = defaultdict(list)
         for result in self.results:
-            for reason in result.unread:
-                found[UNREAD, reason, "–"].append(result.student)
-            for mark in result.marks:
-                wanted = not to_check or (mark.shown and not mark.corrected)
-                if wanted and not mark.passed and mark.summary not in result.unread:  # which is listed once, on its own
-                    found[mark.exercise, why(mark), (mark.started and mark.layer) or "–"].append(result.student)
-        order = (UNREAD, *self.exercises)
-        return dict(sorted(found.items(), key=lambda one: (order.index(one[0][0]), -len(one[1]), one[0])))
+            for mistake in _mistakes_in(result, to_check):
+                students[mistake].append(result.student)
+        exercises = (UNREAD, *self.exercises)
+
+        def rank(mistake: Mistake) -> tuple[int, int, Mistake]:
+            return exercises.index(mistake.exercise), -len(students[mistake]), mistake
+
+        return {mistake: students[mistake] for mistake in sorted(students, key=rank)}
 
     def table(self) -> str:
         """Return as CSV which students broke which property."""
@@ -181,14 +278,36 @@ class Results(Value):
         return as_csv(rows)
 
 
-def _remarks(result: Result) -> Iterator[str]:
-    yield from result.remarks
+def _points_as_cells(result: Result, exercises: tuple[str, ...]) -> list[str]:
+    """Return the points for each exercise, their sum, the most that was possible, and the percentage."""
+    points = {mark.exercise: mark.points for mark in result.marks}
+    numbers = [*(points.get(exercise, 0) for exercise in exercises), result.points, result.max_points]
+    share = result.points / result.max_points if result.max_points else 0.0
+    return [*(f"{number:g}" for number in numbers), f"{100 * share:.1f}%"]
+
+
+def _remarks_on(result: Result) -> str:
+    remarks = list(result.remarks)
     for mark in result.marks:
-        if remark := mark.corrected or mark.shown or "not started" * (not mark.started):
-            yield f"{mark.exercise}: {remark}"
+        if remark := mark.corrected or mark.shown:
+            remarks.append(f"{mark.exercise}: {remark}")
+        elif not mark.started:
+            remarks.append(f"{mark.exercise}: {NOT_STARTED}")
+    return "; ".join(remarks)
 
 
-def why(mark: Mark) -> str:
-    """Return what was wrong: the broken property, else the rule, else the verdict's sentence."""
-    said = re.sub(r" \(line \d+.*", "", mark.summary)  # which is different for each student
-    return (mark.property or mark.rule or said) if mark.started else "not started"
+def _mistakes_in(result: Result, only_to_check: bool) -> Iterator[Mistake]:
+    for reason in result.unread:
+        yield Mistake(UNREAD, reason, _NO_LAYER)
+    for mark in result.marks:
+        if mark.passed or mark.summary in result.unread:  # an unreadable notebook is listed only once
+            continue
+        if mark.needs_a_look() or not only_to_check:
+            yield _mistake_of(mark)
+
+
+def _mistake_of(mark: Mark) -> Mistake:
+    if not mark.started:
+        return Mistake(mark.exercise, NOT_STARTED, _NO_LAYER)
+    summary = re.sub(r" \(line \d+.*", "", mark.summary)  # the line is different for each student
+    return Mistake(mark.exercise, mark.property or mark.rule or summary, mark.layer or _NO_LAYER)

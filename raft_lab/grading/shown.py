@@ -5,44 +5,66 @@ expects more, and an instructor must look at the answer.
 """
 
 import re
-from collections.abc import Iterator
+import sys
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from raft_lab.base.values import Value
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.forms import Cell
+from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import GRADED, POINTS, called
-from raft_lab.grading.submission import Notebook
+from raft_lab.grading.results import LONGEST_CODE, Mark
 
 
 class Shown(Value):
-    """A result in a cell's output."""
+    """A result in a cell's output.
+
+    Attributes:
+        points: how many points it stands for.
+        words: such as "✓ Your on_request_vote does what Figure 2 says." or "3 points".
+        cell: the cell whose output it is.
+    """
 
     points: float
-    words: str  # such as "✓ Your on_request_vote does what Figure 2 says." or "3 points"
+    words: str
     cell: Cell
 
 
 def records_of(task: Task, notebook: Notebook) -> list[Record]:
     """Return the different records of answers to a task. Those in the answer's own cell come first, then the lowest."""
-    cells = sorted(notebook.cells, key=lambda cell: task.cell in cell.names)
-    found = (record for cell in reversed(cells) for record in reversed(cell.records) if record.task == task.name)
-    return list(dict.fromkeys(found))
+    own_cells = [cell for cell in reversed(notebook.cells) if task.cell in cell.names]
+    other_cells = [cell for cell in reversed(notebook.cells) if task.cell not in cell.names]
+    records = []
+    for cell in own_cells + other_cells:
+        records += [record for record in reversed(cell.records) if record.task == task.name]
+    return list(dict.fromkeys(records))
+
+
+def shows_a_result(task: Task, notebook: Notebook) -> bool:
+    """Return whether a notebook's output says that an answer to the task has earned points."""
+    return bool(records_of(task, notebook)) or any(shown.points for shown in results_shown(task, notebook))
 
 
 def results_shown(task: Task, notebook: Notebook) -> Iterator[Shown]:
     """Yield every result that a notebook shows for a task, however the cell has called the check."""
     for cell in notebook.cells:
-        recorded = {record.task for record in cell.records}
-        checked = {*re.findall(r"(\w+)\.check\(", cell.source)}
-        is_about_it = recorded == {task.name} or (not recorded and checked == {called(task.name)})
+        is_about_task = _is_only_about(task, cell)
         for line in cell.shown.splitlines():
-            if not line.startswith("✓"):
-                if is_about_it:
-                    yield Shown(float(line), f"{float(line):g} points", cell)
-            elif _praises(task, line, notebook) or (is_about_it and not _praises_another(line, notebook)):
-                yield Shown(POINTS[task.name], line, cell)
+            if line.startswith("✓"):
+                if _praises(task, line, notebook) or (is_about_task and not _praises_any_task(line, notebook)):
+                    yield Shown(POINTS[task.name], line, cell)
+            elif is_about_task:  # the line is a number
+                yield Shown(float(line), f"{float(line):g} points", cell)
+
+
+def _is_only_about(task: Task, cell: Cell) -> bool:
+    """Return whether a cell checks this task and no other, according to its records, or else to its code."""
+    if cell.records:
+        return {record.task for record in cell.records} == {task.name}
+    return set(re.findall(r"(\w+)\.check\(", cell.source)) == {called(task.name)}
 
 
 def _praises(task: Task, line: str, notebook: Notebook) -> bool:
@@ -56,5 +78,60 @@ def _praises(task: Task, line: str, notebook: Notebook) -> bool:
     return any(task.cell in cell.names or puzzle in cell.source for cell in notebook.cells)
 
 
-def _praises_another(line: str, notebook: Notebook) -> bool:
+def _praises_any_task(line: str, notebook: Notebook) -> bool:
     return any(_praises(task, line, notebook) for task in GRADED.values())
+
+
+def compared_with_output(mark: Mark, task: Task, notebooks: Sequence[Notebook]) -> Mark:
+    """Add a remark and the student's code to a mark if the notebooks show a better result."""
+    if mark.passed:
+        return mark
+    if not mark.source:
+        mark = replace(mark, source=_source_of_own_cell(task, notebooks)[:LONGEST_CODE])
+
+    records: list[Record] = []
+    for notebook in notebooks:
+        for shown in results_shown(task, notebook):
+            if shown.points > mark.points:
+                remark = f"The notebook shows “{shown.words}”, so an instructor should look at this answer."
+                records_in_cell = [record for record in shown.cell.records if record.task == task.name]
+                return _flagged(mark, remark, records_in_cell, shown.cell.source)
+        records += records_of(task, notebook)
+
+    # A cell may hide its verdict. It still has a record if the answer earned points.
+    was_warned = any(record.warning for record in records)
+    if was_warned or (records and not mark.points):
+        remark = "The notebook's check gave this answer points, so an instructor should look at it."
+        return _flagged(mark, remark, records)
+    return mark
+
+
+def _source_of_own_cell(task: Task, notebooks: Sequence[Notebook]) -> str:
+    for notebook in notebooks:
+        for cell in notebook.cells:
+            if task.cell in cell.names:
+                return cell.source
+    return ""
+
+
+def _flagged(mark: Mark, remark: str, records: Sequence[Record], cell_source: str = "") -> Mark:
+    """Return the mark with a remark for the instructor, and with the recorded code, or else that of the cell."""
+    if records:
+        remark += _possible_causes(records[0])
+    checked = next((record.program for record in records if record.program), cell_source)
+    return replace(mark, shown=remark, checked=checked[:LONGEST_CODE], started=True)
+
+
+def _possible_causes(record: Record) -> str:
+    """Return sentences, each after a space, that may explain why the grader disagrees with the notebook."""
+    causes = ""
+    if record.warning:
+        causes += f" The student was warned that the grader may not be able to run it, because {record.warning}"
+    if _is_newer(record.python):
+        causes += f" The student used Python {record.python}, which is newer than the grader's."
+    return causes
+
+
+def _is_newer(python: str) -> bool:
+    """Return whether a version of Python, such as "3.13", is newer than this one."""
+    return tuple(map(int, re.findall("[0-9]+", python))) > sys.version_info[:2]

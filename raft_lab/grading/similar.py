@@ -6,13 +6,15 @@ two students gave different answers count against a match. One exercise alone is
 
 import ast
 from collections import Counter
+from collections.abc import Sequence
 from functools import cache
-from itertools import combinations
+from itertools import chain, combinations
 from math import log2
+from typing import NamedTuple
 
 from raft_lab.base.values import Value
 from raft_lab.grading.assign import solved
-from raft_lab.grading.drafts import given
+from raft_lab.grading.drafts import handed_out
 from raft_lab.grading.register import GRADED
 from raft_lab.grading.results import Results
 from raft_lab.grading.sandbox.fingerprint import fingerprint
@@ -20,6 +22,15 @@ from raft_lab.grading.sandbox.fingerprint import fingerprint
 PUBLISHED = "the published solution"
 BY_CHANCE = "Equal answers do not prove copying: students who work alone often write the same short answer."
 MARGIN = 4  # a match must be 2 ** MARGIN times rarer than one that a student would find in the class by chance
+
+Answers = frozenset[tuple[str, str]]  # pairs of an exercise and the fingerprint of an answer to it
+
+
+class SameAnswers(NamedTuple):
+    """Several students who gave the same answers to these exercises. One of them may be `PUBLISHED`."""
+
+    exercises: list[str]
+    students: list[str]
 
 
 class Equal(Value):
@@ -38,8 +49,9 @@ class Equal(Value):
     @property
     def length(self) -> str:
         """The length of the published solution in words. Short answers are often equal by chance."""
-        lines = [line for line in GRADED[self.task].solution.splitlines() if line.strip()[:1] not in ("", "#")]
-        return "1 line" if len(lines) == 1 else f"{len(lines)} lines"
+        lines = [line.strip() for line in GRADED[self.task].solution.splitlines()]
+        count = sum(1 for line in lines if line and not line.startswith("#"))
+        return "1 line" if count == 1 else f"{count} lines"
 
     def __str__(self) -> str:
         if self.equal == 1:
@@ -47,29 +59,54 @@ class Equal(Value):
         return f"{self.equal} answers equal the published one ({self.length})"
 
 
-def same_answers(results: Results) -> list[tuple[list[str], list[str]]]:
-    """Return exercises to which several students gave the same answers, and these students. Large groups come first.
+def same_answers(results: Results) -> list[SameAnswers]:
+    """Return the groups of students who gave the same rare answers. Large groups come first.
 
     The published solutions count as the answers of another student.
     """
-    answers = {PUBLISHED: {name: published(name) for name in results.exercises if name in GRADED}}
-    own_work = {one.key: one for one in results.results}.values()  # the members of a group share one key
-    answers |= {one.student: {mark.exercise: mark.code for mark in one.marks if mark.code} for one in own_work}
-    tried = Counter(name for own in answers.values() for name in own)
-    known = Counter(answer for own in answers.values() for answer in own.items())
-    found: set[frozenset[tuple[str, str]]] = set()
-    for one, other in combinations(answers.values(), 2):
-        same = one.items() & other.items()
-        rarity = sum(log2(tried[answer[0]] / known[answer]) for answer in same)
-        different = len(one.keys() & other.keys()) - len(same)
-        if rarity - different >= log2(len(answers)) + MARGIN:
-            found.add(frozenset(same))
-    alike = [([who for who, own in answers.items() if shared <= own.items()], shared) for shared in found]
-    groups: list[tuple[list[str], list[str]]] = []
-    for students, shared in sorted(alike, key=lambda group: (-len(group[0]), -len(group[1]), group[0])):
-        if not any({*students} <= {*others} for _, others in groups):
-            groups.append(([name for name in results.exercises if name in dict(shared)], students))
+    answers = _answers_by_student(results)
+    matches = []
+    for shared in _unlikely_matches(list(answers.values())):
+        shared_exercises = {exercise for exercise, _ in shared}
+        exercises = [exercise for exercise in results.exercises if exercise in shared_exercises]
+        students = [student for student, own in answers.items() if shared <= own]
+        matches.append(SameAnswers(exercises, students))
+    matches.sort(key=lambda match: (-len(match.students), -len(match.exercises), match.students))
+
+    groups: list[SameAnswers] = []
+    for match in matches:
+        is_part_of_a_group = any(set(match.students) <= set(group.students) for group in groups)
+        if not is_part_of_a_group:
+            groups.append(match)
     return groups
+
+
+def _answers_by_student(results: Results) -> dict[str, Answers]:
+    answers = {PUBLISHED: frozenset((name, published(name)) for name in results.exercises if name in GRADED)}
+    by_key = {result.key: result for result in results.results}  # the members of a group share a key, and count once
+    for result in by_key.values():
+        answers[result.student] = frozenset((mark.exercise, mark.code) for mark in result.marks if mark.code)
+    return answers
+
+
+def _unlikely_matches(everyone: Sequence[Answers]) -> set[Answers]:
+    """Return what two students have in common, for each pair with more than chance can explain.
+
+    The evidence is counted in bits. An answer that one student in 2 ** n gave adds n bits, and each exercise with
+    different answers takes away one.
+    """
+    with_answer = Counter(chain.from_iterable(everyone))
+    with_exercise = Counter(exercise for exercise, _ in with_answer.elements())
+    needed_bits = log2(len(everyone)) + MARGIN
+    matches = set()
+    for first, second in combinations(everyone, 2):
+        same = first & second
+        rarity_bits = sum(log2(with_exercise[exercise] / with_answer[exercise, code]) for exercise, code in same)
+        answered_by_both = dict(first).keys() & dict(second).keys()
+        different_count = len(answered_by_both) - len(same)
+        if rarity_bits - different_count >= needed_bits:
+            matches.add(same)
+    return matches
 
 
 def equal_to_published(results: Results) -> list[Equal]:
@@ -77,15 +114,20 @@ def equal_to_published(results: Results) -> list[Equal]:
 
     Unlike `same_answers`, this does not weigh how rare an answer is, so it also shows what most of a class did.
     """
+    started = [mark for result in results.results for mark in result.marks if mark.started]
     counts = []
-    for task in (name for name in results.exercises if name in GRADED):
-        marks = [mark for one in results.results for mark in one.marks if mark.exercise == task and mark.started]
-        if equal := sum(mark.code == published(task) for mark in marks):
-            counts.append(Equal(task, equal, len(marks)))
+    for task in results.exercises:
+        if task not in GRADED:  # a level has no published solution
+            continue
+        codes = [mark.code for mark in started if mark.exercise == task]
+        if equal := codes.count(published(task)):
+            counts.append(Equal(task, equal, len(codes)))
     return counts
 
 
 @cache
 def published(task: str) -> str:
     """Return the fingerprint of the published solution."""
-    return fingerprint(ast.parse(solved(GRADED[task], given(task)[0])).body[:-1])  # without the check
+    cell = solved(GRADED[task], handed_out(task).answer_cell)
+    without_the_check = ast.parse(cell).body[:-1]
+    return fingerprint(without_the_check)

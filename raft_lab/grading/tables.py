@@ -26,27 +26,43 @@ def read_table(path: Path, weight: Callable[[str], int]) -> list[list[str]]:
     Raises:
         RaftLabError: the file is no table, a quote is not closed, or a row has more cells than the header.
     """
+    text = _read_text(path)
+    delimiter, (header, *rows) = _most_likely_table(path, text, weight)
+    _refuse_open_quote(path, text, delimiter)
+    table = [header]
+    for row in rows:
+        if any(row[len(header) :]):
+            raise RaftLabError(
+                f"{path}: the line {', '.join(row)!r} has more cells than the first; put texts with commas in quotes"
+            )
+        padding = [""] * (len(header) - len(row))
+        cells = row[: len(header)] + padding
+        if cells != header:
+            table.append(cells)
+    return table
+
+
+def _read_text(path: Path) -> str:
     try:
         text = read_whole(path)
     except Unreadable:  # older versions of Excel do not write UTF-8
         text = path.read_text("cp1252", "replace")
-    if text.startswith(tuple(start.decode("cp1252") for start in _WORKBOOKS)) or not text.strip():
+    is_workbook = any(text.startswith(start.decode("cp1252")) for start in _WORKBOOKS)
+    if is_workbook or not text.strip():
         raise RaftLabError(f"{path} is not a table: save it as CSV")
-    text = re.sub(r"^sep=.\s*\n", "", text)  # Excel's
-    tables = []
+    return re.sub(r"^sep=.\s*\n", "", text)  # Excel may name the delimiter in the first line
+
+
+def _most_likely_table(path: Path, text: str, weight: Callable[[str], int]) -> tuple[str, list[list[str]]]:
+    """Try each delimiter, and each of the first rows as the header. Return the best delimiter and its table."""
+    attempts = []
     for delimiter in _DELIMITERS:
         rows = _rows(text, delimiter)
-        tables += [(delimiter, rows[start:]) for start in range(min(len(rows), _MOST_TITLE_ROWS + 1))]
-    if not tables:
+        header_positions = range(min(len(rows), _MOST_TITLE_ROWS + 1))
+        attempts += [(delimiter, rows[position:]) for position in header_positions]
+    if not attempts:
         raise RaftLabError(f"{path} is not a table: save it as CSV")
-    delimiter, (header, *rows) = max(tables, key=lambda table: _header_rank(table[1], weight))
-    _refuse_open_quote(path, text, delimiter)
-    if long := next((row for row in rows if any(row[len(header) :])), None):
-        raise RaftLabError(
-            f"{path}: the line {', '.join(long)!r} has more cells than the first; put texts with commas in quotes"
-        )
-    filled = [[*row, *[""] * len(header)][: len(header)] for row in rows]
-    return [header, *(row for row in filled if row != header)]
+    return max(attempts, key=lambda attempt: _header_rank(attempt[1], weight))
 
 
 def _rows(text: str, delimiter: str) -> list[list[str]]:
@@ -65,14 +81,18 @@ def _refuse_open_quote(path: Path, text: str, delimiter: str) -> None:
     reader = csv.reader(lines, delimiter=delimiter, skipinitialspace=True)
     start = 0
     for row in reader:
-        if any("\n" in cell for cell in row):
-            try:
-                list(
-                    csv.reader(lines[start : reader.line_num], delimiter=delimiter, skipinitialspace=True, strict=True)
-                )
-            except csv.Error:
-                raise RaftLabError(f"{path}: a quote in the line {lines[start].strip()!r} is not closed") from None
+        own_lines = lines[start : reader.line_num]
+        if any("\n" in cell for cell in row) and not _is_strict_csv(own_lines, delimiter):
+            raise RaftLabError(f"{path}: a quote in the line {lines[start].strip()!r} is not closed")
         start = reader.line_num
+
+
+def _is_strict_csv(lines: list[str], delimiter: str) -> bool:
+    try:
+        list(csv.reader(lines, delimiter=delimiter, skipinitialspace=True, strict=True))
+    except csv.Error:
+        return False
+    return True
 
 
 def _header_rank(table: list[list[str]], weight: Callable[[str], int]) -> tuple[int, bool, int]:
@@ -82,12 +102,17 @@ def _header_rank(table: list[list[str]], weight: Callable[[str], int]) -> tuple[
 
 
 def as_csv(rows: Iterable[Iterable[str]], formulas: bool = False) -> str:
-    """Return a table as CSV. Texts that look like a formula are quoted, unless `formulas` are allowed."""
-    begins = () if formulas else ("=", "+", "-", "@", "\t", "\r")
-    quoted = ([f"'{cell}" if cell.startswith(begins) else cell for cell in row] for row in rows)
-    out = io.StringIO()
-    csv.writer(out, lineterminator="\n").writerows(quoted)
-    return out.getvalue()
+    """Return a table as CSV. Unless `formulas` are allowed, a spreadsheet will show every cell as it is."""
+    output = io.StringIO()
+    writer = csv.writer(output, lineterminator="\n")
+    for row in rows:
+        writer.writerow(row if formulas else map(_never_a_formula, row))
+    return output.getvalue()
+
+
+def _never_a_formula(cell: str) -> str:
+    """Students choose the names of their files, and a spreadsheet would run a name such as =HYPERLINK(…)."""
+    return f"'{cell}" if cell.startswith(("=", "+", "-", "@", "\t", "\r")) else cell
 
 
 def number(text: str) -> float | None:
@@ -97,10 +122,10 @@ def number(text: str) -> float | None:
 
 def restored_id(text: str) -> str:
     """Return an ID without what spreadsheets and pandas add to numbers: 40102.0, 40,102 and ="40102" are 40102."""
-    if found := re.fullmatch(r"""(?:'|=")?(\d+)"?(?:[.,]00?)?""", text):
-        return found[1]
-    if found := re.fullmatch(r"(\d{1,3}(?:[,.'’\s]\d{3})+)(?:[.,]00?)?", text):
-        return re.sub(r"\D", "", found[1])
+    if without_separators := re.fullmatch(r"""(?:'|=")?(\d+)"?(?:[.,]00?)?""", text):
+        return without_separators[1]
+    if with_separators := re.fullmatch(r"(\d{1,3}(?:[,.'’\s]\d{3})+)(?:[.,]00?)?", text):
+        return re.sub(r"\D", "", with_separators[1])
     return text
 
 

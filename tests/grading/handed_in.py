@@ -6,8 +6,10 @@ import json
 from pathlib import Path
 from typing import Any
 
+from raft_lab.grading.forms import Cell
+from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import GRADED
-from raft_lab.grading.submission import Cell, Notebook, Submission
+from raft_lab.grading.submission import Submission
 
 VOTE = """
 class Mine(REQUEST_VOTE.base):

@@ -21,8 +21,8 @@ from grading.handed_in import RIGHT, cell, hand_in, notebook
 from raft_lab import RaftLabError
 from raft_lab.cli import grade as grade_command
 from raft_lab.cli.dispatch import main
+from raft_lab.grading.checking import NOT_THE_SAME_VALUE
 from raft_lab.grading.grader import grade
-from raft_lab.grading.marking import NOT_THE_SAME_VALUE
 from raft_lab.grading.register import GRADED
 from raft_lab.grading.reports import class_page, student_page, write_gradescope, write_reports
 from raft_lab.grading.results import Mark, Result, Results
@@ -146,7 +146,7 @@ def test_of_many_students_who_failed_alike_the_page_of_the_class_folds_the_names
         mark = Mark("has-quorum", 0, 5, False, "It is wrong.")
         return class_page(Results(tuple(Result(f"s{n}", "key", (mark,)) for n in range(count))), {})
 
-    assert "<td class='who'>s0, s1, s2, s3, s4</td>" in page(5)
+    assert '<td class="who">s0, s1, s2, s3, s4</td>' in page(5)
     assert "<summary>s0 and 5 more</summary>s0, s1, s2, s3, s4, s5</details>" in page(6)
 
 

@@ -17,12 +17,13 @@ from raft_lab import Log
 from raft_lab.course.exercises.record import Record, records_in
 from raft_lab.grading.forms import code_cells
 from raft_lab.grading.marking import FROM_THE_RECORD, grade_answer
+from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.records.program import program_of, run_program
 from raft_lab.grading.records.recording import MAY_GET_NO_POINTS
 from raft_lab.grading.register import GRADED, called
 from raft_lab.grading.reports import class_page, student_page
 from raft_lab.grading.results import Mark, Result, Results
-from raft_lab.grading.submission import Notebook, Submission
+from raft_lab.grading.submission import Submission
 from raft_lab.kv import KeyValue
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
@@ -293,7 +294,7 @@ def test_a_forged_record_earns_nothing_and_is_listed_with_its_code():
     assert "Python 3.99, which is newer" in mark.shown
     result = Result("ada", "key", (mark,))
     for page in (student_page(result), class_page(Results((result,)), {})):
-        assert "allowed = &#x27;&lt;b&gt;&#x27;" in page
+        assert "allowed = &#39;&lt;b&gt;&#39;" in page
 
 
 def test_a_record_has_no_more_rights_than_a_cell(tmp_path):

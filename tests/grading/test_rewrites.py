@@ -23,10 +23,12 @@ from grading.kernel import Kernel
 from grading.rewrites import WAYS, Written, written
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.grading.forms import Cell
 from raft_lab.grading.marking import grade_answer
+from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import GRADED
 from raft_lab.grading.results import Mark
-from raft_lab.grading.submission import Cell, Notebook, Submission
+from raft_lab.grading.submission import Submission
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 

@@ -195,8 +195,8 @@ def test_who_did_not_start_is_told_apart_from_who_failed() -> None:
     mistakes = results.mistakes().items()
     assert [(reason, who) for (_, reason, _), who in mistakes] == [("not started", ["ada"]), ("told", ["bob"])]
     page = class_page(results, {})
-    assert "<td>ada</td><td class='points'>–</td>" in page
-    assert "<td>bob</td><td class='points'>0</td>" in page
+    assert '<td>ada</td><td class="points">–</td>' in page
+    assert '<td>bob</td><td class="points">0</td>' in page
 
 
 def test_a_student_may_be_called_index_or_have_a_very_long_name(tmp_path: Path) -> None:

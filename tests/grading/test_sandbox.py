@@ -20,13 +20,17 @@ from course.wrong import WRONG
 from grading.handed_in import RIGHT, SETUP, VOTE, submission
 from raft_lab.compare.situations.small import small_situations
 from raft_lab.grading.assign import split
-from raft_lab.grading.marking import MOST_ANSWERS, NOT_THE_SAME, _Marking, grade_answer, mark_of
+from raft_lab.grading.checking import NOT_THE_SAME, AnswerChecker, mark_of
+from raft_lab.grading.forms import Cell
+from raft_lab.grading.marking import MOST_ANSWERS, grade_answer
+from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import GRADED
-from raft_lab.grading.sandbox import confinement, fork_server, protocol, worker
+from raft_lab.grading.sandbox import confinement, encoding, fork_server, seccomp, worker
 from raft_lab.grading.sandbox.fork_server import ForkServer
+from raft_lab.grading.sandbox.protocol import TOO_LONG, Request, StepInput
 from raft_lab.grading.sandbox.proxy import for_class
 from raft_lab.grading.sandbox.sandbox import LOST, Sandbox, _ending
-from raft_lab.grading.submission import Cell, Notebook, Submission
+from raft_lab.grading.submission import Submission
 from raft_lab.raft.state import Disk
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.saved import outcomes
@@ -149,18 +153,16 @@ def test_the_kernel_refuses_what_gets_around_python(call, within_reach):
 
 ENDS_ANOTHER = """
 import ctypes, os, sys
-from raft_lab.grading.sandbox import confinement
+from raft_lab.grading.sandbox import confinement, landlock
 if sys.argv[2] == "without Landlock":
-    confinement._landlock = lambda _: 0
+    landlock.restrict = lambda allowed: 0
 held = confinement.confine(os.dup(1))
 sent = ctypes.pythonapi.kill(int(sys.argv[1]), 9)  # as no audit hook sees
 os._exit(0 if sent == -1 and "signals" in held else 1)
 """
 
 
-@pytest.mark.skipif(
-    sys.platform != "linux" or os.uname().machine not in confinement._SIGNALLING, reason="numbers of Linux"
-)
+@pytest.mark.skipif(sys.platform != "linux" or os.uname().machine not in seccomp.AUDIT_ARCH, reason="numbers of Linux")
 @pytest.mark.parametrize("kernel", ["whole", "without Landlock"])
 def test_an_answer_ends_nobody_elses_process(kernel):
     """All answers may run as one user, which may be the grader's own."""
@@ -326,14 +328,14 @@ def test_where_the_own_cell_is_right_tries_elsewhere_cost_nothing():
 
 def test_an_answer_is_not_graded_without_an_end_because_it_stands_there_very_often(monkeypatch):
     marks = []
-    monkeypatch.setattr(_Marking, "mark", lambda self: marks.append(1) or mark_without_points(self))
+    monkeypatch.setattr(AnswerChecker, "mark", lambda self, _: marks.append(1) or mark_without_points(self))
     graded([(WHERE, WRONG_VOTE)] * 40)
     assert len(marks) == MOST_ANSWERS
 
 
-def mark_without_points(marking):
-    marking.answers = 10**9  # what an answer's process may say, whatever is true
-    return marking.refused("It is wrong.")
+def mark_without_points(checker):
+    checker.answer_count = 10**9  # what an answer's process may say, whatever is true
+    return checker.refused("It is wrong.")
 
 
 def test_an_answer_in_another_cell_is_found():
@@ -544,7 +546,7 @@ def test_a_sandbox_that_is_closed_remembers_nothing():
     """Classes are remembered here and there, by what they are asked; what is behind them must not be."""
     graded = GRADED["up-to-date"]
     cell = answer_cells.solved(graded)
-    request = ("load", [((graded.cell,), cell)], "up-to-date", 0, True)
+    request = (Request.LOAD, [Cell((graded.cell,), cell)], "up-to-date", 0, True)
     with Sandbox() as box:
         answer = for_class(box.ask(*request), graded.exercise.base, box)
         answer.step(small_situations("RequestVote")[0].state, small_situations("RequestVote")[0].event)
@@ -554,14 +556,14 @@ def test_a_sandbox_that_is_closed_remembers_nothing():
 
 def test_what_was_not_done_since_all_took_too_long_is_not_compared_with_what_another_process_does():
     graded, handed_in = GRADED["request-vote"], submission("request-vote", RIGHT["request-vote"])
-    marking = _Marking(graded, handed_in.notebooks[0], 0, 20.0, {})
+    checker = AnswerChecker(graded, handed_in.notebooks[0], 0, 20.0)
     situation = small_situations("RequestVote")[0]
-    asked = (((), ()), situation.state, situation.event, 0)
+    asked = StepInput(((), ()), situation.state, situation.event, 0)
     with Sandbox() as box:
-        box.known[asked] = f"{protocol.TOO_LONG} it went through more than that"
-        assert not marking._differs_elsewhere(box)
+        box.known[asked] = f"{TOO_LONG} it went through more than that"
+        assert not checker._differs_elsewhere(box, 0)
         box.known[asked] = "it failed"
-        assert marking._differs_elsewhere(box) == NOT_THE_SAME
+        assert checker._differs_elsewhere(box, 0) == NOT_THE_SAME
 
 
 @pytest.mark.parametrize(
@@ -583,8 +585,8 @@ def test_an_invariant_that_fails_is_told_in_the_same_few_words_each_time(body, s
 def test_a_step_that_waits_for_the_disk_arrives_as_it_was():
     before = Cluster(3).world.servers["S1"]
     after = replace(before, current_term=1, voted_for="S1", disk=Disk(0, None, before.log))
-    sent = outcomes.pack_changes(before, after, protocol.write)
-    assert outcomes.unpack_changes(before, sent, protocol.read) == after
+    sent = outcomes.pack_changes(before, after, encoding.write)
+    assert outcomes.unpack_changes(before, sent, encoding.read) == after
 
 
 def test_the_grader_starts_without_the_libraries_of_the_extra_serve():

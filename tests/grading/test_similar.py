@@ -17,7 +17,7 @@ from raft_lab.grading.assign import for_instructors
 from raft_lab.grading.forms import code_cells
 from raft_lab.grading.register import GRADED
 from raft_lab.grading.results import Mark, Result, Results
-from raft_lab.grading.sandbox.answer_process import _given
+from raft_lab.grading.sandbox.answer_process import _predefined_names
 from raft_lab.grading.sandbox.definitions import find
 from raft_lab.grading.sandbox.fingerprint import fingerprint
 from raft_lab.grading.similar import PUBLISHED, Equal, equal_to_published, published, same_answers
@@ -145,7 +145,7 @@ def test_the_members_of_a_group_are_not_listed_for_their_common_work() -> None:
 @pytest.mark.parametrize("lesson", dict.fromkeys(task.lesson for task in GRADED.values()))
 def test_a_published_solution_in_a_notebook_is_recognised(lesson: str) -> None:
     solved = for_instructors(json.loads((LESSONS / f"{lesson}.ipynb").read_text(encoding="utf-8")), lesson)
-    cells = [(one.names, one.source) for one in code_cells("solved.ipynb", json.dumps(solved).encode())]
+    cells = code_cells("solved.ipynb", json.dumps(solved).encode())
     for task in (task for task in GRADED.values() if task.lesson == lesson):
-        found = find(cells, task, _given())
+        found = find(cells, task, _predefined_names())
         assert fingerprint(statement.node for statement in found.answers[0].depends) == published(task.name)

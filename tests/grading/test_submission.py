@@ -12,7 +12,8 @@ import pytest
 from grading import handed_in
 from raft_lab import RaftLabError
 from raft_lab.grading.folders import Folders
-from raft_lab.grading.submission import notebook, submissions
+from raft_lab.grading.notebooks import read_notebook
+from raft_lab.grading.submission import submissions
 
 LESSONS = ["01-leader-election", "02-log-replication"]
 EMPTY = handed_in.notebook([])
@@ -94,7 +95,7 @@ def test_outputs_make_no_difference(tmp_path):
 def test_what_is_no_notebook_is_told(tmp_path, text, why):
     path = tmp_path / "x.ipynb"
     path.write_bytes(text if isinstance(text, bytes) else text.encode())
-    read = notebook(path)
+    read = read_notebook(path)
     assert why in read.trouble
     assert read.cells == ()
 
@@ -103,19 +104,19 @@ def test_a_notebook_of_200_mb_is_not_even_read(tmp_path):
     path = tmp_path / "x.ipynb"
     with path.open("wb") as file:
         file.truncate(200_000_000)
-    assert notebook(path).trouble == "it is larger than 64 MiB"
+    assert read_notebook(path).trouble == "it is larger than 64 MiB"
 
 
 def test_a_flood_of_code_is_refused(tmp_path):
     path = tmp_path / "x.ipynb"
     path.write_text(handed_in.notebook([handed_in.cell("a", "x = 1\n" * 100_000)]))
-    assert "more than 400,000 characters of code" in notebook(path).trouble
+    assert "more than 400,000 characters of code" in read_notebook(path).trouble
 
 
 def test_a_source_in_lines_is_put_together(tmp_path):
     path = tmp_path / "x.ipynb"
     path.write_text(json.dumps({"cells": [{"cell_type": "code", "id": "a", "source": ["x = 1\n", "y = 2"]}]}))
-    assert notebook(path).cells[0].source == "x = 1\ny = 2"
+    assert read_notebook(path).cells[0].source == "x = 1\ny = 2"
 
 
 def test_a_folder_that_is_not_there_or_empty_is_told(tmp_path):
@@ -211,8 +212,8 @@ def test_rare_forms_are_read_and_notes_beside_them_are_ignored(tmp_path, name, d
 def test_a_page_and_a_script_tell_which_cell_is_which(tmp_path):
     (tmp_path / "a.html").write_text(PAGE, encoding="utf-8")
     (tmp_path / "b.py").write_text(PERCENT, encoding="utf-8")
-    assert [cell.names for cell in notebook(tmp_path / "a.html").cells] == [("a",), ("b",)]
-    assert notebook(tmp_path / "b.py").cells[-1].names == ("b",)
+    assert [cell.names for cell in read_notebook(tmp_path / "a.html").cells] == [("a",), ("b",)]
+    assert read_notebook(tmp_path / "b.py").cells[-1].names == ("b",)
 
 
 def test_of_an_archive_only_ordinary_files_are_read(tmp_path):
@@ -268,7 +269,7 @@ def test_what_lies_beside_the_homework_is_no_student(tmp_path):
 def test_an_answers_cell_counts_although_a_key_press_made_it_markdown(tmp_path):
     cell = handed_in.cell("a", "x = 1") | {"cell_type": "markdown", "metadata": {"nbgrader": {"solution": True}}}
     (tmp_path / "alice.ipynb").write_text(handed_in.notebook([cell]))
-    assert [one.source for one in notebook(tmp_path / "alice.ipynb").cells] == ["x = 1"]
+    assert [one.source for one in read_notebook(tmp_path / "alice.ipynb").cells] == ["x = 1"]
 
 
 def test_whatever_a_platform_names_after_a_student_is_told(tmp_path):
@@ -291,14 +292,14 @@ TOO_MUCH = {
 def test_an_archive_that_holds_too_much_is_refused_quickly(tmp_path, name):
     (tmp_path / name).write_bytes(TOO_MUCH[name]())
     began = time.process_time()
-    trouble = notebook(tmp_path / name).trouble
+    trouble = read_notebook(tmp_path / name).trouble
     assert "the archive cannot be unpacked: more than" in trouble
     assert time.process_time() - began < 5
 
 
 def test_a_damaged_archive_is_told(tmp_path):
     (tmp_path / "alice.zip").write_bytes(zipped({"a.ipynb": SAVED})[:-30])
-    assert "the archive cannot be unpacked" in notebook(tmp_path / "alice.zip").trouble
+    assert "the archive cannot be unpacked" in read_notebook(tmp_path / "alice.zip").trouble
 
 
 # --- What cannot be graded is told -------------------------------------------------------------------
@@ -307,7 +308,7 @@ def test_a_damaged_archive_is_told(tmp_path):
 def test_a_cell_with_marks_of_a_merge_conflict_is_told_and_the_others_are_read(tmp_path):
     torn = "<<<<<<< HEAD\nx = 1\n=======\nx = 2\n>>>>>>> main"
     (tmp_path / "a.ipynb").write_text(handed_in.notebook([handed_in.cell("a", "y = 1"), handed_in.cell("b", torn)]))
-    read = notebook(tmp_path / "a.ipynb")
+    read = read_notebook(tmp_path / "a.ipynb")
     assert read.trouble == "code cell 2 contains a merge conflict, <<<<<<<"
     assert len(read.cells) == 2
 

@@ -12,13 +12,14 @@ from pathlib import Path
 import pytest
 
 from raft_lab.course import MAY_WRITE
-from raft_lab.grading.drafts import given
+from raft_lab.grading.drafts import handed_out
 from raft_lab.grading.forms import Cell, result_shown
 from raft_lab.grading.marking import IN_FILES, grade_answer
+from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import GRADED
 from raft_lab.grading.reports import class_page, student_page
 from raft_lab.grading.results import LEFT_OUT, Mark, Result, Results
-from raft_lab.grading.submission import Notebook, Submission
+from raft_lab.grading.submission import Submission
 
 PASSED = "✓ Your on_request_vote does what Figure 2 says."
 CHECK = "REQUEST_VOTE.check(Mine)"
@@ -138,7 +139,7 @@ def test_answers_in_two_files_are_mentioned() -> None:
     ids=["passed", "points", "no points", "another exercise", "nobody knows which", "no check", "a helper", "mixed"],
 )
 def test_only_a_better_result_of_the_same_exercise_counts(checked: str, shown: str, better: str) -> None:
-    draft = Cell(("l7-fence-answer",), given("may-write")[0])
+    draft = Cell(("l7-fence-answer",), handed_out("may-write").answer_cell)
     files = (Notebook("07-kubernetes.ipynb", (draft, Cell((), checked, shown))),)
     shown = grade_answer(Submission("ada", files), "may-write").shown
     assert shown.partition(" an ")[0] == better

@@ -2,6 +2,7 @@
 
 import sys
 from collections.abc import Iterator
+from itertools import product
 from types import MethodType, ModuleType
 from typing import Any
 
@@ -19,24 +20,41 @@ def import_of(value: Any) -> tuple[str, str] | None:
 
 def _places(value: Any) -> Iterator[tuple[str, str]]:
     """Yield where the value may be. Packages come before their modules, whose names differ between versions."""
-    for lesson in filter(None, map(sys.modules.get, lesson_modules())):
+    for name in _names_of_exercises():
+        yield "raft_lab.course", name
+    yield "sys", "stdout"
+    yield "sys", "stderr"
+    attributes = [getattr(value, attribute, None) for attribute in ("__qualname__", "__name__", "_name")]
+    names = [name for name in attributes if isinstance(name, str)]
+    yield from product(_possible_modules(value), names)
+
+
+def _names_of_exercises() -> Iterator[str]:
+    """Yield the names of the exercises that the notebook has loaded, and those of their own base classes."""
+    loaded_lessons = [sys.modules[name] for name in lesson_modules() if name in sys.modules]
+    for lesson in loaded_lessons:
         for name, exercise in vars(lesson).items():
-            if name.isupper() and hasattr(exercise, "check"):
-                yield "raft_lab.course", name
-                if getattr(getattr(exercise, "base", None), "__name__", "Server") != "Server":
-                    yield "raft_lab.course", f"{name}.base"
-    for stream in ("stdout", "stderr"):
-        yield "sys", stream
-    owners = (value, type(value), type(getattr(value, "__self__", None)))  # `random.random` is a method
-    names = (getattr(value, "__qualname__", None), getattr(value, "__name__", None), getattr(value, "_name", None))
-    for owner in owners:
+            if not (name.isupper() and hasattr(exercise, "check")):
+                continue
+            yield name
+            base = getattr(exercise, "base", None)
+            if getattr(base, "__name__", "Server") != "Server":  # `Server` has a name of its own
+                yield f"{name}.base"
+
+
+def _possible_modules(value: Any) -> Iterator[str]:
+    """Yield the modules of a value, of its class and of a method's object, each after the packages that contain it."""
+    object_of_method = getattr(value, "__self__", None)  # `random.random` is a method
+    for owner in (value, type(value), type(object_of_method)):
         parts = str(getattr(owner, "__module__", "")).split(".")
         for length in range(1, len(parts) + 1):
-            yield from ((".".join(parts[:length]), name) for name in names if isinstance(name, str))
+            yield ".".join(parts[:length])
 
 
 def _has(module: ModuleType | None, name: str, value: Any) -> bool:
-    found: Any = module
+    attribute: Any = module
     for part in name.split("."):
-        found = getattr(found, part, None)
-    return found is value or (isinstance(value, MethodType) and found == value)
+        attribute = getattr(attribute, part, None)
+    if attribute is value:
+        return True
+    return isinstance(value, MethodType) and attribute == value  # each access makes a new bound method

@@ -20,14 +20,14 @@ import builtins
 import copyreg
 import enum
 import functools
-import itertools
 import linecache
 import math
 import sys
 from collections import deque
+from collections.abc import Callable, Iterator
 from textwrap import indent
 from types import FunctionType, ModuleType
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab.course.exercises.allowed import LIBRARIES, RECORDED
 from raft_lab.course.exercises.record import MOST_CHARACTERS
@@ -75,29 +75,41 @@ class _Writer:
     """Writes one program.
 
     All variables become global variables of that program. If two of them have the same name, one gets a number.
+
+    Attributes:
+        imports: the program's first lines.
+        statements: the statements that follow.
+        values: the value for which each variable's name is reserved.
+        variables: the names of the variables that are already defined, by the `id` of their values.
+        needed_later: reserved variables that functions use only when they are called, so they can be defined last.
+        value_count: how many values have been written.
     """
 
     def __init__(self) -> None:
         self.imports: list[str] = []
         self.statements: list[str] = []
-        self.values = {name: value for name, value in vars(builtins).items() if _is_built_in(value)}  # by variable
-        self.variables = {id(value): name for name, value in self.values.items()}  # those that are already defined
-        self.needed_later: deque[tuple[str, Any]] = deque()  # what functions use only when they are called
-        self.count = 0  # how many values have been written
+        self.values = {name: value for name, value in vars(builtins).items() if _is_built_in(value)}
+        self.variables = {id(value): name for name, value in self.values.items()}
+        self.needed_later: deque[tuple[str, Any]] = deque()
+        self.value_count = 0
 
     def program(self, answer: Any) -> str:
-        last = self.expression(answer)
+        last_line = self.expression(answer)
         while self.needed_later:
             self.assign(*self.needed_later.popleft())
-        return "\n\n".join(filter(None, ["\n".join(self.imports), *self.statements, last])) + "\n"
+        paragraphs = ["\n".join(self.imports), *self.statements, last_line]
+        return "\n\n".join(paragraph for paragraph in paragraphs if paragraph) + "\n"
 
     # Variables
 
-    def variable(self, wish: str, value: Any) -> str:
+    def variable(self, preferred_name: str, value: Any) -> str:
         """Return the name of a variable for this value. It is defined later, unless the caller does that now."""
-        wish = wish if wish.isidentifier() else "value"
-        names = itertools.chain([wish], (f"{wish}_{number}" for number in itertools.count(2)))
-        name = next(name for name in names if self.values.get(name, value) is value)
+        stem = preferred_name if preferred_name.isidentifier() else "value"
+        name = stem
+        number = 1
+        while name in self.values and self.values[name] is not value:
+            number += 1
+            name = f"{stem}_{number}"
         if name not in self.values:
             self.values[name] = value
             self.needed_later.append((name, value))
@@ -106,9 +118,9 @@ class _Writer:
     def assign(self, name: str, value: Any) -> None:
         """Define a variable, unless that has happened in the meantime."""
         try:
-            expression = self.expression(value, wish=name)
+            expression = self.expression(value, preferred_name=name)
         except CannotRecord as error:
-            if name in str(error).split():
+            if name in str(error).split():  # the message already says where the problem is
                 raise
             raise CannotRecord(f"{error} (in the variable {name})") from None
         if expression != name:
@@ -124,10 +136,10 @@ class _Writer:
 
     # Values
 
-    def expression(self, value: Any, wish: str = "") -> str:
+    def expression(self, value: Any, preferred_name: str = "") -> str:
         """Return an expression for a value, and add the statements that must come before it."""
-        self.count += 1
-        if self.count > MOST_CHARACTERS:
+        self.value_count += 1
+        if self.value_count > MOST_CHARACTERS:
             raise CannotRecord(_TOO_LARGE)
         if type(value) in _LITERALS:
             return repr(value)
@@ -138,14 +150,14 @@ class _Writer:
         if type(value) in (tuple, list, set, frozenset, dict):
             return self.collection(value)
         if isinstance(value, ModuleType):
-            return self.module(value, wish)
+            return self.module(value, preferred_name)
         if place := import_of(value):
             return self.imported(*place)
         if isinstance(value, FunctionType):
             return self.function(value)
         if isinstance(value, type):
             return self.class_statement(value)
-        return self.wrapper(value) or self.instance(value, wish)
+        return self.wrapper(value) or self.instance(value, preferred_name)
 
     def listed(self, values: Any) -> str:
         return ", ".join(self.expression(value) for value in values)
@@ -158,22 +170,26 @@ class _Writer:
             return f"[{self.listed(value)}]"
         if isinstance(value, tuple):
             return f"({self.listed(value)},)" if len(value) == 1 else f"({self.listed(value)})"
-        return f"{type(value).__name__}([{', '.join(sorted(map(self.expression, value)))}])"
+        items = ", ".join(sorted(map(self.expression, value)))  # so that the same set always gives the same program
+        return f"{type(value).__name__}([{items}])"
 
-    def module(self, module: ModuleType, wish: str) -> str:
+    def module(self, module: ModuleType, preferred_name: str) -> str:
         if module.__name__.partition(".")[0] not in LIBRARIES:
             raise CannotRecord(f"it uses the module {module.__name__}, which the grader does not have")
-        name = self.variable(wish or module.__name__, module)
+        name = self.variable(preferred_name or module.__name__, module)
         self.imports.append(f"import {name}" if name == module.__name__ else f"import {module.__name__} as {name}")
         self.variables[id(module)] = name
         return name
 
     def imported(self, module: str, dotted_name: str) -> str:
+        """Import a name such as `Log` or `REQUEST_VOTE.base`, and return an expression for it."""
         first, dot, rest = dotted_name.partition(".")
         value = getattr(sys.modules[module], first)
         if id(value) not in self.variables:
-            name = self.variables[id(value)] = self.variable(first, value)
-            self.imports.append(f"from {module} import {first}" + ("" if name == first else f" as {name}"))
+            name = self.variable(first, value)
+            self.variables[id(value)] = name
+            statement = f"from {module} import {first}"
+            self.imports.append(statement if name == first else f"{statement} as {name}")
         return self.variables[id(value)] + dot + rest
 
     def wrapper(self, value: Any) -> str:
@@ -190,29 +206,41 @@ class _Writer:
             case enum.Enum() if value.name in type(value).__members__:
                 return f"{self.expression(type(value))}[{value.name!r}]"
         if type(value).__module__ == "numpy" and hasattr(value, "dtype"):  # its pickles differ between versions
-            array = f"{self.expression(sys.modules['numpy'].array)}({self.listed([value.tolist(), str(value.dtype)])})"
-            return array if value.shape else f"{array}[()]"
+            return self.numpy_value(value)
         return ""
 
-    def instance(self, value: Any, wish: str) -> str:
-        """Make any other object in the way that `copy` and `pickle` would; see `object.__reduce__`."""
+    def numpy_value(self, value: Any) -> str:
+        function = self.expression(sys.modules["numpy"].array)
+        arguments = self.listed([value.tolist(), str(value.dtype)])
+        if value.shape:
+            return f"{function}({arguments})"
+        return f"{function}({arguments})[()]"  # takes the single number out of its array
+
+    def instance(self, value: Any, preferred_name: str) -> str:
+        """Make any other object in the way that `copy` and `pickle` would."""
         try:
-            make, arguments, state, items, pairs = (*_reduced(value), None, None, None)[:5]
+            recipe = _recipe_for(value)
         except Exception:
             raise CannotRecord(f"it uses a {type(value).__name__}, which cannot be written as code") from None
-        name = self.variable(wish or type(value).__name__.lower(), value)
-        self.define(value, name, f"{name} = {self.expression(make)}({self.listed(arguments)})")
-        if state is not None and hasattr(value, "__setstate__"):
-            self.statements.append(f"{name}.__setstate__({self.expression(state)})")
-        elif state is not None:
-            in_dict, in_slots = state if isinstance(state, tuple) else (state, {})
-            for key, part in {**(in_dict or {}), **in_slots}.items():
-                self.statements.append(f"object.__setattr__({name}, {key!r}, {self.expression(part)})")
-        if items is not None:
-            self.statements.append(f"{name}.extend({self.expression(list(items))})")
-        if pairs is not None:
-            self.statements.append(f"{name}.update({self.expression(dict(pairs))})")
+        name = self.variable(preferred_name or type(value).__name__.lower(), value)
+        self.define(value, name, f"{name} = {self.expression(recipe.make)}({self.listed(recipe.arguments)})")
+        if recipe.state is not None:
+            self.restore_state(value, name, recipe.state)
+        if recipe.items is not None:
+            self.statements.append(f"{name}.extend({self.expression(list(recipe.items))})")
+        if recipe.pairs is not None:
+            self.statements.append(f"{name}.update({self.expression(dict(recipe.pairs))})")
         return name
+
+    def restore_state(self, value: Any, name: str, state: Any) -> None:
+        """Add the statements that give a new object its attributes."""
+        if hasattr(value, "__setstate__"):
+            self.statements.append(f"{name}.__setstate__({self.expression(state)})")
+            return
+        in_dict, in_slots = state if isinstance(state, tuple) else (state, {})
+        attributes = {**(in_dict or {}), **in_slots}
+        for key, attribute in attributes.items():
+            self.statements.append(f"object.__setattr__({name}, {key!r}, {self.expression(attribute)})")
 
     # Functions and classes
 
@@ -226,15 +254,14 @@ class _Writer:
     def definition(self, function: FunctionType, name: str, inside: type | None = None) -> str:
         """Return the statement that defines a function under this name, at the top level or `inside` a class."""
         node = definition_of(function)
-        outside = {**vars(builtins), **function.__globals__}
-        used = {key: outside[key] for key in global_names(function.__code__) if key in outside}
-        used |= enclosing_variables(function)
+        used = _outside_variables(function)
         own_class = _class_of_super(function)
         if own_class is not None and own_class is not inside:
             spell_out_super(node)
             used["__class__"] = own_class
         in_source = {part.id for part in ast.walk(node) if isinstance(part, ast.Name)}
-        rename(node, {key: self.variable(_as_global(key), value) for key, value in used.items() if key in in_source})
+        new_names = {old: self.variable(_as_global(old), value) for old, value in used.items() if old in in_source}
+        rename(node, new_names)
         self.set_defaults(node, function)
         if isinstance(node, ast.Lambda):
             return f"{name} = {ast.unparse(node)}"
@@ -249,21 +276,24 @@ class _Writer:
 
         by_keyword = function.__kwdefaults__ or {}
         node.args.defaults = [tree(value) for value in function.__defaults__ or ()]
-        node.args.kw_defaults = [tree(by_keyword[a.arg]) if a.arg in by_keyword else None for a in node.args.kwonlyargs]
+        keywords = [argument.arg for argument in node.args.kwonlyargs]
+        node.args.kw_defaults = [tree(by_keyword[name]) if name in by_keyword else None for name in keywords]
 
     def class_statement(self, cls: type) -> str:
         name = self.variable(cls.__name__, cls)
         lines = classes.heading(cls, name, self.expression)
-        assigned = []
+        set_afterwards = []
         for key, value in classes.own_attributes(cls).items():
             if _is_plain_method(value, cls):
                 lines.append(indent(self.definition(value, key, inside=cls), "    "))
-            elif hasattr(value, "__set_name__") or key in ("durable", "volatile"):  # Python uses these at once
+            elif hasattr(value, "__set_name__") or key in ("durable", "volatile"):  # needed to create the class
                 lines.append(f"    {key} = {self.expression(value)}")
             else:
-                assigned.append((key, value))
-        self.define(cls, name, "\n".join([*lines, "    pass"] if lines[-1].endswith(":") else lines))
-        for key, value in assigned:  # after the class, since they may be its instances
+                set_afterwards.append((key, value))
+        if lines[-1].endswith(":"):  # the class has no body
+            lines.append("    pass")
+        self.define(cls, name, "\n".join(lines))
+        for key, value in set_afterwards:  # after the class, since they may be its instances
             self.statements.append(f"{name}.{key} = {self.expression(value)}")
         return name
 
@@ -278,12 +308,38 @@ def _as_global(name: str) -> str:
     return name.strip("_") + "_" if name.startswith("__") else name
 
 
-def _reduced(value: Any) -> tuple[Any, ...]:
+def _outside_variables(function: FunctionType) -> dict[str, Any]:
+    """Return the built-in, global and enclosing variables that a function uses, with their values."""
+    visible = {**vars(builtins), **function.__globals__}
+    used = {name: visible[name] for name in global_names(function.__code__) if name in visible}
+    used |= enclosing_variables(function)
+    return used
+
+
+class _Recipe(NamedTuple):
+    """How to make an object again; see `object.__reduce__`.
+
+    Attributes:
+        make: creates the object.
+        arguments: the arguments of `make`.
+        state: the object's attributes, or None.
+        items: what to append if the object is like a list, or None.
+        pairs: the keys and values to set if it is like a dict, or None.
+    """
+
+    make: Callable[..., Any]
+    arguments: tuple[Any, ...]
+    state: Any = None
+    items: Iterator[Any] | None = None
+    pairs: Iterator[tuple[Any, Any]] | None = None
+
+
+def _recipe_for(value: Any) -> _Recipe:
     reduce = copyreg.dispatch_table.get(type(value))  # for example, of a compiled regular expression
     parts = reduce(value) if reduce else value.__reduce_ex__(4)
     if isinstance(parts, str):
         raise TypeError("it is known only by its name")
-    return tuple(parts)
+    return _Recipe(*parts[: len(_Recipe._fields)])
 
 
 def _class_of_super(function: FunctionType) -> type | None:

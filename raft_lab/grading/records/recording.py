@@ -27,10 +27,18 @@ MAY_GET_NO_POINTS = "If you hand this in, it may get no points"
 _NOT_RECORDED = "⚠ This answer could not be recorded for the grader."
 _WHAT_TO_DO = "Please change that, and check the answer again."
 _NEED_RIGHTS = {"concurrent", "multiprocessing", "_thread", "zoneinfo", "sqlite3", "dbm", "shelve"}
+"""Modules that work in a kernel, but need the files, threads or processes that the grader refuses."""
 
 
 def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[], Verdict]) -> Verdict:
-    """Return the verdict of `judge` on an answer. If it earns points in a graded task, record it in the output."""
+    """Return the verdict of `judge` on an answer. If it earns points in a graded task, record it in the output.
+
+    Args:
+        exercise: the exercise whose check is running.
+        answer: what the student gave to the check.
+        seed: the check's seed, with which the grader's verdict is rehearsed.
+        judge: runs the check.
+    """
     task = task_of(exercise)
     if task is None:
         return judge()
@@ -44,7 +52,7 @@ def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[
 
 
 def _record_of(task: Task, answer: Any) -> Record:
-    python = "{}.{}".format(*sys.version_info)
+    python = f"{sys.version_info.major}.{sys.version_info.minor}"
     try:
         return Record(task.name, program_of(answer), python)
     except CannotRecord as error:
@@ -79,13 +87,21 @@ def _change_to_raft_lab(task: Task, program: str) -> str:
 
     The rehearsal would find it there, but the grader would not.
     """
-    modules = [module for name, module in list(sys.modules.items()) if name.startswith("raft_lab.")]
-    classes = [value for module in modules for value in vars(module).values() if isinstance(value, type)]
-    for cls in filter(is_ours, dict.fromkeys([getattr(task.exercise, "base", object), *classes])):
+    for cls in _our_classes(task):
         for name, value in vars(cls).items():
-            if (name in program or name.startswith("__")) and _is_the_students(cls, name, value):
+            may_be_used = name in program or name.startswith("__")
+            if may_be_used and _is_the_students(cls, name, value):
                 return f"{cls.__name__}.{name}"
     return ""
+
+
+def _our_classes(task: Task) -> list[type]:
+    """Return the exercise's base class, and the classes in all of our modules that are loaded."""
+    classes = [getattr(task.exercise, "base", object)]
+    for name, module in list(sys.modules.items()):
+        if name.startswith("raft_lab."):
+            classes += [value for value in vars(module).values() if isinstance(value, type)]
+    return [cls for cls in dict.fromkeys(classes) if is_ours(cls)]
 
 
 def _is_the_students(cls: type, name: str, value: Any) -> bool:
@@ -94,9 +110,13 @@ def _is_the_students(cls: type, name: str, value: Any) -> bool:
         return any(function.__module__ == "__main__" for function in functions)
     if type(value) not in (bool, int, float, str, tuple, list, set, frozenset, dict) or name.startswith("_"):
         return False
-    files = (getattr(sys.modules.get(base.__module__), "__file__", None) for base in cls.__mro__)
-    source = "".join(line for file in filter(None, files) for line in linecache.getlines(file))
+    source = "".join(_source_of_module(base.__module__) for base in cls.__mro__)
     return bool(source) and name not in source
+
+
+def _source_of_module(name: str) -> str:
+    file = getattr(sys.modules.get(name), "__file__", None)
+    return "".join(linecache.getlines(file)) if file else ""
 
 
 @contextlib.contextmanager
@@ -128,13 +148,12 @@ def show_after_the_cell(record: Record) -> None:
 
 def _output(record: Record) -> dict[str, str]:
     """Return the record as HTML and as text. It is invisible, unless it has a warning."""
-    html, text = record.html(), ""
-    if record.warning:
-        why = f"The grader may not be able to run this answer, because {record.warning} {_WHAT_TO_DO}"
-        text = f"⚠ {MAY_GET_NO_POINTS}. {why}"
-        html += (
-            "<div role='alert' style='border-left:4px solid #E69F00;padding:2px 14px;max-width:760px'>"
-            f"<p style='margin:6px 0'><strong>⚠ {MAY_GET_NO_POINTS}.</strong></p>"
-            f"<p style='margin:6px 0'>{escape(why)}</p></div>"
-        )
-    return {"text/html": html, "text/plain": text}
+    if not record.warning:
+        return {"text/html": record.html(), "text/plain": ""}
+    why = f"The grader may not be able to run this answer, because {record.warning} {_WHAT_TO_DO}"
+    alert = (
+        "<div role='alert' style='border-left:4px solid #E69F00;padding:2px 14px;max-width:760px'>"
+        f"<p style='margin:6px 0'><strong>⚠ {MAY_GET_NO_POINTS}.</strong></p>"
+        f"<p style='margin:6px 0'>{escape(why)}</p></div>"
+    )
+    return {"text/html": record.html() + alert, "text/plain": f"⚠ {MAY_GET_NO_POINTS}. {why}"}

@@ -1,6 +1,6 @@
 """Let the grader's own code judge a recorded program, inside the student's kernel.
 
-Only the process boundary is missing. The answer gets the same requests, its replies take the same way through JSON,
+Only the process boundary is missing. The answer gets the same requests, its replies are converted to JSON and back,
 and the same limits on its work apply. The kernel's rights and its version of Python stay as they are.
 """
 
@@ -16,7 +16,7 @@ from raft_lab import HandlerError
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.records.program import run_program
-from raft_lab.grading.sandbox import protocol
+from raft_lab.grading.sandbox import encoding
 from raft_lab.grading.sandbox.answer import Answerer
 from raft_lab.grading.sandbox.asking import Asker, Ended
 from raft_lab.grading.sandbox.proxy import verdict_on
@@ -31,24 +31,25 @@ class _InThisProcess(Asker):
 
     def exchange(self, request: tuple[Any, ...]) -> Any:
         with _without_files():
-            return protocol.loads(self.answerer.reply(*request))
+            return encoding.loads(self.answerer.reply(*request))
 
 
 @contextlib.contextmanager
 def _without_files() -> Iterator[None]:
     """Refuse to open files in this thread, as the grader's process does. A library may try it for the answer."""
-    may_open, thread = builtins.open, threading.get_ident()
+    real_open = builtins.open
+    thread = threading.get_ident()
 
     def refuse(*arguments: Any, **options: Any) -> Any:
         if threading.get_ident() == thread:
             raise PermissionError("an answer may not open files")
-        return may_open(*arguments, **options)
+        return real_open(*arguments, **options)
 
     builtins.open = io.open = refuse
     try:
         yield
     finally:
-        builtins.open = io.open = may_open
+        builtins.open = io.open = real_open
 
 
 @functools.lru_cache(maxsize=64)
@@ -56,8 +57,8 @@ def rehearse(task: Task, program: str, seed: int) -> Verdict:
     """Return the grader's verdict on a program that `program_of` has written."""
     try:
         answerer = Answerer(run_program(program))
-        about = protocol.loads(protocol.dumps(answerer.describe(task.exercise)))
-        return verdict_on(task, about, _InThisProcess(answerer), seed)
+        description = encoding.loads(encoding.dumps(answerer.describe(task.exercise)))
+        return verdict_on(task, description, _InThisProcess(answerer), seed)
     except (HandlerError, Ended) as error:
         return Verdict(False, str(error))
     except Exception as error:

@@ -30,9 +30,9 @@ def definition_of(function: FunctionType) -> Definition:
             tree = ast.parse(source)
         except (SyntaxError, ValueError):
             continue
-        found = [node for node in ast.walk(tree) if isinstance(node, Definition) and _is_source_of(node, code)]
-        if found:
-            definition = found[-1]  # of lambdas inside each other, the innermost one comes last
+        matches = [node for node in ast.walk(tree) if isinstance(node, Definition) and _is_source_of(node, code)]
+        if matches:
+            definition = matches[-1]  # of lambdas inside each other, the innermost one comes last
             if isinstance(definition, ast.FunctionDef):
                 definition.decorator_list = []
             _Portable().visit(definition)
@@ -56,20 +56,26 @@ def _is_source_of(node: Definition, code: CodeType) -> bool:
     if isinstance(node, ast.FunctionDef):
         first_line = min([node.lineno, *(decorator.lineno for decorator in node.decorator_list)])
         return (node.name, first_line) == (code.co_name, code.co_firstlineno)
-    if (code.co_name, code.co_firstlineno) != ("<lambda>", node.lineno):
-        return False
-    body = node.body
-    begin, end = (body.lineno, body.col_offset), (body.end_lineno or 0, body.end_col_offset or 0)
+    is_lambda_on_that_line = (code.co_name, code.co_firstlineno) == ("<lambda>", node.lineno)
+    return is_lambda_on_that_line and _is_compiled_from(node.body, code)
+
+
+def _is_compiled_from(body: ast.expr, code: CodeType) -> bool:
+    """Tell lambdas on one line apart: some of the code's instructions start inside this body, and none after it."""
+    begin = (body.lineno, body.col_offset)
+    end = (body.end_lineno or 0, body.end_col_offset or 0)
     starts = [(line or 0, column or 0) for line, _, column, end_column in code.co_positions() if end_column]
     return any(begin <= start < end for start in starts) and all(start < end for start in starts)
 
 
 def _spell_out_private_names(definition: Definition, code: CodeType) -> None:
     """Write `self.__limit` as `self._Mine__limit`, as Python does inside a class. The method may leave its class."""
+    compiled_names: list[str] = []
+    for inner in nested_code(code, "").values():
+        compiled_names += inner.co_names
     for node in ast.walk(definition):
         if isinstance(node, ast.Attribute) and node.attr.startswith("__") and not node.attr.endswith("__"):
-            names = (name for inner in nested_code(code, "").values() for name in inner.co_names)
-            node.attr = next((name for name in names if name.endswith(node.attr)), node.attr)
+            node.attr = next((name for name in compiled_names if name.endswith(node.attr)), node.attr)
 
 
 class _Portable(ast.NodeTransformer):
@@ -88,11 +94,14 @@ class _Portable(ast.NodeTransformer):
         """Write `f"{names["S1"]}"` as `"{}".format(names["S1"])`."""
         arguments: list[ast.expr] = []
         template = _template(node, arguments)
-        parts = (part for argument in arguments for part in ast.walk(argument))
-        if not any(isinstance(part, ast.Constant) and isinstance(part.value, str | bytes) for part in parts):
+        if not any(map(_contains_a_string, arguments)):
             return node
         method = ast.Attribute(ast.Constant(template), "format", ast.Load())
         return ast.Call(method, [self.visit(argument) for argument in arguments], [])
+
+
+def _contains_a_string(expression: ast.expr) -> bool:
+    return any(isinstance(node, ast.Constant) and isinstance(node.value, str | bytes) for node in ast.walk(expression))
 
 
 def _template(node: ast.JoinedStr, arguments: list[ast.expr]) -> str:

@@ -1,7 +1,8 @@
-"""The answer's end of the conversation with the grader: do one step or call after another, and reply in JSON."""
+"""The answer's end of the conversation with the grader: describe the answer, and run its steps and calls."""
 
 import functools
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Sequence
+from itertools import chain
 from types import FunctionType
 from typing import Any
 
@@ -11,153 +12,213 @@ from raft_lab.compare.differences import stepped
 from raft_lab.compare.purity import refuse_impure
 from raft_lab.compare.situations.situation import Situation
 from raft_lab.course.exercises.allowed import not_allowed
-from raft_lab.grading.sandbox import protocol
+from raft_lab.grading.sandbox import encoding
+from raft_lab.grading.sandbox.protocol import (
+    TOO_LONG,
+    Description,
+    Failure,
+    Request,
+    Returned,
+    Rules,
+    Started,
+    StepInput,
+    with_rules,
+)
 from raft_lab.raft.guard import work_limit
 from raft_lab.raft.guard.numpy_values import without_numpy
 from raft_lab.raft.guard.step import FIELDS, where_it_failed
 from raft_lab.raft.guard.student_code import student_code
 from raft_lab.sim.saved import outcomes
 
-IN_ALL = 15_000_000  # the most loop iterations and calls that an answer may need in total while it is graded
+MOST_WORK = 15_000_000  # the most loop iterations and calls that an answer may need in total while it is graded
 
 
 class Answerer:
-    """Replies to the grader's requests about one answer. Each method `do_…` is a kind of request."""
+    """Replies to the grader's requests about one answer, which is a class, a function or a plain value."""
 
     def __init__(self, answer: Any) -> None:
         self.answer = answer
-        self.running: list[Any] = []
-        self.most_work = work_limit.work_done() + IN_ALL
+        self.generators: list[Generator[Any, Any, Any]] = []  # those that calls have returned, by their numbers
+        self.work_allowed = work_limit.work_done() + MOST_WORK
+        self.handlers: dict[Request, Callable[..., object]] = {
+            Request.STEPS: self.do_steps,
+            Request.METHOD: self.do_method,
+            Request.CALL: self.do_call,
+            Request.CALLS: self.do_calls,
+            Request.SEND: self.do_send,
+            Request.THROW: self.do_throw,
+        }
 
-    def reply(self, verb: str, *arguments: Any) -> str:
+    def reply(self, request: Request, *arguments: Any) -> str:
         """Carry out a request, and return the reply as JSON."""
         try:
-            return protocol.dumps(getattr(self, f"do_{verb}")(*arguments))
+            return encoding.dumps(self.handlers[request](*arguments))
         except HandlerError as error:
-            return protocol.dumps({"error": str(error)})
+            return encoding.dumps(Failure(error=str(error)))
 
-    # Beginning
-
-    def describe(self, exercise: Any) -> dict[str, Any]:
+    def describe(self, exercise: Any) -> Description:
         """Return what the grader needs to make a proxy of the answer, and why the answer is refused, if it is."""
-        about = self._about(getattr(exercise, "base", Server))
-        refusal = getattr(exercise, "refusal", not_allowed) if about.get("fits") else not_allowed
-        if callable(self.answer):
-            about["refused"] = refusal(self.answer)
-        return about
+        if not callable(self.answer):
+            return _describe_value(self.answer)
+        if isinstance(self.answer, type):
+            description = _describe_class(self.answer, getattr(exercise, "base", Server))
+        else:
+            description = Description(kind="function", name=getattr(self.answer, "__name__", ""))
+        if description.get("is_subclass") and hasattr(exercise, "refusal"):
+            description["refused"] = exercise.refusal(self.answer)
+        else:
+            description["refused"] = not_allowed(self.answer)
+        return description
 
-    def _about(self, base: type) -> dict[str, Any]:
-        answer = self.answer
-        if isinstance(answer, type):
-            return {"kind": "class", "name": answer.__name__, **self._about_class(answer, base)}
-        if callable(answer):
-            return {"kind": "function", "name": getattr(answer, "__name__", "")}
-        try:
-            return {"kind": "value", "value": protocol.pack(answer)}
-        except HandlerError as error:
-            return {"failed": str(error)}
+    # Classes of servers
 
-    def _about_class(self, answer: type, base: type) -> dict[str, Any]:
-        if not issubclass(answer, base) or not issubclass(answer, Server):
-            return {"fits": False}
-        mine = [cls for cls in answer.__mro__ if not is_ours(cls)]
-        names = sorted({name for cls in mine for name in vars(cls) if not name.startswith("__")})
-        owns = [name for name in names if callable(getattr(answer, name))]
-        try:
-            fields = {kind: protocol.pack(dict(getattr(answer, kind))) for kind in ("durable", "volatile")}
-            refuse_impure(answer)
-            impure = ""
-        except HandlerError as error:
-            fields, impure = {"durable": protocol.pack({}), "volatile": protocol.pack({})}, str(error)
-        plain = _is_plain(answer, base, mine)
-        used = sorted(student_code(answer).names)
-        return {"fits": True, "owns": owns, "names": used, "plain": plain, "impure": impure, "fields": fields}
-
-    # Steps
-
-    def do_steps(self, many: list[Any], to_the_end: bool) -> Any:
+    def do_steps(self, steps: Sequence[StepInput], to_the_end: bool) -> list[Any]:
         """Do several steps. Stop at the first that fails, unless `to_the_end` is set."""
-        said: list[Any] = []
-        for one in many:
+        replies = []
+        for step in steps:
             try:
-                said.append(self._step(*one))
+                replies.append(self._step(step))
             except HandlerError as error:
-                said.append({"error": str(error)})
+                replies.append(Failure(error=str(error)))
                 if not to_the_end:
                     break
-        return said
+        return replies
 
-    def _step(self, rules: Any, state: State, happens: Any, now: int) -> Any:
-        before = protocol.thaw(state)
-        outcome = self._run(lambda: stepped(protocol.with_rules(self.answer, rules), Situation(before, happens, now)))
-        return outcomes.pack_outcome(before, outcome, protocol.write)
+    def _step(self, step: StepInput) -> Any:
+        before = encoding.thaw(step.state)
 
-    def do_method(self, rules: Any, name: str, before: State, now: int, arguments: tuple[Any, ...]) -> Any:
+        def do_step() -> Any:  # a step limits its own work
+            return stepped(with_rules(self.answer, step.rules), Situation(before, step.event, step.now))
+
+        return outcomes.pack_outcome(before, self._run(do_step), encoding.write)
+
+    def do_method(self, rules: Rules, name: str, state: State, now: int, arguments: tuple[Any, ...]) -> Returned:
         """Call a method of the answer on a working copy of a state."""
-        return self._value(
-            lambda: getattr(protocol.with_rules(self.answer, rules)(protocol.thaw(before), now), name)(*arguments)
-        )
 
-    # Functions
+        def call_method() -> Any:
+            server = with_rules(self.answer, rules)(encoding.thaw(state), now)
+            return getattr(server, name)(*arguments)
 
-    def do_call(self, sent: tuple[Any, ...]) -> Any:
-        """Call a function. If it returns a generator, return the number of that program."""
-        arguments = protocol.thaw(sent)
-        given = self._run(lambda: self.answer(*arguments), limit=True)
-        if isinstance(given, Generator):
-            self.running.append(given)
-            return {"program": len(self.running) - 1}
-        return {"value": protocol.pack(tuple(given) if isinstance(given, tuple) else given)}  # it may be a named tuple
+        return Returned(value=encoding.pack(self._run_limited(call_method)))
 
-    def do_calls(self, calls: list[tuple[Any, ...]]) -> Any:
-        """Call a function several times."""
-        said = [self._run(functools.partial(self.answer, *arguments), limit=True) for arguments in calls]
-        return {"value": protocol.pack(said)}
+    # Functions and generators
 
-    def do_go_on(self, number: int, how: str, value: Any) -> Any:
-        """Send `value` to a running program, or raise it there, and return what the program asks for next."""
-        program = self.running[number]
+    def do_call(self, arguments: tuple[Any, ...]) -> Returned | Started:
+        """Call a function. If it returns a generator, keep that for later requests."""
+        thawed = encoding.thaw(arguments)
+        result = self._run_limited(lambda: self.answer(*thawed))
+        if isinstance(result, Generator):
+            self.generators.append(result)
+            return Started(generator=len(self.generators) - 1)
+        if isinstance(result, tuple):
+            result = tuple(result)  # a student's named tuple would become opaque
+        return Returned(value=encoding.pack(result))
 
-        def go_on() -> Any:
+    def do_calls(self, calls: Sequence[tuple[Any, ...]]) -> Returned:
+        """Call a function once with each tuple of arguments."""
+        results = [self._run_limited(functools.partial(self.answer, *arguments)) for arguments in calls]
+        return Returned(value=encoding.pack(results))
+
+    def do_send(self, generator: int, value: Any) -> Returned:
+        """Resume a generator with the value of its `yield`."""
+        return self._resume(self.generators[generator].send, value)
+
+    def do_throw(self, generator: int, error: Exception) -> Returned:
+        """Raise an exception at a generator's `yield`."""
+        return self._resume(self.generators[generator].throw, error)
+
+    def _resume(self, resume: Callable[[Any], Any], argument: Any) -> Returned:
+        """Return whether the generator has finished, and what it has returned or yielded."""
+
+        def run_to_next_yield() -> tuple[bool, Any]:
             try:
-                return ("asks", getattr(program, how)(value))
-            except StopIteration as done:
-                return ("done", done.value)
+                return False, resume(argument)
+            except StopIteration as finished:
+                return True, finished.value
 
-        return self._value(go_on)
+        return Returned(value=encoding.pack(self._run_limited(run_to_next_yield)))
 
-    def _value(self, call: Callable[[], Any]) -> Any:
-        return {"value": protocol.pack(self._run(call, limit=True))}
+    # Running the student's code
 
-    def _run(self, call: Callable[[], Any], limit: bool = False) -> Any:
-        """Return the result of `call`, or raise a `HandlerError` for any failure. Steps limit their work themselves."""
-        if work_limit.work_done() > self.most_work:
-            raise HandlerError(f"{protocol.TOO_LONG} it needed more than {IN_ALL:,} loop iterations and calls")
+    def _run_limited(self, call: Callable[[], Any]) -> Any:
+        """Like `_run`, but also limit the work of this one call, and turn numpy's values into Python's."""
+        return self._run(lambda: without_numpy(work_limit.limited(self.answer, "a call", call)))
+
+    def _run(self, call: Callable[[], Any]) -> Any:
+        """Return the result of `call`, or raise a `HandlerError` for any failure."""
+        if work_limit.work_done() > self.work_allowed:
+            raise HandlerError(f"{TOO_LONG} it needed more than {MOST_WORK:,} loop iterations and calls")
         try:
-            return without_numpy(work_limit.limited(self.answer, "a call", call)) if limit else call()
+            return call()
         except (Exception, SystemExit, GeneratorExit) as error:
-            raise HandlerError(told(error)) from None
+            raise HandlerError(error_message(error)) from None
 
 
-def told(error: BaseException) -> str:
+def error_message(error: BaseException) -> str:
     """Return an error of an answer in words, with the line in which it happened."""
     return str(error) if isinstance(error, RaftLabError) else where_it_failed(error)
 
 
-def _is_plain(answer: type[Server], base: type, mine: list[type]) -> bool:
-    """Return whether every step that needs none of its methods is the same as with `base`."""
-    if type(answer) is not type or answer.durable or answer.volatile or {*answer.__mro__} - {*base.__mro__, *mine}:
+def _describe_value(answer: Any) -> Description:
+    try:
+        return Description(kind="value", value=encoding.pack(answer))
+    except HandlerError as error:
+        return Description(failed=str(error))
+
+
+def _describe_class(answer: type, base: type) -> Description:
+    if not issubclass(answer, base) or not issubclass(answer, Server):
+        return Description(kind="class", name=answer.__name__, is_subclass=False)
+    own_classes = [cls for cls in answer.__mro__ if not is_ours(cls)]
+    own_methods = _methods_from(own_classes, answer)
+    try:
+        durable = encoding.pack(dict(answer.durable))
+        volatile = encoding.pack(dict(answer.volatile))
+        refuse_impure(answer)
+        impure = ""
+    except HandlerError as error:
+        durable = volatile = encoding.pack({})
+        impure = str(error)
+    return Description(
+        kind="class",
+        name=answer.__name__,
+        is_subclass=True,
+        own_methods=own_methods,
+        is_plain=_is_plain(answer, base, own_classes),
+        names_used=sorted(student_code(answer).names),
+        impure=impure,
+        durable=durable,
+        volatile=volatile,
+    )
+
+
+def _methods_from(own_classes: Sequence[type], answer: type) -> list[str]:
+    """Return the names of the answer's methods that the student's own classes define, without special methods."""
+    names: set[str] = set()
+    for cls in own_classes:
+        names.update(vars(cls))
+    return [name for name in sorted(names) if not name.startswith("__") and callable(getattr(answer, name))]
+
+
+def _is_plain(answer: type[Server], base: type, own_classes: Sequence[type]) -> bool:
+    """Return whether every step that needs none of the answer's methods is the same as with `base`."""
+    has_metaclass = type(answer) is not type
+    has_other_bases = not set(answer.__mro__) <= {*base.__mro__, *own_classes}
+    if has_metaclass or has_other_bases or answer.durable or answer.volatile:
         return False
-    return all(_changes_nothing(name, value, base) for cls in mine for name, value in vars(cls).items())
+    attributes = chain.from_iterable(vars(cls).items() for cls in own_classes)
+    return all(_is_harmless(name, value, base) for name, value in attributes)
 
 
-def _changes_nothing(name: str, value: Any, base: type) -> bool:
+def _is_harmless(name: str, value: Any, base: type) -> bool:
+    """Return whether an attribute of a student's class can affect a step only by being called as a method."""
     if name.startswith("__"):
         return name in _OF_EVERY_CLASS
     if name in FIELDS:  # for example, a property that hides the field
         return False
-    method = isinstance(value, FunctionType | staticmethod | classmethod)
-    return name in ("durable", "volatile") or not hasattr(base, name) or (method and callable(getattr(base, name)))
+    if name in ("durable", "volatile") or not hasattr(base, name):
+        return True
+    return isinstance(value, FunctionType | staticmethod | classmethod) and callable(getattr(base, name))
 
 
 class _AnyClass:

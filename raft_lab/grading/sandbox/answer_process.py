@@ -2,114 +2,125 @@
 
 import ast
 import contextlib
+import dataclasses
 import functools
-import hashlib
 import io
 import logging
 import pickle
 import random
-import struct
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from socket import socket
 from typing import Any
 
-from raft_lab import HandlerError, Server
+import raft_lab
+from raft_lab import HandlerError, Server, course, kv
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.grading.forms import Cell
 from raft_lab.grading.records.program import run_program
 from raft_lab.grading.register import GRADED
-from raft_lab.grading.sandbox.answer import Answerer, told
-from raft_lab.grading.sandbox.definitions import Cells, NoAnswer, find
+from raft_lab.grading.sandbox.answer import Answerer, error_message
+from raft_lab.grading.sandbox.definitions import NoAnswer, find
 from raft_lab.grading.sandbox.fingerprint import fingerprint
+from raft_lab.grading.sandbox.limits import Protection
+from raft_lab.grading.sandbox.protocol import REPLY_LENGTH, Description, Request
+from raft_lab.grading.sandbox.running import run_answer
 
 
 class AnswerProcess(Answerer):
-    """Replies to the grader's requests, which arrive on `line`. `held` names the protections of this process."""
+    """Replies to the grader's requests, which arrive on `line`. The first one says which answer to load."""
 
-    def __init__(self, line: socket, held: list[str]) -> None:
-        super().__init__(None)
+    def __init__(self, line: socket, protections: list[Protection]) -> None:
+        super().__init__(answer=None)
         self.line = line
-        self.held = held
+        self.protections = protections
+        self.handlers |= {
+            Request.PROTECTIONS: self.do_protections,
+            Request.LOAD: self.do_load,
+            Request.LOAD_RECORDED: self.do_load_recorded,
+        }
 
     def serve(self) -> None:
         """Reply to requests until the grader hangs up."""
         requests = pickle.Unpickler(self.line.makefile("rb"))  # noqa: S301  the grader wrote them
         while True:
             reply = self.reply(*requests.load()).encode()
-            self.line.sendall(struct.pack(">I", len(reply)) + reply)
+            self.line.sendall(REPLY_LENGTH.pack(len(reply)) + reply)
 
-    def do_held(self) -> list[str]:
-        """Return which protections this system offers; see `confine`."""
-        return self.held
+    def do_protections(self) -> list[Protection]:
+        """Return the protections that are in force in this process."""
+        return self.protections
 
-    def do_load(self, cells: Cells, task: str, which: int, judges: bool) -> Any:
-        """Run the definition of an answer in a notebook. If it is to be checked, describe it and count the answers."""
-        _prepare(task)
-        given = _given()
+    def do_load(self, cells: Sequence[Cell], task: str, number: int, describe: bool) -> Description:
+        """Find the answers in a notebook, and run the definition of one of them.
+
+        Args:
+            cells: the notebook's code cells.
+            task: the name of the exercise.
+            number: which of the notebook's answers to load, counted from 0.
+            describe: whether the grader needs to make a proxy. It does not if it only repeats some steps.
+        """
+        _prepare_process(task)
+        predefined = _predefined_names()
         try:
-            found = find(cells, GRADED[task], given)
+            notebook = find(cells, GRADED[task], predefined)
         except NoAnswer as error:
-            return dict(zip(("missing", "started"), error.args, strict=True))
-        there = {"answers": len(found.answers), "note": found.note}
+            return Description(missing=error.reason, started=error.started)
+        about_code = Description(answers=len(notebook.answers), note=notebook.note)
         with contextlib.suppress(Exception):  # such as a RecursionError: it must never cost points
-            answer = found.answers[which]
-            code = "\n".join(ast.unparse(node) for node in (answer.value, *(one.node for one in answer.depends)))
-            there["digest"] = hashlib.sha256(code.encode()).hexdigest()
-            there["fingerprint"] = fingerprint(statement.node for statement in answer.depends)
-            there["source"] = found.source_of(answer)
-        return there | self._loaded(lambda: found.load(which, given), task, judges)
+            answer = notebook.answers[number]
+            about_code["digest"] = answer.digest()
+            about_code["fingerprint"] = fingerprint(statement.node for statement in answer.depends)
+            about_code["source"] = notebook.source_of(answer)
+        return about_code | self._load(lambda: run_answer(notebook, number, predefined), task, describe)
 
-    def do_load_recorded(self, program: str, task: str, judges: bool) -> Any:
-        """Run a program that a check has recorded. If its answer is to be checked, describe it."""
-        _prepare(task)
-        there = {"source": program}
-        with contextlib.suppress(Exception):
-            there["fingerprint"] = fingerprint(ast.parse(program).body[:-1])
-        return there | self._loaded(lambda: run_program(program), task, judges)
+    def do_load_recorded(self, program: str, task: str, describe: bool) -> Description:
+        """Run a program that a check has recorded. The other arguments are those of `do_load`."""
+        _prepare_process(task)
+        about_code = Description(source=program)
+        with contextlib.suppress(Exception):  # as above
+            definitions = ast.parse(program).body[:-1]  # the last line only names the answer
+            about_code["fingerprint"] = fingerprint(definitions)
+        return about_code | self._load(lambda: run_program(program), task, describe)
 
-    def _loaded(self, load: Callable[[], Any], task: str, judges: bool) -> dict[str, Any]:
+    def _load(self, run_definition: Callable[[], Any], task: str, describe: bool) -> Description:
         try:
-            self.answer = load()
+            self.answer = run_definition()
         except ModuleNotFoundError as error:
-            return {"refused": f"Not allowed: {error}."}
+            return Description(refused=f"Not allowed: {error}.")
         except (Exception, SystemExit, GeneratorExit) as error:
-            return {"failed": told(error)}
-        return self.describe(GRADED[task].exercise) if judges else {}
+            return Description(failed=error_message(error))
+        return self.describe(GRADED[task].exercise) if describe else Description()
 
 
-def _prepare(task: str) -> None:
+def _prepare_process(task: str) -> None:
     """Change this process so that a student's code runs quickly, repeatably, and without Raft's own solution."""
-    for other in GRADED.values():  # a statement that defines an answer may also check it
-        vars(other.exercise)["check"] = lambda *_, **__: Verdict(False, "")
-    _blank(getattr(GRADED[task].exercise, "missing", ()))
+    for any_task in GRADED.values():  # a statement that defines an answer may also check it
+        vars(any_task.exercise)["check"] = lambda *_, **__: Verdict(False, "")
+    _remove_from_raft(getattr(GRADED[task].exercise, "missing", ()))
     time.sleep = lambda _: None
     logging.disable()  # an answer may log, even to a file, but nobody reads that here
     logging.FileHandler._open = lambda _: io.StringIO()  # type: ignore[method-assign, assignment, return-value]
     random.seed(0)  # so that a client's random waiting times are the same in every run
 
 
-def _given() -> dict[str, Any]:
+def _predefined_names() -> dict[str, Any]:
     """Return the names that an answer may use even if the cell that imports them was deleted."""
-    import dataclasses
-
-    import raft_lab
-    from raft_lab import course, kv
-
-    found: dict[str, Any] = {"replace": dataclasses.replace, "display": lambda *_, **__: None}
+    names: dict[str, Any] = {"replace": dataclasses.replace, "display": lambda *_, **__: None}
     for module in (kv, course, raft_lab):
         for name in module.__all__:
             with contextlib.suppress(ImportError):  # pictures and tables, which are not loaded here
-                found[name] = getattr(module, name)
-    return found
+                names[name] = getattr(module, name)
+    return names
 
 
-def _blank(missing: tuple[str, ...]) -> None:
-    """Remove the methods from Raft itself, so that an answer cannot call `Server.on_request_vote(self, m)`."""
+def _remove_from_raft(methods: tuple[str, ...]) -> None:
+    """Remove methods from Raft itself, so that an answer cannot call `Server.on_request_vote(self, m)`."""
 
     def refuse(self: Server, name: str, *_: Any) -> None:
         raise HandlerError(f"{type(self).__name__} calls {name} of Server, but writing it is the exercise")
 
     for cls in Server.__mro__:
-        for name in missing:
+        for name in methods:
             if name in vars(cls):
                 setattr(cls, name, functools.partialmethod(refuse, name))

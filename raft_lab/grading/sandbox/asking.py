@@ -11,15 +11,18 @@ from itertools import islice
 from typing import Any
 
 from raft_lab import HandlerError, TraceError
-from raft_lab.grading.sandbox import protocol
-from raft_lab.grading.sandbox.protocol import BATCH, Asked, Rules
+from raft_lab.grading.sandbox import encoding
+from raft_lab.grading.sandbox.protocol import BATCH, Request, Rules, StepInput
 from raft_lab.raft import Event, Outcome, State
 from raft_lab.sim.saved import outcomes
 
 SAMPLED = 100  # record the first 100 calls, then every 100th
-Here = Callable[[State, Event, int], Outcome | None]  # does a step in the grader; None if it needs the answer's methods
-Alike = Callable[[Any, Any], bool]  # compares two outcomes or error messages
 NO_ANSWER = "It sent the grader something that is not an answer."
+
+Here = Callable[[State, Event, int], Outcome | None]
+"""Does a step in the grader's own process, or returns None if the step needs one of the answer's methods."""
+Alike = Callable[[Any, Any], bool]
+"""Compares two outcomes or error messages."""
 
 
 class Ended(Exception):
@@ -27,12 +30,18 @@ class Ended(Exception):
 
 
 class Asker(ABC):
-    """The grader's end of a conversation with one answer."""
+    """The grader's end of a conversation with one answer.
+
+    Attributes:
+        known: every step that was asked for, and its outcome or error message.
+        repeats: a sample of the calls so far. Each item repeats some of them with another `Asker`, and returns whether
+            the results are the same.
+    """
 
     def __init__(self) -> None:
-        self.known: dict[Asked, Outcome | str] = {}  # every step that was asked for, and its outcome or error message
-        self.repeats: list[Callable[[Asker], bool]] = []  # whether some calls have the same results in another one
-        self._called = 0
+        self.known: dict[StepInput, Outcome | str] = {}
+        self.repeats: list[Callable[[Asker], bool]] = []
+        self._call_count = 0
 
     @abstractmethod
     def exchange(self, request: tuple[Any, ...]) -> Any:
@@ -43,105 +52,131 @@ class Asker(ABC):
         return Ended(why)
 
     def ask(self, *request: Any) -> Any:
-        """Send a request, and return the reply. Raise a `HandlerError` if the answer fails, `Ended` if it is gone."""
-        said = self.exchange(request)
-        if isinstance(said, dict) and set(said) == {"error"}:
-            raise HandlerError(str(said["error"])[:2000])
-        return said
+        """Send a `Request` with its arguments, and return the reply.
+
+        Raises:
+            HandlerError: the answer has failed.
+            Ended: its process is gone.
+        """
+        reply = self.exchange(request)
+        if _is_failure(reply):
+            raise HandlerError(_message_of(reply))
+        return reply
 
     # Steps
 
     def step(self, rules: Rules, state: State, event: Event, now: int, here: Here) -> Outcome:
-        """Return what the answer does in a step. Ask it once for each, and only if the step cannot be done `here`."""
-        asked = (rules, state, event, now)
-        if asked not in self.known:
-            if done := here(state, event, now):
-                return done
-            self._ask_for([asked])
-        found = self.known[asked]
-        if isinstance(found, str):
-            raise HandlerError(found)
-        return found
+        """Return what the answer does in a step. Ask it only once, and only if the step cannot be done `here`."""
+        step = StepInput(rules, state, event, now)
+        if step not in self.known:
+            if local_outcome := here(state, event, now):
+                return local_outcome
+            self._ask_for([step])
+        outcome = self.known[step]
+        if isinstance(outcome, str):
+            raise HandlerError(outcome)
+        return outcome
 
-    def foresee(self, steps: Iterable[Asked], here: Here) -> None:
+    def foresee(self, steps: Iterable[StepInput], here: Here) -> None:
         """Ask for many steps at once that will be needed soon, except for those that can be done `here`."""
-        self._ask_for([asked for asked in dict.fromkeys(steps) if asked not in self.known and not here(*asked[1:])])
+        new_steps = [step for step in dict.fromkeys(steps) if step not in self.known]
+        self._ask_for([step for step in new_steps if not here(step.state, step.event, step.now)])
 
     def does(
-        self, steps: Mapping[Asked, Outcome | str], to_the_end: bool = False, are_alike: Alike = operator.eq
+        self, steps: Mapping[StepInput, Outcome | str], to_the_end: bool = False, are_alike: Alike = operator.eq
     ) -> bool:
-        """Return whether the answer has these outcomes. Each of the steps must need one of its methods."""
-        left = iter(steps.items())
-        while batch := dict(islice(left, BATCH)):
-            self._ask_for([asked for asked in batch if asked not in self.known], to_the_end)
-            if not all(are_alike(self.known.get(asked), outcome) for asked, outcome in batch.items()):
+        """Return whether the answer has the expected outcome in each of these steps.
+
+        Args:
+            steps: steps that need one of the answer's methods, each with the expected outcome or error message.
+            to_the_end: whether the answer goes on after a step that fails.
+            are_alike: compares the answer's outcome with the expected one.
+        """
+        remaining = iter(steps.items())
+        while batch := dict(islice(remaining, BATCH)):
+            self._ask_for([step for step in batch if step not in self.known], to_the_end)
+            if not all(are_alike(self.known.get(step), expected) for step, expected in batch.items()):
                 return False
         return True
 
-    def _ask_for(self, steps: Sequence[Asked], to_the_end: bool = False) -> None:
-        """Ask for new steps. Stop at the first that fails, unless `to_the_end`."""
+    def _ask_for(self, steps: Sequence[StepInput], to_the_end: bool = False) -> None:
+        """Ask for new steps, and add them to `known`. The answer stops at the first failure, unless `to_the_end`."""
         if not steps:
             return
-        said = self.ask("steps", steps, to_the_end)
-        if not isinstance(said, list) or not 0 < len(said) <= len(steps):
+        replies = self.ask(Request.STEPS, steps, to_the_end)
+        if not isinstance(replies, list) or not 0 < len(replies) <= len(steps):
             raise self.give_up(NO_ANSWER)
-        self.known |= {asked: self._outcome(asked[1], one) for asked, one in zip(steps, said, strict=False)}
+        self.known |= {step: _read_outcome(step.state, reply) for step, reply in zip(steps, replies, strict=False)}
 
-    def _outcome(self, state: State, said: Any) -> Outcome | str:
-        if isinstance(said, dict) and set(said) == {"error"}:
-            return str(said["error"])[:2000]
-        try:
-            return outcomes.unpack_outcome(state, said, protocol.read)
-        except (*protocol.DAMAGE, TraceError) as error:
-            return f"a step left a value that does not fit into a server's state: {error}"[:400]
+    # Calls
 
     def value(self, *request: Any) -> Any:
-        """Send a request whose reply is a value, or a program that runs there."""
-        said = self.ask(*request)
-        if isinstance(said, dict) and type(number := said.get("program")) is int:
-            return self._program(number)
+        """Send a request for a call, and return its result. A generator stays in the answer's process."""
+        reply = self.ask(*request)
+        if isinstance(reply, dict) and type(reply.get("generator")) is int:
+            return self._remote_generator(reply["generator"])
         try:
-            return protocol.unpack(said["value"])
-        except (*protocol.DAMAGE, TraceError) as error:
+            return encoding.unpack(reply["value"])
+        except (*encoding.DAMAGE, TraceError) as error:
             raise HandlerError(f"what it returned is not a valid value: {error}"[:400]) from None
 
     def call(self, arguments: tuple[Any, ...]) -> Any:
-        """Return the result of a function; see `value`."""
-        given = self.value("call", arguments)
-        if not isinstance(given, Generator):
-            self._called += 1
-            if self._called <= SAMPLED or self._called % SAMPLED == 0:
-                self.repeats.append(lambda other: other.gives(arguments, given))
-        return given
+        """Call the answer, which is a function, and return the result."""
+        result = self.value(Request.CALL, arguments)
+        if not isinstance(result, Generator):
+            self._call_count += 1
+            if self._call_count <= SAMPLED or self._call_count % SAMPLED == 0:
+                self.repeats.append(lambda other: other.gives(arguments, result))
+        return result
 
-    def _program(self, number: int) -> Generator[Any, Any, Any]:
-        """Run a generator of the answer, one request at a time."""
-        how, value = "send", None
+    def _remote_generator(self, number: int) -> Generator[Any, Any, Any]:
+        """Behave like a generator of the answer: pass on whatever is sent or thrown into this one."""
+        request: tuple[Request, int, Any] = (Request.SEND, number, None)
         while True:
-            what, given = self.value("go_on", number, how, value)
-            if what == "done":
-                return given
+            has_finished, value = self.value(*request)
+            if has_finished:
+                return value
             try:
-                how, value = "send", (yield given)
+                received = yield value
             except Exception as error:
-                how, value = "throw", error
+                request = (Request.THROW, number, error)
+            else:
+                request = (Request.SEND, number, received)
 
     def gives(self, arguments: tuple[Any, ...], wanted: Any) -> bool:
-        """Return whether a function has this result."""
+        """Return whether the function returns `wanted` for these arguments."""
         try:
             return bool(self.call(arguments) == wanted)
         except HandlerError:
             return False
 
     def says(self, calls: Sequence[tuple[tuple[Any, ...], bool]]) -> bool:
-        """Return whether a function has these results. Each call has its arguments and the right result."""
-        for first in range(0, len(calls), BATCH):
-            asked, right = zip(*calls[first : first + BATCH], strict=True)
+        """Return whether the function returns the right truth values. Each call has its arguments and the right one."""
+        for start in range(0, len(calls), BATCH):
+            arguments, expected = zip(*calls[start : start + BATCH], strict=True)
             try:
-                said = self.value("calls", asked)
+                results = self.value(Request.CALLS, arguments)
             except HandlerError:
                 return False
-            if said != list(right) or not all(type(one) is bool for one in said):
+            if results != list(expected) or not all(type(result) is bool for result in results):
                 return False
         self.repeats.append(lambda other: other.says(calls[: 2 * BATCH]))
         return True
+
+
+def _is_failure(reply: Any) -> bool:
+    return isinstance(reply, dict) and set(reply) == {"error"}
+
+
+def _message_of(failure: Mapping[str, Any]) -> str:
+    return str(failure["error"])[:2000]
+
+
+def _read_outcome(before: State, reply: Any) -> Outcome | str:
+    """Return the outcome of a step, or its error message."""
+    if _is_failure(reply):
+        return _message_of(reply)
+    try:
+        return outcomes.unpack_outcome(before, reply, encoding.read)
+    except (*encoding.DAMAGE, TraceError) as error:
+        return f"a step left a value that does not fit into a server's state: {error}"[:400]

@@ -1,4 +1,4 @@
-"""Find an answer in the cells of a notebook, and run what it depends on, as the notebook would.
+"""Find the answers to an exercise in the cells of a notebook, and the statements on which each depends.
 
 This happens in the process in which the answer will run, since parsing students' code is part of the risk.
 """
@@ -6,172 +6,249 @@ This happens in the process in which the answer will run, since parsing students
 import __future__
 
 import ast
-import linecache
+import hashlib
 import re
-import sys
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import groupby
-from types import ModuleType
-from typing import Any
 
 from IPython.core.inputtransformer2 import TransformerManager
 
 from raft_lab.base.values import Value
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.grading.forms import CONFLICT
+from raft_lab.grading.forms import CONFLICT, Cell
 from raft_lab.grading.register import called, cells_of_others
 from raft_lab.grading.sandbox.slicing import Slicer, Statement
 
-Cells = Sequence[tuple[tuple[str, ...], str]]  # a notebook's code cells: their names and their code
+_IN_ANOTHER_CELL = "The answer's own cell is missing. Another cell that defines the same name was graded."
 
 
 class NoAnswer(Exception):
-    """There is nothing to grade. The arguments are the reason, and whether the student has tried."""
+    """There is nothing to grade.
 
-
-class Answer(Value):
-    """What a notebook gives to a check, or could have given."""
-
-    value: ast.expr  # usually a name
-    cell: int
-    depends: Sequence[Statement]  # the statements that must run before, in order
-
-
-class Found(Value):
-    """The answers in a notebook, before anything is run."""
-
-    cells: Cells
-    answers: Sequence[Answer]  # those that the notebook checks first, and those in the answer's own cell before others
-    note: str  # a remark for the report, or ''
-    flags: int  # what the notebook imports from `__future__`, for the compiler
-
-    def source_of(self, answer: Answer) -> str:
-        """Return the lines of the notebook on which an answer depends, as the student wrote them."""
-        parts = {}
-        for statement in answer.depends:
-            node, lines = statement.node, self.cells[statement.cell][1].split("\n")
-            first = min(part.lineno for part in (node, *getattr(node, "decorator_list", ())))
-            parts[statement.cell, first] = "\n".join(lines[first - 1 : node.end_lineno])
-        return "\n".join(parts.values())
-
-    def load(self, which: int, given: Mapping[str, Any]) -> Any:
-        """Run what answer number `which` depends on, and return it. It need not import the names in `given`."""
-        answer = self.answers[which]
-        module = sys.modules["__main__"] = ModuleType("__main__")  # as in a notebook
-        space = vars(module)
-        space |= given
-        for number, (_, source) in enumerate(self.cells):
-            lines = [line + "\n" for line in source.split("\n")]
-            linecache.cache[_file(number)] = (len(lines), None, lines, _file(number))  # for tracebacks
-        _run(answer.depends, space, self.flags)
-        return eval(compile(ast.Expression(answer.value), _file(answer.cell), "eval"), space)  # noqa: S307  as above
-
-
-def _run(statements: Sequence[Statement], space: dict[str, Any], flags: int) -> None:
-    """Run statements in order. Like a notebook, go on after an error.
-
-    Repeat those that failed for want of a later one, since students run cells in any order. If a name stays undefined,
-    raise the first error that caused this.
+    Attributes:
+        reason: a sentence for the student.
+        started: whether the student has tried.
     """
-    defined: dict[str, int] = {}  # the number of the statement that has defined a name last
-    waiting = statements
-    while waiting:
-        failed: list[tuple[Statement, BaseException]] = []
-        for statement in waiting:
-            before = {name: space.get(name, space) for name in statement.binds}
+
+    def __init__(self, reason: str, started: bool) -> None:
+        super().__init__(reason)
+        self.reason = reason
+        self.started = started
+
+
+class AnswerInCells(Value):
+    """What a notebook gives to a check, or could have given.
+
+    Attributes:
+        value: the expression for the answer, usually a name.
+        cell: the number of the cell in which the expression is evaluated.
+        depends: the statements that must run before, in order.
+    """
+
+    value: ast.expr
+    cell: int
+    depends: Sequence[Statement]
+
+    def digest(self) -> str:
+        """Return a hash of the answer's code, without its comments and layout."""
+        nodes = [self.value, *(statement.node for statement in self.depends)]
+        return hashlib.sha256("\n".join(map(ast.unparse, nodes)).encode()).hexdigest()
+
+
+class NotebookAnswers(Value):
+    """The answers to one exercise in a notebook, before anything is run.
+
+    Attributes:
+        cells: the notebook's code cells.
+        answers: the different answers, the most likely one first.
+        note: a remark for the report, or ''.
+        compiler_flags: what the notebook imports from `__future__`.
+    """
+
+    cells: Sequence[Cell]
+    answers: Sequence[AnswerInCells]
+    note: str
+    compiler_flags: int
+
+    def source_of(self, answer: AnswerInCells) -> str:
+        """Return the lines of the notebook on which an answer depends, as the student wrote them."""
+        by_position = {}  # statements on the same line appear once
+        for statement in answer.depends:
+            node = statement.node
+            lines = self.cells[statement.cell].source.split("\n")
+            first_line = min(part.lineno for part in (node, *getattr(node, "decorator_list", ())))
+            by_position[statement.cell, first_line] = "\n".join(lines[first_line - 1 : node.end_lineno])
+        return "\n".join(by_position.values())
+
+
+def find(cells: Sequence[Cell], task: Task, predefined: Collection[str]) -> NotebookAnswers:
+    """Find the answers to a task: what the notebook gives to the check, and what it defines under the expected name.
+
+    Args:
+        cells: the notebook's code cells.
+        task: the exercise.
+        predefined: the names of raft_lab that the notebook need not import.
+
+    Raises:
+        NoAnswer: the notebook neither checks nor defines an answer.
+    """
+    search = _Search(cells, task, predefined)
+    answers = [
+        *search.checked_in(search.own_cells),
+        *search.checked_in(search.other_cells),
+        *search.defined_in(search.own_cells),
+    ]
+    note = "" if answers else _IN_ANOTHER_CELL
+    answers += search.defined_in(search.other_cells)
+    if not answers:
+        raise search.why_nothing_was_found()
+    answers += search.with_later_corrections(answers[0])
+    return NotebookAnswers(cells, _without_duplicates(answers), note, _compiler_flags(search.slicer.statements))
+
+
+class _Search:
+    """Looks for the answers to one task in a notebook. It yields those in lower cells first.
+
+    Attributes:
+        own_cells: the numbers of the cells that are meant for this answer. A copied cell keeps its name.
+        other_cells: the numbers of the cells that are not meant for the answer to any exercise.
+        syntax_errors: for each cell that is not valid Python, what is wrong with it.
+    """
+
+    def __init__(self, cells: Sequence[Cell], task: Task, predefined: Collection[str]) -> None:
+        self.cells = cells
+        self.task = task
+        own_names = {task.cell, task.name}
+        reserved_names = own_names | cells_of_others(task)
+        self.own_cells = [number for number, cell in enumerate(cells) if own_names.intersection(cell.names)]
+        self.other_cells = [number for number, cell in enumerate(cells) if reserved_names.isdisjoint(cell.names)]
+        self.syntax_errors: dict[int, str] = {}
+        self.slicer = Slicer(predefined)
+        for number, cell in enumerate(cells):
             try:
-                code = compile(ast.Module([statement.node], []), _file(statement.cell), "exec", flags, True)
-                exec(code, space)  # noqa: S102  this is what the process is for
-                defined |= dict.fromkeys(statement.binds, statement.place)
-            except (Exception, SystemExit, GeneratorExit) as error:
-                failed.append((statement, error))
-                defined |= {name: statement.place for name in before if space.get(name, space) is not before[name]}
-        failed = [one for one in failed if any(defined.get(name, -1) < one[0].place for name in one[0].binds - {"*"})]
-        if len(failed) == len(waiting):
-            raise failed[0][1]
-        waiting = [statement for statement, _ in failed]
+                self.slicer.add(number, _parse_cell(cell.source, file_name_of(number)).body)
+            except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
+                self.syntax_errors[number] = _explain_syntax_error(error, cell.source)
+
+    def checked_in(self, cells: Collection[int]) -> Iterator[AnswerInCells]:
+        """Yield what these cells give to the exercise's check."""
+        exercise = called(self.task.name)
+        aliases = {name for name, origin in self.slicer.origins.items() if origin == exercise}
+        for statement in self._from_the_bottom(cells):
+            is_block = hasattr(statement.node, "body")  # a block may define the answer before it checks it
+            end = statement.place + 1 if is_block else statement.place
+            for value in _checked_values(statement.node, {exercise, *aliases}):
+                yield from self._answer_if_defined(value, statement.cell, end)
+
+    def defined_in(self, cells: Collection[int]) -> Iterator[AnswerInCells]:
+        """Yield the value of the expected name after each of these cells that defines or changes it."""
+        name = self.task.defines
+        for cell, group in groupby(self._from_the_bottom(cells), key=lambda statement: statement.cell):
+            statements = list(group)
+            if any(name in statement.binds | statement.changes for statement in statements):
+                end_of_cell = max(statement.place for statement in statements) + 1
+                yield from self._answer_if_defined(ast.parse(name, mode="eval").body, cell, end_of_cell)
+
+    def with_later_corrections(self, answer: AnswerInCells) -> Iterator[AnswerInCells]:
+        """Yield the answer as it is at the end of the notebook, unless it was replaced by then.
+
+        A student may correct one of its helpers in a lower cell, and then run the check again.
+        """
+        if not answer.depends:
+            return
+        depends_at_the_end = self.slicer.needed(answer.value, len(self.slicer.statements))
+        if answer.depends[-1] in depends_at_the_end:
+            yield replace(answer, depends=depends_at_the_end)
+
+    def why_nothing_was_found(self) -> NoAnswer:
+        """Return the error for a notebook without an answer."""
+        name = self.task.defines
+        for number, error in self.syntax_errors.items():
+            if number in self.own_cells or re.search(rf"\b{name}\b", self.cells[number].source):
+                return NoAnswer(f"The answer's cell is not valid Python: {error}.", started=True)
+        if not self.own_cells:
+            return NoAnswer(f"No cell defines {name}. Was the answer's cell deleted?", started=False)
+        other_names: list[str] = []
+        for statement in self._from_the_bottom(self.own_cells):
+            other_names += statement.binds
+        if not other_names:
+            return NoAnswer(f"The answer's cell should define {name}, but it defines nothing.", started=False)
+        listed = ", ".join(sorted(other_names))[:200]
+        return NoAnswer(f"The answer's cell should define {name}, but it defines {listed}.", started=True)
+
+    def _from_the_bottom(self, cells: Collection[int]) -> list[Statement]:
+        return [statement for statement in reversed(self.slicer.statements) if statement.cell in cells]
+
+    def _answer_if_defined(self, value: ast.expr, cell: int, end: int) -> Iterator[AnswerInCells]:
+        """Yield the answer that `value` is before statement number `end`, unless it is a name that nothing defines."""
+        depends = self.slicer.needed(value, end)
+        if depends or not isinstance(value, ast.Name):
+            yield AnswerInCells(value, cell, depends)
 
 
-def find(cells: Cells, task: Task, ours: Collection[str]) -> Found:
-    """Find what the notebook gives to the check, and what the answer's cell defines. `ours` need no import."""
-    wanted, exercise, names = task.defines, called(task.name), {task.cell, task.name}
-    answers = names | cells_of_others(task)
-    mine = [number for number, (known, _) in enumerate(cells) if names.intersection(known)]
-    rest = [number for number, (known, _) in enumerate(cells) if not answers.intersection(known)]
-    wrong: dict[int, str] = {}
-    slicer = Slicer(ours)
-    for number, (_, source) in enumerate(cells):
-        try:
-            slicer.add(number, _tree(source, _file(number)).body)
-        except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
-            line = f" (line {error.lineno})" if isinstance(error, SyntaxError) else ""
-            why = "it has marks of a merge conflict" if CONFLICT.search(source) else getattr(error, "msg", "too deep")
-            wrong[number] = f"{why}{line}"
-    found: dict[tuple[Any, ...], Answer] = {}
-    note = ""
-    checks = {exercise, *(name for name, origin in slicer.origins.items() if origin == exercise)}
-    for find_in, some in ((_checked, mine), (_checked, rest), (_defined, mine), (_defined, rest)):
-        if find_in is _defined and some is rest and not found:
-            note = "The answer's own cell is missing. Another cell that defines the same name was graded."
-        inside = [statement for statement in reversed(slicer.statements) if statement.cell in some]
-        for value, statement, end in find_in(inside, checks if find_in is _checked else {wanted}):
-            depends = slicer.needed(value, end)
-            if depends or not isinstance(value, ast.Name):  # a name may have no value, for example after an error
-                same = ast.dump(value), *(s.place for s in depends)
-                found.setdefault(same, Answer(value, statement.cell, depends))
-    if not found:
-        own = [why for number, why in wrong.items() if number in mine or re.search(rf"\b{wanted}\b", cells[number][1])]
-        if own:
-            raise NoAnswer(f"The answer's cell is not valid Python: {own[0]}.", True)
-        raise _missing(slicer.statements, mine, wanted)
-    first = next(iter(found.values()))  # a lower cell may correct one of its helpers, and the check is then run again
-    if first.depends and first.depends[-1] in (depends := slicer.needed(first.value, len(slicer.statements))):
-        found.setdefault((ast.dump(first.value), *(s.place for s in depends)), replace(first, depends=depends))
-    is_lazy = any("annotations" in s.binds and getattr(s.node, "module", "") == "__future__" for s in slicer.statements)
-    flags = __future__.annotations.compiler_flag if is_lazy else 0
-    return Found(cells, list(found.values()), note, flags)
+def _checked_values(statement: ast.stmt, check_names: Collection[str]) -> Iterator[ast.expr]:
+    """Yield the answer in each call of a check, such as `Mine` in `REQUEST_VOTE.check(Mine, seed=1)`."""
+    for node in ast.walk(statement):
+        if isinstance(node, ast.Call) and _check_name(node.func) in check_names:
+            arguments = [*node.args, *(keyword.value for keyword in node.keywords if keyword.arg != "seed")]
+            if arguments:
+                yield arguments[0]
 
 
-def _checked(statements: Sequence[Statement], checks: Collection[str]) -> Iterator[tuple[ast.expr, Statement, int]]:
-    """Yield what is given to one of `checks` (the exercise or its method), where, and how many statements run first."""
+def _check_name(function: ast.expr) -> str | None:
+    """Return `NAME` if the called function is `NAME.check`, `course.NAME.check`, or just `NAME`."""
+    match function:
+        case ast.Attribute(value=ast.Name(id=name) | ast.Attribute(attr=name), attr="check"):
+            return name
+        case ast.Name(id=name):  # for example, after `check = REQUEST_VOTE.check`
+            return name
+    return None
+
+
+def _without_duplicates(answers: Iterable[AnswerInCells]) -> list[AnswerInCells]:
+    """Keep the first of all answers that have the same expression and depend on the same statements."""
+    different: dict[tuple[str, tuple[int, ...]], AnswerInCells] = {}
+    for answer in answers:
+        places = tuple(statement.place for statement in answer.depends)
+        different.setdefault((ast.dump(answer.value), places), answer)
+    return list(different.values())
+
+
+def _compiler_flags(statements: Iterable[Statement]) -> int:
+    """Return the flag for `from __future__ import annotations` if any cell has that line. It affects all cells."""
     for statement in statements:
-        for part in ast.walk(statement.node):
-            match part:
-                case ast.Call(
-                    ast.Attribute(ast.Name(name) | ast.Attribute(attr=name), "check") | ast.Name(name), args, keywords
-                ) if name in checks and (values := [*args, *(one.value for one in keywords if one.arg != "seed")]):
-                    yield values[0], statement, statement.place + hasattr(statement.node, "body")  # a block runs too
+        is_from_future = isinstance(statement.node, ast.ImportFrom) and statement.node.module == "__future__"
+        if is_from_future and "annotations" in statement.binds:
+            return __future__.annotations.compiler_flag
+    return 0
 
 
-def _defined(statements: Sequence[Statement], wanted: Collection[str]) -> Iterator[tuple[ast.expr, Statement, int]]:
-    """Yield the wanted name for each cell that defines or changes it, in the same form."""
-    for _, group in groupby(statements, key=lambda statement: statement.cell):
-        last, *others = group
-        for name in wanted:
-            if any(name in statement.binds | statement.changes for statement in (last, *others)):
-                yield ast.parse(name, mode="eval").body, last, last.place + 1
-
-
-def _missing(statements: Sequence[Statement], mine: Sequence[int], wanted: str) -> NoAnswer:
-    there = sorted(name for s in statements if s.cell in mine for name in s.binds)
-    what = ", ".join(there)[:200] or "nothing"
-    why = f"The answer's cell should define {wanted}, but it defines {what}."
-    if not mine:
-        why = f"No cell defines {wanted}. Was the answer's cell deleted?"
-    return NoAnswer(why, bool(there))
-
-
-def _tree(source: str, name: str) -> ast.Module:
+def _parse_cell(source: str, file_name: str) -> ast.Module:
     """Parse a cell as IPython does, with %magics, !commands and ?help. Line numbers stay the same."""
     try:
-        return ast.parse(source, name)
+        return ast.parse(source, file_name)
     except SyntaxError:
-        code = re.sub(r"(?m)^%%(?!script).*|^( *)%time +", lambda magic: "#" if magic[1] is None else magic[1], source)
-        blank = source[: -len(source.lstrip()) or None].count("\n")  # lines that IPython removes
-        ipython = TransformerManager()  # type: ignore[no-untyped-call]
-        return ast.parse("\n" * blank + ipython.transform_cell(code), name)
+        return ast.parse(_as_plain_python(source), file_name)
 
 
-def _file(cell: int) -> str:
+def _as_plain_python(source: str) -> str:
+    # IPython would turn the code after %%time, %%capture or %time into a string, in which we could not find anything.
+    code = re.sub(r"(?m)^%%(?!script).*", "#", source)
+    code = re.sub(r"(?m)^( *)%time +", r"\1", code)
+    leading_space = source.removesuffix(source.lstrip())
+    blank_lines = "\n" * leading_space.count("\n")  # IPython removes these
+    ipython = TransformerManager()  # type: ignore[no-untyped-call]
+    return blank_lines + ipython.transform_cell(code)
+
+
+def _explain_syntax_error(error: Exception, source: str) -> str:
+    reason = "it has marks of a merge conflict" if CONFLICT.search(source) else getattr(error, "msg", "too deep")
+    if isinstance(error, SyntaxError):
+        return f"{reason} (line {error.lineno})"
+    return reason
+
+
+def file_name_of(cell: int) -> str:
+    """Return the name under which a cell appears in error messages."""
     return f"<cell {cell + 1}>"

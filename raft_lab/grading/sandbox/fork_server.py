@@ -1,7 +1,6 @@
 """Processes that have loaded everything and fork a child for each answer, so that an answer starts quickly."""
 
 import atexit
-import contextlib
 import os
 import shutil
 import socket
@@ -14,56 +13,74 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.programs.machine import MachineFault
 
 JUDGES = 1  # the hash seed of the fork server whose children check the answers
-REPEATS = 2  # that of the one whose children repeat some steps, with sets in another order
+REPEATS = 2  # the hash seed of the fork server whose children repeat some steps, with sets in another order
 NOT_HERE = "grading needs Linux or macOS; on Windows, use WSL"
-MEMORY = 1 << 30  # bytes of memory that an answer may use in addition to the interpreter
-PROCESSOR_S = 300  # seconds of processor time in total; this is a safety net, since instructions are counted first
+
+# The messages between the grader and a fork server. It replies to END and HUNG_UP with how the child had ended.
+READY = b"ready"  # the fork server has loaded everything
+BEGIN = b"begin"  # fork a child, which uses the socket that comes with this message
+END = b"end"  # kill the child
+HUNG_UP = b"hung up"  # the child has closed its socket; give it a moment to end by itself, and then kill it
+LONGEST_MESSAGE_BYTES = 16
 
 
 class ForkServer:
-    """The grader's connection to a process that runs `worker.py`."""
+    """The grader's connection to a process that runs `worker.py`.
+
+    Args:
+        hash_seed: chooses the order of the sets in that process and its children.
+
+    Raises:
+        RaftLabError: this system cannot fork, or the process did not start.
+    """
 
     def __init__(self, hash_seed: int = JUDGES) -> None:
-        self.hash_seed = hash_seed  # chooses the order of its sets
+        self.hash_seed = hash_seed
         if os.name != "posix":
             raise RaftLabError(NOT_HERE)
         self.folder = tempfile.mkdtemp(prefix="raft-lab-")
-        self.control, there = socket.socketpair()
+        self.control, its_end = socket.socketpair()
         package = str(Path(__file__).resolve().parents[3])
-        names = {"PYTHONPATH": package, "PYTHONHASHSEED": str(hash_seed), "HOME": self.folder}
+        environment = {
+            "PYTHONPATH": package,
+            "PYTHONHASHSEED": str(hash_seed),
+            "HOME": self.folder,
+            "LANG": "C.UTF-8",
+            "OPENBLAS_NUM_THREADS": "1",
+        }
         self.process = subprocess.Popen(  # noqa: S603  our own interpreter
-            [sys.executable, "-P", "-m", "raft_lab.grading.sandbox.worker", str(there.fileno()), str(hash_seed)],
+            [sys.executable, "-P", "-m", "raft_lab.grading.sandbox.worker", str(its_end.fileno()), str(hash_seed)],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
             stderr=subprocess.DEVNULL,
             cwd=self.folder,
-            env={**names, "LANG": "C.UTF-8", "OPENBLAS_NUM_THREADS": "1"},
-            pass_fds=(there.fileno(),),
+            env=environment,
+            pass_fds=(its_end.fileno(),),
             start_new_session=True,
         )
-        there.close()
-        if self.control.recv(16) != b"ready":
+        its_end.close()
+        if self.control.recv(LONGEST_MESSAGE_BYTES) != READY:
             self.close()
             raise MachineFault("the process in which answers run did not start; is memory short?")
 
     def begin(self) -> socket.socket:
         """Fork a child, and return a connection to it."""
-        here, there = socket.socketpair()
-        if sys.platform != "win32":  # which the constructor refuses; mypy wants to read it here, too
-            socket.send_fds(self.control, [b"begin"], [there.fileno()])
-        there.close()
-        return here
+        our_end, its_end = socket.socketpair()
+        if sys.platform != "win32":  # only for mypy: the constructor refuses Windows
+            socket.send_fds(self.control, [BEGIN], [its_end.fileno()])
+        its_end.close()
+        return our_end
 
     def end(self, hung_up: bool = False) -> str:
         """Kill the child. Return how it had ended before: "alive", "exit 0", "SIGKILL", or "" if that is unknown."""
         try:
-            self.control.send(b"hung up" if hung_up else b"end")
-            said = self.control.recv(16).decode()
+            self.control.send(HUNG_UP if hung_up else END)
+            ending = self.control.recv(LONGEST_MESSAGE_BYTES).decode()
         except OSError:
-            said = ""
-        if not said:  # the fork server itself has ended
+            ending = ""
+        if not ending:  # the fork server itself has ended
             self.close()
-        return said
+        return ending
 
     def close(self) -> None:
         """End the process and delete its folder."""
@@ -82,11 +99,14 @@ _idle: dict[tuple[int, int], list[ForkServer]] = {}  # those without a child, by
 def take(hash_seed: int) -> ForkServer:
     """Return an idle fork server, or start one."""
     idle = _idle.get((os.getpid(), hash_seed), [])
-    with contextlib.suppress(IndexError):  # other threads take from the same list
-        while (server := idle.pop()).process.poll() is not None:
-            server.close()
-        return server
-    return ForkServer(hash_seed)
+    while True:
+        try:
+            server = idle.pop()  # do not test the list first: other threads take from it, too
+        except IndexError:
+            return ForkServer(hash_seed)
+        if server.process.poll() is None:
+            return server
+        server.close()
 
 
 def give_back(server: ForkServer) -> None:

@@ -12,7 +12,7 @@ be repeated for every student of a class.
 import contextlib
 import functools
 from collections.abc import Callable, Collection, Generator, Iterable, Mapping
-from typing import Any, ClassVar, NoReturn, cast
+from typing import Any, ClassVar, NamedTuple, NoReturn, cast
 
 from raft_lab import TraceError
 from raft_lab.base.errors import HandlerError
@@ -22,9 +22,9 @@ from raft_lab.course.exercises.checking import without_records
 from raft_lab.course.exercises.exercise import Exercise, Looked
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.grading.sandbox import protocol
+from raft_lab.grading.sandbox import encoding
 from raft_lab.grading.sandbox.asking import Asker, Here
-from raft_lab.grading.sandbox.protocol import Asked, Rules, with_rules
+from raft_lab.grading.sandbox.protocol import Description, Request, Rules, StepInput, with_rules
 from raft_lab.raft import Event, Outcome, Server, State
 
 
@@ -44,12 +44,20 @@ def _raft_without(name: str, base: type, methods: frozenset[str]) -> type:
 
 
 class ClassProxy:
-    """Makes a class ask another process for its steps. This must be the first base class."""
+    """Makes a class ask another process for its steps. This must be the first base class.
+
+    Attributes:
+        sandbox: the connection to the answer.
+        rules_off: the rules that are switched off, as in every class of servers.
+        rules_on: the optional rules that are switched on.
+        methods: the answer is asked only for steps that call one of these. If None, it is asked for all steps.
+        base: the exercise's base class, which does the other steps.
+    """
 
     sandbox: ClassVar[Asker]
     rules_off: ClassVar[tuple[str, ...]]
     rules_on: ClassVar[tuple[str, ...]]
-    methods: ClassVar[frozenset[str] | None]  # only steps that call one of these are asked for; all steps if None
+    methods: ClassVar[frozenset[str] | None]
     base: ClassVar[type]
 
     @classmethod
@@ -62,7 +70,8 @@ class ClassProxy:
         if cls.methods is None:
             return None
         try:
-            return with_rules(_raft_without(cls.__name__, cls.base, cls.methods), cls._rules()).step(state, event, now)
+            raft = _raft_without(cls.__name__, cls.base, cls.methods)
+            return with_rules(raft, cls._rules()).step(state, event, now)
         except (AnswerNeeded, Exception):  # if Raft fails in a state that the answer has damaged, its process says why
             return None
 
@@ -74,139 +83,190 @@ class ClassProxy:
     @classmethod
     def foresee(cls, steps: Iterable[tuple[State, Event, int]]) -> None:
         """Ask for several steps at once that will be needed soon; see `differences`."""
-        cls.sandbox.foresee([(cls._rules(), *step) for step in steps], cls._here)
+        cls.sandbox.foresee([StepInput(cls._rules(), *step) for step in steps], cls._here)
 
     @classmethod
     def does_as_raft(cls, exercise: Exercise, seed: int) -> Looked | None:
         """Return how much a check would search, if the answer is known to do what Raft does in each of its steps."""
-        expected = None if cls.methods is None else expected_steps(exercise, cls.methods, seed)
-        if expected is None:
+        if cls.methods is None:
             return None
-        steps, looked = expected
-        return looked if cls.sandbox.does(steps) else None
+        expected = expected_steps(exercise, cls.methods, seed)
+        if expected is None or not cls.sandbox.does(expected.outcomes):
+            return None
+        return expected.looked
+
+
+class ExpectedSteps(NamedTuple):
+    """What a check's searches do with Raft itself.
+
+    Attributes:
+        outcomes: each step for which an answer would be asked, with Raft's outcome.
+        looked: how much was searched.
+    """
+
+    outcomes: Mapping[StepInput, Outcome]
+    looked: Looked
 
 
 class _Recorder:
     """Takes the place of a sandbox: does what Raft does, and records each step for which an answer would be asked."""
 
     def __init__(self) -> None:
-        self.steps: dict[Asked, Outcome] = {}
+        self.steps: dict[StepInput, Outcome] = {}
 
     def step(self, rules: Rules, state: State, event: Event, now: int, here: Here) -> Outcome:
         """See `Asker.step`."""
-        if done := here(state, event, now):
-            return done
-        asked = (rules, state, event, now)
-        if asked not in self.steps:
-            self.steps[asked] = with_rules(Server, rules).step(state, event, now)
-        return self.steps[asked]
+        if local_outcome := here(state, event, now):
+            return local_outcome
+        step = StepInput(rules, state, event, now)
+        if step not in self.steps:
+            self.steps[step] = with_rules(Server, rules).step(state, event, now)
+        return self.steps[step]
 
 
 @functools.lru_cache(maxsize=128)
-def expected_steps(
-    exercise: Exercise, methods: frozenset[str], seed: int
-) -> tuple[Mapping[Asked, Outcome], Looked] | None:
-    """Return the steps for which an answer with these methods is asked, Raft's outcomes, and how much was searched.
+def expected_steps(exercise: Exercise, methods: frozenset[str], seed: int) -> ExpectedSteps | None:
+    """Run an exercise's searches with Raft itself, and record the steps that call one of these methods.
 
     Return None if that cannot be recorded, because one of the methods is called outside of a step.
     """
     recorder = _Recorder()
-    body = {"sandbox": recorder, "base": exercise.base, "methods": methods, **dict.fromkeys(methods, _needs_answer)}
-    raft: Any = type("Raft", (ClassProxy, exercise.base), {"__module__": __name__, **body})
+    attributes = {"__module__": __name__, "sandbox": recorder, "base": exercise.base, "methods": methods}
+    attributes |= dict.fromkeys(methods, _needs_answer)
+    raft: Any = type("Raft", (ClassProxy, exercise.base), attributes)
     try:
-        return recorder.steps, exercise.looked_for(raft, seed)
+        return ExpectedSteps(recorder.steps, exercise.looked_for(raft, seed))
     except (AnswerNeeded, HandlerError):
         return None
 
 
-def _crashed(cls: Any, state: State) -> State:
-    left: State = cls.sandbox.step(cls._rules(), state, Crash(), 0, lambda *_: None).state
-    return left
+# --- Making proxies ---
+_NEVER_FORWARDED = {"durable", "volatile", "step", "initial", "rules_on", "rules_off", "switched_from"}
 
 
-def _timers(cls: Any, state: State) -> tuple[str, ...]:
-    found = cls.sandbox.value("method", cls._rules(), "timers", state, 0, (state,))
-    if not isinstance(found, tuple):
-        raise HandlerError(f"{cls.__name__}.timers returns {found!r:.80}; it must be a tuple of timer names")
-    return found
+def verdict_on(task: Task, description: Description, sandbox: Asker, seed: int) -> Verdict:
+    """Check an answer through a proxy, unless its description already says what is wrong with it."""
+    if error := description.get("failed"):
+        return Verdict(False, f"The answer's code could not be run: {str(error)[:1000]}")
+    if reason := description.get("missing") or description.get("refused") or description.get("impure"):
+        return Verdict(False, str(reason)[:1000])
+    answer = _proxy(task.exercise, description, sandbox)
+    with without_records():
+        return task.exercise.check(answer, seed=seed)
 
 
-def _asks(name: str) -> Callable[..., Any]:
-    """Return a method that calls the student's method in its process."""
+def _proxy(exercise: Any, description: Description, sandbox: Asker) -> Any:
+    with contextlib.suppress(*encoding.DAMAGE, TraceError):
+        match description.get("kind"):
+            case "class":
+                base = getattr(exercise, "base", Server)
+                return for_class(description, base, sandbox, getattr(exercise, "missing", ()))
+            case "function":
+                return for_function(description, sandbox)
+            case "value":
+                return encoding.unpack(description["value"])
+    raise HandlerError("The answer's process sent an invalid description of it.")
+
+
+def for_class(description: Description, base: type, sandbox: Asker, missing: Collection[str] = ()) -> type:
+    """Return a proxy for a student's class.
+
+    Args:
+        description: what the answer's process has said about the class.
+        base: the class from which the answer must be derived.
+        sandbox: the connection to that process.
+        missing: the methods that the exercise asks for. Steps that call them are always done in the other process.
+
+    Raises:
+        HandlerError: the description is damaged.
+    """
+    name = _name(description)
+    if description.get("is_subclass") is not True:
+        return type(name, (), {"__module__": __name__})  # the check will say what is wrong with it
+    try:
+        durable = dict(encoding.unpack(description["durable"]))
+        volatile = dict(encoding.unpack(description["volatile"]))
+        proxy: Any = type(name, (ClassProxy, base), _attributes(description, base, sandbox, missing))
+        # Set the fields last, since they may be named like attributes of a proxy.
+        proxy.durable = durable
+        proxy.volatile = volatile
+        return cast(type, proxy)
+    except encoding.DAMAGE as error:
+        raise HandlerError(f"its description of itself cannot be read: {error}"[:300]) from None
+
+
+def _attributes(description: Description, base: type, sandbox: Asker, missing: Collection[str]) -> dict[str, Any]:
+    """Return the attributes of a class's proxy. Each method that the student has overridden calls the original."""
+    own_methods = map(str, description["own_methods"])
+    overridden = {name for name in own_methods if hasattr(base, name) and not name.startswith("__")}
+    attributes = {
+        "__module__": __name__,
+        "sandbox": sandbox,
+        "base": base,
+        "names_used": frozenset(map(str, description["names_used"])),
+        "methods": frozenset({*missing, *overridden}) if description["is_plain"] is True else None,
+    }
+    return attributes | {name: _forwarding_method(name) for name in overridden - _NEVER_FORWARDED}
+
+
+def _forwarding_method(name: str) -> Any:
+    """Return a method that calls the student's method of this name in its process."""
+    if name == "crashed":
+        return classmethod(_forward_crashed)
+    if name == "timers":
+        return classmethod(_forward_timers)
 
     def method(self: Any, *arguments: Any) -> Any:
         cls = type(self)
-        state = State(
-            self.id, self.current_term, self.voted_for, self.log, self.commit_index, self.last_applied, self.machine,
-            self.role, extra=FrozenMap({field: self.__dict__[field] for field in (*cls.durable, *cls.volatile)}),
-        )  # fmt: skip
-        return cls.sandbox.value("method", cls._rules(), name, state, self.now, arguments)
+        return cls.sandbox.value(Request.METHOD, cls._rules(), name, _state_of(self), self.now, arguments)
 
     method.__name__ = name
     return method
 
 
-_CLASS_METHODS = {"crashed": classmethod(_crashed), "timers": classmethod(_timers)}
-_NOT_ASKED = {"durable", "volatile", "step", "initial", "rules_on", "rules_off", "switched_from"}
+def _forward_crashed(cls: Any, state: State) -> State:
+    outcome: Outcome = cls.sandbox.step(cls._rules(), state, Crash(), 0, here=lambda *_: None)
+    return outcome.state
 
 
-def verdict_on(task: Task, about: dict[str, Any], sandbox: Asker, seed: int) -> Verdict:
-    """Check an answer that has described itself as `about`, through a proxy."""
-    if failed := about.get("failed"):
-        return Verdict(False, f"The answer's code could not be run: {str(failed)[:1000]}")
-    if refused := about.get("missing") or about.get("refused") or about.get("impure"):
-        return Verdict(False, str(refused)[:1000])
-    answer = _proxy(task.exercise, about, sandbox)
-    with without_records():
-        return task.exercise.check(answer, seed=seed)
+def _forward_timers(cls: Any, state: State) -> tuple[str, ...]:
+    timers = cls.sandbox.value(Request.METHOD, cls._rules(), "timers", state, 0, (state,))
+    if not isinstance(timers, tuple):
+        raise HandlerError(f"{cls.__name__}.timers returns {timers!r:.80}; it must be a tuple of timer names")
+    return timers
 
 
-def _proxy(exercise: Any, about: dict[str, Any], sandbox: Asker) -> Any:
-    with contextlib.suppress(*protocol.DAMAGE, TraceError):
-        match about.get("kind"):
-            case "class":
-                return for_class(about, getattr(exercise, "base", Server), sandbox, getattr(exercise, "missing", ()))
-            case "function":
-                return for_function(about, sandbox)
-            case "value":
-                return protocol.unpack(about["value"])
-    raise HandlerError("The answer's process sent an invalid description of it.")
+def _state_of(server: Any) -> State:
+    """Return the present state of a server's working copy."""
+    declared_fields = (*type(server).durable, *type(server).volatile)
+    return State(
+        server.id,
+        server.current_term,
+        server.voted_for,
+        server.log,
+        server.commit_index,
+        server.last_applied,
+        server.machine,
+        server.role,
+        extra=FrozenMap({field: vars(server)[field] for field in declared_fields}),
+    )
 
 
-def for_class(about: dict[str, Any], base: type, sandbox: Asker, missing: Collection[str] = ()) -> type:
-    """Return a proxy for a student's class. Methods in `missing` are always called in the other process."""
-    name = _name(about)
-    if about.get("fits") is not True:
-        return type(name, (), {"__module__": __name__})
-    try:
-        fields = {kind: dict(protocol.unpack(about["fields"][kind])) for kind in ("durable", "volatile")}
-        owns = {own for own in map(str, about["owns"]) if hasattr(base, own) and not own.startswith("__")}
-        body: dict[str, Any] = {"__module__": __name__, "sandbox": sandbox, "base": base}
-        body["names_used"] = frozenset(map(str, about["names"]))
-        body["methods"] = frozenset({*missing, *owns}) if about["plain"] is True else None
-        body |= {own: _CLASS_METHODS[own] if own in _CLASS_METHODS else _asks(own) for own in owns - _NOT_ASKED}
-        made: Any = type(name, (ClassProxy, base), body)
-        # Set these later, since they may be named like attributes of a proxy.
-        made.durable, made.volatile = fields["durable"], fields["volatile"]
-        return cast(type, made)
-    except protocol.DAMAGE as error:
-        raise HandlerError(f"its description of itself cannot be read: {error}"[:300]) from None
-
-
-def for_function(about: dict[str, Any], sandbox: Asker) -> Callable[..., Any]:
+def for_function(description: Description, sandbox: Asker) -> Callable[..., Any]:
     """Return a proxy for a function or a generator function."""
+    name = _name(description)
 
     def function(*arguments: Any) -> Any:
-        given = sandbox.call(arguments)
-        if isinstance(given, Generator):
-            given.__qualname__ = _name(about)  # type: ignore[attr-defined]
-        return given
+        result = sandbox.call(arguments)
+        if isinstance(result, Generator):
+            result.__qualname__ = name  # type: ignore[attr-defined]  # error messages show it
+        return result
 
-    function.says = sandbox.says  # type: ignore[attr-defined]
-    function.__name__ = function.__qualname__ = _name(about)
+    function.says = sandbox.says  # type: ignore[attr-defined]  # lets a check make many calls at once
+    function.__name__ = function.__qualname__ = name
     return function
 
 
-def _name(about: dict[str, Any]) -> str:
-    name = str(about.get("name", ""))[:60]
+def _name(description: Description) -> str:
+    name = str(description.get("name", ""))[:60]
     return name if name.isidentifier() else "Answer"

@@ -4,15 +4,16 @@
 """
 
 import pickle
-import struct
 import time
 from contextlib import AbstractContextManager
 from types import SimpleNamespace
 from typing import Any
 
-from raft_lab.grading.sandbox import protocol
+from raft_lab.grading.sandbox import encoding
 from raft_lab.grading.sandbox.asking import NO_ANSWER, SAMPLED as SAMPLED, Asker, Ended, Here as Here
-from raft_lab.grading.sandbox.fork_server import JUDGES, PROCESSOR_S, give_back, take
+from raft_lab.grading.sandbox.fork_server import JUDGES, give_back, take
+from raft_lab.grading.sandbox.limits import PROCESSOR_S, missing_protections
+from raft_lab.grading.sandbox.protocol import REPLY_LENGTH, Request
 
 SILENCE_S = 60.0  # how long to wait for a reply; this is a safety net, since instructions are counted first
 LARGEST = 16 << 20  # the most bytes in one reply
@@ -23,22 +24,36 @@ ENDED_ITSELF = "It ended its own process or its connection to the grader, for ex
 
 
 class Sandbox(Asker, AbstractContextManager["Sandbox"]):
-    """One answer in a process of its own. The hash seed chooses the order of its sets."""
+    """One answer in a process of its own. Use it in a `with` statement, which ends the process.
+
+    Args:
+        hash_seed: chooses the order of the sets in that process.
+        silence_s: how long to wait for each reply.
+
+    Attributes:
+        trouble: why the process is gone, or ''.
+        server: the fork server whose child the process is.
+        line: the connection to the process.
+    """
 
     def __init__(self, hash_seed: int = JUDGES, silence_s: float = SILENCE_S) -> None:
         super().__init__()
         self.silence_s = silence_s
-        self.trouble = ""  # why the process is gone
+        self.trouble = ""
         self.server = take(hash_seed)
         self.line = self.server.begin()
         self._requests = pickle.Pickler(SimpleNamespace(write=self.line.sendall), 5)
-        self._heard = bytearray()
+        self._received = bytearray()
 
     def __exit__(self, *_: object) -> None:
         self.close()
 
     def close(self, hung_up: bool = False) -> str:
-        """End the process, and return how it had ended before."""
+        """End the process, and return how it had ended before; see `ForkServer.end`.
+
+        Args:
+            hung_up: whether the process has closed the connection. It then gets a moment to end by itself.
+        """
         if self.line.fileno() < 0:
             return ""
         self.line.close()
@@ -51,48 +66,51 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
     def exchange(self, request: tuple[Any, ...]) -> Any:
         if self.trouble:
             raise Ended(self.trouble)
-        until = time.monotonic() + self.silence_s
+        deadline = time.monotonic() + self.silence_s
         try:
             self.line.settimeout(self.silence_s)
             self._requests.dump(request)
-            size = struct.unpack(">I", self._receive(4, until))[0]
+            [size] = REPLY_LENGTH.unpack(self._receive(REPLY_LENGTH.size, deadline))
             if size > LARGEST:
-                raise protocol.Garbage("more than an answer can be")
-            return protocol.loads(self._receive(size, until))
+                raise encoding.Garbage("more than an answer can be")
+            return encoding.loads(self._receive(size, deadline))
         except TimeoutError:
             raise self.give_up(f"{SILENT} {self.silence_s:g} s.") from None
         except (EOFError, OSError):
             raise self.give_up("") from None
-        except (protocol.Garbage, ValueError, RecursionError) as error:
-            raise self.give_up(f"{NO_ANSWER[:-1]}: {error}"[:300]) from None
+        except (encoding.Garbage, ValueError, RecursionError) as error:
+            raise self.give_up(f"{NO_ANSWER.removesuffix('.')}: {error}"[:300]) from None
 
     def give_up(self, why: str) -> Ended:
+        """End the process, and return the error to raise. `why` is '' if the process itself has hung up."""
         how = self.close(hung_up=not why)
         self.trouble = why or _ending(how)
         return Ended(self.trouble)
 
-    def _receive(self, count: int, until: float) -> bytes:
-        while len(self._heard) < count:
-            self.line.settimeout(max(until - time.monotonic(), 0.001))
-            if not (part := self.line.recv(1 << 16)):
+    def _receive(self, count: int, deadline: float) -> bytes:
+        while len(self._received) < count:
+            self.line.settimeout(max(deadline - time.monotonic(), 0.001))
+            part = self.line.recv(1 << 16)
+            if not part:
                 raise EOFError
-            self._heard += part
-        said = bytes(self._heard[:count])
-        del self._heard[:count]
-        return said
+            self._received += part
+        data = bytes(self._received[:count])
+        del self._received[:count]
+        return data
 
 
 def unprotected() -> list[str]:
     """Return what this machine's system does not protect from an answer; see `confinement.py`."""
     with Sandbox() as box:
-        held = box.ask("held")
-    return [word for word in ("files", "network", "processes", "signals", "memory", "time") if word not in held]
+        return missing_protections(box.ask(Request.PROTECTIONS))
 
 
 def _ending(how: str) -> str:
+    """Explain why a process has hung up, given how it ended."""
     if how in ("", "SIGKILL", "SIGTERM", "SIGHUP", "SIGINT"):
         return LOST
     if how == "SIGXCPU":
         return f"The system stopped it after {PROCESSOR_S} s of processor time."
-    is_crash = how in ("SIGSEGV", "SIGBUS", "SIGABRT", "SIGILL", "SIGTRAP", "SIGFPE")
-    return "It crashed the interpreter." if is_crash else ENDED_ITSELF
+    if how in ("SIGSEGV", "SIGBUS", "SIGABRT", "SIGILL", "SIGTRAP", "SIGFPE"):
+        return "It crashed the interpreter."
+    return ENDED_ITSELF

@@ -9,164 +9,287 @@ import ast
 import builtins
 import symtable
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import cached_property
+from typing import NamedTuple
 
 from raft_lab.base.values import Value
 
-_ANYTHING = {"exec", "globals", "locals"}  # code that uses one of these may define any name
-_HARMLESS = {*vars(builtins), "display"} - {"setattr", "delattr", "eval", "next", "vars", *_ANYTHING}
+UNKNOWN_NAMES = "*"  # is among the names that a statement defines if it may define any name, as `import *` does
+_MAY_DEFINE_ANY_NAME = {"exec", "globals", "locals"}
+_HARMLESS = {*vars(builtins), "display"} - {"setattr", "delattr", "eval", "next", "vars", *_MAY_DEFINE_ANY_NAME}
 """Functions that do not change their arguments."""
-_DEFINES = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef, ast.Assign, ast.AnnAssign, ast.Import, ast.ImportFrom)
-"""Statements that replace the earlier value of a name in any case. Others, such as `if`, may keep it."""
+_DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef, ast.Assign, ast.Import, ast.ImportFrom)
 
 
 class Statement(Value):
-    """A top-level statement of a notebook."""
+    """A top-level statement of a notebook.
 
-    place: int  # its number in the notebook
+    Attributes:
+        place: its number in the notebook.
+        cell: the number of its cell.
+        node: its syntax tree.
+        binds: the names that it defines. They include `UNKNOWN_NAMES` if it may define others.
+        needs: the names that it uses, now or when its functions are called.
+        changes: the names whose values it, or one of its functions, may change.
+        calls: the functions that it may call.
+    """
+
+    place: int
     cell: int
     node: ast.stmt
-    binds: frozenset[str]  # the names that it defines; "*" if these are unknown
-    needs: frozenset[str]  # the names that it uses, now or when its functions are called
-    changes: frozenset[str]  # the names whose values it, or one of its functions, may change
-    calls: frozenset[str]  # the functions that it may call
+    binds: frozenset[str]
+    needs: frozenset[str]
+    changes: frozenset[str]
+    calls: frozenset[str]
+
+    def replaces(self, name: str) -> bool:
+        """Return whether the earlier value of a name is certainly gone after this. An `if` or `a: int` may keep it."""
+        if name not in self.binds:
+            return False
+        if isinstance(self.node, ast.AnnAssign):
+            return self.node.value is not None
+        return isinstance(self.node, _DEFINITIONS)
 
 
-def _names(node: ast.AST) -> tuple[set[str], set[str], set[str]]:
-    """Return the names that code defines, those that it uses, and those that its functions assign as `global`."""
-    top = symtable.symtable(ast.unparse(node), "<cell>", "exec")
-    binds = {s.get_name() for s in top.get_symbols() if s.is_assigned() or s.is_imported()}
-    binds |= {one.name for one in node.names if one.name == "*"} if isinstance(node, ast.ImportFrom) else set()
-    needs, assigned = {s.get_name() for s in top.get_symbols() if s.is_referenced()}, set()
-    waiting = top.get_children()
+class Slicer:
+    """Finds what a value depends on among the statements of a notebook. Add all cells first, then call `needed`.
+
+    Args:
+        ours: the names of raft_lab's functions and objects that are defined from the start.
+
+    Attributes:
+        statements: the statements of all cells, in order.
+        origins: for a name, the name from which its value came: `a` for `b` after `b = a.c` or `b, c = a()`.
+    """
+
+    def __init__(self, ours: Collection[str]) -> None:
+        self.statements: list[Statement] = []
+        self.origins: dict[str, str] = {}
+        self._ours = set(ours)
+        self._modules: set[str] = set()  # calling their functions does not change them, as in `np.random.seed(1)`
+
+    # Reading the cells
+
+    def add(self, cell: int, nodes: Iterable[ast.stmt]) -> None:
+        """Read the statements of the next cell."""
+        with_names = [(node, _global_names(node)) for node in nodes]  # if one of them is not valid, none is added
+        for node, names in with_names:
+            statement = self._statement(cell, node, names)
+            self.statements.append(statement)
+            self._note_what_names_mean(statement)
+
+    def _statement(self, cell: int, node: ast.stmt, names: "_GlobalNames") -> Statement:
+        effects = _Effects(node, self._ours, self._modules)
+        changes = effects.changes & (names.needs | names.binds)  # without local variables
+        changes |= names.assigned_by_functions
+        changes |= {self.origins[name] for name in changes | effects.calls if name in self.origins}
+        binds = set(names.binds)
+        if effects.calls & _MAY_DEFINE_ANY_NAME:
+            binds.add(UNKNOWN_NAMES)
+        return Statement(
+            place=len(self.statements),
+            cell=cell,
+            node=node,
+            binds=frozenset(binds),
+            needs=frozenset(names.needs),
+            changes=frozenset(changes),
+            calls=frozenset(effects.calls & names.needs),
+        )
+
+    def _note_what_names_mean(self, statement: Statement) -> None:
+        """Note whether the names that a statement defines are modules, belong to raft_lab, or come from other names."""
+        node = statement.node
+        if _takes_from_raft_lab(node, self._ours):
+            self._ours |= statement.binds
+        else:
+            self._ours -= statement.binds
+        if isinstance(node, ast.Import):
+            self._modules |= statement.binds
+        if isinstance(node, ast.ImportFrom):
+            self.origins |= {alias.asname: alias.name for alias in node.names if alias.asname}
+        if isinstance(node, ast.Assign) and (source := _first_name(node.value)):
+            self.origins |= dict.fromkeys(statement.binds, self.origins.get(source, source))
+
+    # Choosing statements
+
+    def needed(self, expression: ast.expr, end: int) -> list[Statement]:
+        """Return the statements that an expression depends on if it is evaluated before statement `end`, in order."""
+        chosen: dict[int, Statement] = {}
+        covered_from: dict[str, int] = {}  # for each name, the place from which its statements are already chosen
+        waiting = [(name, end) for name in sorted(_global_names(ast.Expr(expression)).needs)]
+        while waiting:
+            name, used_at = waiting.pop()
+            start = self._last_replacement(name, before=min(used_at, end))
+            if name in covered_from and covered_from[name] <= start:
+                continue
+            covered_from[name] = start
+            for statement in (*self._giving_value_to(name, start, end), *self._star_imports(start, end)):
+                if statement.place not in chosen:
+                    chosen[statement.place] = statement
+                    waiting += [(needed, statement.place) for needed in sorted(statement.needs)]
+        return [chosen[place] for place in sorted(chosen)]
+
+    def _last_replacement(self, name: str, before: int) -> int:
+        """Return the place of the last statement that gives a name a new value, or 0. Earlier ones do not matter."""
+        earlier = [statement for statement in self._binding.get(name, ()) if statement.place < before]
+        return max((statement.place for statement in earlier if statement.replaces(name)), default=0)
+
+    def _giving_value_to(self, name: str, start: int, end: int) -> list[Statement]:
+        """Return the statements between two places that define or change a name.
+
+        If the name is defined only later, the student probably ran that cell earlier, so its statements are included.
+        """
+        touching = self._touching.get(name, [])
+        statements = [statement for statement in touching if start <= statement.place < end]
+        if hasattr(builtins, name) or any(name in statement.binds for statement in statements):
+            return statements
+        if definitions := self._binding.get(name):
+            statements += [statement for statement in touching if statement.cell == definitions[0].cell]
+        return statements or self._binding.get(UNKNOWN_NAMES, [])
+
+    def _star_imports(self, start: int, end: int) -> Iterator[Statement]:
+        for statement in self._binding.get(UNKNOWN_NAMES, ()):
+            if isinstance(statement.node, ast.ImportFrom) and start <= statement.place < end:
+                yield statement
+
+    @cached_property
+    def _binding(self) -> Mapping[str, list[Statement]]:
+        """For each name, the statements that define it."""
+        return self._by_name(lambda statement: statement.binds)
+
+    @cached_property
+    def _touching(self) -> Mapping[str, list[Statement]]:
+        """For each name, the statements that define it or may change its value."""
+        return self._by_name(lambda statement: statement.binds | statement.changes | self._changed_by(statement.calls))
+
+    def _by_name(self, names_of: Callable[[Statement], Iterable[str]]) -> dict[str, list[Statement]]:
+        index = defaultdict(list)
+        for statement in self.statements:
+            for name in names_of(statement):
+                index[name].append(statement)
+        return index
+
+    def _changed_by(self, functions: Collection[str]) -> set[str]:
+        """Return the names whose values may change when these functions are called."""
+        changed: set[str] = set()
+        seen: set[str] = set()
+        waiting = list(functions)
+        while waiting:
+            function = waiting.pop()
+            if function in seen:
+                continue
+            seen.add(function)
+            for definition in self._binding.get(function, ()):
+                changed |= definition.changes
+                waiting += definition.calls
+        return changed
+
+
+class _GlobalNames(NamedTuple):
+    """The global names that a statement defines, that it uses, and that its functions assign with `global`."""
+
+    binds: set[str]
+    needs: set[str]
+    assigned_by_functions: set[str]
+
+
+def _global_names(node: ast.AST) -> _GlobalNames:
+    top_level = symtable.symtable(ast.unparse(node), "<cell>", "exec")
+    binds = {symbol.get_name() for symbol in top_level.get_symbols() if symbol.is_assigned() or symbol.is_imported()}
+    if isinstance(node, ast.ImportFrom) and any(alias.name == "*" for alias in node.names):
+        binds.add(UNKNOWN_NAMES)
+    needs = {symbol.get_name() for symbol in top_level.get_symbols() if symbol.is_referenced()}
+    assigned_by_functions = set()
+    for symbol in _globals_of_inner_scopes(top_level):
+        if symbol.get_name() not in binds:  # a function that calls itself needs no earlier definition
+            needs.add(symbol.get_name())
+        if symbol.is_declared_global() and symbol.is_assigned():
+            assigned_by_functions.add(symbol.get_name())
+    return _GlobalNames(binds, needs, assigned_by_functions)
+
+
+def _globals_of_inner_scopes(scope: symtable.SymbolTable) -> Iterator[symtable.Symbol]:
+    """Yield the symbols with which the functions and classes in a scope may refer to global names."""
+    waiting = scope.get_children()
     while waiting:
         inner = waiting.pop()
-        in_class = "class" in str(inner.get_type()).lower()  # where `limit = limit` reads the name outside
-        used = {s.get_name(): s for s in inner.get_symbols() if s.is_global() or (in_class and s.is_referenced())}
-        needs |= used.keys() - binds  # a function may call itself
-        assigned |= {name for name, symbol in used.items() if symbol.is_declared_global() and symbol.is_assigned()}
+        is_class = "class" in str(inner.get_type()).lower()  # in a class, `limit = limit` reads the name outside
+        for symbol in inner.get_symbols():
+            if symbol.is_global() or (is_class and symbol.is_referenced()):
+                yield symbol
         waiting += inner.get_children()
-    return binds, needs, assigned
 
 
-def _effects(node: ast.AST, ours: Collection[str], modules: Collection[str]) -> tuple[set[str], set[str]]:
-    """Return the names whose values may change when code runs, and the functions that it calls."""
-    changes, calls = set[str](), set[str]()
-    for part in ast.walk(node):
-        match part:
+class _Effects:
+    """What a statement and the functions in it may do when they run.
+
+    Attributes:
+        changes: the names whose values may change, including local ones.
+        calls: the functions that may be called, without those of raft_lab and harmless built-in ones.
+    """
+
+    def __init__(self, statement: ast.stmt, ours: Collection[str], modules: Collection[str]) -> None:
+        self.changes: set[str] = set()
+        self.calls: set[str] = set()
+        self._ours = ours
+        self._modules = modules
+        for node in ast.walk(statement):
+            self._note(node)
+        for node in ast.walk(statement):  # changing a loop's variable changes the collection that it comes from
+            if isinstance(node, ast.For) and self.changes & _all_names(node.target):
+                self.changes |= _all_names(node.iter)
+        self.changes -= _HARMLESS
+
+    def _note(self, node: ast.AST) -> None:
+        match node:
             case ast.Attribute(ctx=ast.Store() | ast.Del()) | ast.Subscript(ctx=ast.Store() | ast.Del()):
-                changes.add(_base(part))
+                self.changes.add(_first_name(node))
             case ast.AugAssign():
-                changes.add(_base(part.target))
+                self.changes.add(_first_name(node.target))
             case ast.FunctionDef() | ast.ClassDef():
-                calls |= {_base(decorator) for decorator in part.decorator_list}
-                changes |= {_base(d) for d in part.decorator_list if isinstance(d, ast.Attribute)} - {*modules, *ours}
-            case ast.Call() if (function := _base(part.func)) not in _HARMLESS and function not in ours:
-                calls.add(function)
-                changes |= {function} if isinstance(part.func, ast.Attribute) and function not in modules else set()
-                changes |= {_base(one) for one in (*part.args, *(keyword.value for keyword in part.keywords))}
-    for loop in (part for part in ast.walk(node) if isinstance(part, ast.For)):
-        if changes & {part.id for part in ast.walk(loop.target) if isinstance(part, ast.Name)}:
-            changes |= {part.id for part in ast.walk(loop.iter) if isinstance(part, ast.Name)}
-    return changes - _HARMLESS, calls
+                for decorator in node.decorator_list:
+                    self._note_decorator(decorator)
+            case ast.Call():
+                self._note_call(node)
+
+    def _note_decorator(self, decorator: ast.expr) -> None:
+        name = _first_name(decorator)
+        self.calls.add(name)
+        is_method = isinstance(decorator, ast.Attribute) and name not in self._modules
+        if is_method and name not in self._ours:  # as in `@handlers.append`
+            self.changes.add(name)
+
+    def _note_call(self, call: ast.Call) -> None:
+        """Note that a call may change its arguments, and a method also its object."""
+        name = _first_name(call.func)
+        if name in _HARMLESS or name in self._ours:
+            return
+        self.calls.add(name)
+        if isinstance(call.func, ast.Attribute) and name not in self._modules:
+            self.changes.add(name)
+        arguments = [*call.args, *(keyword.value for keyword in call.keywords)]
+        self.changes.update(map(_first_name, arguments))
 
 
-def _base(node: ast.AST) -> str:
-    """Return the name with which an expression begins: `a` in `a.b[1].c()`."""
+def _all_names(expression: ast.expr) -> set[str]:
+    return {node.id for node in ast.walk(expression) if isinstance(node, ast.Name)}
+
+
+def _first_name(node: ast.AST) -> str:
+    """Return the name with which an expression begins, such as `a` in `a.b[1].c()`, or ''."""
     while isinstance(node, ast.Attribute | ast.Subscript | ast.Call | ast.Starred):
         node = node.func if isinstance(node, ast.Call) else node.value
     return node.id if isinstance(node, ast.Name) else ""
 
 
-def _is_ours(node: ast.stmt, ours: Collection[str]) -> bool:
+def _takes_from_raft_lab(node: ast.stmt, ours: Collection[str]) -> bool:
     """Return whether a statement defines names for functions or objects of raft_lab."""
     match node:
         case ast.ImportFrom(module=str(module)):
             return module.split(".")[0] == "raft_lab"
-        case ast.Import(names=names):
-            return all(one.name.split(".")[0] == "raft_lab" for one in names)
+        case ast.Import(names=aliases):
+            return all(alias.name.split(".")[0] == "raft_lab" for alias in aliases)
         case ast.Assign(value=value):
-            return _base(value) in ours
+            return _first_name(value) in ours
     return False
-
-
-class Slicer:
-    """Finds what a value depends on among the statements of a notebook."""
-
-    def __init__(self, ours: Collection[str]) -> None:
-        self.statements: list[Statement] = []
-        self._ours = {*ours}  # the names of raft_lab's functions and objects
-        self._modules: set[str] = set()  # whose functions do not change them, as in `np.random.seed(1)`
-        self.origins: dict[str, str] = {}  # such as `a` for `b` after `b = a.c` or `b, c = a()`
-
-    def add(self, cell: int, nodes: Iterable[ast.stmt]) -> None:
-        """Read the statements of the next cell."""
-        read = [(node, _names(node)) for node in nodes]  # if one of them is not valid, none is added
-        for node, (binds, needs, assigned) in read:
-            changes, calls = _effects(node, self._ours, self._modules)
-            changes = changes & (needs | binds) | assigned
-            changes |= {self.origins[name] for name in changes | calls if name in self.origins}
-            binds |= {"*"} if calls & _ANYTHING else set()
-            sets = map(frozenset, (binds, needs, changes, calls & needs))
-            self.statements.append(Statement(len(self.statements), cell, node, *sets))
-            self._modules |= binds if isinstance(node, ast.Import) else set()
-            self._ours = self._ours | binds if _is_ours(node, self._ours) else self._ours - binds
-            if isinstance(node, ast.Assign) and (original := _base(node.value)):
-                self.origins |= dict.fromkeys(binds, self.origins.get(original, original))
-            if isinstance(node, ast.ImportFrom):
-                self.origins |= {one.asname: one.name for one in node.names if one.asname}
-
-    @cached_property
-    def _binding(self) -> Mapping[str, list[Statement]]:
-        return _index((name, s) for s in self.statements for name in s.binds)
-
-    @cached_property
-    def _touching(self) -> Mapping[str, list[Statement]]:
-        return _index((name, s) for s in self.statements for name in s.binds | s.changes | self._changed_by(s.calls))
-
-    def _changed_by(self, functions: Collection[str]) -> set[str]:
-        """Return the names whose values may change when these functions are called."""
-        changed, seen, waiting = set[str](), set[str](), [*functions]
-        while waiting:
-            if (name := waiting.pop()) not in seen:
-                seen.add(name)
-                for statement in self._binding.get(name, ()):
-                    changed |= statement.changes
-                    waiting += statement.calls
-        return changed
-
-    def needed(self, expression: ast.expr, end: int) -> list[Statement]:
-        """Return the statements on which an expression depends that stands before statement number `end`, in order.
-
-        If a name is defined only later, its cell was probably run earlier, so that cell's statements are included.
-        """
-        since: dict[str, int] = {}  # for each name, the first statement that matters
-        chosen: dict[int, Statement] = {}
-        waiting = [(name, end) for name in sorted(_names(ast.Expr(expression))[1])]
-        while waiting:
-            name, user = waiting.pop()
-            touching = [s for s in self._touching.get(name, ()) if s.place < end]
-            defined = [s for s in touching if s.place < user and name in s.binds and isinstance(s.node, _DEFINES)]
-            first = max((s.place for s in defined if getattr(s.node, "value", True)), default=0)  # `a: int` keeps `a`
-            if since.get(name, end + 1) <= first:
-                continue
-            since[name] = first
-            found = [s for s in touching if s.place >= first]
-            if not hasattr(builtins, name) and not any(name in s.binds for s in found):
-                later = self._binding.get(name)
-                found += [s for s in self._touching.get(name, ()) if later and s.cell == later[0].cell]
-                found = found or [*self._binding.get("*", ())]
-            stars = [s for s in self._binding.get("*", ()) if isinstance(s.node, ast.ImportFrom)]
-            for statement in (*found, *(s for s in stars if first <= s.place < end)):
-                if statement.place not in chosen:
-                    chosen[statement.place] = statement
-                    waiting += [(used, statement.place) for used in sorted(statement.needs)]
-        return [chosen[place] for place in sorted(chosen)]
-
-
-def _index(pairs: Iterable[tuple[str, Statement]]) -> dict[str, list[Statement]]:
-    found: dict[str, list[Statement]] = defaultdict(list)
-    for name, statement in pairs:
-        found[name].append(statement)
-    return found

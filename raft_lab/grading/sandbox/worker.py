@@ -1,6 +1,6 @@
 """The fork server: it loads everything once, and forks a child for each answer.
 
-It never runs students' code itself. On "begin" it forks a child, which gives up its rights (`confinement.py`) and runs
+It never runs students' code itself. On request it forks a child, which gives up its rights (`confinement.py`) and runs
 the answer (`answer_process.py`). When the grader asks, it ends the child and reports how it had ended.
 """
 
@@ -18,60 +18,74 @@ import time
 from raft_lab.compare.situations.small import KINDS, small_situations
 from raft_lab.grading.sandbox import confinement
 from raft_lab.grading.sandbox.answer_process import AnswerProcess
+from raft_lab.grading.sandbox.fork_server import BEGIN, HUNG_UP, JUDGES, LONGEST_MESSAGE_BYTES, READY
 from raft_lab.kv.protocol.errors import MissingLibrary
 
 assert sys.platform != "win32"  # tells mypy that signals and `fork` exist
 
+_FOR_ANSWERS = ("base", "raft", "sim", "histories", "search", "compare", "check", "kv", "kube", "course")
+"""Our folders from which answers may import."""
 _TOOLS = {"antigravity", "idlelib", "turtledemo", "lib2to3", "distutils", "f2py", "test", "tests", "conftest", "setup"}
 """Programs and tests that come with the libraries. They are slow to import, or do something when they are imported."""
 
 
 def serve(control: socket.socket, judges: bool) -> None:
-    """Fork and end children on request, until the grader hangs up. Unless it `judges`, they only repeat steps."""
+    """Fork and end children on request, until the grader hangs up.
+
+    Args:
+        control: the connection to the grader.
+        judges: whether the children check answers. If not, they only repeat steps, and need less preparation.
+    """
     _load_everything(judges)
-    control.send(b"ready")
+    control.send(READY)
     child = 0
     while True:
-        said, descriptors, *_ = socket.recv_fds(control, 16, 1)
+        message, descriptors, *_ = socket.recv_fds(control, LONGEST_MESSAGE_BYTES, 1)
         if child:
-            control.send(_end(child, patience_s=2.0 if said == b"hung up" else 0.0).encode())
+            ending = _end(child, patience_s=2.0 if message == HUNG_UP else 0.0)
+            control.send(ending.encode())
             child = 0
-        if not said:
+        if not message:
             return
-        if said == b"begin":
+        if message == BEGIN:
             child = os.fork()
             if not child:
                 _be_a_child(control, descriptors[0])
             os.close(descriptors[0])
 
 
-_FOR_ANSWERS = ("base", "raft", "sim", "histories", "search", "compare", "check", "kv", "kube", "course")
-"""Our folders from which answers may import."""
-
-
 def _load_everything(judges: bool) -> None:
-    for name in (*sorted(sys.stdlib_module_names), "numpy", "pandas"):
-        _import_all(name)  # for answers, since nothing else can be loaded once they are confined
+    """Import all that an answer may import, since a confined process cannot load anything."""
+    for library in (*sorted(sys.stdlib_module_names), "numpy", "pandas"):
+        _import_all(library)
     ast.unparse(ast.Module([], []))  # loads another module in Python 3.14
-    for package in (f"raft_lab.{room}" for room in _FOR_ANSWERS):
-        for module in pkgutil.walk_packages(importlib.import_module(package).__path__, f"{package}."):
-            with contextlib.suppress(ImportError, MissingLibrary):  # it is for another system, or needs an extra
-                importlib.import_module(module.name)
-
-    for kind in KINDS if judges else ():
-        small_situations(kind)  # the purity check runs answers in these
+    _import_our_folders()
+    if judges:
+        for kind in KINDS:
+            small_situations(kind)  # fills a cache; the purity check runs answers in these situations
+    # The garbage collector would write to all these objects, and each child would then copy their memory.
     gc.collect()
     gc.freeze()
     gc.set_threshold(100_000, 50, 50)
 
 
+def _import_our_folders() -> None:
+    for folder in _FOR_ANSWERS:
+        package = importlib.import_module(f"raft_lab.{folder}")
+        for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
+            with contextlib.suppress(ImportError, MissingLibrary):  # it is for another system, or needs an extra
+                importlib.import_module(module.name)
+
+
 def _import_all(name: str) -> None:
     """Import a module with all its public submodules. Libraries import many of them only when they are first used."""
-    last = name.rpartition(".")[2]
-    if not last.startswith("_") and last not in _TOOLS:
-        with contextlib.suppress(Exception):  # it is for another system, or needs a display or another library
-            for inner in pkgutil.iter_modules(getattr(importlib.import_module(name), "__path__", ()), f"{name}."):
-                _import_all(inner.name)
+    own_name = name.rpartition(".")[2]
+    if own_name.startswith("_") or own_name in _TOOLS:
+        return
+    with contextlib.suppress(Exception):  # it is for another system, or needs a display or another library
+        module = importlib.import_module(name)
+        for submodule in pkgutil.iter_modules(getattr(module, "__path__", ()), f"{name}."):
+            _import_all(submodule.name)
 
 
 def _end(child: int, patience_s: float) -> str:
@@ -79,27 +93,42 @@ def _end(child: int, patience_s: float) -> str:
 
     A child that hung up may need a moment to end by itself, so wait for it at most `patience_s`.
     """
-    until = time.monotonic() + patience_s
-    while not (ended := os.waitpid(child, os.WNOHANG))[0] and time.monotonic() < until:
-        time.sleep(0.005)
-    done, status = ended
+    status = _wait_for(child, patience_s)
     for kill in (os.killpg, os.kill):
         with contextlib.suppress(ProcessLookupError, PermissionError):
             kill(child, signal.SIGKILL)
-    if not done:
+    if status is None:
         os.waitpid(child, 0)
         return "alive"
     if not os.WIFSIGNALED(status):
         return f"exit {os.WEXITSTATUS(status)}"
-    return next((one.name for one in signal.Signals if one == os.WTERMSIG(status)), "another signal")
+    try:
+        return signal.Signals(os.WTERMSIG(status)).name
+    except ValueError:
+        return "another signal"
+
+
+def _wait_for(child: int, patience_s: float) -> int | None:
+    """Return the status with which the child ends, or None if it still runs after this time."""
+    deadline = time.monotonic() + patience_s
+    while True:
+        has_ended, status = os.waitpid(child, os.WNOHANG)
+        if has_ended:
+            return status
+        if time.monotonic() >= deadline:
+            return None
+        time.sleep(0.005)
 
 
 def _be_a_child(control: socket.socket, descriptor: int) -> None:
-    status = 70
+    """Give up all rights, and serve the grader on the socket `descriptor`. This never returns."""
+    status = os.EX_SOFTWARE
     try:
         os.setsid()
         control.close()
-        AnswerProcess(socket.socket(fileno=descriptor), confinement.confine(descriptor)).serve()
+        line = socket.socket(fileno=descriptor)
+        protections = confinement.confine(keep=descriptor)
+        AnswerProcess(line, protections).serve()
         status = 0
     except (EOFError, OSError):
         status = 0  # the grader hung up
@@ -108,10 +137,11 @@ def _be_a_child(control: socket.socket, descriptor: int) -> None:
 
 
 if __name__ == "__main__":
-    from raft_lab.grading.sandbox import worker
+    from raft_lab.grading.sandbox import worker  # under its real name, because the answer will replace `__main__`
 
     try:
-        worker.serve(socket.socket(fileno=int(sys.argv[1])), sys.argv[2] == "1")
+        control_descriptor, hash_seed = map(int, sys.argv[1:])
+        worker.serve(socket.socket(fileno=control_descriptor), judges=hash_seed == JUDGES)
     finally:
         with contextlib.suppress(OSError):
             os.rmdir(os.getcwd())  # noqa: PTH106, PTH109  its own folder, in case the grader was killed

@@ -1,0 +1,215 @@
+"""Check an answer and turn the verdict into a mark. The check runs here, the answer in a process of its own."""
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from typing import Any, cast
+
+from raft_lab import HandlerError
+from raft_lab.check.counterexample import Counterexample
+from raft_lab.compare.purity import as_bag
+from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.grading.forms import Cell
+from raft_lab.grading.notebooks import Notebook
+from raft_lab.grading.register import POINTS
+from raft_lab.grading.results import LONGEST_CODE, Mark
+from raft_lab.grading.sandbox.asking import NO_ANSWER, Ended
+from raft_lab.grading.sandbox.fork_server import JUDGES, REPEATS
+from raft_lab.grading.sandbox.protocol import TOO_LONG, Description, Request, StepInput
+from raft_lab.grading.sandbox.proxy import verdict_on
+from raft_lab.grading.sandbox.sandbox import LOST, SILENT, Sandbox
+from raft_lab.programs.machine import MachineFault, refuse_shortage
+from raft_lab.raft import Outcome
+
+REPEATED_STEPS = 500  # about how many steps are repeated in a new process, in which sets have another order
+ENDLESS = "Comes to an End"  # the property that an answer breaks if it never ends or stops replying
+NOT_THE_SAME = (
+    "In two processes, it did different things for the same state and event. A handler may use nothing but self and "
+    "the message: no random numbers, clock or globals, and not the order of a set (use sorted(…), min(…) or max(…))."
+)
+NOT_THE_SAME_VALUE = (
+    "In two processes, it returned different things for the same arguments. A function may use nothing but its "
+    "arguments: no random numbers, clock or globals, and not the order of a set (use sorted(…), min(…) or max(…))."
+)
+_OR_THE_ANSWER = "If this always happens at the same answer, move that file away and grade it by hand"
+_SOUNDS_ENDLESS = re.compile("without an end|takes too long")
+_ADDRESS = re.compile(" at 0x[0-9a-f]+")  # an object's address in memory, which differs each time
+
+
+@dataclass
+class AnswerChecker:
+    """Marks the answers to one exercise in the cells of one notebook, or one answer that a check has recorded.
+
+    Only the answer's process parses the notebook. So the checker learns how many answers there are, and what their code
+    is, from the description that this process sends after it has loaded one.
+
+    Attributes:
+        task: the exercise.
+        notebook: the file with the answers.
+        seed: chooses the random runs.
+        silence_s: how long to wait for each reply.
+        known: the marks of the student's answers so far, by their digests. The checker adds to them.
+        recorded: the program to mark instead of the cells, or ''.
+        answer_count: how many answers the notebook has, according to the last description.
+        digest: identifies the answer that is being marked.
+        fingerprint: the code in the last description, without its names and layout.
+        source: the same code as the student wrote it.
+    """
+
+    task: Task
+    notebook: Notebook
+    seed: int
+    silence_s: float
+    known: dict[str, Mark] = field(default_factory=dict)
+    recorded: str = ""
+    answer_count: int = field(default=1, init=False)
+    digest: str = field(default="", init=False)
+    fingerprint: str = field(default="", init=False)
+    source: str = field(default="", init=False)
+
+    def marks(self) -> Iterator[Mark]:
+        """Yield a mark for each answer in the notebook."""
+        number = 0
+        while number < self.answer_count:
+            self.digest = f"{self.notebook.name} {number}"  # unless the answer's process sends a better one
+            mark = _tidied(self._mark_with_second_chance(number))
+            mark = replace(mark, notebook=self.notebook.name, code=self.fingerprint, source=self.source)
+            yield self.known.setdefault(self.digest, mark)
+            number += 1
+
+    def _mark_with_second_chance(self, number: int) -> Mark:
+        """Try again if the answer's process was killed or silent, since the machine may have been busy or asleep."""
+        mark = self.mark(number)
+        if mark.summary == LOST or mark.summary.startswith(SILENT):
+            mark = self.mark(number)
+        if mark.summary == LOST:
+            raise MachineFault(f"{LOST}. {_OR_THE_ANSWER}")
+        return mark
+
+    def mark(self, number: int) -> Mark:
+        """Check one answer in a new sandbox. Only a fault of the machine raises an error."""
+        with Sandbox(JUDGES, self.silence_s) as sandbox:
+            try:
+                return self._mark_in(sandbox, number)
+            except (Ended, HandlerError) as error:
+                return self.refused(str(error))
+            except MachineFault:
+                raise
+            except Exception as error:  # an error in the check must not affect other marks
+                refuse_shortage(error)
+                return self.refused(f"The check itself failed, which is a bug in raft_lab: {error!r}"[:300])
+
+    def _mark_in(self, sandbox: Sandbox, number: int) -> Mark:
+        reply = self._load(sandbox, number, describe=True)
+        if not isinstance(reply, dict):
+            return self.refused(NO_ANSWER)
+        description = cast(Description, reply)
+        self._remember(description)
+        if self.digest in self.known:
+            return self.known[self.digest]
+        mark = mark_of(self.task, verdict_on(self.task, description, sandbox, self.seed))
+        if sandbox.trouble:
+            return self.refused(sandbox.trouble)
+        if difference := self._differs_elsewhere(sandbox, number):
+            return self.refused(difference)
+        return replace(
+            mark, started=description.get("started") is not False, note=str(description.get("note", ""))[:200]
+        )
+
+    def _load(self, sandbox: Sandbox, number: int, describe: bool) -> Any:
+        if self.recorded:
+            return sandbox.ask(Request.LOAD_RECORDED, self.recorded, self.task.name, describe)
+        without_output = [Cell(cell.names, cell.source) for cell in self.notebook.cells]
+        return sandbox.ask(Request.LOAD, without_output, self.task.name, number, describe)
+
+    def _remember(self, description: Description) -> None:
+        """Keep what a description says about the code. A student's code can forge it, so limit each part."""
+        count = description.get("answers")
+        self.answer_count = count if isinstance(count, int) else 1
+        self.fingerprint = str(description.get("fingerprint", ""))[:LONGEST_CODE]
+        source = str(description.get("source", ""))[:LONGEST_CODE]
+        self.source = source.encode(errors="replace").decode()  # half of a surrogate pair could not be saved
+        self.digest = str(description.get("digest", self.digest))[:100]
+
+    def refused(self, reason: str) -> Mark:
+        """Return a mark without points that gives the reason."""
+        return Mark(self.task.name, 0.0, self.task.exercise.points, passed=False, summary=reason)
+
+    def _differs_elsewhere(self, first: Sandbox, number: int) -> str:
+        """Repeat a sample in a process whose sets have another order. Return what to say if results differ, or ''."""
+        steps = {} if first.repeats else _sample_of(first.known)
+        if not first.repeats and not steps:
+            return ""
+        with Sandbox(REPEATS, self.silence_s) as second:
+            self._load(second, number, describe=False)
+            if not all(repeat(second) for repeat in first.repeats):
+                return NOT_THE_SAME_VALUE
+            if not second.does(steps, to_the_end=True, are_alike=_are_alike):
+                return NOT_THE_SAME
+        return ""
+
+
+def _sample_of(steps: Mapping[StepInput, Outcome | str]) -> dict[StepInput, Outcome | str]:
+    """Return evenly spread steps, without those that were refused because the earlier ones had used up the time."""
+    stride = max(1, len(steps) // REPEATED_STEPS)
+    spread = list(steps.items())[::stride]
+    return {step: outcome for step, outcome in spread if not _had_no_time(outcome)}
+
+
+def _had_no_time(outcome: Outcome | str) -> bool:
+    return isinstance(outcome, str) and outcome.startswith(TOO_LONG)
+
+
+def _are_alike(first: Outcome | str | None, second: Outcome | str | None) -> bool:
+    """Compare two outcomes as a notebook's check does. Messages may leave in any order, such as that of a set."""
+    if isinstance(first, str) or isinstance(second, str):
+        return first == second
+    return as_bag(first) == as_bag(second)
+
+
+def _tidied(mark: Mark) -> Mark:
+    """Let equal mistakes look equal: give all endless answers the same property, and remove addresses in memory."""
+    if not mark.passed and (_SOUNDS_ENDLESS.search(mark.summary) or _SOUNDS_ENDLESS.search(mark.found)):
+        mark = replace(mark, property=ENDLESS)
+    return replace(mark, summary=_ADDRESS.sub("", mark.summary), found=_ADDRESS.sub("", mark.found))
+
+
+def mark_of(exercise: Task | str, verdict: Verdict) -> Mark:
+    """Return the mark for a verdict on an exercise or level. It contains the run that breaks the answer, if any."""
+    name = exercise if isinstance(exercise, str) else exercise.name
+    mark = Mark(
+        exercise=name,
+        points=verdict.points,
+        max_points=POINTS[name],
+        passed=verdict.passed,
+        summary=verdict.summary,
+        layer=verdict.layer,
+        states=verdict.states,
+        looked=verdict.looked,
+    )
+    if difference := verdict.difference:
+        mark = replace(
+            mark,
+            rule=difference.rule,
+            situation=difference.situation,
+            expected=difference.expected,
+            found=difference.found,
+        )
+    if run := verdict.counterexample:
+        mark = replace(
+            mark,
+            property="" if verdict.passed else run.violation.invariant,
+            steps=tuple(sentence.strip() for sentence in run.sentences()),
+            run=_playable(run),
+        )
+    return mark
+
+
+def _playable(run: Counterexample) -> Mapping[str, Any]:
+    """Return a run in the form that a report plays in the browser."""
+    from raft_lab.view.lab import page
+
+    cluster = run.cluster()
+    cluster.goto(0)
+    return page.recording(cluster, title=str(run.violation))

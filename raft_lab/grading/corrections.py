@@ -1,0 +1,70 @@
+"""Apply the points that an instructor has changed. They are in a file of their own, so they survive grading again.
+
+The file is a table like this one:
+
+    student,task,points,reason
+    Ada Lovelace,request-vote,4,The mistake is only in a comment
+"""
+
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.grading.register import POINTS
+from raft_lab.grading.results import Mark, Results
+from raft_lab.grading.tables import number, read_table
+
+if TYPE_CHECKING:
+    from raft_lab.grading.roster import Roster
+
+_REQUIRED_COLUMNS = {"student", "task", "points"}
+
+
+def corrected(results: Results, path: Path, roster: "Roster | None" = None) -> Results:
+    """Return the results with the instructor's points. Skip lines about tasks that were not graded this time.
+
+    Args:
+        results: the results of grading.
+        path: a CSV file with the corrections.
+        roster: the class list, with which a student can also be named by ID or email address.
+
+    Raises:
+        RaftLabError: a column is missing, or a line has an unknown student, an unknown task or impossible points.
+    """
+    header, *rows = read_table(path, lambda cell: cell.casefold() in _REQUIRED_COLUMNS)
+    titles = [title.casefold() for title in header]
+    if missing := _REQUIRED_COLUMNS.difference(titles):
+        raise RaftLabError(f"{path} has no column {min(missing)}; the first line must be: student,task,points,reason")
+
+    marks = {result.student: {mark.exercise: mark for mark in result.marks} for result in results.results}
+    graded_tasks = results.exercises
+    for row in rows:
+        line = dict(zip(titles, row, strict=True))
+        if line["task"] in POINTS and line["task"] not in graded_tasks:
+            continue
+        if mistake := _apply(line, marks, roster):
+            raise RaftLabError(f"{path}: the line {', '.join(row)!r} matches no result; check the {mistake}")
+    return Results(tuple(replace(result, marks=tuple(marks[result.student].values())) for result in results.results))
+
+
+def _apply(line: dict[str, str], marks: dict[str, dict[str, Mark]], roster: "Roster | None") -> str:
+    """Correct one of the marks, which are by student and task. Return which cell of the line is wrong, or ''."""
+    name, task = line["student"], line["task"]
+    students = roster.students_called(name) if roster else []
+    student = students[0] if students else name
+    if len(students) > 1 or task not in marks.get(student, {}):
+        return f"student {name!r}" if task in POINTS else f"task {task!r}"
+
+    mark = marks[student][task]
+    points = number(line["points"])
+    if points is None or points > mark.max_points:
+        return f"points {line['points']!r}"
+    marks[student][task] = replace(
+        mark,
+        points=points,
+        passed=mark.passed or points == mark.max_points,
+        started=True,
+        corrected=f"Corrected from {mark.points:g} to {points:g} points: {line.get('reason', '')}",
+    )
+    return ""

@@ -1,0 +1,85 @@
+"""Find a student's program among the files that were handed in, together with the files that it may need."""
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from pathlib import PurePosixPath
+
+from raft_lab.base.files import Unreadable
+from raft_lab.grading.archives import NamedBytes, unpacked
+from raft_lab.grading.folders import File
+from raft_lab.grading.names import COPY, PREFIX
+from raft_lab.grading.notebooks import MOST_NOTEBOOKS, Notebook, refuse_unreadable
+
+MOST_BYTES_BESIDE = 16 * 2**20  # of all files beside a program together; the smallest ones are taken
+_ARCHIVE = re.compile(r"\.(zip|tar|tgz|tar\.\w+)$", re.IGNORECASE)
+
+Upload = dict[PurePosixPath, bytes]  # the files that came at the same time, under the names that the student gave them
+
+
+def read_programs(student: str, files: Sequence[File], names: Sequence[str]) -> list[Notebook]:
+    """Return the files that could not be read, followed by the programs in each upload.
+
+    Args:
+        student: the student's name, which may be in front of the files' names.
+        files: all that the student handed in.
+        names: what the program may be called. In each upload, the first name that is present counts.
+    """
+    unreadable = []
+    uploads: defaultdict[str, Upload] = defaultdict(dict)  # by time
+    prefix = re.compile(rf"(?:^|(?<=/))(?:{PREFIX}|{re.escape(student)}_)(?=\w)", re.IGNORECASE)
+    for file in files:
+        try:
+            for name, data in _contents(file):
+                uploads[file.time][PurePosixPath(prefix.sub("", name))] = data
+        except (Unreadable, OSError) as error:
+            unreadable.append(Notebook.from_error(file.name, error))
+
+    programs = []
+    for time, upload in uploads.items():
+        for main in _main_files(upload, names)[:MOST_NOTEBOOKS]:
+            needed = (NamedBytes(main.name, upload[main]), *_files_beside(main, upload))
+            programs.append(Notebook(str(main), handed_in=time, files=needed))
+    if not programs:
+        return [*unreadable, _no_program(names, uploads.values())]
+    return unreadable + programs
+
+
+def _contents(file: File) -> Iterable[NamedBytes]:
+    refuse_unreadable(file.path)
+    data = file.path.read_bytes()
+    return unpacked(file.name, data) if _ARCHIVE.search(file.name) else [NamedBytes(file.name, data)]
+
+
+def _main_files(upload: Upload, names: Sequence[str]) -> list[PurePosixPath]:
+    """Return the files with the first of these names that any file has. A copy such as raft-1.py is a raft.py, too."""
+    for name in names:
+        if paths := [path for path in upload if COPY.sub("", path.name).lower() == name.lower()]:
+            return paths
+    return []
+
+
+def _files_beside(main: PurePosixPath, upload: Upload) -> Iterator[NamedBytes]:
+    """Yield the files in and below the program's folder, the smallest first, as long as they fit."""
+    beside = {str(path.relative_to(main.parent)): data for path, data in upload.items() if main.parent in path.parents}
+    # A platform renames a second upload of helper.py to helper-1.py, but the program still imports `helper`.
+    under_original_names = {COPY.sub("", name): data for name, data in beside.items()}
+    files = [NamedBytes(name, data) for name, data in (under_original_names | beside).items()]
+    total_bytes = 0
+    for file in sorted(files, key=lambda file: len(file.data)):
+        total_bytes += len(file.data)
+        if total_bytes > MOST_BYTES_BESIDE:
+            return
+        yield file
+
+
+def _no_program(names: Sequence[str], uploads: Iterable[Upload]) -> Notebook:
+    """Return an entry that tells the student which file is missing."""
+    wanted = " or ".join(names)
+    present: list[str] = []
+    for upload in uploads:
+        present += map(str, upload)
+    if not present:
+        return Notebook("The submission", trouble=f"it has no {wanted}")
+    listed = ", ".join(present)[:200]
+    return Notebook("The submission", trouble=f"it has no {wanted}, only {listed}")

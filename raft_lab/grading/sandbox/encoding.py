@@ -1,0 +1,188 @@
+"""Write the values in an answer's replies as JSON, and read them without running any of the student's code.
+
+The reader builds only plain values and the classes that are listed here. Anything else is `Garbage`. The outcome of a
+step is sent as a list of changes, since both sides know the state before it.
+"""
+
+import base64
+import functools
+import json
+import pickle
+import typing
+from collections.abc import Callable
+from dataclasses import field, is_dataclass, replace
+from types import ModuleType
+from typing import Any
+
+from raft_lab import HandlerError, Log, State, TraceError
+from raft_lab.base.values import FrozenMap, Value
+from raft_lab.kv import EtcdError
+from raft_lab.kv.clients import clients
+from raft_lab.kv.protocol import requests
+from raft_lab.raft import log, machine, membership, messages, state
+from raft_lab.sim.saved import values
+
+
+class Garbage(Exception):
+    """A reply does not fit the request."""
+
+
+class Opaque(Value):
+    """A value that only the answer's own process can read. Two are equal if their bytes are.
+
+    Attributes:
+        kind: the name of its class in that process.
+        shown: its `repr`.
+        data: its pickle in Base64. The grader never opens it, and sends it back unchanged.
+    """
+
+    kind: str
+    shown: str = field(compare=False)
+    data: str
+
+    def __repr__(self) -> str:
+        return self.shown
+
+
+# --- Any value ---
+def _dataclasses_in(*modules: ModuleType) -> dict[str, type]:
+    by_name: dict[str, type] = {}
+    for module in modules:
+        classes = [value for value in vars(module).values() if isinstance(value, type)]
+        by_name |= {cls.__name__: cls for cls in classes if is_dataclass(cls)}
+    return by_name
+
+
+_KNOWN = _dataclasses_in(log, machine, membership, messages, state, requests) | {
+    "Pause": clients.Pause,
+    "EtcdError": EtcdError,
+    "Log": Log,
+    "bytes": bytes,
+}
+"""Classes whose values an answer may return, besides plain ones."""
+_PLAIN = (type(None), bool, int, float, str)
+_COLLECTIONS: dict[str, Callable[[Any], Any]] = {"tuple": tuple, "list": list, "set": set, "frozenset": frozenset}
+_MAPS: dict[str, Callable[[Any], Any]] = {"dict": dict, "FrozenMap": lambda pairs: FrozenMap(dict(pairs))}
+
+
+def pack(value: Any) -> Any:
+    """Return `value` as plain JSON, such as {"tuple": [1, 2]}. Values of unknown classes become opaque."""
+    kind = type(value)
+    if kind in _PLAIN:
+        return value
+    if kind in (tuple, list):
+        return {kind.__name__: [pack(item) for item in value]}
+    if kind in (frozenset, set):
+        return {kind.__name__: sorted((pack(item) for item in value), key=dumps)}
+    if kind in (FrozenMap, dict):
+        return {kind.__name__: sorted(([pack(key), pack(item)] for key, item in value.items()), key=dumps)}
+    if _KNOWN.get(kind.__name__) is kind or kind in values._PLAIN:
+        return {"ours": values.encode(value), "kind": kind.__name__}
+    return _pack_opaque(value)
+
+
+def _pack_opaque(value: Any) -> Any:
+    kind = type(value)
+    try:
+        data = base64.b64encode(pickle.dumps(value, 5)).decode()
+    except Exception as error:
+        raise HandlerError(
+            f"a {kind.__name__} cannot be stored or returned ({error}): use numbers, strings, tuples, lists, sets, "
+            "dicts, or a dataclass that is not defined inside a function"
+        ) from None
+    return {"opaque": [kind.__name__, repr(value)[:80], data]}
+
+
+def unpack(data: Any) -> Any:
+    """Return the value from which `pack` made `data`. Opaque values stay opaque."""
+    match data:
+        case None | bool() | int() | float() | str():
+            return data
+        case {"ours": value, "kind": str(name), **rest} if not rest:
+            return values.decode(value, _KNOWN.get(name, Any))
+        case {"opaque": [str(kind), str(shown), str(pickled)], **rest} if not rest:
+            return Opaque(kind[:80], shown[:80], pickled)
+        case dict() if len(data) == 1:
+            [(name, items)] = data.items()
+            if name in _COLLECTIONS and isinstance(items, list):
+                return _COLLECTIONS[name]([unpack(item) for item in items])
+            if name in _MAPS and isinstance(items, list):
+                return _MAPS[name]([tuple(map(unpack, pair)) for pair in items])
+    raise Garbage(f"{data!r} is no value"[:200])
+
+
+def thaw(value: Any) -> Any:
+    """Restore opaque values, in the process from which they came."""
+    match value:
+        case Opaque():
+            return pickle.loads(base64.b64decode(value.data))  # noqa: S301  its own bytes, which came back
+        case State() if value.extra:  # the fields that the answer's class declares
+            return replace(value, extra=thaw(value.extra))
+        case FrozenMap():
+            return FrozenMap({thaw(key): thaw(item) for key, item in value.items()})
+        case tuple() if type(value) is tuple:
+            return tuple(thaw(item) for item in value)
+        case frozenset():
+            return frozenset(thaw(item) for item in value)
+    return value
+
+
+# --- A step ---
+def write(value: Any) -> Any:
+    """Return a part of a step's outcome as JSON. `sim/saved/outcomes.py` calls this for each part that changed."""
+    if type(value) is FrozenMap:  # the fields that the answer's class declares, which can contain anything
+        return pack(value)
+    return _written(value)
+
+
+@functools.lru_cache(maxsize=20_000)
+def _written(value: Any) -> str:
+    try:
+        return dumps(values.encode(value))
+    except TraceError as error:
+        raise HandlerError(str(error)) from None
+
+
+def read(data: Any, kind: Any) -> Any:
+    """Return the part of an outcome that `write` wrote. It must be of the type `kind`."""
+    if typing.get_origin(kind) is FrozenMap:
+        extra = unpack(data)
+        if not isinstance(extra, FrozenMap):
+            raise Garbage(f"{data!r} are no fields"[:200])
+        return extra
+    if not isinstance(data, str):
+        raise Garbage(f"{data!r} is no text"[:200])
+    return _reader(kind)(data)
+
+
+@functools.cache
+def _reader(kind: Any) -> Callable[[str], Any]:
+    """Return a function that reads values of one type. It has a cache, since many steps send the same values."""
+    return functools.lru_cache(maxsize=20_000)(lambda text: values.decode(loads(text), kind))
+
+
+# --- Text ---
+def dumps(data: Any) -> str:
+    """Return `data` as JSON."""
+    return json.dumps(data, separators=(",", ":"), sort_keys=True)
+
+
+def loads(text: str | bytes) -> Any:
+    """Read JSON. Raise a `ValueError` for anything else, and for Infinity, NaN and integers of more than 64 bits."""
+    return json.loads(text, parse_int=_int_64, parse_constant=_refuse_constant)
+
+
+def _int_64(digits: str) -> int:
+    if len(digits) <= 20:  # converting a very long number would take long
+        number = int(digits)
+        if -(2**63) <= number < 2**63:
+            return number
+    raise ValueError("a number of more than 64 bits")
+
+
+def _refuse_constant(name: str) -> float:
+    raise ValueError(f"{name} is no number")
+
+
+DAMAGE = (Garbage, ValueError, TypeError, KeyError, IndexError, AttributeError, RecursionError, OverflowError)
+"""Errors that reading garbage may raise."""
