@@ -15,6 +15,7 @@ import pytest
 if os.name != "posix":
     pytest.skip("answers are graded on Linux or macOS", allow_module_level=True)
 
+import raft_lab
 from course import answer_cells
 from course.wrong import WRONG
 from grading.handed_in import RIGHT, SETUP, VOTE, submission
@@ -380,6 +381,12 @@ def test_a_right_answer_counts_although_the_answers_own_cell_is_no_python():
 def test_an_answer_may_use_what_a_notebook_offers_without_a_name():
     code = ANSWER.replace("self.send", "display(Optional[int]); self.send")
     assert graded([("a", "from typing import *"), ("b", "from pandas import *"), (WHERE, code)]).passed
+
+
+def test_an_answer_may_import_every_public_name_of_the_package():
+    """The whole statement would fail if one of its names were not loaded beforehand."""
+    earned = graded([("setup", f"from raft_lab import {', '.join(raft_lab.__all__)}"), (WHERE, ANSWER)])
+    assert earned.passed, earned.summary
 
 
 def test_marks_of_a_merge_conflict_are_told():

@@ -15,6 +15,8 @@ import socket
 import sys
 import time
 
+import raft_lab
+from raft_lab._moved import MOVED
 from raft_lab.compare.situations.small import KINDS, small_situations
 from raft_lab.grading.sandbox import confinement
 from raft_lab.grading.sandbox.answer_process import AnswerProcess
@@ -60,6 +62,9 @@ def _load_everything(judges: bool) -> None:
         _import_all(library)
     ast.unparse(ast.Module([], []))  # loads another module in Python 3.14
     _import_our_folders()
+    for name in dir(raft_lab):  # such as `replay`, which a notebook may import in the same line as `Server`
+        getattr(raft_lab, name)
+    _import_old_paths()
     if judges:
         for kind in KINDS:
             small_situations(kind)  # fills a cache; the purity check runs answers in these situations
@@ -75,6 +80,13 @@ def _import_our_folders() -> None:
         for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
             with contextlib.suppress(ImportError, MissingLibrary):  # it is for another system, or needs an extra
                 importlib.import_module(module.name)
+
+
+def _import_old_paths() -> None:
+    """Import the earlier names of the loaded modules. Notebooks and records of earlier versions use them."""
+    for old_path, new_path in MOVED.items():
+        if new_path in sys.modules:
+            importlib.import_module(old_path)
 
 
 def _import_all(name: str) -> None:

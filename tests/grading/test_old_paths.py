@@ -1,0 +1,66 @@
+"""Notebooks and records of earlier versions import from modules that have moved. They get the same grades as before."""
+
+import os
+
+import pytest
+
+from raft_lab._moved import MOVED
+from raft_lab.course.exercises.record import Record
+from raft_lab.grading.forms import Cell
+from raft_lab.grading.marking import FROM_THE_RECORD, grade_answer
+from raft_lab.grading.notebooks import Notebook
+from raft_lab.grading.register import GRADED
+from raft_lab.grading.results import Mark
+from raft_lab.grading.submission import Submission
+
+pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+
+FOR_INSTRUCTORS = ("raft_lab.course.grading", "raft_lab.course.sandbox", "raft_lab.course.site")
+FOR_ANSWERS = [path for path in MOVED if not path.startswith(FOR_INSTRUCTORS)]
+
+UP_TO_DATE = """
+from raft_lab.course.tasks import LOG_IS_UP_TO_DATE as EXERCISE
+from raft_lab.raft.values import freeze
+
+class UpToDate(EXERCISE.base):
+    def log_is_up_to_date(self, last_log_index, last_log_term):
+        return freeze([last_log_term, last_log_index]) >= (self.log.last_term, self.log.last_index)
+"""
+
+
+def graded(task: str, source: str, record: str = "") -> Mark:
+    records = (Record(task, record),) if record else ()
+    cell = Cell((GRADED[task].cell,), source, records=records)
+    return grade_answer(Submission("ada", (Notebook("homework.ipynb", (cell,)),)), task)
+
+
+def test_a_cell_may_import_from_old_paths():
+    mark = graded("up-to-date", UP_TO_DATE)
+    assert mark.passed, mark.summary
+
+
+def test_a_record_may_import_from_old_paths():
+    mark = graded("up-to-date", "# done", record=f"{UP_TO_DATE}\nUpToDate\n")
+    assert mark.passed, mark.summary
+    assert mark.note == FROM_THE_RECORD
+
+
+def test_a_wrong_answer_gets_the_same_verdict_under_old_and_new_paths():
+    with_old_paths = UP_TO_DATE.replace(">=", ">")
+    with_new_paths = with_old_paths.replace("course.tasks", "course").replace("raft.values", "base.values")
+    old, new = graded("up-to-date", with_old_paths), graded("up-to-date", with_new_paths)
+    assert not old.passed
+    assert old.situation
+    assert (old.summary, old.situation, old.found) == (new.summary, new.situation, new.found)
+
+
+@pytest.mark.parametrize("path", FOR_ANSWERS)
+def test_each_old_path_can_be_imported_while_the_answer_runs(path):
+    answer = f"""
+def may_write(seen, token):
+    import {path}
+    allowed = seen is None or token >= seen
+    return allowed, token if allowed else seen
+"""
+    mark = graded("may-write", answer)
+    assert mark.passed, mark.summary
