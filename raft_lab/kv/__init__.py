@@ -1,10 +1,13 @@
 """etcd's key-value store as a replicated state machine: pure, persistent, and tested against a real etcd.
 
-from raft_lab import Cluster
-from raft_lab.kv import KV, KVServer
+`KV` is the client. It works with a simulated cluster of `KVServer`s, and through `KV.connect` with a real etcd.
 
-store = KV(Cluster(3, server=KVServer))     # or KV.connect("127.0.0.1:2379")
-store.put("greeting", "hello")
+Example:
+    >>> from raft_lab import Cluster
+    >>> from raft_lab.kv import KV, KVServer
+    >>> store = KV(Cluster(3, server=KVServer))
+    >>> store.put("greeting", "hello")
+    PutResponse(revision=2)
 """
 
 import lazy_loader

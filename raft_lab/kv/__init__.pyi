@@ -1,8 +1,10 @@
-from .client import KV as KV, Election as Election, Lease as Lease
+from .client import KV as KV
 from .clients.call import Unknown as Unknown
 from .clients.clients import Clients as Clients, Pause as Pause
 from .clients.model import etcd as etcd
 from .clients.watch import Watch as Watch
+from .election import Election as Election
+from .lease_handle import Lease as Lease, LeaseHandle as LeaseHandle
 from .protocol.conditions import (
     create_revision as create_revision,
     lease as lease,

@@ -1,25 +1,23 @@
-"""A client for etcd's key-value store. It works the same with a simulated cluster and with a real etcd.
-
-store = KV(cluster)                        # each call runs the cluster's time until the answer comes
-store = KV.connect("127.0.0.1:2379")       # runs in real time
-"""
+"""A client for etcd's key-value store. It works the same with a simulated cluster and with a real etcd."""
 
 from __future__ import annotations
 
 import weakref
 from collections.abc import Generator, Iterable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
+from enum import IntEnum
 from functools import cached_property, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
-from raft_lab.base.errors import RaftLabError
 from raft_lab.base.slips import warns_on_instances
 from raft_lab.base.values import Value
 from raft_lab.kv.clients import concurrency
 from raft_lab.kv.clients.process import Program, one_request
 from raft_lab.kv.clients.watch import BaseWatch
 from raft_lab.kv.connection import ClusterConnection
+from raft_lab.kv.election import Election, wait_for_turn
+from raft_lab.kv.lease_handle import Lease, LeaseHandle
 from raft_lab.kv.lock import Lock, warn_of_forgotten
 from raft_lab.kv.protocol import requests as etcd
 from raft_lab.kv.server import KVServer
@@ -30,20 +28,44 @@ from raft_lab.sim import ActionRefused, Cluster
 if TYPE_CHECKING:
     import pandas as pd
 
-    from raft_lab.kv.remote import RemoteConnection
+    from raft_lab.histories.history import History
+    from raft_lab.kv.remote.connection import RemoteConnection
+
+__all__ = ["KV", "Election", "Lease", "LeaseHandle"]
+
+_LONGEST_WAIT_S = 1_000_000
 
 
 class KV:
     """A client of etcd's key-value store.
 
-    Requests that etcd refuses raise `EtcdError` with etcd's message. If a request that changes something gets no
-    answer, it raises `Unknown`: it may or may not have been carried out.
+    `KV(cluster)` talks to a simulated cluster: each call runs the cluster's time until the answer comes. `KV.connect`
+    talks to a real etcd. You can give keys and values as text or as bytes; responses contain bytes.
+
+    Every request can end in one of two errors. `EtcdError` means that nothing was changed, because etcd refused the
+    request or no server took it. `Unknown` means that a write got no answer: it may or may not have been carried out.
 
     Args:
-        cluster: a cluster of `KVServer`s, such as `Cluster(3, server=KVServer)`. Other servers raise `ActionRefused`.
-        name: the client's name, which identifies its session (dissertation 6.3).
+        cluster: a cluster of `KVServer`s, such as `Cluster(3, server=KVServer)`.
+        name: the client's name, which identifies its session (dissertation 6.3). If it is taken, a number is added.
         member: send all requests to this server. It forwards them to the leader, as etcd's members do. By default, the
-            client finds the leader.
+            client finds the leader itself.
+
+    Attributes:
+        connection: how the client reaches the store.
+
+    Raises:
+        TypeError: if `cluster` is not a `Cluster`.
+        ActionRefused: if its servers are not `KVServer`s, or it has no server called `member`.
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> from raft_lab.kv import KV, KVServer
+        >>> store = KV(Cluster(3, server=KVServer))
+        >>> store.put("color", "blue")
+        PutResponse(revision=2)
+        >>> store.get("color").kvs[0].value
+        b'blue'
     """
 
     connection: ClusterConnection | RemoteConnection
@@ -55,12 +77,12 @@ class KV:
         if not (isinstance(behaviour, type) and issubclass(base(behaviour), KVServer)):
             raise ActionRefused("these servers hold no key-value store of etcd's: Cluster(3, server=KVServer)")
         if member is not None:
-            cluster.world.server(member)
+            cluster.world.server(member)  # raises an error if there is no such server
         self.connection = ClusterConnection(cluster, name, member)
 
     @property
     def line(self) -> Any:
-        """An older name of `connection`."""
+        """The earlier name of `connection`."""
         return self.connection
 
     @warns_on_instances
@@ -76,7 +98,7 @@ class KV:
         cert: str | Path | None = None,
         key: str | Path | None = None,
     ) -> KV:
-        """Connect to a real etcd.
+        """Return a client of a real etcd. Its calls take real time. Call `close` when you are done.
 
         Args:
             address: host and port of a member. With `https://` in front, or with a certificate, TLS is used.
@@ -89,19 +111,32 @@ class KV:
             key: a file with the key of this client's certificate.
 
         Raises:
-            TypeError, ValueError, OSError: an address, the timeout or a file is not valid.
-            EtcdError: etcd refuses the user.
-            MissingLibrary: grpcio is not installed: `pip install "raft_lab[serve]"`.
-            ConnectionError: no member answers.
+            TypeError, ValueError, OSError: if an address, the timeout or a file is not valid.
+            EtcdError: if etcd refuses the user.
+            MissingLibrary: if grpcio is not installed: `pip install "raft_lab[serve]"`.
+            ConnectionError: if no member answers.
         """
-        from raft_lab.kv.remote import RemoteConnection
+        from raft_lab.kv.remote.connection import Credentials, RemoteConnection  # it needs grpcio, which is optional
 
-        store = cls.__new__(cls)
-        store.connection = RemoteConnection((address, *more), timeout, (user, password), (cacert, key, cert))
+        store = cls.__new__(cls)  # `__init__` is only for simulated clusters
+        store.connection = RemoteConnection((address, *more), timeout, Credentials(user, password, cacert, cert, key))
         return store
 
     def ask(self, request: Any) -> Any:
-        """Send any request, such as `Range(b"x", limit=3)`, and return its response."""
+        """Send any request, and return its response.
+
+        Args:
+            request: one of the requests in `raft_lab.kv.protocol.requests`.
+
+        Raises:
+            TypeError: if it is not a request.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> from raft_lab.kv import KV, KVServer, Put
+            >>> KV(Cluster(3, server=KVServer)).ask(Put("color", "blue"))
+            PutResponse(revision=2)
+        """
         if not isinstance(request, Value | BaseWatch):
             raise TypeError(f'ask takes a request such as Range("x") or Put("x", "1"), not {request!r:.100}')
         if isinstance(request, etcd.Put | etcd.DeleteRange | etcd.Txn):
@@ -112,7 +147,24 @@ class KV:
         return self.run(one_request(request))
 
     def run(self, program: Program) -> Any:
-        """Run a program to its end as this client, and return its result; see `raft_lab.kv.clients.process`."""
+        """Run a program to its end as this client, and return its result.
+
+        Args:
+            program: a generator that yields requests and receives their responses; see `raft_lab.kv.clients.process`.
+
+        Raises:
+            TypeError: if it is not a generator.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> from raft_lab.kv import KV, KVServer, Put, Range
+            >>> def write_and_read():
+            ...     yield Put("color", "blue")
+            ...     response = yield Range("color")
+            ...     return response.kvs[0].value
+            >>> KV(Cluster(3, server=KVServer)).run(write_and_read())
+            b'blue'
+        """
         if not isinstance(program, Generator):
             raise TypeError(
                 f"run takes a program, which is what a function with yield returns, not {program!r:.100}. "
@@ -127,14 +179,39 @@ class KV:
         key: str | bytes,
         value: str | bytes = b"",
         *,
-        lease: int | Lease = 0,
+        lease: int | LeaseHandle = 0,
         prev_kv: bool = False,
         ignore_value: bool = False,
         ignore_lease: bool = False,
     ) -> etcd.PutResponse:
-        """Write a key. See `raft_lab.kv.protocol.requests.Put`."""
-        key, value, held = etcd.as_bytes(key), etcd.as_bytes(value), lease.id if isinstance(lease, Lease) else lease
-        return cast(etcd.PutResponse, self.ask(etcd.Put(key, value, held, prev_kv, ignore_value, ignore_lease)))
+        """Write a key.
+
+        Args:
+            key: the key.
+            value: its new value.
+            lease: attach the key to this lease, or to the lease with this id. The key is deleted when the lease ends.
+                By default, the key has no lease afterwards.
+            prev_kv: return the previous key and value in the response.
+            ignore_value: keep the value, and change only the lease.
+            ignore_lease: keep the lease, and change only the value.
+
+        Raises:
+            EtcdError: if the key is empty or the lease does not exist. Also if you ask to keep the value or the lease,
+                but the key does not exist.
+            Unknown: if no answer came, so that the write may or may not happen.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> from raft_lab.kv import KV, KVServer
+            >>> store = KV(Cluster(3, server=KVServer))
+            >>> store.put("color", "blue")
+            PutResponse(revision=2)
+            >>> print(store.put("color", "red", prev_kv=True).prev_kv)
+            color = blue
+        """
+        lease_id = lease.id if isinstance(lease, LeaseHandle) else lease
+        request = etcd.Put(etcd.as_bytes(key), etcd.as_bytes(value), lease_id, prev_kv, ignore_value, ignore_lease)
+        return cast(etcd.PutResponse, self.ask(request))
 
     def get(
         self,
@@ -152,7 +229,7 @@ class KV:
         count_only: bool = False,
         **bounds: int,
     ) -> etcd.RangeResponse:
-        """Read a key, or a range of keys.
+        """Read a key, or a range of keys. The response's `kvs` has them; it is empty if there are none.
 
         Args:
             key: the key, or the first key of the range.
@@ -168,12 +245,34 @@ class KV:
             count_only: only count the keys.
             bounds: `min_mod_revision`, `max_mod_revision`, `min_create_revision` and `max_create_revision` leave out
                 keys that were last written, or created, before or after these revisions.
+
+        Raises:
+            EtcdError: if `revision` is compacted or does not exist yet, or if no server answers in time.
+            ValueError: if you give more than one of `range_end`, `prefix` and `from_key`, or an unknown sorting.
+            TypeError: if an option is unknown or has the wrong type.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> from raft_lab.kv import KV, KVServer
+            >>> store = KV(Cluster(3, server=KVServer))
+            >>> _ = store.put("pods/a", "running")
+            >>> _ = store.put("pods/b", "pending")
+            >>> for kv in store.get("pods/", prefix=True).kvs:
+            ...     print(kv)
+            pods/a = running
+            pods/b = pending
+            >>> store.get("pods/", prefix=True, revision=2).count  # before the second put
+            1
         """
-        if unknown := [name for name in bounds if name not in etcd.Range.__dataclass_fields__]:
-            raise TypeError(f"get has no option {unknown[0]!r}; help(store.get) lists its options")
-        first, end = _span(key, range_end, prefix, from_key)
-        ordered, by = _choice(etcd.SortOrder, order), _choice(etcd.SortTarget, sort_by)
-        request = etcd.Range(first, end, limit, revision, ordered, by, serializable, keys_only, count_only, **bounds)
+        for name in bounds:
+            if name not in etcd.Range.__dataclass_fields__:
+                raise TypeError(f"get has no option {name!r}; help(store.get) lists its options")
+        key, range_end = _checked_range(key, range_end, prefix, from_key)
+        sort_order = _number_in(etcd.SortOrder, order)
+        sort_target = _number_in(etcd.SortTarget, sort_by)
+        request = etcd.Range(
+            key, range_end, limit, revision, sort_order, sort_target, serializable, keys_only, count_only, **bounds
+        )
         return cast(etcd.RangeResponse, self.ask(request))
 
     def delete(
@@ -185,9 +284,29 @@ class KV:
         from_key: bool = False,
         prev_kv: bool = False,
     ) -> etcd.DeleteRangeResponse:
-        """Delete a key, or a range of keys; see `get`."""
-        request = etcd.DeleteRange(*_span(key, range_end, prefix, from_key), prev_kv)
-        return cast(etcd.DeleteRangeResponse, self.ask(request))
+        """Delete a key, or a range of keys. It is no error if there are none.
+
+        Args:
+            key: the key, or the first key of the range.
+            range_end: the end of the range, which is not included.
+            prefix: delete all keys that begin with `key`.
+            from_key: delete `key` and all keys after it.
+            prev_kv: return the deleted keys and values in the response.
+
+        Raises:
+            ValueError: if you give more than one of `range_end`, `prefix` and `from_key`.
+            Unknown: if no answer came, so that the deletion may or may not happen.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> from raft_lab.kv import KV, KVServer
+            >>> store = KV(Cluster(3, server=KVServer))
+            >>> _ = store.put("color", "blue")
+            >>> store.delete("color")
+            DeleteRangeResponse(revision=3, deleted=1, prev_kvs=())
+        """
+        key, range_end = _checked_range(key, range_end, prefix, from_key)
+        return cast(etcd.DeleteRangeResponse, self.ask(etcd.DeleteRange(key, range_end, prev_kv)))
 
     def txn(
         self,
@@ -197,14 +316,51 @@ class KV:
     ) -> etcd.TxnResponse:
         """Do `success` if all conditions in `compare` hold, and `failure` otherwise, at a single revision.
 
-        For example `store.txn(value("x") == "1", Put("x", "2"), Range("x"))`. Each argument is one item or several.
-        For conditions, see `raft_lab.kv.protocol.conditions`. Operations are `Put`, `Range`, `DeleteRange` and `Txn`.
+        Args:
+            compare: a condition, or a list of them. Write them with `value`, `version`, `create_revision`,
+                `mod_revision` and `lease` from `raft_lab.kv`.
+            success: an operation, or a list of them. An operation is a `Put`, `Range`, `DeleteRange` or `Txn`.
+            failure: an operation, or a list of them.
+
+        Raises:
+            TypeError: if an argument contains something else, such as the response of `store.put(…)`.
+            EtcdError: if a branch writes a key twice, or one of the operations is refused. Nothing is changed then.
+            Unknown: if no answer came, so that the transaction may or may not happen.
+
+        Example:
+            Create a key only if it does not exist yet.
+
+            >>> from raft_lab import Cluster
+            >>> from raft_lab.kv import KV, KVServer, Put, Range, version
+            >>> store = KV(Cluster(3, server=KVServer))
+            >>> store.txn(version("owner") == 0, Put("owner", "alice")).succeeded
+            True
+            >>> response = store.txn(version("owner") == 0, Put("owner", "bob"), Range("owner"))
+            >>> response.succeeded, response.responses[0].kvs[0].value
+            (False, b'alice')
         """
-        request = etcd.Txn(_several(compare), _several(success), _several(failure))
+        request = etcd.Txn(_as_tuple(compare), _as_tuple(success), _as_tuple(failure))
         return cast(etcd.TxnResponse, self.ask(request))
 
     def compact(self, revision: int, *, physical: bool = False) -> etcd.CompactionResponse:
-        """Delete the history before `revision`. Keys that existed at that revision stay."""
+        """Delete the history before a revision. Keys that existed at that revision stay.
+
+        Args:
+            revision: the oldest revision that can still be read or watched afterwards.
+            physical: wait until a real etcd has deleted the data from its database.
+
+        Raises:
+            EtcdError: if the revision is compacted already, or does not exist yet.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> from raft_lab.kv import KV, KVServer
+            >>> store = KV(Cluster(3, server=KVServer))
+            >>> _ = store.compact(store.put("color", "blue").revision)
+            >>> store.get("color", revision=1)
+            Traceback (most recent call last):
+            raft_lab.kv.protocol.errors.EtcdError: etcdserver: mvcc: required revision has been compacted
+        """
         return cast(etcd.CompactionResponse, self.ask(etcd.Compaction(revision, physical)))
 
     def watch(
@@ -219,32 +375,91 @@ class KV:
         filters: Iterable[int] = (),
         member: str | None = None,
     ) -> BaseWatch:
-        """Receive every change of a key, or of a range of keys; see `get`.
+        """Start to collect every change of a key, or of a range of keys. Return the watch, whose `events` has them.
 
-        The watch connects to `member` first, and reports from `revision` on; 0 means from now on. With `prev_kv`, each
-        event includes the previous value. `filters` are the event types to leave out: `NOPUT`, `NODELETE`.
+        Events arrive while time passes. A follower learns of a change later than the leader, so you may have to `wait`.
+
+        Args:
+            key: the key, or the first key of the range.
+            range_end: the end of the range, which is not included.
+            prefix: watch all keys that begin with `key`.
+            from_key: watch `key` and all keys after it.
+            revision: the first revision to report, which may be in the past; 0 means from now on.
+            prev_kv: include the previous key and value in each event.
+            filters: the event types to leave out: `NOPUT`, `NODELETE`.
+            member: the server to connect to first. If it fails, the watch continues at another one.
+
+        Raises:
+            ValueError: if you give more than one of `range_end`, `prefix` and `from_key`.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> from raft_lab.kv import KV, KVServer
+            >>> store = KV(Cluster(3, server=KVServer))
+            >>> watch = store.watch("color")
+            >>> _ = store.put("color", "blue")
+            >>> _ = store.delete("color")
+            >>> store.wait(0.2)
+            >>> [str(event) for event in watch.events]
+            ['PUT color = blue', 'DELETE color']
         """
-        span = _span(key, range_end, prefix, from_key)
-        return self.connection.watch(etcd.WatchCreate(*span, revision, False, tuple(filters), prev_kv), member)
+        key, range_end = _checked_range(key, range_end, prefix, from_key)
+        request = etcd.WatchCreate(key, range_end, start_revision=revision, filters=tuple(filters), prev_kv=prev_kv)
+        return self.connection.watch(request, member)
 
     # Leases, locks and elections
 
-    def lease(self, ttl: int, *, id: int = 0) -> Lease:
-        """Create a lease of `ttl` seconds (at least 2). Without an `id`, the store chooses one."""
+    def lease(self, ttl: int, *, id: int = 0) -> LeaseHandle:
+        """Create a lease. Unless you renew it, it expires, and the store deletes the keys that are attached to it.
+
+        Args:
+            ttl: its duration ("time to live") in seconds. A shorter one than 2 seconds is raised to 2.
+            id: its id. By default, the store chooses one.
+
+        Raises:
+            EtcdError: if a lease with this id exists, or the duration is too long.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> from raft_lab.kv import KV, KVServer
+            >>> store = KV(Cluster(3, server=KVServer))
+            >>> _ = store.put("worker", "alive", lease=store.lease(2))
+            >>> store.wait(3)
+            >>> store.get("worker").kvs
+            ()
+        """
         response = self.ask(etcd.LeaseGrant(ttl, id))
-        return Lease(self, response.id, response.ttl)
+        return LeaseHandle(self, response.id, response.ttl)
 
-    def lock(self, name: str | bytes, lease: Lease | None = None, *, ttl: int = 10) -> Lock:
-        """Hold a lock inside a `with`. Without a lease, a new one is created and kept alive until the end.
+    def lock(self, name: str | bytes, lease: LeaseHandle | None = None, *, ttl: int = 10) -> Lock:
+        """Return a lock for a `with` statement, which waits until this client holds it.
 
-            with store.lock("door") as turn:
-                store.put("room", "mine")
+        The holder can lose the lock without noticing, if its lease expires. To be safe, the protected resource must
+        check `turn.revision`, which grows from holder to holder, and refuse earlier holders.
 
-        The holder can lose this lock without noticing. To be safe, the protected resource must check `turn.revision`,
-        which grows from holder to holder, and refuse earlier holders.
+        Args:
+            name: the name of the lock.
+            lease: the lease whose end releases the lock. By default, a new one is created, kept alive during the
+                `with` block, and revoked afterwards.
+            ttl: the duration of that new lease, in seconds.
+
+        Raises:
+            TypeError: if `lease` is not what `KV.lease` returns.
+            SessionExpired: from the `with` statement, if the lease ends before this client gets the lock.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> from raft_lab.kv import KV, KVServer
+            >>> store = KV(Cluster(3, server=KVServer))
+            >>> with store.lock("door") as turn:
+            ...     print(turn.revision)
+            2
         """
         _check_lease(lease)
-        lock = Lock(name, partial(self._holding, name, lease, ttl))
+        if lease:
+            lock = Lock(name, partial(self._hold_lock, name, lease))
+        else:
+            lock = Lock(name, partial(self._hold_lock_with_new_lease, name, ttl))
         self._locks.add(lock)
         return lock
 
@@ -254,35 +469,62 @@ class KV:
         return weakref.WeakSet()
 
     @contextmanager
-    def _holding(self, name: str | bytes, lease: Lease | None, ttl: int) -> Iterator[concurrency.Turn]:
-        mine = lease or self.lease(ttl).keep_alive()
+    def _hold_lock(self, name: str | bytes, lease: LeaseHandle) -> Iterator[concurrency.Turn]:
+        turn = wait_for_turn(self, name, lease)
         try:
-            turn = _take_turn(self, name, mine)
-            try:
-                yield turn
-            finally:
-                self.run(concurrency.release(turn))
+            yield turn
         finally:
-            if lease is None:
-                mine.let_go()  # so that the lock becomes free even if no server answers now
-        if lease is None:
-            mine.revoke()
+            self.run(concurrency.release(turn))
 
-    def election(self, name: str | bytes, lease: Lease | None = None, *, ttl: int = 60) -> Election:
-        """Take part in an election. Without a lease, a new one is created and kept alive."""
+    @contextmanager
+    def _hold_lock_with_new_lease(self, name: str | bytes, ttl: int) -> Iterator[concurrency.Turn]:
+        lease = self.lease(ttl).keep_alive()
+        try:
+            with self._hold_lock(name, lease) as turn:
+                yield turn
+        finally:
+            lease.let_go()  # so that the lock becomes free even if no server answers now
+        lease.revoke()
+
+    def election(self, name: str | bytes, lease: LeaseHandle | None = None, *, ttl: int = 60) -> Election:
+        """Return this client's part in an election. It becomes a candidate when it calls `campaign`; see `Election`.
+
+        Args:
+            name: the name of the election.
+            lease: the lease whose end takes this client out of the election. By default, a new one is created and kept
+                alive.
+            ttl: the duration of that new lease, in seconds.
+
+        Raises:
+            TypeError: if `lease` is not what `KV.lease` returns.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> from raft_lab.kv import KV, KVServer
+            >>> election = KV(Cluster(3, server=KVServer)).election("scheduler")
+            >>> election.campaign("alice").revision
+            2
+        """
         _check_lease(lease)
         return Election(self, name, lease or self.lease(ttl).keep_alive())
 
     # The cluster
 
     def wait(self, seconds: float) -> None:
-        """Let the cluster's time or real time pass. Meanwhile, leases are kept alive and watches receive events."""
-        if not (isinstance(seconds, int | float) and 0 < seconds < 1e6):
+        """Let the cluster's time or real time pass. Meanwhile, leases are kept alive and watches receive events.
+
+        Args:
+            seconds: how long to wait.
+
+        Raises:
+            ActionRefused: if that is not a number above 0 and below a million.
+        """
+        if not (isinstance(seconds, int | float) and 0 < seconds < _LONGEST_WAIT_S):
             raise ActionRefused(f"wait takes a number of seconds above 0, not {seconds!r}")
         self.connection.wait(seconds)
 
     def status(self) -> pd.DataFrame:
-        """Return what each member reports about itself, like `etcdctl endpoint status`."""
+        """Return a table of what each member reports about itself, like `etcdctl endpoint status`."""
         import pandas as pd
 
         return pd.DataFrame(self.connection.members()).set_index("member")
@@ -291,8 +533,21 @@ class KV:
         """Disconnect from a real etcd: watches and renewals of leases end. For a simulated cluster, do nothing."""
         self.connection.close()
 
-    def history(self) -> Any:
-        """Return everything that the cluster's clients asked and received, for `check_linearizable`."""
+    def history(self) -> History:
+        """Return the requests of all clients of the cluster and their responses, for `check_linearizable`.
+
+        Raises:
+            ActionRefused: for a real etcd, or if the beginning of the cluster's run was deleted.
+
+        Example:
+            >>> from raft_lab import Cluster, check_linearizable
+            >>> from raft_lab.kv import KV, KVServer, etcd
+            >>> store = KV(Cluster(3, server=KVServer))
+            >>> _ = store.put("color", "blue")
+            >>> _ = store.get("color")
+            >>> check_linearizable(store.history(), etcd()).linearizable
+            True
+        """
         if not isinstance(self.connection, ClusterConnection):
             raise ActionRefused("of a real etcd no history is kept here")
         return self.connection.clients.history()
@@ -301,117 +556,31 @@ class KV:
         return f"<KV: {self.connection}>"
 
 
-class Lease:
-    """A lease that a client has created."""
-
-    def __init__(self, store: KV, id: int, ttl: int) -> None:
-        self._store = store
-        self._keeping: Any = None
-        self.id = id
-        self.ttl = ttl
-
-    def keep_alive(self) -> Lease:
-        """Renew the lease three times per `ttl` from now on, whether this client, a cell or the lab runs the time."""
-        if self._keeping is None:
-            self._keeping = self._store.connection.begin(concurrency.keep_alive(self.id, self.ttl))
-        return self
-
-    def let_go(self) -> Lease:
-        """Stop renewing the lease, as if its holder had died."""
-        if self._keeping is not None:
-            self._store.connection.stop(self._keeping)
-            self._keeping = None
-        return self
-
-    def keep_alive_once(self) -> int:
-        """Renew the lease now, and return its new duration in seconds, or 0 if it has expired."""
-        return int(self._store.ask(etcd.LeaseKeepAlive(self.id)).ttl)
-
-    def time_to_live(self, *, keys: bool = False) -> etcd.LeaseTimeToLiveResponse:
-        """Return how much time is left, and with `keys` also which keys are attached."""
-        return cast(etcd.LeaseTimeToLiveResponse, self._store.ask(etcd.LeaseTimeToLive(self.id, keys)))
-
-    def revoke(self) -> etcd.LeaseRevokeResponse:
-        """End the lease and delete its keys."""
-        self.let_go()
-        return cast(etcd.LeaseRevokeResponse, self._store.ask(etcd.LeaseRevoke(self.id)))
-
-    def __int__(self) -> int:
-        return self.id
-
-    def __repr__(self) -> str:
-        return f"<lease {self.id:x} of {self.ttl} s>"
-
-
-def _take_turn(store: KV, name: str | bytes, lease: Lease, value: str | bytes = b"") -> concurrency.Turn:
-    """Wait for a turn. If the wait is interrupted, leave the queue, as etcd's own client does.
-
-    Otherwise the lease would keep the place, and nobody behind it would ever get a turn.
-    """
-    place = etcd.DeleteRange(concurrency.key_of(name, lease.id))
-    try:
-        return cast(concurrency.Turn, store.run(concurrency.acquire(name, lease.id, value)))
-    except BaseException:
-        with suppress(RaftLabError):
-            store.ask(place)
-        raise
-
-
-class Election:
-    """An election in which a client takes part (see `raft_lab.kv.clients.concurrency`)."""
-
-    def __init__(self, store: KV, name: str | bytes, lease: Lease) -> None:
-        self._store = store
-        self.name = name
-        self.lease = lease
-        self.turn: concurrency.Turn | None = None
-
-    def campaign(self, value: str | bytes) -> concurrency.Turn:
-        """Wait until this client is elected. Others see `value` while it leads."""
-        self.turn = _take_turn(self._store, self.name, self.lease, value)
-        return self.turn
-
-    def proclaim(self, value: str | bytes) -> bool:
-        """Change the value that others see. Return whether this client still leads."""
-        return self.turn is not None and bool(self._store.run(concurrency.proclaim(self.turn, value)))
-
-    def resign(self) -> bool:
-        """Give up leadership. Return whether this client was the leader."""
-        turn, self.turn = self.turn, None
-        if turn is None:  # an interrupted campaign may have left its key, if nobody answered
-            self._store.ask(etcd.DeleteRange(concurrency.key_of(self.name, self.lease.id)))
-        return turn is not None and bool(self._store.run(concurrency.release(turn)))
-
-    def leader(self) -> etcd.KeyValue | None:
-        """Return the current leader's key and value, or None."""
-        return cast(etcd.KeyValue | None, self._store.run(concurrency.leader(self.name)))
-
-    def __repr__(self) -> str:
-        if self.turn is None:
-            return f"<election {self.name!r}: this client is not a candidate until it calls campaign(value)>"
-        return f"<election {self.name!r}: this client won it at revision {self.turn.revision}>"
-
-
 def _check_lease(lease: object) -> None:
-    if lease and not isinstance(lease, Lease):
+    if lease and not isinstance(lease, LeaseHandle):
         raise TypeError(f"the lease is what store.lease(10) returns, not {lease!r:.100}. For a duration, write ttl=10")
 
 
-def _several(given: Any) -> tuple[Any, ...]:
-    return tuple(given) if isinstance(given, Iterable) else (given,)
+def _as_tuple(one_or_several: Any) -> tuple[Any, ...]:
+    return tuple(one_or_several) if isinstance(one_or_several, Iterable) else (one_or_several,)
 
 
-def _span(key: str | bytes, range_end: str | bytes, prefix: bool, from_key: bool) -> tuple[bytes, bytes]:
+def _checked_range(key: str | bytes, range_end: str | bytes, prefix: bool, from_key: bool) -> tuple[bytes, bytes]:
+    """Return the first key and the `range_end` for the options that a user has given."""
     if isinstance(prefix, str | bytes) or isinstance(from_key, str | bytes):
         raise TypeError('prefix and from_key are True or False, and the key comes first: get("/pods/", prefix=True)')
-    if bool(range_end) + prefix + from_key > 1:
+    given_ends = [option for option in (range_end, prefix, from_key) if option]
+    if len(given_ends) > 1:
         raise ValueError("a range ends at range_end, with a prefix, or nowhere (from_key): give one of them")
     return etcd.range_of(key, range_end, prefix, from_key)
 
 
-def _choice(kind: Any, name: str) -> int:
+def _number_in(enum: type[IntEnum], name: str) -> int:
+    """Return the number of the member with this name, or 0 if the name is empty."""
+    if not name:
+        return 0
     try:
-        return int(kind[name.upper()]) if name else 0
+        return enum[name.upper()].value
     except (KeyError, AttributeError):
-        known = ", ".join(repr(member.name.lower()) for member in kind)
+        known = ", ".join(repr(member.name.lower()) for member in enum)
         raise ValueError(f"it is one of {known}, not {name!r}") from None

@@ -6,6 +6,7 @@ from typing import Any
 from raft_lab.kv.clients.clients import clients_of
 from raft_lab.kv.clients.process import Process, Program
 from raft_lab.kv.clients.watch import BaseWatch
+from raft_lab.kv.protocol.errors import NO_LEADER
 from raft_lab.kv.protocol.requests import WatchCreate
 from raft_lab.sim.cluster.cluster import Cluster
 
@@ -27,24 +28,26 @@ class ClusterConnection:
         """Start a program in the background, and return a handle for `stop`."""
         return self.clients.start(program, self.caller.name)
 
-    def stop(self, begun: Process) -> None:
+    def stop(self, handle: Process) -> None:
+        """End a program that `begin` has started."""
         with self.cluster.lock:
-            self.clients.stop(begun)
+            self.clients.stop(handle)
 
     def watch(self, request: WatchCreate, member: str | None) -> BaseWatch:
         """Start a watch, at `member` first if one is given."""
         return self.clients.watch(request, member)
 
-    def follow(self, watch: Any, tell: Callable[[], object]) -> Callable[[], None]:
-        """Call `tell` whenever a watch may have new events; return a function that ends this."""
-        return self.cluster.on_change(tell)
+    def follow(self, watch: Any, listener: Callable[[], object]) -> Callable[[], None]:
+        """Call `listener` whenever a watch may have new events. Return a function to end this."""
+        return self.cluster.on_change(listener)
 
     def wait(self, seconds: float) -> None:
+        """Let the cluster's time pass."""
         with self.cluster.lock:
             self.clients.run(seconds * 1000)
 
     def close(self) -> None:
-        """Close the connection. Here, there is nothing to close."""
+        """Do nothing: only a connection to a real etcd must be closed."""
 
     def members(self) -> list[dict[str, Any]]:
         """Return the status of each member."""
@@ -56,15 +59,20 @@ class ClusterConnection:
 
 def _status(cluster: Cluster, name: str) -> dict[str, Any]:
     state = cluster[name]
-    down = name in cluster.world.crashed
-    said = "is down" if down else "" if state.leader_id else "etcdserver: no leader"
+    is_down = name in cluster.world.crashed
+    if is_down:
+        errors = "is down"
+    elif not state.leader_id:
+        errors = NO_LEADER.text
+    else:
+        errors = ""
     return {
         "member": name,
-        "is leader": state.is_leader and not down,
+        "is leader": state.is_leader and not is_down,
         "is learner": name in state.configuration.learners,
         "raft term": state.current_term,
         "raft index": state.log.last_index,
-        "raft applied index": 0 if down else state.last_applied,
-        "revision": 0 if down else state.machine.data.revision,
-        "errors": said,
+        "raft applied index": 0 if is_down else state.last_applied,
+        "revision": 0 if is_down else state.machine.data.revision,
+        "errors": errors,
     }

@@ -1,4 +1,4 @@
-"""What `KV.lock` returns: a lock that is taken by `with`, and that says so if the `with` was forgotten."""
+"""What `KV.lock` returns: a lock that is taken by `with`, and that warns if the `with` was forgotten."""
 
 from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager, ContextDecorator
@@ -15,15 +15,17 @@ F = TypeVar("F", bound=Callable[..., Any])
 class Lock(ContextDecorator):
     """A lock of etcd. The client holds it only inside a `with` block, or inside a function that it decorates.
 
+    Get one from `KV.lock`, which has an example.
+
     Args:
         name: the name of the lock.
-        hold: returns a context manager that takes the lock and releases it.
+        hold: a function that returns a context manager, which takes the lock and releases it.
     """
 
     def __init__(self, name: str | bytes, hold: Callable[[], Holding]) -> None:
         self.name = name
         self._hold = hold
-        self._holdings: list[Holding] = []
+        self._holdings: list[Holding] = []  # one for each `with` block that has not ended yet
         self._needs_reminder = True
 
     def __enter__(self) -> Turn:

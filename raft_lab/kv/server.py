@@ -14,7 +14,11 @@ from raft_lab.kv.store.transactions import carry_out, check
 from raft_lab.raft import Command, Entry, Leader, Server
 from raft_lab.sim.saved import values
 
-LARGEST_REQUEST = 3 * 2**19  # In bytes. Larger requests are refused.
+LARGEST_REQUEST = 3 * 2**19
+"""The size limit for requests in bytes. It is 1.5 MiB, as in etcd."""
+
+REQUESTS: tuple[type, ...] = get_args(etcd.Request)
+"""The classes of all requests that a cluster of `KVServer`s accepts."""
 
 
 def apply(store: Store, op: etcd.Request, clock_us: int = 0) -> tuple[Store, etcd.Response | EtcdError]:
@@ -28,7 +32,8 @@ def apply(store: Store, op: etcd.Request, clock_us: int = 0) -> tuple[Store, etc
         return store, replace(error)  # a copy, without the stack frames that a raised error refers to
 
 
-_apply_once = functools.lru_cache(maxsize=512)(apply)  # all servers apply the same requests, so they share the results
+# All servers apply the same requests to the same stores, so they can share the results.
+_cached_apply = functools.lru_cache(maxsize=512)(apply)
 
 
 def _apply(store: Store, op: etcd.Request, clock_us: int) -> tuple[Store, etcd.Response]:
@@ -66,24 +71,38 @@ def refuse_large(op: etcd.Request) -> None:
                 raise errors.TOO_LARGE
 
 
-REQUESTS: tuple[type, ...] = get_args(etcd.Request)  # all requests that a cluster of `KVServer`s accepts
-
-
 class KVServer(Server):
-    """A server whose state machine is etcd's store. Commands are requests, `Put("k", "v")`, or text: "put k v"."""
+    """A server whose state machine is etcd's store.
+
+    Its commands are requests, such as `Put("k", "v")`, or lines of etcdctl, such as "put k v". Its data is a `Store`.
+    The client `KV` sends the requests for you and waits for the answers.
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> from raft_lab.kv import KV, KVServer
+        >>> cluster = Cluster(3, server=KVServer)
+        >>> _ = KV(cluster).put("color", "blue")
+        >>> cluster[cluster.leader].machine.data.shown()
+        {'color': 'blue'}
+    """
 
     commands: ClassVar[tuple[type, ...]] = (str, *REQUESTS)
     another_machine: ClassVar[bool] = True
     first_data: ClassVar[Any] = Store()
 
     def apply(self, data: Any, op: Any) -> tuple[Any, Any]:
-        """Apply a request at the log's time; see `apply` in this module. Servers share the results."""
+        """Return the store after a request, and the response. For a refused request, the response is an `EtcdError`.
+
+        Args:
+            data: the `Store` before the request.
+            op: a request, or a line of etcdctl.
+        """
         if isinstance(op, str):
             try:
                 op = parse_request(op)
             except ValueError as error:
                 return data, EtcdError("INVALID_ARGUMENT", str(error))
-        return _apply_once(data, op, self.machine.clock_us)
+        return _cached_apply(data, op, self.machine.clock_us)
 
     def on_heartbeat_timeout(self) -> None:
         """As a leader, also propose to end expired leases. No server ends a lease by its own clock."""
@@ -95,10 +114,11 @@ class KVServer(Server):
         """Return whether a lease has expired and no unapplied entry would end it."""
         if not leases.due(self.machine.data, self.now):
             return False
-        waiting = self.log.after(self.last_applied)
-        return not any(isinstance(entry.value, Command) and entry.value.op == etcd.LeaseExpire() for entry in waiting)
+        unapplied = [entry.value for entry in self.log.after(self.last_applied)]
+        return not any(isinstance(value, Command) and value.op == etcd.LeaseExpire() for value in unapplied)
 
 
-_REQUESTS = [kind for kind in vars(etcd).values() if isinstance(kind, type) and is_dataclass(kind)]
-values.register(EtcdError, Contents, *_REQUESTS)
+# Saved runs contain requests, responses and stores.
+_MESSAGES = [kind for kind in vars(etcd).values() if isinstance(kind, type) and is_dataclass(kind)]
+values.register(EtcdError, Contents, *_MESSAGES)
 values.register_as(Store, Contents, Store.contents, store_of)

@@ -360,3 +360,13 @@ def test_raft_with_another_state_machine_is_still_raft(cluster: Cluster) -> None
 def test_a_cluster_with_another_state_machine_is_refused() -> None:
     with pytest.raises(ActionRefused, match=r"Cluster\(3, server=KVServer\)"):
         KV(Cluster(3))
+
+
+def test_both_kinds_of_lease_still_have_their_earlier_name():
+    from raft_lab.kv import Lease, LeaseHandle, store as stores
+
+    cluster = Cluster(3, server=KVServer)
+    handle = KV(cluster).lease(10)
+    granted = cluster[cluster.leader].machine.data.leases[handle.id]
+    assert type(handle) is LeaseHandle is Lease
+    assert type(granted) is stores.GrantedLease is stores.Lease

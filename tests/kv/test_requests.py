@@ -1,5 +1,6 @@
 """What a request is made of is looked at where it is made."""
 
+import numpy as np
 import pytest
 
 from raft_lab import Cluster
@@ -78,3 +79,9 @@ def test_what_is_nothing_is_not_printed():
         "KeyValue(key=b'a', value=b'1', create_revision=2, mod_revision=3, version=2)"
     )
     assert repr(WatchResponse(canceled=True, compact_revision=5)) == "WatchResponse(canceled=True, compact_revision=5)"
+
+
+def test_flags_can_come_from_numpy_like_numbers():
+    request = Range("a", limit=np.int64(3), keys_only=np.True_)
+    assert request == Range("a", limit=3, keys_only=True)
+    assert request.keys_only is True

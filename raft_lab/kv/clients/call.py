@@ -6,25 +6,33 @@ answers (`hear`). It has no clock and no thread, so thousands of callers can be 
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.kv.protocol.errors import NO_LEADER, TIMED_OUT, EtcdError
 from raft_lab.kv.protocol.requests import Range, RegisterClient, Request, Response, only_reads
 from raft_lab.kv.server import apply
+from raft_lab.kv.store.store import Store
 from raft_lab.raft import Command
 from raft_lab.raft.clients import EXPIRED
-from raft_lab.raft.state import Accepted, Answer, Applied, ReadDone, Rejected
+from raft_lab.raft.state import Accepted, Applied, ReadDone, Rejected
 from raft_lab.sim.actions import Action, Crash, Propose, Read
 from raft_lab.sim.world import Transition, World
 
 
 class Patience(Value):
-    """How long a client waits, in microseconds."""
+    """How long a client waits, in microseconds.
 
-    answer_us: int = 300_000  # for an answer, before it asks another server
-    pause_us: int = 30_000  # after a server has refused the request without naming the leader
-    deadline_us: int = 7_000_000  # from the start of the call until the client gives up
+    Attributes:
+        answer_us: how long it waits for an answer before it asks another server.
+        pause_us: how long it pauses after a server has refused the request without naming the leader.
+        deadline_us: how long after the start of a call it gives up.
+    """
+
+    answer_us: int = 300_000
+    pause_us: int = 30_000
+    deadline_us: int = 7_000_000
 
 
 USUAL = Patience()
@@ -33,33 +41,56 @@ USUAL = Patience()
 class Unknown(RaftLabError):
     """A request that changes something got no answer in time. It may have been carried out, or may still be.
 
-    The client waited for `waited_us` microseconds. `why` says why it stopped, unless it was the timeout.
+    Do not simply send the request again, because it could then happen twice. Read the key first, or use a transaction
+    whose condition fails the second time.
+
+    Attributes:
+        request: the request.
+        waited_us: how long the client waited, in microseconds.
+        why: why the client stopped waiting; "" if its timeout ran out.
     """
 
     def __init__(self, request: Request, waited_us: int = 0, why: str = "") -> None:
         self.request = request
         self.waited_us = waited_us
         self.why = why
+        problem = f"no answer to {request} within {waited_us / 1e6:g} s"
+        if why:
+            problem += f" ({why})"
         super().__init__(
-            f"no answer to {request} within {waited_us / 1e6:g} s{f' ({why})' if why else ''}: it may have happened, "
-            "may happen later, or never. Read what is there before you ask again"
+            f"{problem}: it may have happened, may happen later, or never. Read what is there before you ask again"
         )
 
 
-Outcome = Response | EtcdError | Unknown  # how a call can end
+Outcome = Response | EtcdError | Unknown
+"""How a call can end."""
 
 
 @dataclass(slots=True)
 class Call:
-    """A request, and its progress."""
+    """A request, and its progress.
+
+    Attributes:
+        request: the request.
+        begun_us: when the call began.
+        seq: the command's number in the client's session; 0 for reads.
+        asked: the servers that may still answer.
+        accepted: how many times a server has appended the command to its log. From the first time on, the command may
+            be carried out.
+        outcome: how the call ended; None while it is under way.
+    """
 
     request: Request
     begun_us: int
-    seq: int = 0  # the command's number in the client's session; 0 for reads
-    asked: set[str] = field(default_factory=set)  # the servers that may still answer
-    # How many servers have appended the command to their log. From the first one on, the command may be carried out.
+    seq: int = 0
+    asked: set[str] = field(default_factory=set)
     accepted: int = 0
-    outcome: Outcome | None = None  # how the call ended; None while it is under way
+    outcome: Outcome | None = None
+
+    @property
+    def is_read(self) -> bool:
+        """Whether the request changes nothing, and so needs no log entry."""
+        return self.seq == 0
 
 
 class Caller:
@@ -67,6 +98,15 @@ class Caller:
 
     It opens a session before its first command and numbers its commands (dissertation 6.3). A command that is sent
     twice is therefore applied only once.
+
+    Attributes:
+        name: the client's name.
+        servers: the servers that it tries, in this order.
+        patience: how long it waits.
+        session: the name of its current session.
+        target: the server that gets its next request.
+        call: its latest call, or None.
+        due_us: when it sends something next; None if no call is under way.
     """
 
     def __init__(self, name: str, servers: Sequence[str], patience: Patience = USUAL) -> None:
@@ -80,19 +120,23 @@ class Caller:
         self.session = session
         self.target = self.servers[0]
         self.call: Call | None = None
-        self.due_us: int | None = None  # when the client sends something next; None if no call is under way
-        self.read = ""  # the id of the read that the client waits for
-        self._seq = self._reads = self._sessions = 0
-        self._registered = False
-        self._waits = self._redirected = False
+        self.due_us: int | None = None
+        self._read_id = ""  # of the read that the client waits for
+        self._command_count = 0
+        self._read_count = 0
+        self._expired_sessions = 0
+        self._session_is_open = False
+        self._awaits_answer = False
+        self._was_just_redirected = False
 
     def ask(self, request: Request, now_us: int) -> Call:
         """Begin a call. A previous call is abandoned."""
         call = Call(request, now_us)
         if not only_reads(request):
-            self._seq += 1
-            call.seq = self._seq
-        self.call, self.due_us, self._waits = call, now_us, False
+            self._command_count += 1
+            call.seq = self._command_count
+        self.call = call
+        self._send_at(now_us)
         return call
 
     def send(self, world: World, now_us: int) -> Action | None:
@@ -102,41 +146,58 @@ class Caller:
         """
         call = self.call
         assert call is not None
-        if now_us >= call.begun_us + self.patience.deadline_us:
-            self._finish(call, self._given_up(call))
+        if now_us >= self._deadline_us(call):
+            self._finish(call, self._outcome_after_deadline(call))
             return None
-        if self._waits:  # no answer came in time
-            self._elsewhere()
-        action = self._request(call)
+        if self._awaits_answer:  # no answer came in time
+            self._choose_next_server()
+        action = self._action_for(call)
         if self.target not in world.servers or action.refusal(world) is not None:
-            self._elsewhere()
-            self._waits, self.due_us = False, now_us + self.patience.pause_us
+            self._choose_next_server()
+            self._send_at(now_us + self.patience.pause_us)
             return None
         call.asked.add(self.target)
-        self._waits, self.due_us = True, now_us + self.patience.answer_us
+        self._awaits_answer = True
+        self.due_us = now_us + self.patience.answer_us
         return action
 
     def sent(self, action: Action) -> None:
-        """Note that a request was sent."""
+        """Note that the cluster has performed what `send` returned. Only subclasses need to know."""
 
-    def _request(self, call: Call) -> Propose | Read:
-        if not call.seq:
-            self._reads += 1
-            self.read = f"{self.name}#{self._reads}"
-            serializable = isinstance(call.request, Range) and call.request.serializable
-            return Read(self.target, self.read, "local" if serializable else "read-index")
-        if not self._registered:
+    def _action_for(self, call: Call) -> Propose | Read:
+        if call.is_read:
+            may_be_stale = isinstance(call.request, Range) and call.request.serializable
+            return Read(self.target, self._new_read_id(), "local" if may_be_stale else "read-index")
+        if not self._session_is_open:
             return Propose(self.target, RegisterClient(), self.session, 0)
         return Propose(self.target, call.request, self.session, call.seq)
 
-    def _elsewhere(self) -> None:
-        place = self.servers.index(self.target) if self.target in self.servers else -1
-        self.target = self.servers[(place + 1) % len(self.servers)]
+    def _new_read_id(self) -> str:
+        self._read_count += 1
+        self._read_id = f"{self.name}#{self._read_count}"
+        return self._read_id
 
-    def _given_up(self, call: Call) -> Outcome:
-        if not call.seq:
+    def _send_at(self, time_us: int) -> None:
+        """Stop waiting for an answer, and send to `target` at this time."""
+        self._awaits_answer = False
+        self.due_us = time_us
+
+    def _choose_next_server(self) -> None:
+        if self.target in self.servers:
+            position = self.servers.index(self.target)
+            self.target = self.servers[(position + 1) % len(self.servers)]
+        else:  # a server that joined later, to which the client was redirected
+            self.target = self.servers[0]
+
+    def _deadline_us(self, call: Call) -> int:
+        return call.begun_us + self.patience.deadline_us
+
+    def _outcome_after_deadline(self, call: Call) -> Outcome:
+        if call.is_read:
             return TIMED_OUT
-        return Unknown(call.request, self.patience.deadline_us) if call.accepted else NO_LEADER
+        if call.accepted:
+            return Unknown(call.request, self.patience.deadline_us)
+        return NO_LEADER
 
     # Answers
 
@@ -147,52 +208,71 @@ class Caller:
             return
         if isinstance(action, Crash):
             call.asked.discard(action.server)
-        elif action.actor in call.asked:
-            for answer in done.answers:
-                self._told(call, action, answer, now_us)
+            return
+        if action.actor not in call.asked:
+            return
+        for answer in done.answers:
+            match answer:
+                case Rejected(leader) if self._is_own_request(action):
+                    self._on_rejected(leader, now_us)
+                case Accepted() if self._is_own_request(action) and self._session_is_open:
+                    call.accepted += 1
+                case ReadDone(read_id, _, store) if read_id == self._read_id and call.is_read:
+                    self._finish_read(call, store, now_us)
+                case Applied(_, command, reply) if command.client == self.session:
+                    self._on_applied(call, command, reply, now_us)
 
-    def _told(self, call: Call, action: Action, answer: Answer, now_us: int) -> None:
-        mine = isinstance(action, Propose) and action.client == self.session
-        mine |= isinstance(action, Read) and action.id == self.read
-        match answer:
-            case Rejected(leader) if mine:
-                self._turned_away(leader, now_us)
-            case Accepted() if mine and self._registered:
-                call.accepted += 1
-            case ReadDone(id, _, store) if id == self.read and not call.seq:
-                self._finish(call, apply(store, call.request, now_us)[1])
-            case Applied(_, Command(_, client, 0), _) if client == self.session and not self._registered:
-                self._registered, self._waits, self.due_us = True, False, now_us
-            case Applied(_, Command(_, client, seq), reply) if client == self.session and seq == call.seq != 0:
-                if reply == EXPIRED:
-                    self._expired(call, now_us)
-                else:
-                    self._finish(call, reply)
+    def _is_own_request(self, action: Action) -> bool:
+        if isinstance(action, Propose):
+            return action.client == self.session
+        return isinstance(action, Read) and action.id == self._read_id
 
-    def _turned_away(self, leader: str | None, now_us: int) -> None:
-        """Try the leader that the server has named. Only the first try is immediate: servers may name each other."""
-        self._waits = False
+    def _on_rejected(self, leader: str | None, now_us: int) -> None:
+        """Try the leader that the server has named, or else the next server."""
         if leader is None or leader == self.target:
-            self._elsewhere()
-            leader = None
+            self._choose_next_server()
+            at_once = False
         else:
             self.target = leader
-        at_once = leader is not None and not self._redirected
-        self._redirected = at_once
-        self.due_us = now_us if at_once else now_us + self.patience.pause_us
+            at_once = not self._was_just_redirected  # servers may name each other, so pause every second time
+        self._was_just_redirected = at_once
+        self._send_at(now_us if at_once else now_us + self.patience.pause_us)
 
-    def _expired(self, call: Call, now_us: int) -> None:
+    def _on_applied(self, call: Call, command: Command, reply: Any, now_us: int) -> None:
+        """Process the reply to a command of this client's session. It may be a late copy of an earlier command."""
+        opens_session = command.seq == 0
+        if opens_session:
+            if not self._session_is_open:
+                self._session_is_open = True
+                self._send_at(now_us)
+        elif command.seq == call.seq:
+            if reply == EXPIRED:
+                self._on_session_expired(call, now_us)
+            else:
+                self._finish(call, reply)
+
+    def _on_session_expired(self, call: Call, now_us: int) -> None:
         """Open a new session after the servers have forgotten the old one.
 
-        If only one copy of the command was sent, it was refused and is sent again. With more, the outcome is unknown.
+        If only one copy of the command was accepted, it was not applied and is sent again. With more copies, an earlier
+        one may have been applied, so the outcome is unknown.
         """
-        self._registered = False
-        self._sessions += 1
-        self.session = f"{self.name}.{self._sessions}"  # a reused name could let a late copy be applied again (6.3)
+        self._session_is_open = False
+        self._expired_sessions += 1
+        # With the old name, a late copy of a command could be applied again (dissertation 6.3).
+        self.session = f"{self.name}.{self._expired_sessions}"
         if call.accepted > 1:
             self._finish(call, Unknown(call.request, now_us - call.begun_us))
         else:
-            call.accepted, self._waits, self.due_us = 0, False, now_us
+            call.accepted = 0
+            self._send_at(now_us)
+
+    def _finish_read(self, call: Call, store: Store, now_us: int) -> None:
+        """End a read. The server has answered with its whole store, so the client computes the response."""
+        _, response = apply(store, call.request, now_us)
+        self._finish(call, response)
 
     def _finish(self, call: Call, outcome: Outcome) -> None:
-        call.outcome, self.due_us, self._waits = outcome, None, False
+        call.outcome = outcome
+        self.due_us = None
+        self._awaits_answer = False

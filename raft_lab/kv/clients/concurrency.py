@@ -7,6 +7,7 @@ Each function is a program (see `raft_lab.kv.clients.process`).
 """
 
 import contextlib
+from dataclasses import replace
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
@@ -21,43 +22,80 @@ class SessionExpired(RaftLabError):
 
 
 class Turn(Value):
-    """Proof that a client holds a lock, or leads."""
+    """Proof that a client has got a lock, or has won an election.
 
-    key: bytes  # the client's key in the queue
-    # The revision that created the key. It grows from holder to holder, so the protected resource can refuse earlier
-    # holders (fencing). Nothing else protects it from a holder that has not noticed yet that it lost the lock.
+    Attributes:
+        key: the client's key in the queue.
+        revision: the revision that created the key. It grows from holder to holder, so the protected resource can
+            refuse earlier holders (fencing). Nothing else protects it from a holder that has not noticed yet that it
+            lost the lock.
+    """
+
+    key: bytes
     revision: int
 
 
 def acquire(name: str | bytes, lease: int, value: str | bytes = b"") -> Program:
     """Join the queue under `name`, and wait until it is this client's turn. Return the `Turn`.
 
-    The turn is attached to `lease`; if that expires first, raise `SessionExpired`. `value` is the value of the client's
-    key. In an election, this is what the leader proclaims.
+    Args:
+        name: the name of the lock or the election.
+        lease: the id of the lease to which the client's key is attached.
+        value: the value of that key. In an election, this is what the leader proclaims.
+
+    Raises:
+        SessionExpired: if the lease ends before it is this client's turn.
     """
-    queue, key = etcd.as_bytes(name) + b"/", key_of(name, lease)
-    first = _first(queue)
-    is_new = etcd.Compare(key, etcd.CompareTarget.CREATE, value=0)
-    response = yield etcd.Txn((is_new,), (etcd.Put(key, etcd.as_bytes(value), lease), first), (etcd.Range(key), first))
-    mine = response.revision if response.succeeded else response.responses[0].kvs[0].create_revision
-    if not response.succeeded and value:
-        yield etcd.Put(key, etcd.as_bytes(value), lease)
-    if response.responses[1].kvs and response.responses[1].kvs[0].create_revision != mine:
-        yield from wait_for_earlier_keys(queue, mine)
-        held = yield etcd.Range(key)
-        if not held.kvs or held.kvs[0].create_revision != mine:
+    queue = _queue_prefix(name)
+    key = key_of(name, lease)
+    put_own_key = etcd.Put(key, etcd.as_bytes(value), lease)
+    get_first_key = _first_in(queue)
+    response = yield etcd.Txn(
+        compare=(_was_created_at(key, 0),),
+        success=(put_own_key, get_first_key),
+        failure=(etcd.Range(key), get_first_key),
+    )
+    own_key, first_key = response.responses
+    if response.succeeded:
+        own_revision = response.revision
+    else:  # the client is in the queue already, and keeps its place
+        own_revision = own_key.kvs[0].create_revision
+        if value:
+            yield put_own_key
+
+    is_first = not first_key.kvs or first_key.kvs[0].create_revision == own_revision
+    if not is_first:
+        yield from wait_for_earlier_keys(queue, own_revision)
+        own_key = yield etcd.Range(key)
+        if not own_key.kvs or own_key.kvs[0].create_revision != own_revision:
             raise SessionExpired(f"lease {lease:x} was over before it was the turn of {key.decode()}")
-    return Turn(key, mine)
+    return Turn(key, own_revision)
 
 
-def _first(queue: bytes) -> etcd.Range:
-    """Ask for the key that was created first."""
-    return etcd.Range(queue, etcd.prefix_end(queue), 1, 0, etcd.SortOrder.ASCEND, etcd.SortTarget.CREATE)
+def _queue_prefix(name: str | bytes) -> bytes:
+    return etcd.as_bytes(name) + b"/"
+
+
+def _was_created_at(key: bytes, revision: int) -> etcd.Compare:
+    """Return the condition that a key was created at a revision. With 0, it means that the key does not exist."""
+    return etcd.Compare(key, etcd.CompareTarget.CREATE, value=revision)
+
+
+def _first_in(queue: bytes) -> etcd.Range:
+    """Return the request for the key in the queue that was created first."""
+    return etcd.Range(
+        queue, etcd.prefix_end(queue), limit=1, sort_order=etcd.SortOrder.ASCEND, sort_target=etcd.SortTarget.CREATE
+    )
+
+
+def _last_before(queue: bytes, revision: int) -> etcd.Range:
+    """Return the request for the last key in the queue that was created before a revision."""
+    return replace(_first_in(queue), sort_order=etcd.SortOrder.DESCEND, max_create_revision=revision - 1)
 
 
 def key_of(name: str | bytes, lease: int) -> bytes:
     """Return the key that represents a lease in the queue under `name`."""
-    return etcd.as_bytes(name) + f"/{lease:x}".encode()
+    return _queue_prefix(name) + f"{lease:x}".encode()
 
 
 def wait_for_earlier_keys(queue: bytes, revision: int) -> Program:
@@ -66,41 +104,44 @@ def wait_for_earlier_keys(queue: bytes, revision: int) -> Program:
     Only the latest of them is watched, so that not all waiting clients wake up at once.
     """
     while True:
-        response = yield etcd.Range(
-            queue, etcd.prefix_end(queue), 1, sort_order=etcd.SortOrder.DESCEND, sort_target=etcd.SortTarget.CREATE,
-            max_create_revision=revision - 1,
-        )  # fmt: skip
+        response = yield _last_before(queue, revision)
         if not response.kvs:
             return
-        watch = yield etcd.WatchCreate(response.kvs[0].key, start_revision=response.revision + 1)
-        gone = False
-        try:
-            while not gone:
-                told = yield watch
-                gone = any(part.canceled or any(event.type == "DELETE" for event in part.events) for part in told)
-        finally:
-            watch.cancel()
+        yield from _wait_for_deletion(response.kvs[0].key, since_revision=response.revision + 1)
+
+
+def _wait_for_deletion(key: bytes, since_revision: int) -> Program:
+    """Wait until a key is deleted, or until the server cancels the watch, for example after a compaction."""
+    watch = yield etcd.WatchCreate(key, start_revision=since_revision)
+    try:
+        while True:
+            responses = yield watch
+            for response in responses:
+                if response.canceled or any(event.type == "DELETE" for event in response.events):
+                    return
+    finally:
+        watch.cancel()
 
 
 def release(turn: Turn) -> Program:
-    """Unlock or resign. Nothing happens if the turn has ended already."""
-    return _while_mine(turn, etcd.DeleteRange(turn.key))
+    """Unlock or resign, and return whether the client still had its turn. If not, nothing happens."""
+    return _if_turn_lasts(turn, etcd.DeleteRange(turn.key))
 
 
 def proclaim(turn: Turn, value: str | bytes) -> Program:
     """Change the leader's value, and return whether the client still leads."""
-    return _while_mine(turn, etcd.Put(turn.key, etcd.as_bytes(value), ignore_lease=True))
+    return _if_turn_lasts(turn, etcd.Put(turn.key, etcd.as_bytes(value), ignore_lease=True))
 
 
-def _while_mine(turn: Turn, request: etcd.Operation) -> Program:
-    still_mine = etcd.Compare(turn.key, etcd.CompareTarget.CREATE, value=turn.revision)
-    response = yield etcd.Txn((still_mine,), (request,))
+def _if_turn_lasts(turn: Turn, request: etcd.Operation) -> Program:
+    """Carry out a request if the client's key is still there, and return whether it is."""
+    response = yield etcd.Txn(compare=(_was_created_at(turn.key, turn.revision),), success=(request,))
     return response.succeeded
 
 
 def leader(name: str | bytes) -> Program:
     """Return the key of the current leader, which is the one that was created first, or None."""
-    response = yield _first(etcd.as_bytes(name) + b"/")
+    response = yield _first_in(_queue_prefix(name))
     return response.kvs[0] if response.kvs else None
 
 

@@ -1,25 +1,45 @@
 """Requests that go through one member, which forwards them to the leader if necessary, as etcd's members do.
 
-There are no sessions, so each request is sent only once. After a server has appended it to its log, the client only
+There are no sessions, so each write is sent only once. After a server has appended it to its log, the client only
 waits. If no answer comes, the outcome is unknown.
+
+The simulator has no messages for forwarding. The client asks the leader directly, but only if the member knows that
+leader and can reach it.
 """
+
+from typing import NamedTuple
 
 from raft_lab.kv.clients.call import Call, Caller, Outcome, Patience, Unknown
 from raft_lab.kv.protocol.errors import NO_LEADER
 from raft_lab.kv.protocol.requests import LeaseKeepAlive, Range, Request, Txn, only_reads
-from raft_lab.kv.server import apply
 from raft_lab.raft.state import Accepted, Applied, Leader, ReadDone, Rejected
 from raft_lab.sim.actions import Action, Propose, Read
 from raft_lab.sim.world import Transition, World
 
-PATIENCE = Patience(pause_us=10_000)  # etcd's members wait as long: five seconds plus two default election timeouts
+PATIENCE = Patience(pause_us=10_000)
+"""Its deadline of 7 seconds is that of etcd's members: five seconds plus two default election timeouts."""
+
+_CATCH_UP_CHECK_US = 1000  # how often the client checks whether its member has applied the entry
+
+
+class _EntryId(NamedTuple):
+    """Identifies a log entry. Another leader's entry at the same index has another term."""
+
+    log_index: int
+    term: int
+
+
+_LOST = _EntryId(0, 0)  # for a write that is in no log, although the member cannot know that
 
 
 class ForwardingCaller(Caller):
-    """A client of `member`, whose responses contain what that server has applied. None means the current leader.
+    """A client of one member. It gets the response to a write only when that member has applied it.
 
-    If `served` is True, a write is lost when the member sends it to a leader that has crashed, as in etcd. Otherwise,
-    the write waits for the next leader.
+    Args:
+        name: the client's name.
+        member: the server through which all requests go. None means whichever server leads.
+        served: whether a write is lost when the member sends it to a leader that cannot receive it, as in etcd.
+            Otherwise, the write waits for the next leader.
     """
 
     def __init__(self, name: str, member: str | None = None, served: bool = True) -> None:
@@ -29,99 +49,116 @@ class ForwardingCaller(Caller):
 
     def start_over(self, session: str) -> None:
         super().start_over(session)
-        self.asked: Action | None = None  # the last action that the client has sent
-        self.holder: str | None = None  # the paused leader to which the member has forwarded the write
-        # Index and term of the entry with the client's command. Another leader's entry at that index has another term.
-        self.place: tuple[int, int] | None = None
+        self._forget_call()
 
     def ask(self, request: Request, now_us: int) -> Call:
-        self.asked = self.place = self.holder = None
-        self._reply, self.read = None, ""
+        self._forget_call()
         return super().ask(request, now_us)
+
+    def _forget_call(self) -> None:
+        self._last_sent: Action | None = None
+        self._read_id = ""
+        self._paused_leader: str | None = None  # if the member has forwarded the write to one
+        self._entry: _EntryId | None = None  # of the write, once a leader has accepted it
+        self._reply: Outcome | None = None  # to the write, once the leader has applied it
 
     def send(self, world: World, now_us: int) -> Action | None:
         call = self.call
         assert call is not None
-        gives_up = call.begun_us + self.patience.deadline_us
-        if now_us >= gives_up:
-            self._finish(call, self._given_up(call))
+        if now_us >= self._deadline_us(call):
+            self._finish(call, self._outcome_after_deadline(call))
             return None
-        if self.served and call.seq and self.place is None and is_lost(world, self.target, call.request):
-            call.accepted, self.place = 1, (0, 0)  # it is in no log, but the member cannot know that
-        elif call.seq and self.place is None and self._is_held(world):
-            call.accepted, self.due_us = 1, min(now_us + self.patience.pause_us, gives_up)
+
+        is_unsent_write = not call.is_read and self._entry is None
+        if is_unsent_write and self.served and is_lost(world, self.target, call.request):
+            self._wait_for_entry(call, _LOST)
             return None
-        if self.place is not None:
-            self._await(call, world, now_us)
+        if is_unsent_write and self._waits_at_paused_leader(world):
+            call.accepted = 1  # the leader will append it when it continues
+            self._continue_in(self.patience.pause_us, call, now_us)
             return None
-        action = self._next(call, world)
+        if self._entry is not None:
+            self._finish_if_member_has_applied(call, world, now_us)
+            return None
+
+        action = self._next_action(call, world)
         if action is None or action.refusal(world) is not None:
-            self.due_us = min(now_us + self.patience.pause_us, gives_up)
+            self._continue_in(self.patience.pause_us, call, now_us)
             return None
-        self.due_us = min(now_us + self.patience.answer_us, gives_up)
+        self._continue_in(self.patience.answer_us, call, now_us)
         return action
 
     def sent(self, action: Action) -> None:
-        self.asked = action
-
-    def _is_held(self, world: World) -> bool:
-        """Return whether the member has forwarded the write to a leader that is still paused."""
-        known = world.servers[self.target].leader_id if self.target in world.servers else None
-        self.holder = self.holder or (known if known in world.paused else None)
-        return self.holder in world.paused
-
-    def _given_up(self, call: Call) -> Outcome:
-        """Answer like etcd, whose clients cannot know that a write has reached no leader."""
-        outcome = super()._given_up(call)
-        unsent = outcome is NO_LEADER
-        return Unknown(call.request, self.patience.deadline_us, "context deadline exceeded") if unsent else outcome
-
-    def _next(self, call: Call, world: World) -> Propose | Read | None:
-        """Return the next action, or None if the member cannot reach the server that must perform it."""
-        how = how_to_read(call.request)
-        if how == "local":
-            target = self.member or next((name for name in world.servers if name not in world.crashed), None)
-        else:
-            target = leader_for(world, self.member)
-        if target is None:
-            return None
-        if call.seq:
-            return Propose(target, call.request)
-        role = world.servers[target].role
-        if isinstance(role, Leader) and any(pending.id == self.read for pending in role.reads):
-            return None  # the read still waits for the leader's heartbeat round
-        self._reads += 1
-        self.read = f"{self.name}#{self._reads}"
-        return Read(target, self.read, how)
-
-    def _await(self, call: Call, world: World, now_us: int) -> None:
-        """Wait until the member has applied the entry, too. The leader applies it first."""
-        assert self.place is not None
-        self.due_us = call.begun_us + self.patience.deadline_us
-        if call.outcome is None and self._reply is not None:
-            member = world.servers.get(self.member or "")
-            if member is None or member.last_applied >= self.place[0]:
-                self._finish(call, self._reply)
-            else:
-                self.due_us = min(now_us + 1000, self.due_us)
+        self._last_sent = action
 
     def hear(self, action: Action, done: Transition, now_us: int) -> None:
         call = self.call
-        if call is None or call.outcome is not None or self.asked is None:
+        if call is None or call.outcome is not None or self._last_sent is None:
             return
         for answer in done.answers:
             match answer:
-                case Rejected() if action is self.asked:
+                case Rejected() if action is self._last_sent:
                     self.due_us = now_us + self.patience.pause_us
-                case Accepted(index, term) if action is self.asked:
-                    call.accepted, self.place = 1, (index, term)
-                    self.due_us = call.begun_us + self.patience.deadline_us
-                case Applied(index, _, reply) if self.place == (index, done.world.ghosts.committed.term(index)):
-                    self._reply, self.due_us = reply, now_us
-                    self._await(call, done.world, now_us)
-                case ReadDone(id, _, store) if id == self.read and not call.seq:
+                case Accepted(index, term) if action is self._last_sent:
+                    self._wait_for_entry(call, _EntryId(index, term))
+                case Applied(index, _, reply) if self._entry == (index, done.world.ghosts.committed.term(index)):
+                    self._reply = reply
+                    self._finish_if_member_has_applied(call, done.world, now_us)
+                case ReadDone(read_id, _, store) if read_id == self._read_id and call.is_read:
                     if answer_reaches(done.world, action.actor, self.member):
-                        self._finish(call, apply(store, call.request, now_us)[1])
+                        self._finish_read(call, store, now_us)
+
+    def _continue_in(self, delay_us: int, call: Call, now_us: int) -> None:
+        self.due_us = min(now_us + delay_us, self._deadline_us(call))
+
+    def _wait_for_entry(self, call: Call, entry: _EntryId) -> None:
+        call.accepted = 1
+        self._entry = entry
+        self.due_us = self._deadline_us(call)
+
+    def _waits_at_paused_leader(self, world: World) -> bool:
+        """Note whether the member forwards the write to a paused leader. Return whether that one is still paused."""
+        member = world.servers.get(self.target)
+        if self._paused_leader is None and member is not None and member.leader_id in world.paused:
+            self._paused_leader = member.leader_id
+        return self._paused_leader in world.paused
+
+    def _finish_if_member_has_applied(self, call: Call, world: World, now_us: int) -> None:
+        """End the call, or go on waiting. The leader applies the entry first, and the member some time later."""
+        assert self._entry is not None
+        if call.outcome is not None or self._reply is None:
+            self.due_us = self._deadline_us(call)
+            return
+        member = world.servers.get(self.member or "")
+        if member is None or member.last_applied >= self._entry.log_index:
+            self._finish(call, self._reply)
+        else:
+            self._continue_in(_CATCH_UP_CHECK_US, call, now_us)
+
+    def _outcome_after_deadline(self, call: Call) -> Outcome:
+        """Answer like etcd, whose clients cannot know that a write has reached no leader."""
+        outcome = super()._outcome_after_deadline(call)
+        if outcome is NO_LEADER:
+            return Unknown(call.request, self.patience.deadline_us, "context deadline exceeded")
+        return outcome
+
+    def _next_action(self, call: Call, world: World) -> Propose | Read | None:
+        """Return the next action, or None if there is nothing to send now."""
+        how = how_to_read(call.request)
+        server = self._server_for_local_read(world) if how == "local" else leader_for(world, self.member)
+        if server is None:
+            return None
+        if not call.is_read:
+            return Propose(server, call.request)
+        role = world.servers[server].role
+        if isinstance(role, Leader) and any(pending.id == self._read_id for pending in role.reads):
+            return None  # the read still waits for the leader's heartbeat round
+        return Read(server, self._new_read_id(), how)
+
+    def _server_for_local_read(self, world: World) -> str | None:
+        if self.member:
+            return self.member
+        return next((name for name in world.servers if name not in world.crashed), None)
 
 
 def how_to_read(request: Request) -> str:
@@ -131,30 +168,34 @@ def how_to_read(request: Request) -> str:
             return "local"
         case Txn() if only_reads(request):
             operations = (*request.success, *request.failure)
-            return "local" if all(isinstance(op, Range) and op.serializable for op in operations) else "read-index"
+            if all(isinstance(op, Range) and op.serializable for op in operations):
+                return "local"
     return "read-index"
 
 
 def leader_for(world: World, member: str | None) -> str | None:
     """Return the leader that a member knows and can reach, or None. If `member` is None, return the current leader."""
     if member is None:
-        leading = [s for s in world.servers.values() if s.is_leader and s.id not in world.crashed]
-        return max(leading, key=lambda s: s.current_term).id if leading else None
-    state = world.servers.get(member)
-    if state is None or world.standstill(member) or state.leader_id is None:
+        leaders = [state for state in world.servers.values() if state.is_leader and state.id not in world.crashed]
+        return max(leaders, key=lambda state: state.current_term).id if leaders else None
+    if member not in world.servers or world.standstill(member):
         return None
-    leader = state.leader_id
-    return leader if leader in world.servers and reaches(world, member, leader) else None
+    leader = world.servers[member].leader_id
+    if leader is None or leader not in world.servers or not reaches(world, member, leader):
+        return None
+    return leader
 
 
 def reaches(world: World, one: str, other: str) -> bool:
     """Return whether a server can exchange messages with another one."""
-    return other not in world.crashed and not {(one, other), (other, one)} & world.cuts
+    return other not in world.crashed and (one, other) not in world.cuts and (other, one) not in world.cuts
 
 
 def is_lost(world: World, member: str, request: Request) -> bool:
-    """Return whether a member now sends a write to a leader that cannot receive it. Only renewals are sent again."""
-    if member not in world.servers or member in world.crashed or isinstance(request, LeaseKeepAlive):
+    """Return whether a member would now forward a write to a leader that cannot receive it."""
+    if isinstance(request, LeaseKeepAlive):  # etcd's members repeat renewals until they reach a leader
+        return False
+    if member not in world.servers or member in world.crashed:
         return False
     leader = world.servers[member].leader_id
     return leader is not None and (leader in world.crashed or (member, leader) in world.cuts)
@@ -162,4 +203,6 @@ def is_lost(world: World, member: str, request: Request) -> bool:
 
 def answer_reaches(world: World, server: str, member: str | None) -> bool:
     """Return whether a server's answer reaches the member."""
-    return member in (None, server) or ((server, member) not in world.cuts and not world.standstill(member or ""))
+    if member is None or member == server:
+        return True
+    return (server, member) not in world.cuts and not world.standstill(member)

@@ -1,9 +1,14 @@
-"""The requests of all clients as a history for the linearizability checker."""
+"""Turn the requests of all clients into a history for the linearizability checker.
+
+Each step of the run has two moments: answers arrive at the even one, and calls begin at the odd one after it. So a call
+that a client makes after it has got an answer also comes after that answer in the history.
+"""
 
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 
-from raft_lab.histories.history import History, Operation
+from raft_lab.histories.history import History
+from raft_lab.histories.operation import Operation
 from raft_lab.kv.clients.call import Unknown
 from raft_lab.kv.clients.process import TimedCall
 from raft_lab.kv.protocol.errors import NO_LEADER, TIMED_OUT
@@ -11,69 +16,109 @@ from raft_lab.kv.protocol.etcdctl import parse_request
 from raft_lab.kv.protocol.requests import LeaseExpire, LeaseExpireResponse, Range
 from raft_lab.raft import Accepted, Command
 from raft_lab.sim.tape import Step
+from raft_lab.sim.world import World
 
-REQUEST, LEASES_END = "etcdctl", "leases end"  # the kinds of operations
+REQUEST = "etcdctl"
+"""The kind of an operation whose argument is a request."""
+LEASES_END = "leases end"
+"""The kind of an operation whose argument is the ids of leases that expire."""
 
 
-def history_of(asked: Sequence[TimedCall], others: Sequence[Step], path: Sequence[Step]) -> History:
-    """Return every request, and every expiry of leases, as operations. In the steps `others`, nobody in `asked` writes.
+def history_of(calls: Sequence[TimedCall], other_requests: Sequence[Step], path: Sequence[Step]) -> History:
+    """Return every request, and every expiry of leases, as operations. Leave out reads that may be stale.
 
-    Serializable reads are left out, since they may be stale. No client requests that leases expire, so those operations
-    are read from the committed log.
-
-    Each step on the path has two moments: answers arrive at the even one, and calls begin at the odd one. So no call
-    precedes the answer that came before it.
+    Args:
+        calls: the calls of all programs.
+        other_requests: the steps in which a server got a request that belongs to none of these calls.
+        path: all steps of the run, from the first to the present one.
     """
-    moments = [step for step in path for _ in (0, 1)]
+    steps_by_moment = []
+    for step in path:
+        steps_by_moment += [step, step]
     return History(
-        (*_requests(asked, path), *_by_others(others, path), *_leases_ended(path)),
-        source=f"{len(path[-1].world.servers)} servers, {len(asked)} requests",
-        times_us=tuple(step.schedule.now_us for step in moments),
-        steps=tuple(step.id for step in moments),
+        (*_calls_of_programs(calls, path), *_other_writes(other_requests, path), *_expiries_of_leases(path)),
+        source=f"{len(path[-1].world.servers)} servers, {len(calls)} requests",
+        times_us=tuple(step.schedule.now_us for step in steps_by_moment),
+        steps=tuple(step.id for step in steps_by_moment),
     )
 
 
-def _requests(asked: Sequence[TimedCall], path: Sequence[Step]) -> Iterator[Operation]:
-    moment = {step.id: 2 * place for place, step in enumerate(path)}
-    for each in asked:
-        request, outcome = each.call.request, each.call.outcome
+def _moment_of(position: int) -> int:
+    """Return the moment at which the step at this position of the path happens, and its answers arrive."""
+    return 2 * position
+
+
+def _moment_after(position: int) -> int:
+    """Return the moment at which calls begin, between the step at this position and the next one."""
+    return 2 * position + 1
+
+
+def _calls_of_programs(calls: Sequence[TimedCall], path: Sequence[Step]) -> Iterator[Operation]:
+    position_of = {step.id: position for position, step in enumerate(path)}
+    for timed in calls:
+        request, outcome = timed.call.request, timed.call.outcome
         if isinstance(request, Range) and request.serializable:
             continue
-        returned = None if each.returned is None or isinstance(outcome, Unknown) else moment.get(each.returned)
-        failed = returned is not None and (outcome is NO_LEADER or outcome is TIMED_OUT)
-        result = None if returned is None or failed else outcome
-        yield Operation(each.client, REQUEST, None, request, moment[each.called] + 1, returned, result, failed)
+        called = _moment_after(position_of[timed.called])
+        if timed.returned is None or timed.returned not in position_of or isinstance(outcome, Unknown):
+            yield Operation(timed.client, REQUEST, None, request, called)
+            continue
+        returned = _moment_of(position_of[timed.returned])
+        if outcome is NO_LEADER or outcome is TIMED_OUT:
+            yield Operation(timed.client, REQUEST, None, request, called, returned, failed=True)
+        else:
+            yield Operation(timed.client, REQUEST, None, request, called, returned, result=outcome)
 
 
-def _by_others(others: Sequence[Step], path: Sequence[Step]) -> Iterator[Operation]:
-    """Return the committed writes of these steps: those of users, and of programs that are gone."""
-    ghosts, behaviour = path[-1].world.ghosts, path[-1].world.behaviour
-    for step in others:
+def _other_writes(steps: Sequence[Step], path: Sequence[Step]) -> Iterator[Operation]:
+    """Yield the writes that these steps proposed, for example with `cluster.propose`, if they changed the store."""
+    world = path[-1].world
+    for step in steps:
         for answer in step.transition.answers:
-            if not isinstance(answer, Accepted) or (index := answer.index) > ghosts.committed.last_index:
+            if not isinstance(answer, Accepted) or not _has_changed_store(answer, world):
                 continue
-            entry = ghosts.committed.entry(index)
-            if entry.term != answer.term or ghosts.machine(index).data == ghosts.machine(index - 1).data:
-                continue  # another entry was committed, or nothing has changed
-            assert isinstance(entry.value, Command)
-            request = parse_request(entry.value.op) if isinstance(entry.value.op, str) else entry.value.op
-            begun, reply = 2 * bisect_left(path, step.id, key=lambda step: step.id) - 1, ghosts.reply(index, behaviour)
-            yield Operation(f"step {step.id}", REQUEST, None, request, begun, 2 * _committed(index, path), reply)
+            command = world.ghosts.committed.entry(answer.index).value
+            assert isinstance(command, Command)
+            request = parse_request(command.op) if isinstance(command.op, str) else command.op
+            position = bisect_left(path, step.id, key=lambda step: step.id)
+            yield Operation(
+                f"step {step.id}",
+                REQUEST,
+                argument=request,
+                called=_moment_after(position - 1),
+                returned=_moment_of(_position_of_commit(answer.index, path)),
+                result=world.ghosts.reply(answer.index, world.behaviour),
+            )
 
 
-def _committed(index: int, path: Sequence[Step]) -> int:
-    """Return the place of the step that committed this entry."""
+def _has_changed_store(accepted: Accepted, world: World) -> bool:
+    """Return whether the entry that a leader has accepted was committed, and has changed something."""
+    ghosts, index = world.ghosts, accepted.index
+    if index > ghosts.committed.last_index or ghosts.committed.entry(index).term != accepted.term:
+        return False
+    is_unchanged = ghosts.machine(index).data == ghosts.machine(index - 1).data
+    return not is_unchanged
+
+
+def _position_of_commit(index: int, path: Sequence[Step]) -> int:
+    """Return the position of the step that committed the entry at this index."""
     return bisect_left(path, index, key=lambda step: step.world.ghosts.committed.last_index)
 
 
-def _leases_ended(path: Sequence[Step]) -> Iterator[Operation]:
-    ghosts, behaviour = path[-1].world.ghosts, path[-1].world.behaviour
-    for index in range(path[0].world.ghosts.committed.last_index + 1, ghosts.committed.last_index + 1):
-        command = ghosts.committed.entry(index).value
+def _expiries_of_leases(path: Sequence[Step]) -> Iterator[Operation]:
+    """Yield an operation for each committed entry that ended leases. No client requests these entries."""
+    world = path[-1].world
+    committed = world.ghosts.committed
+    first_index = path[0].world.ghosts.committed.last_index + 1
+    for index in range(first_index, committed.last_index + 1):
+        command = committed.entry(index).value
         if not (isinstance(command, Command) and isinstance(command.op, LeaseExpire)):
             continue
-        reply = ghosts.reply(index, behaviour)
-        if isinstance(reply, LeaseExpireResponse) and reply.expired:
-            begun = bisect_left(path, command.time_us, key=lambda step: step.schedule.now_us)
-            over = 2 * max(begun, _committed(index, path))
-            yield Operation("time", LEASES_END, None, reply.expired, 2 * begun, over, reply)
+        reply = world.ghosts.reply(index, world.behaviour)
+        if not (isinstance(reply, LeaseExpireResponse) and reply.expired):
+            continue
+        proposed_at = bisect_left(path, command.time_us, key=lambda step: step.schedule.now_us)
+        committed_at = max(proposed_at, _position_of_commit(index, path))
+        yield Operation(
+            "time", LEASES_END, None, reply.expired, _moment_of(proposed_at), _moment_of(committed_at), reply
+        )

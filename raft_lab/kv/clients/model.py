@@ -1,54 +1,76 @@
-"""etcd as a sequential object, against which histories of its clients are checked."""
+"""The model of our store, against which the histories of its clients are checked."""
 
 from typing import Any
 
-from raft_lab.histories.history import Operation
-from raft_lab.histories.models import Model
+from raft_lab.histories.models.model import Model
+from raft_lab.histories.operation import Operation
 from raft_lab.kv.clients.history import LEASES_END, REQUEST
 from raft_lab.kv.protocol import requests as api
 from raft_lab.kv.server import apply
 from raft_lab.kv.store.store import Store
 
+_REVISION_IS_NOT_COMPARED = (api.LeaseTimeToLive, api.LeaseLeases, api.LeaseKeepAlive)
+
 
 def etcd() -> Model:
-    """Return a model of the store, which handles one request after another.
+    """Return a model of the store, which handles one request after another. Use it to check `KV.history()`.
 
     Its operations are `etcdctl` (the argument is the request) and `leases end` (the argument is the leases' ids).
     Responses contain revisions, which restrict the possible orders a lot. Leases expire by the log's clock, which
     clients cannot see. So the model ignores how much time a lease has left, and whether it could still be renewed.
+
+    Example:
+        >>> from raft_lab import Cluster, check_linearizable
+        >>> from raft_lab.kv import KV, KVServer, etcd
+        >>> store = KV(Cluster(3, server=KVServer))
+        >>> _ = store.put("color", "blue")
+        >>> check_linearizable(store.history(), etcd()).linearizable
+        True
     """
-
-    def step(store: Store, operation: Operation) -> tuple[bool, Store]:
-        if operation.kind == LEASES_END:
-            for lease in operation.argument:
-                if lease not in store.leases:
-                    return False, store
-                store, _ = apply(store, api.LeaseRevoke(lease))
-            return True, store
-        after, reply = apply(store, operation.argument)
-        return operation.unknown or same(operation.argument, reply, operation.result), after
-
-    def reads(operation: Operation) -> bool:
-        return operation.kind == REQUEST and api.only_reads(operation.argument)
-
-    def too_late(store: Store, operation: Operation) -> bool:
-        shows_it = operation.kind == REQUEST and not isinstance(operation.argument, _REVISION_IS_NOT_COMPARED)
-        return shows_it and store.revision > getattr(operation.result, "revision", store.revision)
-
-    kinds = frozenset([REQUEST, LEASES_END])
-    return Model("etcd", kinds, Store(), step, lambda _: None, reads, too_late=too_late)
+    return Model(
+        "etcd",
+        kinds=frozenset([REQUEST, LEASES_END]),
+        initial=Store(),
+        step=_step,
+        keys=lambda _: None,  # all keys share the revision, so they cannot be checked separately
+        reads=_only_reads,
+        too_late=_is_too_late,
+    )
 
 
-_REVISION_IS_NOT_COMPARED = (api.LeaseTimeToLive, api.LeaseLeases, api.LeaseKeepAlive)
+def _step(store: Store, operation: Operation) -> tuple[bool, Store]:
+    if operation.kind == LEASES_END:
+        return _end_leases(store, operation.argument)
+    next_store, expected = apply(store, operation.argument)
+    return operation.unknown or _matches(operation.argument, expected, operation.result), next_store
 
 
-def same(request: api.Request, expected: Any, told: Any) -> bool:
-    """Return whether a client may be `told` this when the model says `expected`. Remaining lease times are ignored."""
+def _end_leases(store: Store, lease_ids: tuple[int, ...]) -> tuple[bool, Store]:
+    for lease_id in lease_ids:
+        if lease_id not in store.leases:
+            return False, store
+        store, _ = apply(store, api.LeaseRevoke(lease_id))
+    return True, store
+
+
+def _matches(request: api.Request, expected: Any, actual: Any) -> bool:
+    """Return whether a client's response agrees with the model's, except for the time that leases have left."""
     match request:
-        case api.LeaseTimeToLive() if isinstance(told, api.LeaseTimeToLiveResponse):
-            return (expected.id, expected.granted_ttl, expected.keys) == (told.id, told.granted_ttl, told.keys)
+        case api.LeaseTimeToLive() if isinstance(actual, api.LeaseTimeToLiveResponse):
+            return (expected.id, expected.granted_ttl, expected.keys) == (actual.id, actual.granted_ttl, actual.keys)
         case api.LeaseLeases():
-            return sorted(expected.leases) == sorted(told.leases)
+            return sorted(expected.leases) == sorted(actual.leases)
         case api.LeaseKeepAlive():
-            return bool(told.ttl in (expected.ttl, 0))
-    return bool(expected == told)
+            return bool(actual.ttl in (expected.ttl, 0))
+    return bool(expected == actual)
+
+
+def _only_reads(operation: Operation) -> bool:
+    return operation.kind == REQUEST and api.only_reads(operation.argument)
+
+
+def _is_too_late(store: Store, operation: Operation) -> bool:
+    """Return whether the store has passed the revision in the operation's response. Revisions never decrease."""
+    if operation.kind != REQUEST or isinstance(operation.argument, _REVISION_IS_NOT_COMPARED):
+        return False
+    return isinstance(operation.result, api.Response) and store.revision > operation.result.revision

@@ -9,8 +9,8 @@ A program is a generator. It yields requests and receives the responses:
         responses = yield watch                  # waits until there are new events
         return response.revision
 
-When the cluster goes back in time, programs start again, and are told what they were told before. So they must not
-depend on anything else, such as random numbers, and whatever they print is printed again.
+When the cluster goes back in time, programs start again, and receive the same responses as before. So they must not
+depend on anything else, such as random numbers. If they print something, it is printed again.
 """
 
 import gc
@@ -18,7 +18,6 @@ import inspect
 from collections.abc import Callable, Generator
 from dataclasses import dataclass
 from functools import partial
-from itertools import islice
 from types import FunctionType
 from typing import Any, TypeAlias
 
@@ -30,19 +29,29 @@ from raft_lab.sim import Action, ActionRefused, Step
 
 
 class Pause(Value):
-    """Wait for `us` microseconds."""
+    """What a program yields to let time pass: `yield Pause(20_000)` waits for 20 ms.
+
+    Attributes:
+        us: how long to wait, in microseconds.
+    """
 
     us: int
 
 
 class Until(Value):
-    """Wait until the cluster's clock shows this time."""
+    """What a program yields to wait until the cluster's clock shows `us` microseconds."""
 
     us: int
 
 
-Instruction: TypeAlias = Request | Pause | Until | WatchCreate | Watch  # what a program can yield
+Instruction: TypeAlias = Request | Pause | Until | WatchCreate | Watch
+"""What a program can yield."""
+
 Program: TypeAlias = Generator[Any, Any, Any]
+"""A generator that yields instructions, receives their outcomes, and returns a result."""
+
+NOBODY = Caller("", [""])
+"""The client of programs that only wait, and never send a request."""
 
 
 def one_request(request: Any) -> Program:
@@ -56,38 +65,55 @@ def call_at(us: int, function: Callable[[], object]) -> Program:
     function()
 
 
-NOBODY = Caller("", [""])  # the client of programs that only wait
-
-
 @dataclass(slots=True)
 class TimedCall:
-    """A call, and the numbers of the cluster's steps after which it began and ended."""
+    """A call, and when it began and ended.
+
+    Attributes:
+        client: the name of the client.
+        call: the call.
+        called: the id of the step after which it began.
+        returned: the id of the step at which it ended; None if it has not ended, or if its outcome is unknown.
+    """
 
     client: str
     call: Call
     called: int
-    returned: int | None = None  # the step that answered it; None if there is none, or if the outcome is unknown
+    returned: int | None = None
 
 
 class Process:
-    """A program that runs on behalf of a client."""
+    """A program that runs on behalf of a client. `Clients.start` returns one.
+
+    Attributes:
+        caller: the client that sends the program's requests.
+        program: the program.
+        done: whether the program has ended.
+        result: the program's return value, once it has ended.
+        error: the error that ended the program, such as an `EtcdError` that it did not catch; otherwise None.
+        asked: the call that the program waits for, or None.
+        sends: the action that the client wants to send to a server next, or None.
+        watch: the watch that the program waits for, or None.
+        wakes_us: when the program's pause ends, or None.
+        woken_at: the step at which its last pause ran out, or None.
+    """
 
     def __init__(self, caller: Caller, program: Program) -> None:
         self.start_over(caller, program)
 
     def start_over(self, caller: Caller, program: Program) -> None:
-        """Forget everything, and run a program from its beginning."""
+        """Forget everything, and prepare to run `program` as the client `caller`."""
         self.caller = caller
         self.program = program
-        self.result: Any = None  # the program's return value, once it has ended
-        self.error: Exception | None = None  # the exception that ended the program
         self.done = False
+        self.result: Any = None
+        self.error: Exception | None = None
         self.asked: TimedCall | None = None
-        self.sends: Action | None = None  # what it sends to a server next
+        self.sends: Action | None = None
         self.watch: Watch | None = None
-        self.wakes_us: int | None = None  # when the program continues, if it waits for nothing else
-        self.woken_at: Step | None = None  # the step at which its last pause ran out
-        self._sleeps_us = 0  # how long its last pause was
+        self.wakes_us: int | None = None
+        self.woken_at: Step | None = None
+        self._pause_us = 0  # the length of its last pause
 
     @property
     def name(self) -> str:
@@ -98,12 +124,12 @@ class Process:
     def due_us(self) -> int | None:
         """When the process acts next by itself, or None."""
         if self.sends is not None:
-            return 0
+            return 0  # at once
         return self.caller.due_us if self.asked is not None else self.wakes_us
 
     def sleep(self, us: int, now_us: int) -> None:
         """Pause the program for `us` microseconds, counted from `now_us`."""
-        self._sleeps_us = us
+        self._pause_us = us
         self.wakes_us = now_us + us
 
     def wakes(self, us: int | None) -> None:
@@ -113,33 +139,52 @@ class Process:
     def wakes_by(self, now_us: int) -> None:
         """Shorten the pause, so that from `now_us` on it is no longer than the program asked for."""
         if self.wakes_us is not None:
-            self.wakes_us = min(self.wakes_us, now_us + self._sleeps_us)
+            self.wakes_us = min(self.wakes_us, now_us + self._pause_us)
 
     def __repr__(self) -> str:
-        return f"<{self.name}: {'done' if self.done else self.asked.call.request if self.asked else 'waits'}>"
+        if self.done:
+            return f"<{self.name}: done>"
+        if self.asked is not None:
+            return f"<{self.name}: {self.asked.call.request}>"
+        return f"<{self.name}: waits>"
 
 
 def starter(program: Program) -> Any:
-    """Return how to start a program again and again: its request if it only makes one, and otherwise a function.
+    """Return a way to start a program again and again: its request if it only makes one, and otherwise a function.
 
-    A generator cannot be copied. But until it runs, it is only a function and its arguments.
+    A generator cannot be copied. But until it first runs, it is only a function and its arguments, and these can be
+    taken from it.
     """
-    generator: Any = program
-    made_by = next((it for it in gc.get_referents(program) if isinstance(it, FunctionType)), None)
-    if made_by is None or inspect.getgeneratorstate(program) != inspect.GEN_CREATED:
-        return partial(_only_once, [program])
-    values, code = dict(generator.gi_frame.f_locals), made_by.__code__
-    if made_by is one_request:
-        return values["request"]
-    names = iter(code.co_varnames)
-    by_place = [values[name] for name in islice(names, code.co_argcount)]
-    by_name = {name: values[name] for name in islice(names, code.co_kwonlyargcount)}
-    by_place += values[next(names)] if code.co_flags & inspect.CO_VARARGS else ()
-    by_name |= values[next(names)] if code.co_flags & inspect.CO_VARKEYWORDS else {}
-    return partial(made_by, *by_place, **by_name)
+    generator: Any = program  # the type `Generator` does not declare what `inspect` needs
+    function = _function_of(program)
+    if function is None or inspect.getgeneratorstate(generator) != inspect.GEN_CREATED:
+        return partial(_run_only_once, [program])
+    arguments = dict(inspect.getgeneratorlocals(generator))
+    if function is one_request:
+        return arguments["request"]
+    return _bind(function, arguments)
 
 
-def _only_once(programs: list[Program]) -> Program:
-    if not programs:
+def _function_of(program: Program) -> FunctionType | None:
+    """Return the function that created a generator. Only the garbage collector can reveal it."""
+    return next((part for part in gc.get_referents(program) if isinstance(part, FunctionType)), None)
+
+
+def _bind(function: FunctionType, arguments: dict[str, Any]) -> Callable[[], Program]:
+    """Return a function that repeats a call. `arguments` has the value of each parameter, by its name."""
+    parameters = inspect.getargs(function.__code__)
+    positional_count = function.__code__.co_argcount
+    positional = [arguments[name] for name in parameters.args[:positional_count]]
+    keywords = {name: arguments[name] for name in parameters.args[positional_count:]}
+    if parameters.varargs:
+        positional += arguments[parameters.varargs]
+    if parameters.varkw:
+        keywords |= arguments[parameters.varkw]
+    return partial(function, *positional, **keywords)
+
+
+def _run_only_once(unused: list[Program]) -> Program:
+    """Run the program in the list, and remove it, so that a second start fails."""
+    if not unused:
         raise ActionRefused("this program was running already when it became a client, so it cannot go back in time")
-    return (yield from programs.pop())
+    return (yield from unused.pop())

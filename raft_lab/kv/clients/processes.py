@@ -12,65 +12,86 @@ from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.kv.protocol.requests import WatchCreate
 from raft_lab.sim import ActionRefused, Step
 from raft_lab.sim.actions import Action, Crash, Propose, Read
+from raft_lab.sim.world import Transition
 
 
 class Processes:
-    """The programs of all clients, as they are after a step of the cluster."""
+    """The programs of all clients, as they are after a step of the cluster.
+
+    This class only reacts to the steps that it hears. Its subclass `Clients` connects it to a cluster.
+
+    Attributes:
+        heard: the last step that the clients know of.
+        processes: the processes that have not ended.
+        watches: all watches.
+        asked: every call, in order.
+        others: the steps in which a server got a request that none of these programs has sent.
+        sent: for each step in which a program sent a request, by the step's id, the call behind it. This survives
+            `start_over`, because the history needs these calls even if their programs cannot repeat them.
+    """
 
     def __init__(self) -> None:
-        # The call behind each request, by its step, also if its program is gone or cannot do the same again.
         self.sent: dict[int, TimedCall] = {}
 
     def start_over(self, heard: Step) -> None:
-        """Forget everything, and begin after this step."""
-        self.heard = heard  # the last step that clients know
+        """Forget all processes, watches and calls, and begin after the step `heard`."""
+        self.heard = heard
         self.processes: list[Process] = []
         self.watches: list[Watch] = []
-        self.asked: list[TimedCall] = []  # every call, in order
-        self.others: list[Step] = []  # the steps in which a server got a request that none of these programs has sent
+        self.asked: list[TimedCall] = []
+        self.others: list[Step] = []
 
     @property
     def now_us(self) -> int:
-        """The time of the last step that clients know."""
+        """The time of the last step that the clients know of."""
         return self.heard.schedule.now_us
 
     def begin(self, process: Process) -> Process:
+        """Run a new process until it first waits for something, and return it. This is not recorded on the tape."""
         self.processes.append(process)
-        self._go_on(process, None)
+        self._resume(process, None)
         return process
 
     def end(self, process: Process, error: Exception | None = None, result: Any = None) -> None:
+        """End a process with this error or result. This is not recorded on the tape."""
         process.program.close()
-        process.error, process.result, process.done = error, result, True
+        process.error = error
+        process.result = result
+        process.done = True
         if process in self.processes:
             self.processes.remove(process)
 
     def at(self, us: int, function: Callable[[], object]) -> None:
-        """Call a function at this time."""
+        """Call a function when the cluster's clock shows `us` microseconds."""
         self.begin(Process(NOBODY, call_at(us, function)))
 
+    def add_watch(self, request: WatchCreate, server: str | None = None, watch: Watch | None = None) -> Watch:
+        """Start a watch at `server`, or restart `watch`. By default, watches are spread over the members."""
+        world = self.heard.world
+        if watch is None:
+            servers = tuple(world.servers)
+            first_server = server or servers[len(self.asked) % len(servers)]
+            watch = Watch(request, servers, world, first_server)
+        else:
+            watch.rewind(world)
+        self.watches.append(watch)
+        return watch
+
     def hear(self, step: Step) -> None:
-        """Let clients learn what happened in a step, and do what is due then."""
+        """Let the clients learn what happened in a step, and do what is due then."""
         action, done = step.action, step.transition
         assert action is not None
         self.heard = step
         if isinstance(action, Propose | Read):
-            self._note_sent(step, action)
+            self._note_request(step, action)
         if done.answers or isinstance(action, Crash):
-            for process in list(self.processes):
-                if process.asked is not None:
-                    process.caller.hear(action, done, self.now_us)
-                    self._answered(process)
-        for watch in self.watches:
-            if watch.server is None or watch.server == action.actor:
-                watch.look(done.world)
+            self._pass_on_answers(action, done)
         if self.watches:
-            for process in [process for process in self.processes if process.watch is not None]:
-                self._tell_watcher(process)
+            self._update_watches(action, done)
         self.act_now()
 
-    def _note_sent(self, step: Step, action: Propose | Read) -> None:
-        """Note that a client's request was sent. After going back, check that its program asks for the same again."""
+    def _note_request(self, step: Step, action: Propose | Read) -> None:
+        """Note which program has sent the request of this step, if any."""
         for process in self.processes:
             if process.sends == action and process.asked is not None:
                 self.sent[step.id] = process.asked
@@ -78,91 +99,113 @@ class Processes:
                 process.caller.sent(action)
                 return
         self.others.append(step)
+        if isinstance(action, Propose) and action.client:
+            self._end_diverged_process(action.client)
+
+    def _end_diverged_process(self, session: str) -> None:
+        """End the process of a session, because the tape has a command of that session that it does not send now."""
         for process in self.processes:
-            if isinstance(action, Propose) and action.client and action.client == process.caller.session:
+            if process.caller.session == session:
                 why = "this program asks for something else when it runs again, so it cannot go back in time"
                 self.end(process, ActionRefused(why))
                 return
 
+    def _pass_on_answers(self, action: Action, done: Transition) -> None:
+        for process in list(self.processes):
+            if process.asked is not None:
+                process.caller.hear(action, done, self.now_us)
+                self._resume_if_call_has_ended(process)
+
+    def _update_watches(self, action: Action, done: Transition) -> None:
+        for watch in self.watches:
+            if watch.server is None or watch.server == action.actor:
+                watch.look(done.world)
+        watching = [process for process in self.processes if process.watch is not None]
+        for process in watching:
+            self._resume_if_watch_has_news(process)
+
     def act_now(self) -> tuple[int, Action | None] | None:
-        """Do what is due now, until a client needs a server. Return when something is due next, and what it sends."""
+        """Give a turn to each process that is due, until one of them needs a server.
+
+        Returns:
+            The present time and the request, if a process wants to send one. Otherwise, the time at which the next
+            process is due, and None. If no process will ever act by itself, only None.
+        """
         world, now_us = self.heard.world, self.now_us
         while True:
-            first, due_us = None, 0
-            for process in self.processes:  # every step needs this, and `min` takes longer
-                due = process.due_us
-                if due is not None and (first is None or due < due_us):
-                    first, due_us = process, due
-            if first is None or due_us > now_us:
-                return None if first is None else (due_us, None)
-            if first.sends is not None and first.sends.refusal(world) is None:
-                return now_us, first.sends
-            if first.asked is None:
-                first.woken_at = self.heard
-            self._take_turn(first)
+            process, due_us = self._first_due()
+            if process is None:
+                return None
+            if due_us > now_us:
+                return due_us, None
+            if process.sends is not None and process.sends.refusal(world) is None:
+                return now_us, process.sends
+            if process.asked is None:
+                process.woken_at = self.heard
+            self._take_turn(process)
+
+    def _first_due(self) -> tuple[Process | None, int]:
+        """Return the process that is due first, and its time. Every step needs this, and `min` would be slower."""
+        first = None
+        first_due_us = 0
+        for process in self.processes:
+            due_us = process.due_us
+            if due_us is not None and (first is None or due_us < first_due_us):
+                first = process
+                first_due_us = due_us
+        return first, first_due_us
 
     def _take_turn(self, process: Process) -> None:
         """End the pause of a process, or let it choose what it sends next."""
         if process.asked is None:
             process.wakes(None)
-            self._go_on(process, None)
-        else:  # perhaps again, because the server has crashed just now
+            self._resume(process, None)
+        else:  # this may replace an earlier choice, if that server has just crashed
             process.sends = process.caller.send(self.heard.world, self.now_us)
-            self._answered(process)
+            self._resume_if_call_has_ended(process)
 
-    def _answered(self, process: Process) -> None:
+    def _resume_if_call_has_ended(self, process: Process) -> None:
         asked = process.asked
         if asked is None or asked.call.outcome is None:
             return
-        outcome = asked.call.outcome
-        process.asked = process.sends = None
-        if not isinstance(outcome, Unknown):
+        process.asked = None
+        process.sends = None
+        if not isinstance(asked.call.outcome, Unknown):
             asked.returned = self.heard.id
-        self._go_on(process, outcome)
+        self._resume(process, asked.call.outcome)
 
-    def _tell_watcher(self, process: Process) -> None:
-        watch = process.watch
-        assert watch is not None
-        seen = watch.responses[watch.taken :]
-        if seen:
+    def _resume_if_watch_has_news(self, process: Process) -> None:
+        assert process.watch is not None
+        if responses := process.watch.hand_over():
             process.watch = None
-            watch.taken = len(watch.responses)
-            self._go_on(process, tuple(seen))
+            self._resume(process, responses)
 
-    def _go_on(self, process: Process, told: Any) -> None:
-        """Send `told` into the program, and run it until it waits for something."""
+    def _resume(self, process: Process, outcome: Any) -> None:
+        """Run a program until it waits for something. Its `yield` returns `outcome`, or raises it if it is an error."""
+        if isinstance(outcome, EtcdError):
+            outcome = replace(outcome)  # a copy: all servers share the original, and raising attaches stack frames
+        program = process.program
         try:
-            if isinstance(told, EtcdError):
-                told = replace(told)  # all servers share the original, and raising it would attach stack frames to it
-            wish = process.program.throw(told) if isinstance(told, Exception) else process.program.send(told)
+            instruction = program.throw(outcome) if isinstance(outcome, Exception) else program.send(outcome)
         except StopIteration as end:
             self.end(process, result=end.value)
         except RaftLabError as error:
             self.end(process, error)
         else:
-            self._wait(process, wish)
+            self._begin_waiting(process, instruction)
 
-    def _wait(self, process: Process, wish: Instruction) -> None:
-        match wish:
+    def _begin_waiting(self, process: Process, instruction: Instruction) -> None:
+        match instruction:
             case Pause(us):
                 process.sleep(max(us, 1), self.now_us)
             case Until(us):
                 process.sleep(us - self.now_us, self.now_us)
             case WatchCreate():
-                self._go_on(process, self.add_watch(wish))
+                self._resume(process, self.add_watch(instruction))
             case Watch():
-                process.watch = wish
-                self._tell_watcher(process)
+                process.watch = instruction
+                self._resume_if_watch_has_news(process)
             case _:
-                process.asked = TimedCall(process.name, process.caller.ask(wish, self.now_us), self.heard.id)
+                call = process.caller.ask(instruction, self.now_us)
+                process.asked = TimedCall(process.name, call, called=self.heard.id)
                 self.asked.append(process.asked)
-
-    def add_watch(self, request: WatchCreate, server: str | None = None, watch: Watch | None = None) -> Watch:
-        """Start a watch, or this one again. By default, watches are spread over the members."""
-        servers, world = tuple(self.heard.world.servers), self.heard.world
-        if watch is None:
-            watch = Watch(request, servers, world, server or servers[len(self.asked) % len(servers)])
-        else:
-            watch.rewind(world)
-        self.watches.append(watch)
-        return watch

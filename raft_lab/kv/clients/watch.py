@@ -3,18 +3,32 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from raft_lab.kv.protocol.requests import Event, WatchCreate, WatchResponse, span
+from raft_lab.kv.protocol.keys import FIRST_KEY, span
+from raft_lab.kv.protocol.requests import Event, WatchCreate, WatchResponse
 from raft_lab.kv.store.store import Store
-from raft_lab.kv.store.watch_stream import WatchStream, create, poll
+from raft_lab.kv.store.watch_stream import WatchStream, create, events_in_range, poll
 from raft_lab.sim.world import World
 
-FAR = 200  # how many revisions `Watch.latest` searches at most
+_REVISIONS_TO_SEARCH = 200  # how far back `Watch.latest` looks
 
 
 class BaseWatch:
-    """The responses that a watch has received, from a cluster or a real etcd. Iterating yields all events."""
+    """The changes that a watch has received, from a simulated cluster or a real etcd. Get one from `KV.watch`.
 
-    server: str | None = None  # the member to which the watch is connected
+    Iterating over it yields the events so far, and `len` counts them.
+
+    Attributes:
+        request: the request that describes the watch.
+        server: the member to which the watch is connected, or None.
+        responses: the responses with events, and the one with which the server canceled the watch, if any.
+        taken: how many of these responses a program has received already.
+        next_revision: the first revision that was not reported yet. For a watch that starts "from now on", it is 0
+            until the watch first connects.
+        ended: whether the watch was canceled. The server does that if the request is invalid, or if the next revision
+            is compacted.
+    """
+
+    server: str | None = None
 
     def __init__(self, request: WatchCreate) -> None:
         self.request = request
@@ -23,9 +37,9 @@ class BaseWatch:
     def start_over(self) -> None:
         """Forget all responses."""
         self.responses: list[WatchResponse] = []
-        self.taken = 0  # how many responses a program has received already
-        self.next_revision = self.request.start_revision  # the first one not reported yet; 0 before it first connects
-        self.ended = False  # canceled by the client, or by the server if the request is invalid or its start compacted
+        self.taken = 0
+        self.next_revision = self.request.start_revision
+        self.ended = False
 
     @property
     def revision(self) -> int:
@@ -48,61 +62,83 @@ class BaseWatch:
         self.ended = True
 
     def take(self, told: Sequence[WatchResponse]) -> int:
-        """Store responses that report something, and return how many there were."""
-        news = 0
+        """Process the responses `told` from the server. Return how many of them were added to `responses`."""
+        added = 0
         for response in told:
-            if response.canceled or response.events:  # before `next_revision`, which other threads read
+            # Store the response before `next_revision` moves: other threads take that as proof that it has arrived.
+            if response.events or response.canceled:
                 self.responses.append(response)
-                self.ended |= response.canceled
-                news += 1
-            if response.created and not self.next_revision:
-                self.next_revision = response.revision + 1
-            if response.events:
-                self.next_revision = max(self.next_revision, response.events[-1].kv.mod_revision + 1)
-            elif not (response.created or response.canceled):  # progress: there were no changes up to here
-                self.next_revision = max(self.next_revision, response.revision + 1)
-        return news
+                added += 1
+            if response.canceled:
+                self.ended = True
+            self._move_past(response)
+        return added
+
+    def _move_past(self, response: WatchResponse) -> None:
+        """Advance `next_revision` past everything that a response has reported."""
+        if response.created and not self.next_revision:
+            self.next_revision = response.revision + 1
+        if response.events:
+            self.next_revision = max(self.next_revision, response.events[-1].kv.mod_revision + 1)
+        elif not response.created and not response.canceled:  # a progress notification: nothing has changed up to here
+            self.next_revision = max(self.next_revision, response.revision + 1)
+
+    def hand_over(self) -> tuple[WatchResponse, ...]:
+        """Return the responses that no program has received yet, and count them as `taken`."""
+        responses = tuple(self.responses[self.taken :])
+        self.taken += len(responses)
+        return responses
 
     def __str__(self) -> str:
-        where = f"at {self.server}" if self.server else "not connected"
-        return f"{self.request}: {len(self)} event{'s' * (len(self) != 1)}, {where}"
+        events = "1 event" if len(self) == 1 else f"{len(self)} events"
+        connection = f"at {self.server}" if self.server else "not connected"
+        return f"{self.request}: {events}, {connection}"
 
     def __repr__(self) -> str:
         return f"<{self}>"
 
 
 class Watch(BaseWatch):
-    """A watch on a simulated cluster.
+    """A watch on a simulated cluster. Get one from `KV.watch`, which has an example. `BaseWatch` lists the attributes.
 
-    It is connected to one member, at first `server`, and reports what that member has applied, which may be late. When
-    the member crashes or has no leader, the watch connects to another of `servers` and continues with the first
-    revision that is missing. (etcd's client does this with `--require-leader`.)
+    It is connected to one member, and reports what that member has applied, which may be late. When the member crashes
+    or has no leader, the watch connects to another one and continues with the first revision that is missing. (etcd's
+    client does this with `--require-leader`.)
+
+    Args:
+        request: what to watch.
+        servers: the members to try, in this order.
+        world: the cluster's present state.
+        server: the member to try first. By default, this is the first of `servers`.
     """
 
     def __init__(self, request: WatchCreate, servers: Sequence[str], world: World, server: str | None = None) -> None:
         self.servers = tuple(servers)
-        self._first = server or self.servers[0]
+        self._first_server = server or self.servers[0]
         super().__init__(request)
         self.look(world)
 
     def start_over(self) -> None:
         super().start_over()
         self.server = None
-        self._since = 0
-        self._stream = WatchStream()
-        self._store: Store | None = None
+        self._first_revision = 0  # where the watch began; 0 until it first connects
+        self._stream = WatchStream()  # the server's side of the watch
+        self._polled_store: Store | None = None  # the member's store when it was last polled
 
     @property
     def revision(self) -> int:
-        return max(super().revision, self._store.revision if self._store is not None else 0)
+        """The revision up to which all changes were reported."""
+        if self._polled_store is None:
+            return super().revision
+        return max(super().revision, self._polled_store.revision)
 
     def rewind(self, world: World) -> None:
-        """Start over in this world."""
+        """Forget all responses, and start again in `world`."""
         self.start_over()
         self.look(world)
 
     def look(self, world: World) -> int:
-        """Process what is new in this world, and return how many responses arrived."""
+        """Receive the changes that the watch's member has applied in `world`. Return how many responses arrived."""
         if self.ended:
             return 0
         if self.server is None or not serves(world, self.server):
@@ -110,39 +146,42 @@ class Watch(BaseWatch):
         if self.server is None:
             return 0
         store = world.servers[self.server].machine.data
-        if store is self._store:
+        if store is self._polled_store:
             return 0
-        self._store = store
-        self._stream, told = poll(self._stream, store)
-        return self.take(told)
+        self._polled_store = store
+        self._stream, responses = poll(self._stream, store)
+        return self.take(responses)
 
     def serving(self, world: World) -> str | None:
-        """Return the member that would serve the watch in this world: the current one, or the next available one."""
-        place = self.servers.index(self.server or self._first)
-        turn = self.servers[place:] + self.servers[:place]
-        return next((server for server in turn if serves(world, server)), None)
+        """Return the member that would serve the watch in `world`: the current one, or the next available one."""
+        position = self.servers.index(self.server or self._first_server)
+        candidates = self.servers[position:] + self.servers[:position]
+        return next((server for server in candidates if serves(world, server)), None)
 
     def latest(self, store: Store, count: int) -> tuple[Event, ...]:
-        """Return up to `count` of the latest events that the watch would report from this store, newest first."""
-        begin, end = span(self.request.key or b"\0", self.request.range_end)
-        found: list[Event] = []
-        first = max(self.request.start_revision, self._since, store.base_revision + 1)
-        for revision in range(store.revision, max(first, store.revision - FAR) - 1, -1):
-            events = store.events(revision)
-            found += [e for e in events if begin <= e.kv.key and (end is None or e.kv.key < end)]
-            if len(found) >= count:
+        """Return up to `count` of the latest events in the watch's range from `store`, the newest revision first."""
+        begin, end = span(self.request.key or FIRST_KEY, self.request.range_end)
+        first_watched = max(self.request.start_revision, self._first_revision, store.base_revision + 1)
+        oldest = max(first_watched, store.revision - _REVISIONS_TO_SEARCH)
+        events: list[Event] = []
+        for revision in reversed(range(oldest, store.revision + 1)):
+            events += events_in_range(store, revision, begin, end)
+            if len(events) >= count:
                 break
-        return tuple(found[:count])
+        return tuple(events[:count])
 
     def _connect(self, world: World) -> None:
+        """Connect to an available member, if there is one, and ask it for all changes that are still missing."""
         self.server = self.serving(world)
-        self._store = None
-        if self.server is not None:
-            store = world.servers[self.server].machine.data
-            wanted = replace(self.request, start_revision=self.next_revision)
-            self._stream, made = create(WatchStream(), store, wanted)
-            self.take([made])
-            self._since = self._since or self.next_revision
+        self._polled_store = None
+        if self.server is None:
+            return
+        store = world.servers[self.server].machine.data
+        request = replace(self.request, start_revision=self.next_revision)
+        self._stream, response = create(WatchStream(), store, request)
+        self.take([response])
+        if not self._first_revision:
+            self._first_revision = self.next_revision
 
 
 def serves(world: World, server: str) -> bool:

@@ -1,19 +1,25 @@
-"""Checks the arguments of requests when they are created, so that a request etcd could not receive fails at once."""
+"""Check the arguments of a request when it is created, so that one that etcd could not receive fails at once."""
 
 import functools
 from dataclasses import Field, fields
-from typing import Any, ClassVar
+from typing import Any, ClassVar, NamedTuple
 
 from raft_lab.base.values import Value
+from raft_lab.kv.protocol.keys import as_bytes
 from raft_lab.raft.guard.numpy_values import without_numpy
 
-LARGEST = 2**63 - 1  # the largest number in etcd's protocol, which uses 64 bits
+LARGEST = 2**63 - 1
+"""The largest number in etcd's protocol, which uses 64 bits."""
+
+_SIMPLE_TYPES = {"bytes": bytes, "int": int, "bool": bool}
+_EXPECTED = {"int": "a whole number", "bool": "True or False", "tuple[int, ...]": "a list of whole numbers"}
 
 
 class Message(Value):
     """A message of etcd's protocol, as a value.
 
-    Its `repr` omits fields with default values, which protobuf does not transmit either. `repr=True` shows all fields.
+    Its `repr` omits fields with default values, which protobuf does not transmit either. A subclass that is declared
+    with `repr=True` shows all fields.
     """
 
     __slots__ = ()
@@ -21,62 +27,71 @@ class Message(Value):
     shows_all_fields = False
 
     def __repr__(self) -> str:
-        given = [(part, getattr(self, part.name)) for part in fields(self)]
-        words = [f"{part.name}={value!r}" for part, value in given if value != part.default]
-        return f"{type(self).__name__}({', '.join(words)})"
+        changed = [field.name for field in fields(self) if getattr(self, field.name) != field.default]
+        arguments = ", ".join(f"{name}={getattr(self, name)!r}" for name in changed)
+        return f"{type(self).__name__}({arguments})"
 
 
 class Checked(Message):
-    """A request that checks its fields. Keys and values may be given as text."""
+    """A request that checks its fields. Keys and values may be given as text.
+
+    The checks read the fields' annotations as text, so a module with such requests must begin with
+    `from __future__ import annotations`.
+
+    Attributes:
+        command: the matching command of etcdctl, with the fields in braces. `str` uses it.
+    """
 
     __slots__ = ()
-    command: ClassVar[str]  # the matching command of etcdctl, with the fields in braces
+    command: ClassVar[str]
 
     def __str__(self) -> str:
         """Return the matching command of etcdctl, with an option for each flag that is set."""
-        given = {name: getattr(self, name) for name in self.__dataclass_fields__}
-        options = [f"--{name}" for name, value in given.items() if value is True]
-        return " ".join([self.command.format(**given), *options])
+        values = {name: getattr(self, name) for name in self.__dataclass_fields__}
+        options = [f"--{name}" for name, value in values.items() if value is True]
+        return " ".join([self.command.format(**values), *options])
 
     def __post_init__(self) -> None:
-        """Convert and check each field according to its declared type."""
-        made: Any = type(self)
-        for name, kind, declared in _declared(made):
-            given = getattr(self, name)
-            if type(given) is kind and (kind is not int or -LARGEST <= given <= LARGEST):
+        """Convert and check each field according to its declared type. The usual cases come first, for speed."""
+        request_class: Any = type(self)
+        for name, annotation, simple_type in _declarations(request_class):
+            value = getattr(self, name)
+            if type(value) is simple_type and (simple_type is not int or -LARGEST <= value <= LARGEST):
                 continue
-            text = kind is bytes and type(given) is str
-            object.__setattr__(self, name, given.encode() if text else self._converted(name, given, declared))
+            if type(value) is str and simple_type is bytes:
+                value = value.encode()
+            else:
+                value = _convert(value, annotation, f"{name} of {request_class.__name__}")
+            object.__setattr__(self, name, value)
 
-    def _converted(self, name: str, given: Any, declared: str) -> Any:
-        """Return `given`, which does not have the declared type yet, as that type."""
-        of = f"{name} of {type(self).__name__}"
-        given = without_numpy(given)
-        whole = isinstance(given, int) and not isinstance(given, bool)
-        if whole and not -LARGEST <= given <= LARGEST:
-            raise ValueError(f"{of} is a number of 64 bits; {given} is too large")
-        match declared:
-            case "int" | "int | bytes" if whole:
-                return given
-            case "bytes" | "int | bytes":
-                return as_bytes(given)
-            case "tuple[int, ...]" if isinstance(given, tuple | list):
-                return tuple(self._converted(name, part, "int") for part in given)
-        wanted = {"int": "a whole number", "bool": "True or False"}.get(declared, "a list of whole numbers")
-        raise TypeError(f"{of} is {wanted}, not {given!r:.100}")
+
+class _Declaration(NamedTuple):
+    """A field of a request. `simple_type` is its type if that is `bytes`, `int` or `bool`, and otherwise None."""
+
+    name: str
+    annotation: str
+    simple_type: Any
 
 
 @functools.cache
-def _declared(kind: Any) -> tuple[tuple[str, Any, str], ...]:
-    """Return name, accepted type and declared type of each field."""
-    plain = {"bytes": bytes, "int": int, "bool": bool}
-    return tuple((field.name, plain.get(str(field.type), Checked), str(field.type)) for field in fields(kind))
+def _declarations(request_class: Any) -> tuple[_Declaration, ...]:
+    annotations = {field.name: str(field.type) for field in fields(request_class)}
+    return tuple(_Declaration(name, text, _SIMPLE_TYPES.get(text)) for name, text in annotations.items())
 
 
-def as_bytes(text: bytes | str) -> bytes:
-    """Return keys and values as bytes; text is encoded as UTF-8."""
-    if isinstance(text, str):
-        return text.encode()
-    if isinstance(text, bytes):
-        return text
-    raise TypeError(f"keys and values are bytes or text, not {text!r}")
+def _convert(value: Any, annotation: str, description: str) -> Any:
+    """Return a value as the type of its field. Error messages use `description` to name the field."""
+    value = without_numpy(value)
+    is_whole_number = isinstance(value, int) and not isinstance(value, bool)
+    if is_whole_number and not -LARGEST <= value <= LARGEST:
+        raise ValueError(f"{description} is a number of 64 bits; {value} is too large")
+    match annotation:
+        case "int" | "int | bytes" if is_whole_number:
+            return value
+        case "bool" if isinstance(value, bool):
+            return value
+        case "bytes" | "int | bytes":
+            return as_bytes(value)
+        case "tuple[int, ...]" if isinstance(value, tuple | list):
+            return tuple(_convert(item, "int", description) for item in value)
+    raise TypeError(f"{description} is {_EXPECTED[annotation]}, not {value!r:.100}")

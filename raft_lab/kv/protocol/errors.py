@@ -17,7 +17,23 @@ class MissingLibrary(RaftLabError):
 
 @dataclass(unsafe_hash=True)
 class EtcdError(RaftLabError):
-    """An error that etcd returns, with its gRPC status. Nothing was changed. It is a value, so servers replicate it."""
+    """An error that etcd returns. The request has changed nothing.
+
+    Errors with the same code and text are equal, because they are replies that all servers compute.
+
+    Attributes:
+        code: the name of its gRPC status, such as "NOT_FOUND".
+        text: etcd's message.
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> from raft_lab.kv import KV, EtcdError, KVServer
+        >>> try:
+        ...     KV(Cluster(3, server=KVServer)).put("worker", "alive", lease=99)
+        ... except EtcdError as error:
+        ...     print(error.code, error.text)
+        NOT_FOUND etcdserver: requested lease not found
+    """
 
     code: str
     text: str

@@ -1,4 +1,4 @@
-"""Loads protobuf schemas without generated code.
+"""Load protobuf schemas without generated code.
 
 The .proto files are the source. `tests/kv/test_schemas.py` compiles them to JSON, which needs no protobuf to read.
 """
@@ -23,8 +23,10 @@ def message_classes(schema: Path) -> dict[str, Any]:
     pool.AddSerializedFile(descriptor_pb2.DESCRIPTOR.serialized_pb)
     for file in files:
         pool.Add(file)
-    return {
-        message.name: message_factory.GetMessageClass(pool.FindMessageTypeByName(f"{file.package}.{message.name}"))
-        for file in files
-        for message in file.message_type
-    }
+
+    classes = {}
+    for file in files:
+        for message in file.message_type:
+            descriptor = pool.FindMessageTypeByName(f"{file.package}.{message.name}")
+            classes[message.name] = message_factory.GetMessageClass(descriptor)
+    return classes

@@ -1,9 +1,10 @@
 from .store import (
     Change as Change,
     Contents as Contents,
+    GrantedLease as GrantedLease,
     Lease as Lease,
     Store as Store,
-    Writing as Writing,
     compact as compact,
     store_of as store_of,
 )
+from .writing import Writing as Writing

@@ -1,4 +1,4 @@
-"""Encodes keys and values as etcd stores them, and computes etcd's checksum of a store.
+"""Encode keys and values as etcd stores them, and compute etcd's checksum of a store.
 
 protobuf is an optional dependency, and the store needs only one message, so this module encodes it by hand.
 """
@@ -11,111 +11,151 @@ from raft_lab.kv.store.store import Store
 
 Record = tuple[bytes, bytes]  # a key and a value in etcd's database
 
+# The byte that begins each field of a `mvccpb.KeyValue`. It combines the field's number and its type.
 _TAGS = {"key": 0x0A, "create_revision": 0x10, "mod_revision": 0x18, "version": 0x20, "value": 0x2A, "lease": 0x30}
+_TAG_BYTES = 1  # for fields with numbers up to 15. Higher numbers take one byte more.
+_REQUEST_ID_BYTES = 10
+_BUCKET_NAME = b"key"  # the part of etcd's database that has the records
+_TOMBSTONE = b"t"  # ends the database key of a deletion
 
 
 def encode_kv(kv: KeyValue) -> bytes:
     """Encode a `mvccpb.KeyValue`: fields in order, without those that are zero or empty."""
     encoded = b""
     for name, tag in _TAGS.items():
-        if content := getattr(kv, name):
-            is_text = isinstance(content, bytes)
-            encoded += bytes([tag]) + (varint(len(content)) + content if is_text else varint(content))
+        content = getattr(kv, name)
+        if not content:
+            continue
+        if isinstance(content, bytes):
+            encoded += bytes([tag]) + varint(len(content)) + content
+        else:
+            encoded += bytes([tag]) + varint(content)
     return encoded
 
 
 def varint(number: int) -> bytes:
-    """Encode a number as protobuf's varint."""
+    """Encode a number as protobuf's varint: seven bits per byte, lowest first. The top bit says that more follow."""
     number &= (1 << 64) - 1  # negative numbers are written as two's complement
-    out = bytearray()
+    encoded = bytearray()
     while number > 0x7F:
-        out.append(number & 0x7F | 0x80)
+        encoded.append((number & 0x7F) | 0x80)
         number >>= 7
-    out.append(number)
-    return bytes(out)
+    encoded.append(number)
+    return bytes(encoded)
 
 
 def event_size(event: Event) -> int:
-    """Return the approximate size of an event in a response, in bytes."""
-    return sum(len(encode_kv(kv)) + 5 for kv in (event.kv, event.prev_kv) if kv) + 4
+    """Return the approximate size of an event in a response, in bytes. The constants allow for tags and lengths."""
+    return 4 + sum(5 + len(encode_kv(kv)) for kv in (event.kv, event.prev_kv) if kv)
 
 
 def request_size(op: Put | DeleteRange | Txn) -> int:
     """Return how many bytes etcd writes to its log for a request. Its limit on requests counts these.
 
-    The log entry also contains a request id of up to 10 bytes. If a real member's id needs only 9, its limit is one
-    byte higher.
+    The log entry also has a header with a request id of up to 10 bytes. If a real member's id needs only 9, its limit
+    is one byte higher.
     """
-    return 1 + _part(1 + 10) + _message_size(op)  # the number's tag takes two bytes
+    header_size = _nested_size(_TAG_BYTES + _REQUEST_ID_BYTES) + 1  # the header's field has a high number
+    return header_size + _message_size(op)
 
 
-def _part(size: int) -> int:
-    """Return the size of a nested field: its tag, its length and its content."""
-    return 1 + len(varint(size)) + size
+def _nested_size(content_size: int) -> int:
+    """Return the size of a field that contains bytes or a message: its tag, its length and its content."""
+    return _TAG_BYTES + len(varint(content_size)) + content_size
 
 
 def _message_size(op: Operation | Compare) -> int:
-    """Return the size of a message as a nested field. Empty fields are left out, except the operand of a compare."""
+    """Return the size of a message as a field of another one."""
     if op is None:
         return 0
     if isinstance(op, Txn):
-        parts = sum(_part(_message_size(part)) for part in (*op.success, *op.failure))
-        return _part(sum(map(_message_size, op.compare)) + parts)
-    size = 1 if isinstance(op, Compare) and op.range_end else 0  # this tag takes two bytes
+        conditions = sum(map(_message_size, op.compare))
+        # Each operation is wrapped in one more message, a union.
+        operations = sum(_nested_size(_message_size(part)) for part in (*op.success, *op.failure))
+        return _nested_size(conditions + operations)
+
+    size = 0
     for name in op.__dataclass_fields__:
         content = getattr(op, name)
-        if content or (name == "value" and isinstance(op, Compare)):
-            size += _part(len(content)) if isinstance(content, bytes) else 1 + len(varint(content))
-    return _part(size)
+        is_operand = isinstance(op, Compare) and name == "value"
+        if content or is_operand:  # protobuf leaves out empty fields, except in a union
+            size += _field_size(content)
+    if isinstance(op, Compare) and op.range_end:
+        size += 1  # this field has a high number
+    return _nested_size(size)
+
+
+def _field_size(content: bytes | int) -> int:
+    if isinstance(content, bytes):
+        return _nested_size(len(content))
+    return _TAG_BYTES + len(varint(content))
 
 
 def hash_kv(store: Store, revision: int = 0) -> HashKVResponse:
     """Return etcd's checksum of everything that was written up to `revision` (0: now) and is not compacted.
 
     It is the CRC-32C of the database's records in order. Of the records at or below the compacted revision, only the
-    keys that still exist at `revision` count. If no key exists then, all remaining records count.
+    keys that are unchanged at `revision` count. If no key exists then, all remaining records count.
     """
     if 0 < revision <= store.compacted:
         raise errors.COMPACTED
     if revision > store.revision:
         raise errors.FUTURE_REVISION
-    upto = revision or store.revision
-    crc = crc32c(b"key")
-    if upto >= 0:
-        then = store.at(upto)
-        for key, value in records(store, upto, lambda kv: not len(then) or then.get(kv.key) == kv):
-            crc = crc32c(key + value, crc)
+    crc = crc32c(_BUCKET_NAME)
+    if revision < 0:  # no record is that old
+        return HashKVResponse(store.revision, crc, store.compacted)
+
+    keys = store.at(revision)
+
+    def counts(kv: KeyValue) -> bool:
+        return len(keys) == 0 or keys.get(kv.key) == kv
+
+    for key, value in records(store, revision or store.revision, keep=counts):
+        crc = crc32c(key + value, crc)
     return HashKVResponse(store.revision, crc, store.compacted)
 
 
 def records(store: Store, upto: int, keep: Callable[[KeyValue], bool] = lambda _: True) -> Iterator[Record]:
-    """Yield the records of etcd's database in order. `keep` selects those at or below the compacted revision."""
-    base = ((kv.mod_revision, store.base.sub(kv.key), Event("PUT", kv)) for kv in store.base if keep(kv))
-    yield from (_record(*record) for record in sorted(base, key=lambda record: record[:2]))
+    """Yield the records of etcd's database in order, up to the revision `upto`.
+
+    `keep` selects among the keys that were written at or below the compacted revision.
+    """
+    base = store.base
+    for kv in sorted(filter(keep, base), key=lambda kv: (kv.mod_revision, base.sub(kv.key))):
+        yield _record(kv.mod_revision, base.sub(kv.key), Event("PUT", kv))
     for revision in range(store.base_revision + 1, upto + 1):
         for sub, event in enumerate(store.events(revision)):
             yield _record(revision, sub, event)
 
 
 def _record(revision: int, sub: int, event: Event) -> Record:
-    place = revision.to_bytes(8, "big") + b"_" + sub.to_bytes(8, "big")
+    """Return the record of an event. Its key in the database is the revision, and the event's position in it."""
+    database_key = revision.to_bytes(8, "big") + b"_" + sub.to_bytes(8, "big")
     if event.type == "DELETE":
-        return place + b"t", encode_kv(KeyValue(event.kv.key))
-    return place, encode_kv(event.kv)
+        return database_key + _TOMBSTONE, encode_kv(KeyValue(event.kv.key))
+    return database_key, encode_kv(event.kv)
 
 
-def _castagnoli(byte: int) -> int:
+_CASTAGNOLI_POLYNOMIAL = 0x82F63B78
+_ALL_32_BITS = 0xFFFFFFFF
+
+
+def _crc_of_byte(byte: int) -> int:
+    crc = byte
     for _ in range(8):
-        byte = byte >> 1 ^ (0x82F63B78 if byte & 1 else 0)
-    return byte
+        lowest_bit = crc & 1
+        crc >>= 1
+        if lowest_bit:
+            crc ^= _CASTAGNOLI_POLYNOMIAL
+    return crc
 
 
-_TABLE = tuple(map(_castagnoli, range(256)))
+_CRC_TABLE = tuple(map(_crc_of_byte, range(256)))
 
 
 def crc32c(text: bytes, crc: int = 0) -> int:
     """Return the CRC-32C (Castagnoli) of `text`. With `crc`, continue a previous checksum."""
-    crc ^= 0xFFFFFFFF
+    crc ^= _ALL_32_BITS
     for byte in text:
-        crc = crc >> 8 ^ _TABLE[(crc ^ byte) & 0xFF]
-    return crc ^ 0xFFFFFFFF
+        crc = (crc >> 8) ^ _CRC_TABLE[(crc ^ byte) & 0xFF]
+    return crc ^ _ALL_32_BITS

@@ -16,24 +16,34 @@ from rpds import HashTrieMap
 
 from raft_lab.kv.protocol.requests import KeyValue
 
-BLOCK = 32  # a block with more keys is split. Larger blocks take longer to copy, and smaller ones take longer to find.
+BLOCK = 32
+"""A block with more keys than this is split. Larger blocks take longer to copy, and smaller ones longer to find."""
 
-Block: TypeAlias = tuple[KeyValue, ...]  # neighbouring keys in order
+Block: TypeAlias = tuple[KeyValue, ...]  # neighbouring keys, in order
+
+_KEY = attrgetter("key")
 
 
 class KeySpace:
-    """`length` keys in order. `sub` is a write's position within its revision; `subs` has those that are not 0.
+    """All keys at one revision, in order. Start with `EMPTY`, or use `keyspace`.
 
-    `blocks` has the blocks by their lower bounds. `firsts` lists these bounds in order, beginning with the empty key.
+    One revision can write several keys. etcd numbers these writes from 0, and calls the number "sub". It decides the
+    order of events and of records in the database.
+
+    Args:
+        length: the number of keys.
+        bounds: the lower bound of each block, in order. The first one is the empty key.
+        blocks: the blocks, by their lower bounds.
+        subs: the sub of each key's latest write, unless it is 0.
     """
 
-    __slots__ = ("_length", "_shape")
+    __slots__ = ("_length", "_parts")
 
     def __init__(
-        self, length: int, firsts: tuple[bytes, ...], blocks: HashTrieMap[bytes, Block], subs: HashTrieMap[bytes, int]
+        self, length: int, bounds: tuple[bytes, ...], blocks: HashTrieMap[bytes, Block], subs: HashTrieMap[bytes, int]
     ) -> None:
         self._length = length
-        self._shape = firsts, blocks, subs  # one attribute, since `==` replaces it while other threads read
+        self._parts = bounds, blocks, subs  # a single attribute, because `==` replaces it while other threads read
 
     def __len__(self) -> int:
         return self._length
@@ -45,66 +55,75 @@ class KeySpace:
 
     def get(self, key: bytes) -> KeyValue | None:
         """Return the state of `key`, or None."""
-        firsts, blocks, _ = self._shape
-        block = blocks[firsts[_number(firsts, key)]]
-        place, is_there = _find(block, key)
-        return block[place] if is_there else None
+        bounds, blocks, _ = self._parts
+        block = blocks[bounds[_block_number(bounds, key)]]
+        position, exists = _locate(block, key)
+        return block[position] if exists else None
 
     def sub(self, key: bytes) -> int:
         """Return the position of the latest write of `key` within its revision."""
-        return self._shape[2].get(key) or 0
+        _, _, subs = self._parts
+        return subs.get(key) or 0
 
     def between(self, begin: bytes, end: bytes | None) -> list[KeyValue]:
         """Return the keys with begin <= key < end, in order. If `end` is None, there is no upper limit."""
-        found: list[KeyValue] = []
-        for block, low, high in self._parts(begin, end):
-            found += block[low:high]
-        return found
+        kvs: list[KeyValue] = []
+        for block, start, stop in self._slices(begin, end):
+            kvs += block[start:stop]
+        return kvs
 
     def count(self, begin: bytes, end: bytes | None) -> int:
         """Return the number of keys with begin <= key < end."""
-        return sum(max(0, high - low) for _, low, high in self._parts(begin, end))
+        return sum(max(0, stop - start) for _, start, stop in self._slices(begin, end))
 
-    def _parts(self, begin: bytes, end: bytes | None) -> Iterator[tuple[Block, int, int]]:
-        """Yield each block that overlaps the range, with the first and last position in it."""
-        firsts, blocks, _ = self._shape
-        for number in range(_number(firsts, begin), len(firsts)):
-            first = firsts[number]
-            if end is not None and first >= end:
+    def _slices(self, begin: bytes, end: bytes | None) -> Iterator[tuple[Block, int, int]]:
+        """Yield each block that overlaps the range, with the positions at which the range starts and stops in it."""
+        bounds, blocks, _ = self._parts
+        for number in range(_block_number(bounds, begin), len(bounds)):
+            bound = bounds[number]
+            if end is not None and bound >= end:
                 return
-            block = blocks[first]
-            yield block, _find(block, begin)[0], len(block) if end is None else _find(block, end)[0]
+            block = blocks[bound]
+            start = bisect_left(block, begin, key=_KEY)
+            stop = len(block) if end is None else bisect_left(block, end, key=_KEY)
+            yield block, start, stop
 
     # Writing
 
     def with_item(self, kv: KeyValue, sub: int = 0) -> KeySpace:
         """Return a copy in which `kv` is written."""
-        key = kv.key
-        firsts, blocks, subs = self._shape
-        subs = subs.insert(key, sub) if sub else subs.discard(key)
-        number = _number(firsts, key)
-        first = firsts[number]
-        block = blocks[first]
-        place, is_there = _find(block, key)
-        block = (*block[:place], kv, *block[place + is_there :])
+        bounds, blocks, subs = self._parts
+        subs = subs.insert(kv.key, sub) if sub else subs.discard(kv.key)
+        number = _block_number(bounds, kv.key)
+        bound = bounds[number]
+        block = blocks[bound]
+        position, exists = _locate(block, kv.key)
+        if exists:
+            block = (*block[:position], kv, *block[position + 1 :])
+            return KeySpace(self._length, bounds, blocks.insert(bound, block), subs)
+
+        block = (*block[:position], kv, *block[position:])
         if len(block) > BLOCK:
-            block, upper = block[: BLOCK // 2], block[BLOCK // 2 :]
-            blocks = blocks.insert(upper[0].key, upper)
-            firsts = (*firsts[: number + 1], upper[0].key, *firsts[number + 1 :])
-        return KeySpace(self._length + (not is_there), firsts, blocks.insert(first, block), subs)
+            block, upper_half = block[: BLOCK // 2], block[BLOCK // 2 :]
+            new_bound = upper_half[0].key
+            blocks = blocks.insert(new_bound, upper_half)
+            bounds = (*bounds[: number + 1], new_bound, *bounds[number + 1 :])
+        return KeySpace(self._length + 1, bounds, blocks.insert(bound, block), subs)
 
     def without(self, key: bytes) -> KeySpace:
         """Return a copy without `key`, which must exist."""
-        firsts, blocks, subs = self._shape
-        number = _number(firsts, key)
-        first = firsts[number]
-        place, _ = _find(blocks[first], key)
-        block = (*blocks[first][:place], *blocks[first][place + 1 :])
-        if block or number == 0:
-            blocks = blocks.insert(first, block)
+        bounds, blocks, subs = self._parts
+        number = _block_number(bounds, key)
+        bound = bounds[number]
+        block = blocks[bound]
+        position, _ = _locate(block, key)
+        block = (*block[:position], *block[position + 1 :])
+        if block or number == 0:  # the first block stays even if it is empty, so that every key belongs to a block
+            blocks = blocks.insert(bound, block)
         else:
-            firsts, blocks = (*firsts[:number], *firsts[number + 1 :]), blocks.remove(first)
-        return KeySpace(self._length - 1, firsts, blocks, subs.discard(key))
+            blocks = blocks.remove(bound)
+            bounds = (*bounds[:number], *bounds[number + 1 :])
+        return KeySpace(self._length - 1, bounds, blocks, subs.discard(key))
 
     # As a value
 
@@ -112,13 +131,14 @@ class KeySpace:
         """Compare the contents. Equal key spaces then share their data, so the next comparison is immediate."""
         if not isinstance(other, KeySpace):
             return NotImplemented
-        if self._shape is other._shape:
+        if self._parts is other._parts:
             return True
-        same_subs = self._shape[2] == other._shape[2]  # not `!=`, which is true for two empty maps of rpds
-        if not (same_subs and list(self) == list(other)):
-            return False
-        other._shape = self._shape
-        return True
+        _, _, subs = self._parts
+        _, _, other_subs = other._parts
+        is_equal = subs == other_subs and list(self) == list(other)  # beware: `!=` is true for two empty maps of rpds
+        if is_equal:
+            other._parts = self._parts
+        return is_equal
 
     def __hash__(self) -> int:
         return hash(len(self))
@@ -127,24 +147,23 @@ class KeySpace:
         return f"KeySpace({', '.join(str(kv) for kv in self)})"
 
 
-def _number(firsts: tuple[bytes, ...], key: bytes) -> int:
+def _block_number(bounds: tuple[bytes, ...], key: bytes) -> int:
     """Return the number of the block to which `key` belongs."""
-    return bisect_right(firsts, key) - 1
+    return bisect_right(bounds, key) - 1
 
 
-def _find(block: Block, key: bytes) -> tuple[int, bool]:
+def _locate(block: Block, key: bytes) -> tuple[int, bool]:
     """Return the position at which `key` is or belongs, and whether it is there."""
-    place = bisect_left(block, key, key=_KEY)
-    return place, place < len(block) and block[place].key == key
+    position = bisect_left(block, key, key=_KEY)
+    return position, position < len(block) and block[position].key == key
 
 
-_KEY = attrgetter("key")
-EMPTY = KeySpace(0, (b"",), HashTrieMap({b"": ()}), HashTrieMap())
+EMPTY = KeySpace(0, bounds=(b"",), blocks=HashTrieMap({b"": ()}), subs=HashTrieMap())
 
 
 def keyspace(kvs: Iterable[tuple[KeyValue, int]]) -> KeySpace:
-    """Return a key space with these keys; each comes with its position within the revision."""
-    made = EMPTY
+    """Return a key space with these keys. Each comes with the position of its write within its revision."""
+    keys = EMPTY
     for kv, sub in kvs:
-        made = made.with_item(kv, sub)
-    return made
+        keys = keys.with_item(kv, sub)
+    return keys

@@ -1,13 +1,19 @@
-"""Leases, which expire by the log's clock (etcd's package lease)."""
+"""Grant, renew and end leases (etcd's package lease). They expire by the times in the log's entries, `clock_us`."""
 
 from dataclasses import replace
 from itertools import count
 
 from raft_lab.kv.protocol import errors, requests as etcd
-from raft_lab.kv.store.store import Lease, Store, Writing
+from raft_lab.kv.store.store import GrantedLease, Store
+from raft_lab.kv.store.writing import Writing
 
-SHORTEST_TTL = 2  # in seconds. As in etcd, shorter requests get 1.5 times its default election timeout, rounded up.
-LONGEST_TTL = 9_000_000_000  # in seconds
+SHORTEST_TTL = 2
+"""In seconds. As in etcd, a shorter lease gets this duration: 1.5 times etcd's default election timeout, rounded up."""
+LONGEST_TTL = 9_000_000_000
+"""In seconds. A longer lease is refused."""
+
+_SECOND_US = 1_000_000
+_ELECTION_TIMEOUT_US = 1_000_000  # etcd's default
 
 
 def grant(store: Store, op: etcd.LeaseGrant, clock_us: int) -> tuple[Store, etcd.LeaseGrantResponse]:
@@ -18,10 +24,13 @@ def grant(store: Store, op: etcd.LeaseGrant, clock_us: int) -> tuple[Store, etcd
         raise errors.LEASE_EXISTS
     ttl = max(op.ttl, SHORTEST_TTL)
     # etcd chooses a random id; here all servers must choose the same.
-    name = op.id or next(free for free in count(store.revision) if free not in store.leases)
-    lease = Lease(name, ttl, clock_us + ttl * 1_000_000)
-    response = etcd.LeaseGrantResponse(store.revision, lease.id, ttl)
-    return replace(store, leases=store.leases.insert(lease.id, lease)), response
+    lease_id = op.id or next(number for number in count(store.revision) if number not in store.leases)
+    lease = GrantedLease(lease_id, ttl, deadline_us=clock_us + ttl * _SECOND_US)
+    return _with_lease(store, lease), etcd.LeaseGrantResponse(store.revision, lease_id, ttl)
+
+
+def _with_lease(store: Store, lease: GrantedLease) -> Store:
+    return replace(store, leases=store.leases.insert(lease.id, lease))
 
 
 def revoke(store: Store, op: etcd.LeaseRevoke) -> tuple[Store, etcd.LeaseRevokeResponse]:
@@ -32,7 +41,7 @@ def revoke(store: Store, op: etcd.LeaseRevoke) -> tuple[Store, etcd.LeaseRevokeR
     return store, etcd.LeaseRevokeResponse(store.revision)
 
 
-def _end(store: Store, lease: Lease) -> Store:
+def _end(store: Store, lease: GrantedLease) -> Store:
     writing = Writing(store)
     for key in sorted(lease.keys):
         kv = writing.keys.get(key)
@@ -44,21 +53,22 @@ def _end(store: Store, lease: Lease) -> Store:
 
 def expire(store: Store, clock_us: int) -> tuple[Store, etcd.LeaseExpireResponse]:
     """End every expired lease. Each one that has keys creates a revision of its own."""
-    over = due(store, clock_us)
-    for lease in over:
+    expired = due(store, clock_us)
+    for lease in expired:
         store = _end(store, store.leases[lease.id])
-    return store, etcd.LeaseExpireResponse(store.revision, tuple(lease.id for lease in over))
+    return store, etcd.LeaseExpireResponse(store.revision, tuple(lease.id for lease in expired))
 
 
 def extend(store: Store, clock_us: int) -> tuple[Store, etcd.LeaseLeasesResponse]:
-    """Give every lease its full duration again and one election timeout (1 s), as etcd does."""
-    begun = store.leases
+    """Give every lease its full duration again, plus one election timeout, as etcd does."""
+    extended = store.leases
     for lease in store.leases.values():
-        begun = begun.insert(lease.id, replace(lease, deadline_us=clock_us + (lease.ttl + 1) * 1_000_000))
-    return replace(store, leases=begun), leases(store)
+        deadline_us = clock_us + lease.ttl * _SECOND_US + _ELECTION_TIMEOUT_US
+        extended = extended.insert(lease.id, replace(lease, deadline_us=deadline_us))
+    return replace(store, leases=extended), leases(store)
 
 
-def due(store: Store, clock_us: int) -> list[Lease]:
+def due(store: Store, clock_us: int) -> list[GrantedLease]:
     """Return the expired leases, the first to expire first."""
     return [lease for lease in _soonest_first(store) if lease.deadline_us <= clock_us]
 
@@ -67,20 +77,19 @@ def keep_alive(store: Store, op: etcd.LeaseKeepAlive, clock_us: int) -> tuple[St
     """Renew a lease. An expired lease cannot be renewed, even if its keys still exist."""
     lease = store.leases.get(op.id)
     if lease is None or lease.deadline_us <= clock_us:
-        return store, etcd.LeaseKeepAliveResponse(store.revision, op.id, 0)
-    lease = replace(lease, deadline_us=clock_us + lease.ttl * 1_000_000)
-    response = etcd.LeaseKeepAliveResponse(store.revision, op.id, lease.ttl)
-    return replace(store, leases=store.leases.insert(op.id, lease)), response
+        return store, etcd.LeaseKeepAliveResponse(store.revision, op.id, ttl=0)
+    renewed = replace(lease, deadline_us=clock_us + lease.ttl * _SECOND_US)
+    return _with_lease(store, renewed), etcd.LeaseKeepAliveResponse(store.revision, op.id, lease.ttl)
 
 
 def time_to_live(store: Store, op: etcd.LeaseTimeToLive, clock_us: int) -> etcd.LeaseTimeToLiveResponse:
     """Return how much time a lease has left, in whole seconds."""
     lease = store.leases.get(op.id)
     if lease is None:
-        return etcd.LeaseTimeToLiveResponse(store.revision, op.id, -1)
-    left = max(lease.deadline_us - clock_us, 0) // 1_000_000
+        return etcd.LeaseTimeToLiveResponse(store.revision, op.id, ttl=-1)
+    seconds_left = max(lease.deadline_us - clock_us, 0) // _SECOND_US
     keys = tuple(sorted(lease.keys)) if op.keys else ()
-    return etcd.LeaseTimeToLiveResponse(store.revision, op.id, left, lease.ttl, keys)
+    return etcd.LeaseTimeToLiveResponse(store.revision, op.id, seconds_left, lease.ttl, keys)
 
 
 def leases(store: Store) -> etcd.LeaseLeasesResponse:
@@ -88,5 +97,5 @@ def leases(store: Store) -> etcd.LeaseLeasesResponse:
     return etcd.LeaseLeasesResponse(store.revision, tuple(lease.id for lease in _soonest_first(store)))
 
 
-def _soonest_first(store: Store) -> list[Lease]:
+def _soonest_first(store: Store) -> list[GrantedLease]:
     return sorted(store.leases.values(), key=lambda lease: (lease.deadline_us, lease.id))

@@ -1,80 +1,101 @@
 """The server's side of watching: pure functions of a store and of what has been reported already.
 
-As in etcd, a stream contains watchers. The store keeps nothing for them: it has its history, and each watcher knows how
-far it has come. Call `poll` whenever the store has changed.
+As in etcd, a stream contains watchers. The store keeps nothing for them: it has its history, and each watcher knows the
+next revision to report. Call `poll` whenever the store has changed.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from itertools import count
+from itertools import chain, count
 
 from raft_lab.base.values import Value
-from raft_lab.kv.protocol.requests import FROM_KEY, NODELETE, NOPUT, Event, WatchCreate, WatchResponse, span
+from raft_lab.kv.protocol.keys import FIRST_KEY, FROM_KEY, span
+from raft_lab.kv.protocol.requests import NODELETE, NOPUT, Event, WatchCreate, WatchResponse
 from raft_lab.kv.store.encoding import event_size
 from raft_lab.kv.store.store import Store
 
-CATCH_UP = 1000  # a watcher that begins in the past receives up to this many relevant revisions in one response
+CATCH_UP = 1000
+"""A watcher that begins in the past receives up to this many relevant revisions in one response."""
 LARGEST_MESSAGE = 2 * 2**20
 """In bytes: as in etcd, the largest request plus half a MiB. Larger responses are split if the watcher allows it."""
 
+_NO_WATCHER = -1  # the `watch_id` of responses that are not for a particular watcher
+_FILTERED_TYPES = {NOPUT: "PUT", NODELETE: "DELETE"}
+
 
 class Watcher(Value):
-    """A watcher, and its progress."""
+    """A watcher, and its progress.
+
+    Attributes:
+        id: its id within the stream.
+        request: the request that created it.
+        begin: the first key of its range.
+        end: the first key after its range, or None if the range has no end.
+        next_revision: the first revision that was not reported yet.
+        synced: whether it has caught up. From then on, it receives each revision separately.
+    """
 
     id: int
     request: WatchCreate
-    begin: bytes  # the first key of the range
-    end: bytes | None  # the end of the range, or None if it has none
-    next_revision: int  # the first revision that was not reported yet
-    synced: bool  # whether it has caught up. From then on, it receives each revision separately.
+    begin: bytes
+    end: bytes | None
+    next_revision: int
+    synced: bool
 
 
 class WatchStream(Value):
-    """The watchers of one client."""
+    """The watchers of one client.
 
-    watchers: tuple[Watcher, ...] = ()  # in order of creation
-    next_id: int = 0  # the next watcher's id. Ids are never used again.
-    # Watchers that ended because of a compaction. Their ids stay in use until the client cancels them.
+    Attributes:
+        watchers: the active watchers, in order of creation.
+        next_id: the lowest id that the server may choose for the next watcher. It never chooses an id twice.
+        ended: the ids of watchers that ended because of a compaction. They stay in use until the client cancels them.
+    """
+
+    watchers: tuple[Watcher, ...] = ()
+    next_id: int = 0
     ended: tuple[int, ...] = ()
 
 
 def create(stream: WatchStream, store: Store, request: WatchCreate) -> tuple[WatchStream, WatchResponse]:
-    """Create a watcher. If the request is refused, the response is for watcher -1: created and canceled at once.
+    """Add a watcher to the stream. If the request is refused, the response says both "created" and "canceled".
 
     A watcher with a negative start receives nothing from the past. If the store was compacted, it ends, since its start
     is lower. (etcd 3.6 refuses it immediately.)
     """
-    key = request.key or b"\0"
-    names = {*stream.ended, *(watcher.id for watcher in stream.watchers)}
+    key = request.key or FIRST_KEY
+    used_ids = {*stream.ended, *(watcher.id for watcher in stream.watchers)}
     if request.range_end not in (b"", FROM_KEY) and request.range_end <= key:
-        return stream, _refused(store, "mvcc: watcher range is empty")
-    if request.watch_id and request.watch_id in names:
-        return stream, _refused(store, "mvcc: duplicate watch ID provided on the WatchStream")
-    name = request.watch_id or next(free for free in count(stream.next_id) if free not in names)
-    next_id = stream.next_id if request.watch_id else name + 1
-    start, now = request.start_revision, store.revision
-    synced = start == 0 or start > now
-    watcher = Watcher(name, request, *span(key, request.range_end), max(start, now + 1) if synced else start, synced)
-    stream = replace(stream, watchers=(*stream.watchers, watcher), next_id=next_id)
-    return stream, WatchResponse(now, name, created=True)
+        return stream, _refusal(store, "mvcc: watcher range is empty")
+    if request.watch_id and request.watch_id in used_ids:
+        return stream, _refusal(store, "mvcc: duplicate watch ID provided on the WatchStream")
+
+    watch_id = request.watch_id
+    if not watch_id:
+        watch_id = next(number for number in count(stream.next_id) if number not in used_ids)
+        stream = replace(stream, next_id=watch_id + 1)
+    begin, end = span(key, request.range_end)
+    next_revision = request.start_revision or store.revision + 1
+    watcher = Watcher(watch_id, request, begin, end, next_revision, synced=next_revision > store.revision)
+    return replace(stream, watchers=(*stream.watchers, watcher)), WatchResponse(store.revision, watch_id, created=True)
 
 
-def _refused(store: Store, reason: str) -> WatchResponse:
-    return WatchResponse(store.revision, -1, created=True, canceled=True, cancel_reason=reason)
+def _refusal(store: Store, reason: str) -> WatchResponse:
+    return WatchResponse(store.revision, _NO_WATCHER, created=True, canceled=True, cancel_reason=reason)
 
 
 def cancel(stream: WatchStream, store: Store, watch_id: int) -> tuple[WatchStream, tuple[WatchResponse, ...]]:
-    """Cancel a watcher. If it does not exist, there is no response."""
-    left = tuple(watcher for watcher in stream.watchers if watcher.id != watch_id)
-    ended = tuple(name for name in stream.ended if name != watch_id)
-    if len(left) == len(stream.watchers) and len(ended) == len(stream.ended):
+    """Remove a watcher from the stream. If it does not exist, there is no response."""
+    if watch_id not in stream.ended and all(watcher.id != watch_id for watcher in stream.watchers):
         return stream, ()
-    return replace(stream, watchers=left, ended=ended), (WatchResponse(store.revision, watch_id, canceled=True),)
+    watchers = tuple(watcher for watcher in stream.watchers if watcher.id != watch_id)
+    ended = tuple(ended_id for ended_id in stream.ended if ended_id != watch_id)
+    return replace(stream, watchers=watchers, ended=ended), (WatchResponse(store.revision, watch_id, canceled=True),)
 
 
 def progress(store: Store) -> WatchResponse:
     """Answer a request for progress. etcd 3.5 and later first wait until all watchers have caught up."""
-    return WatchResponse(store.revision, -1)
+    return WatchResponse(store.revision, _NO_WATCHER)
 
 
 def notices(stream: WatchStream, store: Store) -> tuple[WatchResponse, ...]:
@@ -88,63 +109,80 @@ def notices(stream: WatchStream, store: Store) -> tuple[WatchResponse, ...]:
 
 def skip(stream: WatchStream, revision: int) -> WatchStream:
     """Return the stream after changes up to `revision`, none of which concerned its watchers."""
-    moved = (replace(w, next_revision=max(w.next_revision, revision + 1)) for w in stream.watchers)
-    return replace(stream, watchers=tuple(moved))
+    watchers = [replace(watcher, next_revision=max(watcher.next_revision, revision + 1)) for watcher in stream.watchers]
+    return replace(stream, watchers=tuple(watchers))
 
 
 def poll(stream: WatchStream, store: Store) -> tuple[WatchStream, tuple[WatchResponse, ...]]:
-    """Return everything that is new for the stream's watchers.
+    """Return the stream after it has reported everything that is new, and the responses that report it.
 
-    A watcher that has caught up receives one response per revision. One that begins in the past receives up to 1000
-    revisions in one response. One that begins before the last compaction is canceled.
+    A watcher that has caught up receives one response per revision. One that begins in the past receives up to
+    `CATCH_UP` revisions in one response. One that begins before the last compaction is canceled.
     """
-    told = [(watcher.id, *tell(watcher, store)) for watcher in stream.watchers]
-    left = tuple(watcher for _, watcher, _ in told if watcher is not None)
-    ended = (*stream.ended, *(name for name, watcher, _ in told if watcher is None))
-    return replace(stream, watchers=left, ended=ended), tuple(r for *_, responses in told for r in responses)
+    watchers = []
+    ended = list(stream.ended)
+    responses = []
+    for watcher in stream.watchers:
+        if watcher.next_revision > store.revision:
+            watchers.append(watcher)
+        elif watcher.next_revision < store.compacted:
+            ended.append(watcher.id)
+            responses.append(WatchResponse(0, watcher.id, canceled=True, compact_revision=store.compacted))
+        else:
+            responses += _new_responses(watcher, store)
+            watchers.append(replace(watcher, next_revision=store.revision + 1, synced=True))
+    return replace(stream, watchers=tuple(watchers), ended=tuple(ended)), tuple(responses)
 
 
-def tell(watcher: Watcher, store: Store) -> tuple[Watcher | None, list[WatchResponse]]:
-    """Return a watcher's new state and responses; see `poll`. The state is None if the watcher has ended."""
-    now = store.revision
-    if watcher.next_revision > now:
-        return watcher, []
-    if watcher.next_revision < store.compacted:
-        return None, [WatchResponse(0, watcher.id, canceled=True, compact_revision=store.compacted)]
-    begin = max(watcher.next_revision, store.base_revision) if watcher.next_revision > 0 else now + 1
-    found = [events for revision in range(begin, now + 1) if (events := _concerning(watcher, store, revision))]
-    told: list[WatchResponse] = []
-    most = 1 if watcher.synced else CATCH_UP
-    for start in range(0, len(found), most):
-        news = _filtered(watcher, store, [event for events in found[start : start + most] for event in events])
-        if news:
-            whole = WatchResponse(news[0].kv.mod_revision if watcher.synced else now, watcher.id, events=tuple(news))
-            told += fragments(whole) if watcher.request.fragment else (whole,)
-    return replace(watcher, next_revision=now + 1, synced=True), told
+def _new_responses(watcher: Watcher, store: Store) -> Iterator[WatchResponse]:
+    revisions = _unreported_revisions(watcher, store)
+    batch_size = 1 if watcher.synced else CATCH_UP
+    for start in range(0, len(revisions), batch_size):
+        batch = chain.from_iterable(revisions[start : start + batch_size])
+        events = _as_requested(batch, watcher.request, store)
+        if not events:
+            continue
+        revision = events[0].kv.mod_revision if watcher.synced else store.revision
+        response = WatchResponse(revision, watcher.id, events=events)
+        if watcher.request.fragment:
+            yield from fragments(response)
+        else:
+            yield response
 
 
-def _concerning(watcher: Watcher, store: Store, revision: int) -> list[Event]:
-    begin, end = watcher.begin, watcher.end
-    return [e for e in store.events(revision) if begin <= e.kv.key and (end is None or e.kv.key < end)]
+def _unreported_revisions(watcher: Watcher, store: Store) -> list[list[Event]]:
+    """Return the events in the watcher's range, as one list for each unreported revision that has any."""
+    if watcher.next_revision <= 0:
+        return []
+    numbers = range(max(watcher.next_revision, store.base_revision), store.revision + 1)
+    revisions = (events_in_range(store, number, watcher.begin, watcher.end) for number in numbers)
+    return [events for events in revisions if events]
 
 
-def _filtered(watcher: Watcher, store: Store, events: list[Event]) -> list[Event]:
-    unwanted = {{NOPUT: "PUT", NODELETE: "DELETE"}.get(kind) for kind in watcher.request.filters}
-    events = [event for event in events if event.type not in unwanted]
-    if watcher.request.prev_kv:
-        return [replace(event, prev_kv=store.before(event.kv.mod_revision, event.kv.key)) for event in events]
-    return events
+def events_in_range(store: Store, revision: int, begin: bytes, end: bytes | None) -> list[Event]:
+    """Return the events of a revision with begin <= key < end. If `end` is None, there is no upper limit."""
+    return [event for event in store.events(revision) if begin <= event.kv.key and (end is None or event.kv.key < end)]
+
+
+def _as_requested(events: Iterable[Event], request: WatchCreate, store: Store) -> tuple[Event, ...]:
+    """Leave out the events that the request filters, and add the previous values if it asks for them."""
+    unwanted_types = {_FILTERED_TYPES.get(number) for number in request.filters}
+    wanted = [event for event in events if event.type not in unwanted_types]
+    if request.prev_kv:
+        return tuple(replace(event, prev_kv=store.before(event.kv.mod_revision, event.kv.key)) for event in wanted)
+    return tuple(wanted)
 
 
 def fragments(response: WatchResponse, largest: int = LARGEST_MESSAGE) -> Iterator[WatchResponse]:
     """Split a response between events, into parts smaller than `largest` bytes. All but the last are marked."""
     part: list[Event] = []
-    size = 0
+    part_size = 0
     for event in response.events:
-        more = event_size(event)
-        if part and size + more >= largest:
+        size = event_size(event)
+        if part and part_size + size >= largest:
             yield replace(response, events=tuple(part), fragment=True)
-            part, size = [], 0
+            part = []
+            part_size = 0
         part.append(event)
-        size += more
+        part_size += size
     yield replace(response, events=tuple(part))

@@ -1,0 +1,95 @@
+"""What `KV.lease` returns: the client's handle for a lease in the store."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, cast
+
+from raft_lab.kv.clients import concurrency
+from raft_lab.kv.protocol import requests as etcd
+
+if TYPE_CHECKING:
+    from raft_lab.kv.client import KV
+
+
+class LeaseHandle:
+    """A client's handle for a lease. Get one from `KV.lease`.
+
+    If a lease is not renewed for `ttl` seconds, it expires, and the store deletes all keys that are attached to it.
+    This is how the store cleans up after a client that has died.
+
+    Args:
+        store: the client through which the lease is renewed and revoked.
+        id: the id of a lease that the store has granted.
+        ttl: its duration in seconds.
+
+    Attributes:
+        id: the lease's id in the store.
+        ttl: its full duration ("time to live") in seconds.
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> from raft_lab.kv import KV, KVServer
+        >>> store = KV(Cluster(3, server=KVServer))
+        >>> lease = store.lease(2).keep_alive()
+        >>> _ = store.put("worker", "alive", lease=lease)
+        >>> store.wait(3)
+        >>> store.get("worker").count
+        1
+        >>> _ = lease.let_go()
+        >>> store.wait(3)
+        >>> store.get("worker").count
+        0
+    """
+
+    def __init__(self, store: KV, id: int, ttl: int) -> None:
+        self.id = id
+        self.ttl = ttl
+        self._store = store
+        self._renewal: Any = None  # the background program that renews the lease; its type depends on the connection
+
+    def keep_alive(self) -> LeaseHandle:
+        """Renew the lease three times per `ttl` from now on, and return this handle.
+
+        The renewals happen whenever time passes, whether this client, another cell or the lab runs the cluster.
+        """
+        if self._renewal is None:
+            self._renewal = self._store.connection.begin(concurrency.keep_alive(self.id, self.ttl))
+        return self
+
+    def let_go(self) -> LeaseHandle:
+        """Stop renewing the lease, as if its holder had died, and return this handle."""
+        if self._renewal is not None:
+            self._store.connection.stop(self._renewal)
+            self._renewal = None
+        return self
+
+    def keep_alive_once(self) -> int:
+        """Renew the lease now, and return its new duration in seconds, or 0 if it has expired."""
+        return int(self._store.ask(etcd.LeaseKeepAlive(self.id)).ttl)
+
+    def time_to_live(self, *, keys: bool = False) -> etcd.LeaseTimeToLiveResponse:
+        """Ask how many whole seconds the lease has left. The response's `ttl` is -1 if the lease has ended.
+
+        Args:
+            keys: also return the keys that are attached to the lease.
+        """
+        return cast(etcd.LeaseTimeToLiveResponse, self._store.ask(etcd.LeaseTimeToLive(self.id, keys)))
+
+    def revoke(self) -> etcd.LeaseRevokeResponse:
+        """End the lease now, and delete its keys.
+
+        Raises:
+            EtcdError: if the lease has ended already.
+        """
+        self.let_go()
+        return cast(etcd.LeaseRevokeResponse, self._store.ask(etcd.LeaseRevoke(self.id)))
+
+    def __int__(self) -> int:
+        return self.id
+
+    def __repr__(self) -> str:
+        return f"<lease {self.id:x} of {self.ttl} s>"
+
+
+Lease = LeaseHandle
+"""The earlier name of `LeaseHandle`."""

@@ -1,0 +1,232 @@
+"""The responses of etcd's API, with etcd's names."""
+
+from __future__ import annotations
+
+from raft_lab.base.slips import warn_if_compared
+from raft_lab.kv.protocol.arguments import Message
+from raft_lab.kv.protocol.keys import as_bytes, shown
+
+
+class KeyValue(Message):
+    """A key with its value and its history (etcd's `mvccpb.KeyValue`).
+
+    Attributes:
+        key: the key.
+        value: its value. Use `value.decode()` to get text.
+        create_revision: the revision that created the key. If it was deleted and put again, the latter counts.
+        mod_revision: the revision that last wrote the key.
+        version: how often the key was written since it was created.
+        lease: the id of the lease whose end deletes the key, or 0.
+    """
+
+    key: bytes
+    value: bytes = b""
+    create_revision: int = 0
+    mod_revision: int = 0
+    version: int = 0
+    lease: int = 0
+
+    def __str__(self) -> str:
+        return f"{shown(self.key)} = {shown(self.value)}"
+
+
+class Event(Message):
+    """One change of one key, as a watch reports it.
+
+    Attributes:
+        type: "PUT" or "DELETE".
+        kv: the key after the change. For a deletion, only `key` and `mod_revision` are set.
+        prev_kv: the key before the change, if it existed and the watch asked for it with `prev_kv=True`.
+    """
+
+    type: str
+    kv: KeyValue
+    prev_kv: KeyValue | None = None
+
+    def __str__(self) -> str:
+        if self.type == "PUT":
+            return f"PUT {self.kv}"
+        return f"{self.type} {shown(self.kv.key)}"
+
+
+class Response(Message):
+    """What all responses contain. The store does not know the rest of etcd's header, such as the term.
+
+    Attributes:
+        revision: the store's revision after the request.
+    """
+
+    revision: int = 0
+
+
+class RangeResponse(Response):
+    """The keys of a range. In an `if`, the response is true if the range has any keys.
+
+    Attributes:
+        revision: the store's current revision, even if an older one was read.
+        kvs: the keys, with their values.
+        more: whether the request's limit left out keys.
+        count: how many keys the range has, without regard to any limit.
+    """
+
+    kvs: tuple[KeyValue, ...] = ()
+    more: bool = False
+    count: int = 0
+
+    def __bool__(self) -> bool:
+        return bool(self.count or self.kvs)
+
+
+def _advice_on_comparing_a_range(other: object) -> str:
+    """Explain `store.get("x") == "1"`, which is never true. Return '' for other comparisons."""
+    if isinstance(other, str | bytes):
+        return f"A response never equals a text. Compare its value: response.kvs[0].value == {as_bytes(other)!r:.60}"
+    return ""
+
+
+warn_if_compared(RangeResponse, _advice_on_comparing_a_range)
+
+
+class PutResponse(Response):
+    """The response to a `Put`.
+
+    Attributes:
+        revision: the revision of the write.
+        prev_kv: the key before the write, if it existed and the request asked for it.
+    """
+
+    prev_kv: KeyValue | None = None
+
+
+class DeleteRangeResponse(Response, repr=True):
+    """The response to a `DeleteRange`.
+
+    Attributes:
+        revision: the revision of the deletion. If no key was deleted, the revision has not changed.
+        deleted: how many keys were deleted.
+        prev_kvs: the deleted keys, if the request asked for them.
+    """
+
+    deleted: int = 0
+    prev_kvs: tuple[KeyValue, ...] = ()
+
+
+class TxnResponse(Response, repr=True):
+    """The response to a `Txn`. In an `if`, it is true if the conditions held.
+
+    Attributes:
+        revision: the store's revision after the transaction; 0 for a nested transaction.
+        succeeded: whether all conditions held.
+        responses: the response to each operation of the branch that was carried out.
+    """
+
+    succeeded: bool = False
+    responses: tuple[RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse, ...] = ()
+
+    def __bool__(self) -> bool:
+        return self.succeeded
+
+
+class CompactionResponse(Response, repr=True):
+    """The response to a `Compaction`. It has the current revision, which a compaction does not change."""
+
+
+class LeaseGrantResponse(Response, repr=True):
+    """The response to a `LeaseGrant`.
+
+    Attributes:
+        id: the id of the new lease.
+        ttl: its duration in seconds, which may be longer than requested.
+    """
+
+    id: int = 0
+    ttl: int = 0
+
+
+class LeaseRevokeResponse(Response, repr=True):
+    """The response to a `LeaseRevoke`. It has the revision that deleted the lease's keys, or else the current one."""
+
+
+class LeaseKeepAliveResponse(Response, repr=True):
+    """The response to a `LeaseKeepAlive`.
+
+    Attributes:
+        id: the id of the lease.
+        ttl: how many seconds the lease has now; 0 if it has expired or does not exist.
+    """
+
+    id: int = 0
+    ttl: int = 0
+
+
+class LeaseTimeToLiveResponse(Response, repr=True):
+    """The response to a `LeaseTimeToLive`.
+
+    Attributes:
+        id: the id of the lease.
+        ttl: how many whole seconds the lease has left; -1 if it does not exist.
+        granted_ttl: its full duration in seconds.
+        keys: the keys that are attached to it, if the request asked for them.
+    """
+
+    id: int = 0
+    ttl: int = 0
+    granted_ttl: int = 0
+    keys: tuple[bytes, ...] = ()
+
+
+class LeaseLeasesResponse(Response, repr=True):
+    """The response to a `LeaseLeases`.
+
+    Attributes:
+        leases: the ids of all leases.
+    """
+
+    leases: tuple[int, ...] = ()
+
+
+class LeaseExpireResponse(Response, repr=True):
+    """The response to a `LeaseExpire`.
+
+    Attributes:
+        expired: the ids of the leases that have ended.
+    """
+
+    expired: tuple[int, ...] = ()
+
+
+class HashKVResponse(Response, repr=True):
+    """The checksum of a store. If both fields are equal for two members, they have the same data.
+
+    Attributes:
+        hash: the checksum.
+        compact_revision: the revision of the last compaction, or -1.
+    """
+
+    hash: int = 0
+    compact_revision: int = 0
+
+
+class WatchResponse(Message):
+    """A message from the server to a watcher.
+
+    Attributes:
+        revision: the revision of the events, once the watcher has caught up. In other messages, the store's current
+            revision.
+        watch_id: the watcher; -1 means all watchers of the stream, or one that was refused.
+        created: whether this answers the request to create the watcher.
+        canceled: whether the watcher has ended.
+        compact_revision: the revision of the last compaction, if the watcher ended because it starts before that.
+        cancel_reason: why the watcher was refused.
+        fragment: whether more events of the same response follow in the next message.
+        events: the changes, in order.
+    """
+
+    revision: int = 0
+    watch_id: int = 0
+    created: bool = False
+    canceled: bool = False
+    compact_revision: int = 0
+    cancel_reason: str = ""
+    fragment: bool = False
+    events: tuple[Event, ...] = ()
