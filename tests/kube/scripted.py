@@ -54,9 +54,9 @@ class ScriptedApi:
 class OneObject(ScriptedApi):
     """An API with one object, which can be read, created and updated. Its versions grow as in etcd."""
 
-    def __init__(self, found: dict[str, Any] | None = None) -> None:
+    def __init__(self, stored: dict[str, Any] | None = None) -> None:
         super().__init__(get=self.get, create=self.create, update=self.update)
-        self.object = found
+        self.object = stored
         self.version = 1
 
     def get(self, request: Any) -> Any:
@@ -78,7 +78,7 @@ class OneObject(ScriptedApi):
         return self.object
 
 
-class Told:
+class Reports:
     """What an elector has reported to its callbacks and its recorder."""
 
     def __init__(self) -> None:
@@ -118,25 +118,31 @@ class FakeClock:
 
 def run_program(program: Program, answer: Callable[[Any], Any], clock: FakeClock) -> Any:
     """Run a program to its end. Its requests are answered at once, and the clock steps over its sleeps."""
-    told: Any = None
+    result: Any = None
     try:
         while True:
-            wish = program.throw(told) if isinstance(told, Exception) else program.send(told)
-            told = None
-            match wish:
-                case Sleep(us, context):
-                    if not context.done:
-                        rest = us if context.deadline_us is None else min(us, context.deadline_us - clock.time_us)
-                        clock.step(max(rest, 0))
-                case Ask(request, context):
-                    told = context.error
-                    if told is None:
-                        try:
-                            told = answer(request)
-                        except RaftLabError as error:
-                            told = error
+            wait = program.throw(result) if isinstance(result, Exception) else program.send(result)
+            result = _answer_to(wait, answer) if isinstance(wait, Ask) else _sleep(wait, clock)
     except StopIteration as end:
         return end.value
+
+
+def _answer_to(ask: Ask, answer: Callable[[Any], Any]) -> Any:
+    """Return the answer to a request, or its error."""
+    if error := ask.context.error:
+        return error
+    try:
+        return answer(ask.request)
+    except RaftLabError as refusal:
+        return refusal
+
+
+def _sleep(sleep: Sleep, clock: FakeClock) -> None:
+    if sleep.context.done:
+        return
+    deadline_us = sleep.context.deadline_us
+    lasts_us = sleep.us if deadline_us is None else min(sleep.us, deadline_us - clock.time_us)
+    clock.step(max(lasts_us, 0))
 
 
 class Candidate:
@@ -145,12 +151,12 @@ class Candidate:
     def __init__(self, api: Callable[[Any], Any], lock_type: str = "leases", **config: Any) -> None:
         self.api = api
         self.clock = FakeClock(BEGIN, tick_us=1)
-        self.told = Told()
-        self.lock = new_lock(lock_type, "foo", "bar", "baz", recorder=self.told.events.append)
+        self.reports = Reports()
+        self.lock = new_lock(lock_type, "foo", "bar", "baz", recorder=self.reports.events.append)
         self.context = Context(self.clock)
         durations = {"lease_duration_us": 10 * SECOND, "renew_deadline_us": 5 * SECOND, "retry_period_us": 2 * SECOND}
         self.elector = LeaderElector(
-            LeaderElectionConfig(self.lock, self.told.callbacks(), **{**durations, **config}), self.clock
+            LeaderElectionConfig(self.lock, self.reports.callbacks(), **{**durations, **config}), self.clock
         )
 
     def do(self, program: Any) -> Any:
@@ -160,6 +166,3 @@ class Candidate:
         self.elector.observed_record = record
         self.elector.observed_raw_record = annotation_of(record).encode()
         self.elector.observed_time_us = time_us
-
-
-__all__ = ["BEGIN", "CONFLICT", "NOT_FOUND", "SECOND", "Candidate", "OneObject", "ScriptedApi", "Told"]

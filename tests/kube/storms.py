@@ -25,18 +25,21 @@ from raft_lab.sim.schedule import Timing
 SECOND = 1_000_000
 ALONE = Timing(election_timeout_us=(20 * SECOND, 40 * SECOND), heartbeat_us=10 * SECOND)
 THREE = Timing(election_timeout_us=(3 * SECOND, 6 * SECOND), heartbeat_us=SECOND)
-"""Slow heartbeats: a run is some minutes long, and most of what Raft does in them is to say that it is there."""
+"""Slow heartbeats: a run takes minutes, and heartbeats would be most of its steps."""
 
-LIKELY = {
+LIKELIHOOD = {
     "pauses": 0.5, "drift": 0.3, "cuts": 0.5, "crashes": 0.5, "api": 0.5, "odds": 0.5, "raft": 0.15, "edits": 0.15,
 }  # fmt: skip
-"""How likely a storm is to have each kind of trouble. The last one: somebody deletes the lease by hand."""
+"""How likely a storm has each kind of trouble. "odds" are random faults of the API; "edits" delete the lease."""
 BREAK_PROMISES = {"pauses", "drift", "edits"}
-"""With these, two may work at once, whatever the durations."""
+"""With this trouble, two pods may work at once, whatever the durations."""
 DURATIONS = ((6, 4, 1), (15, 10, 2), (10, 6, 2), (9, 5, 1))
 """LeaseDuration, RenewDeadline and RetryPeriod: the lease outlasts the other two."""
 TIGHT = (4, 3.9, 3)
-"""Accepted by client-go as well."""
+"""client-go accepts these durations, although the lease ends before its holder gives up."""
+
+Script = list[tuple[float, Callable[[], None]]]
+"""Actions, each with its time in seconds."""
 
 
 @dataclass
@@ -54,7 +57,7 @@ class Outcome:
         worked: the times in which two pods worked.
         believed: the times in which IsLeader was true for two pods.
         unique: whether every process had its own identity.
-        settled: what was wrong some time after the last trouble, or "".
+        problem: what was wrong some time after the last trouble, or "".
         longest_gap: the longest time in seconds in which nobody worked after the last trouble.
         longest_wait: the longest acceptable time for that.
         took_over: how often the lease went to another holder.
@@ -69,7 +72,7 @@ class Outcome:
     worked: list[Overlap] = field(repr=False)
     believed: list[Overlap] = field(repr=False)
     unique: bool = False
-    settled: str = ""
+    problem: str = ""
     longest_gap: float = 0.0
     longest_wait: float = 0.0
     took_over: int = 0
@@ -95,16 +98,17 @@ class Storm:
     def __init__(self, seed: int, fencing: str = "resourceVersion") -> None:
         self.seed = seed
         self.chance = Chance(seed)
-        keeps = self.odds("keeps its promises", 0.5)
+        promises = self.happens("keeps its promises", 0.5)
         self.trouble = tuple(
             kind
-            for kind, likely in LIKELY.items()
-            if self.odds(f"has {kind}", likely) and not (keeps and kind in BREAK_PROMISES)
+            for kind, probability in LIKELIHOOD.items()
+            if self.happens(f"has {kind}", probability) and not (promises and kind in BREAK_PROMISES)
         )
-        self.lease, self.deadline, self.retry = self.one_of("durations", DURATIONS if keeps else (*DURATIONS, TIGHT))
-        release, unique = self.odds("release", 0.3), self.odds("unique identities", 0.6)
-        timeout = longest_request(self.lease - self.deadline - self.retry, release) if keeps else None
-        self.promises = keeps
+        self.lease, self.deadline, self.retry = self.one_of("durations", DURATIONS if promises else (*DURATIONS, TIGHT))
+        release = self.happens("release", 0.3)
+        unique = self.happens("unique identities", 0.6)
+        timeout = longest_request(self.lease - self.deadline - self.retry, release) if promises else None
+        self.promises = promises
         self.unique = unique
         self.electors = Electors(
             self.cluster(),
@@ -122,20 +126,20 @@ class Storm:
         )
 
     def go(self) -> Outcome:
-        """Let it happen."""
+        """Run the storm, end all trouble, and check that the pods settle down."""
         electors = self.electors
         for number in range(self.between("pods", 2, 4)):
             speed = 0.6 + self.chance.fraction(f"speed {number}") if "drift" in self.trouble else 1.0
             electors.start(f"pod-{'abcd'[number]}", speed=speed)
-        at = 0.0
-        for until, act in sorted(self.script(), key=lambda item: item[0]):
-            if until > at:
-                electors.run(until - at)
-                at = until
+        at_s = 0.0
+        for due_s, act in sorted(self.script(), key=lambda item: item[0]):
+            if due_s > at_s:
+                electors.run(due_s - at_s)
+                at_s = due_s
             act()
         self.heal()
         healed_us = electors.now_us
-        electors.run(self.longest_wait + self.deadline)  # so long one may work who does not lead any more
+        electors.run(self.longest_wait + self.deadline)  # a former leader may still work until its deadline
         problem = self.unsettled()
         if not problem:
             leader = electors.leader
@@ -150,27 +154,27 @@ class Storm:
         gaps = idle_times(electors.timeline, healed_us, electors.now_us)
         holders = [lease.record.holder_identity for lease in electors.leases if lease.record]
         return Outcome(
-            self.seed,
-            self.trouble,
-            self.promises,
-            len(electors.guarded.interleaved),
-            len(electors.guarded.rejected),
-            len(electors.guarded.writes),
-            electors.overlaps(WORKS),
-            electors.overlaps(BELIEVES),
-            self.unique,
-            problem,
-            max((end - begin for begin, end in gaps), default=0) / SECOND,
-            self.longest_wait,
-            sum(new != old for old, new in pairwise(holders)),
+            seed=self.seed,
+            trouble=self.trouble,
+            promises=self.promises,
+            interleaved=len(electors.guarded.interleaved),
+            rejected=len(electors.guarded.rejected),
+            writes=len(electors.guarded.writes),
+            worked=electors.overlaps(WORKS),
+            believed=electors.overlaps(BELIEVES),
+            unique=self.unique,
+            problem=problem,
+            longest_gap=max((end - begin for begin, end in gaps), default=0) / SECOND,
+            longest_wait=self.longest_wait,
+            took_over=sum(new != old for old, new in pairwise(holders)),
         )
 
-    # What there is
+    # The setup
 
     def cluster(self) -> Cluster:
         servers, timing = (3, THREE) if "raft" in self.trouble else (1, ALONE)
         cluster = Cluster(servers, server=KVServer, seed=self.seed, timing=timing)
-        cluster.checks_invariants = False  # what Raft promises is asked elsewhere; here it would take half of the time
+        cluster.checks_invariants = False  # other tests check Raft; here the checks would take half of the time
         cluster.timeout("S1")
         cluster.run_until(leader=True)
         return cluster
@@ -178,15 +182,15 @@ class Storm:
     def faults(self) -> Faults:
         if "odds" not in self.trouble:
             return Faults()
-        odds = [self.chance.fraction(f"odds {number}") * 0.1 for number in range(5)]
-        return Faults(*odds, slow_us=(100_000, 3 * SECOND))
+        probabilities = [self.chance.fraction(f"odds {number}") * 0.1 for number in range(5)]
+        return Faults(*probabilities, slow_us=(100_000, 3 * SECOND))
 
     # What happens
 
-    def script(self) -> list[tuple[float, Callable[[], None]]]:
-        """When what is done, in seconds."""
-        acts: list[tuple[float, Callable[[], None]]] = []
-        for kind, happen in (
+    def script(self) -> Script:
+        """Return the storm's actions, in no particular order."""
+        actions: Script = []
+        for kind, plan in (
             ("pauses", self.pause),
             ("cuts", self.cut),
             ("crashes", self.crash),
@@ -197,58 +201,63 @@ class Storm:
             if kind in self.trouble:
                 for number in range(self.between(f"how many {kind}", 1, 2)):
                     name = f"{kind} {number}"
-                    acts += happen(name, self.lease * (0.5 + 4.5 * self.chance.fraction(f"when {name}")))
-        return acts
+                    actions += plan(name, self.lease * (0.5 + 4.5 * self.chance.fraction(f"when {name}")))
+        return actions
 
-    def pause(self, name: str, at: float) -> list[tuple[float, Callable[[], None]]]:
-        lasts = self.lease * (0.3 + 2 * self.chance.fraction(f"how long {name}"))
-        return [(at, lambda: self.to_somebody(name, lambda pod: self.electors.pause(pod, lasts)))]
+    def pause(self, name: str, at_s: float) -> Script:
+        lasts_s = self.lease * (0.3 + 2 * self.chance.fraction(f"how long {name}"))
+        return [(at_s, lambda: self.act_on_a_pod(name, lambda pod: self.electors.pause(pod, lasts_s)))]
 
-    def cut(self, name: str, at: float) -> list[tuple[float, Callable[[], None]]]:
-        lasts = self.lease * (0.1 + 1.5 * self.chance.fraction(f"how long {name}"))
+    def cut(self, name: str, at_s: float) -> Script:
+        lasts_s = self.lease * (0.1 + 1.5 * self.chance.fraction(f"how long {name}"))
         way = self.one_of(f"way {name}", ("both", "there", "back"))
         return [
-            (at, lambda: self.to_somebody(name, lambda pod: self.electors.cut(pod, way=way))),
-            (at + lasts, lambda: [self.electors.mend(pod) for pod in self.electors.pods] and None),
+            (at_s, lambda: self.act_on_a_pod(name, lambda pod: self.electors.cut(pod, way=way))),
+            (at_s + lasts_s, self.mend_all),
         ]
 
-    def crash(self, name: str, at: float) -> list[tuple[float, Callable[[], None]]]:
-        return [(at, lambda: self.to_somebody(name, self.electors.crash))]
+    def crash(self, name: str, at_s: float) -> Script:
+        return [(at_s, lambda: self.act_on_a_pod(name, self.electors.crash))]
 
-    def fail(self, name: str, at: float) -> list[tuple[float, Callable[[], None]]]:
-        lasts = self.lease * (0.1 + 1.2 * self.chance.fraction(f"how long {name}"))
+    def fail(self, name: str, at_s: float) -> Script:
+        lasts_s = self.lease * (0.1 + 1.2 * self.chance.fraction(f"how long {name}"))
         how = self.one_of(f"how {name}", FAILURES)
-        return [(at, lambda: self.electors.fail_api(lasts, how))]
+        return [(at_s, lambda: self.electors.fail_api(lasts_s, how))]
 
-    def raft(self, name: str, at: float) -> list[tuple[float, Callable[[], None]]]:
+    def raft(self, name: str, at_s: float) -> Script:
         """The leader of etcd's cluster crashes; all servers run again after a while."""
         cluster = self.electors.cluster
-        lasts = 1 + 6 * self.chance.fraction(f"how long {name}")
+        lasts_s = 1 + 6 * self.chance.fraction(f"how long {name}")
 
         def crash() -> None:
             if cluster.leader is not None and not cluster.world.crashed:
                 cluster.crash(cluster.leader)
 
-        return [(at, crash), (at + lasts, self.restart_servers)]
+        return [(at_s, crash), (at_s + lasts_s, self.restart_servers)]
 
-    def edit(self, name: str, at: float) -> list[tuple[float, Callable[[], None]]]:
+    def edit(self, name: str, at_s: float) -> Script:
         """Somebody deletes the lease by hand."""
 
         def delete() -> None:
             with suppress(ApiError):  # there is none, or etcd has no leader
                 self.electors.ask(Delete("leases", "default", "demo"))
 
-        return [(at, delete)]
+        return [(at_s, delete)]
+
+    def mend_all(self) -> None:
+        for pod in self.electors.pods:
+            self.electors.mend(pod)
 
     def restart_servers(self) -> None:
         for server in sorted(self.electors.cluster.world.crashed):
             self.electors.cluster.restart(server)
 
     def heal(self) -> None:
-        """All trouble ends, but for clocks that run wrong."""
+        """End all trouble, except for clocks that run at the wrong speed."""
         electors = self.electors
         self.restart_servers()
-        electors.network.fails_until_us, electors.network.faults = 0, Faults()
+        electors.network.fails_until_us = 0
+        electors.network.faults = Faults()
         for name, pod in electors.pods.items():
             electors.mend(name)
             if pod.state == "paused":
@@ -259,8 +268,7 @@ class Storm:
         """The longest time in seconds without a leader after the last trouble.
 
         A candidate sees the last change at its next attempt, waits for the lease duration, and tries again, possibly
-        with a
-        slow clock. Before that, a container may have to restart, or etcd to elect a leader.
+        with a slow clock. Before that, a container may have to restart, or etcd to elect a leader.
         """
         slowest = 0.6 if "drift" in self.trouble else 1.0
         return (self.lease + 2 * 2.2 * self.retry) / slowest + (16 if "raft" in self.trouble else 1.5)
@@ -279,17 +287,17 @@ class Storm:
 
     # Draws
 
-    def to_somebody(self, name: str, act: Callable[[str], None]) -> None:
+    def act_on_a_pod(self, name: str, act: Callable[[str], None]) -> None:
         """Act on a random pod, usually the leader."""
-        running = [pod for pod, what in self.electors.pods.items() if what.state == "running"]
+        running = [pod.name for pod in self.electors.pods.values() if pod.state == "running"]
         leader = self.electors.leader
-        if leader in running and self.odds(f"leader {name}", 0.7):
+        if leader in running and self.happens(f"leader {name}", 0.7):
             act(leader)
         elif running:
             act(self.one_of(f"who {name}", tuple(running)))
 
-    def odds(self, purpose: str, likely: float) -> bool:
-        return self.chance.fraction(purpose) < likely
+    def happens(self, purpose: str, probability: float) -> bool:
+        return self.chance.fraction(purpose) < probability
 
     def between(self, purpose: str, low: int, high: int) -> int:
         return self.chance.between(purpose, low, high)
@@ -303,8 +311,7 @@ class Pair:
     """A storm with fencing, and the same storm without it where that makes a difference.
 
     Both are identical up to the first rejected write. If none was rejected, only every eighth storm is repeated, to
-    check
-    exactly that.
+    check exactly that.
     """
 
     fenced: Outcome
@@ -319,39 +326,38 @@ class Pair:
     @property
     def problems(self) -> list[str]:
         """Everything that must not happen."""
-        found = [problem for outcome in (self.fenced, self.free) if outcome for problem in wrong(outcome)]
+        problems = [problem for outcome in (self.fenced, self.free) if outcome for problem in problems_of(outcome)]
         if self.fenced.interleaved:
-            found.append(f"{self.fenced.interleaved} writes interleave although there is fencing")
+            problems.append(f"{self.fenced.interleaved} writes interleave although there is fencing")
         if self.free and self.free.rejected:
-            found.append("something was refused although there is no fencing")
+            problems.append("something was refused although there is no fencing")
         if self.free and bool(self.free.interleaved) != bool(self.fenced.rejected):
-            found.append(f"{self.free.interleaved} interleave without fencing, {self.fenced.rejected} refused with it")
-        return found
+            problems.append(
+                f"{self.free.interleaved} interleave without fencing, {self.fenced.rejected} refused with it"
+            )
+        return problems
 
 
-def wrong(outcome: Outcome) -> list[str]:
+def problems_of(outcome: Outcome) -> list[str]:
     """Return what must not happen, with or without fencing."""
-    found = []
+    problems = []
     if outcome.promises and outcome.worked:
-        found.append(f"two work although nothing allows it: {outcome.worked}")
+        problems.append(f"two work although nothing allows it: {outcome.worked}")
     if outcome.promises and outcome.unique and outcome.believed:
-        found.append(f"IsLeader is true of two although nothing allows it: {outcome.believed}")
+        problems.append(f"IsLeader is true of two although nothing allows it: {outcome.believed}")
     if outcome.longest_gap > outcome.longest_wait:
-        found.append(f"nobody leads for {outcome.longest_gap:.1f} s, where {outcome.longest_wait:.1f} s are enough")
-    if outcome.settled:
-        found.append(f"in calm weather: {outcome.settled}")
-    return found
+        problems.append(f"nobody leads for {outcome.longest_gap:.1f} s, where {outcome.longest_wait:.1f} s are enough")
+    if outcome.problem:
+        problems.append(f"in calm weather: {outcome.problem}")
+    return problems
 
 
 def idle_times(timeline: Timeline, begin_us: int, end_us: int) -> list[tuple[int, int]]:
-    """Return the times between two moments in which nobody worked."""
-    gaps, at = [], begin_us
+    """Return the periods between two moments in which no pod worked."""
+    gaps = []
+    idle_since_us = begin_us
     for interval in timeline.intervals(WORKS):
-        if interval.begin_us > at:
-            gaps.append((at, min(interval.begin_us, end_us)))
-        at = max(at, end_us if interval.end_us is None else interval.end_us)
-        if at >= end_us:
-            break
-    if at < end_us:
-        gaps.append((at, end_us))
-    return [gap for gap in gaps if gap[0] < gap[1]]
+        gaps.append((idle_since_us, min(interval.begin_us, end_us)))
+        idle_since_us = max(idle_since_us, interval.until_us(end_us))
+    gaps.append((idle_since_us, end_us))
+    return [(first_us, last_us) for first_us, last_us in gaps if first_us < last_us]

@@ -142,13 +142,13 @@ def test_the_second_to_create_is_told_that_it_exists(api: Server) -> None:
     }
 
 
-@pytest.mark.parametrize(("request_", "code", "said"), REFUSED)
+@pytest.mark.parametrize(("request_", "code", "message"), REFUSED)
 def test_what_makes_no_sense_is_refused_and_nothing_is_written(
-    api: Server, request_: object, code: int, said: str
+    api: Server, request_: object, code: int, message: str
 ) -> None:
     error = refused(api, request_)
 
-    assert (error.code, said in error.message) == (code, True), error.message
+    assert (error.code, message in error.message) == (code, True), error.message
     assert api.store.get("/registry/", prefix=True, count_only=True).count == 0
 
 

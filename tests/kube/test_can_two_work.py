@@ -55,9 +55,11 @@ def test_a_run_is_told_in_sentences_and_opens_in_the_lab():
 
 
 def test_never_names_the_limits_of_the_search():
-    said = str(can_two_work(cuts=1))
-    assert said.startswith("Never. No two pods work at the same time in any of the 21,")
-    assert "\n  - cuts=1\n  - nothing else fails, and no pod starts twice\n  - all times are multiples of 1 s\n" in said
+    message = str(can_two_work(cuts=1))
+    assert message.startswith("Never. No two pods work at the same time in any of the 21,")
+    assert (
+        "\n  - cuts=1\n  - nothing else fails, and no pod starts twice\n  - all times are multiples of 1 s\n" in message
+    )
 
 
 def test_a_search_that_gives_up_does_not_say_never():
@@ -152,7 +154,7 @@ def endless(record, observed_at, now):
 
 
 @pytest.mark.parametrize(
-    ("question", "said"),
+    ("question", "message"),
     [
         ({"may_take_over": lambda *_: None}, "must return True or False, but yours returned None"),
         ({"may_take_over": lambda record, *_: record.holder}, "fails: AttributeError: .* has no attribute 'holder'"),
@@ -161,13 +163,13 @@ def endless(record, observed_at, now):
         ({"fence": lambda seen, token: (True, [token])}, "must remember something that cannot change"),
     ],
 )
-def test_a_function_that_does_not_work_is_explained(question, said):
-    with pytest.raises(HandlerError, match=said):
+def test_a_function_that_does_not_work_is_explained(question, message):
+    with pytest.raises(HandlerError, match=message):
         can_two_work(pauses=1, **question)
 
 
 @pytest.mark.parametrize(
-    ("question", "said"),
+    ("question", "message"),
     [
         ({"renew_deadline": 9.501}, "the search needs rounder durations, such as 15, 10 and 2"),
         ({"pauses": -1}, "there is no pauses=-1"),
@@ -175,8 +177,8 @@ def test_a_function_that_does_not_work_is_explained(question, said):
         ({"fence": "hope"}, "fencing must be one of none, resourceVersion, leaseTransitions"),
     ],
 )
-def test_impossible_questions_are_refused(question, said):
-    with pytest.raises(ValueError, match=said):
+def test_impossible_questions_are_refused(question, message):
+    with pytest.raises(ValueError, match=message):
         can_two_work(**question)
 
 

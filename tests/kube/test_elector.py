@@ -10,8 +10,8 @@ from kube.scripted import (
     Candidate,
     FakeClock,
     OneObject,
+    Reports,
     ScriptedApi,
-    Told,
     object_with,
 )
 from raft_lab.kube.api.errors import ApiError
@@ -34,7 +34,7 @@ def api_with(record, lock_type):
     )
 
 
-# What is there, what was seen of it before and when -> does it work, who leads then, transitions, what was asked for
+# The stored record, the record seen before, and when -> whether the try succeeds, the holder, transitions, requests
 TRIES = {
     "an object without a record": (None, Record(), NEVER, True, "baz", 1, ["get", "update"]),
     "a record of nobody": (Record(), Record(), NEVER, True, "baz", 1, ["get", "update"]),
@@ -48,8 +48,8 @@ TRIES = {
 @pytest.mark.parametrize("lock_type", LOCKS)
 @pytest.mark.parametrize("name", TRIES)
 def test_one_try(name, lock_type):
-    there, seen, seen_at, works, holder, transitions, calls = TRIES[name]
-    api = api_with(there, lock_type)
+    stored, seen, seen_at, works, holder, transitions, calls = TRIES[name]
+    api = api_with(stored, lock_type)
     baz = Candidate(api, lock_type)
     baz.observes(seen, seen_at)
 
@@ -59,8 +59,8 @@ def test_one_try(name, lock_type):
     assert baz.elector.observed_record.leader_transitions == transitions
     assert api.calls == calls
     baz.elector.maybe_report_transition()
-    assert baz.told.calls == [f"leader is {holder!r}"]
-    assert baz.told.events == []
+    assert baz.reports.calls == [f"leader is {holder!r}"]
+    assert baz.reports.events == []
 
 
 @pytest.mark.parametrize("lock_type", LOCKS)
@@ -125,7 +125,7 @@ def test_release_gives_the_lease_back_and_says_so():
     baz.elector.maybe_report_transition()
 
     assert api.calls == ["get", "create", "get", "update"]
-    assert baz.told.calls == ["leader is 'baz'", "leader is ''"]
+    assert baz.reports.calls == ["leader is 'baz'", "leader is ''"]
     spec = api.object["spec"]
     assert (spec["holderIdentity"], spec["leaseDurationSeconds"], spec["leaseTransitions"]) == ("", 1, 0)
     assert spec["renewTime"] == spec["acquireTime"]
@@ -205,7 +205,7 @@ def test_canceled_in_the_middle_of_an_update_it_gives_the_lease_back():
 
     assert updates == 5
     assert api.object["spec"]["holderIdentity"] == ""
-    assert baz.told.events == ["baz became leader", "baz stopped leading"]
+    assert baz.reports.events == ["baz became leader", "baz stopped leading"]
 
 
 def test_canceled_in_the_middle_of_a_get_it_gives_the_lease_back():
@@ -230,7 +230,7 @@ def test_canceled_in_the_middle_of_a_get_it_gives_the_lease_back():
     baz.do(baz.elector.run(baz.context))
 
     assert api.object["spec"]["holderIdentity"] == ""
-    assert baz.told.events == ["baz became leader", "baz stopped leading"]
+    assert baz.reports.events == ["baz became leader", "baz stopped leading"]
 
 
 # Run
@@ -253,8 +253,8 @@ def renewing(cancel_at, conflict_at=None):
 
     api.answers["update"] = update
     baz.do(baz.elector.run(baz.context))
-    assert baz.told.calls == ["leader is 'baz'", "started", "stopped"]
-    assert baz.told.leading.canceled
+    assert baz.reports.calls == ["leader is 'baz'", "started", "stopped"]
+    assert baz.reports.leading.canceled
     return api.calls
 
 
@@ -275,7 +275,7 @@ def test_on_stopped_leading_is_called_although_it_never_led():
     baz.context.cancel()
     with pytest.raises(StopIteration):
         waits.send(None)
-    assert baz.told.calls == ["leader is 'bing'", "stopped"]
+    assert baz.reports.calls == ["leader is 'bing'", "stopped"]
 
 
 def test_waits_between_tries_differ_by_up_to_2_2_times_the_retry_period():
@@ -304,7 +304,7 @@ def lost_at(**api_and_config):
 
     api.answers["update"] = update
     baz.do(baz.elector.run(baz.context))
-    assert baz.told.calls[-1] == "stopped"
+    assert baz.reports.calls[-1] == "stopped"
     return (baz.clock.time_us - renewed[0]) / SECOND
 
 
@@ -328,9 +328,9 @@ def test_is_leader_flips_early_and_the_work_is_told_late():
         return CONFLICT
 
     def get(request):
-        if baz.told.leading:
+        if baz.reports.leading:
             seconds = round((baz.clock.time_us - BEGIN) / SECOND, 3)
-            seen.append((seconds, baz.elector.is_leader, list(baz.told.calls)))
+            seen.append((seconds, baz.elector.is_leader, list(baz.reports.calls)))
         return api.get(request)
 
     api.answers |= {"get": get, "update": update}
@@ -339,15 +339,15 @@ def test_is_leader_flips_early_and_the_work_is_told_late():
     assert seen[0] == (0.0, True, ["leader is 'baz'", "started"])
     assert seen[1:] == [(at, False, ["leader is 'baz'", "started"]) for at in (2.0, 4.0, 6.0, 8.0)]
     assert round((baz.clock.time_us - BEGIN) / SECOND, 3) == 10.0
-    assert baz.told.calls == ["leader is 'baz'", "started", "leader is 'intruder'", "stopped"]
+    assert baz.reports.calls == ["leader is 'baz'", "started", "leader is 'intruder'", "stopped"]
 
 
 # Setting up
 
 
 def config(**changes):
-    told = Told()
-    usual = {"lock": ObjectLock("leases", "foo", "bar", "baz"), "callbacks": told.callbacks()}
+    reports = Reports()
+    usual = {"lock": ObjectLock("leases", "foo", "bar", "baz"), "callbacks": reports.callbacks()}
     return LeaderElectionConfig(**{**usual, **changes})
 
 

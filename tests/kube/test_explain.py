@@ -19,15 +19,15 @@ def words(explanation):
 
 
 def test_the_annotation_of_the_talk_field_by_field():
-    told = words(explain(OF_THE_TALK))
-    assert list(told) == ["holderIdentity", "leaseDurationSeconds", "acquireTime", "renewTime", "leaderTransitions"]
-    assert told["holderIdentity"] == (
+    rows = words(explain(OF_THE_TALK))
+    assert list(rows) == ["holderIdentity", "leaseDurationSeconds", "acquireTime", "renewTime", "leaderTransitions"]
+    assert rows["holderIdentity"] == (
         '"mboye-leader-election-demo-5d4b8c9f7-x2x4z"',
         "who leads, usually the name of a pod",
     )
-    assert "change for 10 s" in told["leaseDurationSeconds"][1]
-    assert "1775.0 s after taking it" in told["renewTime"][1]
-    assert "so its 0 means nothing" in told["leaderTransitions"][1]
+    assert "change for 10 s" in rows["leaseDurationSeconds"][1]
+    assert "1775.0 s after taking it" in rows["renewTime"][1]
+    assert "so its 0 means nothing" in rows["leaderTransitions"][1]
 
 
 def test_an_endpoints_object_is_explained_by_its_annotation_and_its_version():
@@ -39,9 +39,9 @@ def test_an_endpoints_object_is_explained_by_its_annotation_and_its_version():
 
 def test_todays_lease_calls_the_count_by_another_name_and_says_when_it_was_given_back():
     spec = spec_of(LeaderElectionRecord("", 1, 0, 0, 3))
-    told = words(explain({"kind": "Lease", "metadata": {}, "spec": spec}))
-    assert told["leaseTransitions"] == ("3", "how many times the lease has moved to another holder")
-    assert told["holderIdentity"][1].startswith("nobody leads")
+    rows = words(explain({"kind": "Lease", "metadata": {}, "spec": spec}))
+    assert rows["leaseTransitions"] == ("3", "how many times the lease has moved to another holder")
+    assert rows["holderIdentity"][1].startswith("nobody leads")
 
 
 def test_it_is_read_as_text_and_as_a_table():

@@ -22,7 +22,7 @@ from raft_lab.kube.election.elector import BadConfig
 def test_two_pods_work_for_the_renew_deadline_if_the_pause_outlasts_the_lease(
     settings: dict[str, float], seconds: float
 ) -> None:
-    overlaps = [(one.end_us - one.begin_us) / 1e6 for one in lease_trial(**settings).overlaps()]
+    overlaps = [(overlap.end_us - overlap.begin_us) / 1e6 for overlap in lease_trial(**settings).overlaps()]
     assert sum(overlaps) == pytest.approx(seconds, abs=0.1)
 
 

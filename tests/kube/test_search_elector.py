@@ -74,7 +74,7 @@ class RunningPod:
     def __init__(self, name: str, rules: Rules) -> None:
         self.work: list[Context] = []
         self.answer: Any = None
-        self.wish: Any = None
+        self.wait: Any = None
         self.slow = False
         self.attempts = 0
         durations = (us * SECOND for us in rules[:3])
@@ -93,12 +93,12 @@ class RunningPod:
     def proceed(self, answer: Any = None) -> None:
         """Continue the program, until it has to wait for time or for an answer."""
         try:
-            self.wish = self.program.throw(answer) if isinstance(answer, Exception) else self.program.send(answer)
-            while self.wish.context.done:
-                error = self.wish.context.error
-                self.wish = self.program.throw(error) if isinstance(self.wish, Ask) else self.program.send(None)
+            self.wait = self.program.throw(answer) if isinstance(answer, Exception) else self.program.send(answer)
+            while self.wait.context.done:
+                error = self.wait.context.error
+                self.wait = self.program.throw(error) if isinstance(self.wait, Ask) else self.program.send(None)
         except StopIteration:
-            self.wish = None
+            self.wait = None
 
     def do(self, verb: Verb, lease: FakeLease) -> None:
         match verb:
@@ -106,12 +106,12 @@ class RunningPod:
                 self.proceed()
             case Verb.WAKE:
                 self.answer = None
-                self.proceed(self.wish.context.error or NoAnswer("late") if isinstance(self.wish, Ask) else None)
+                self.proceed(self.wait.context.error or NoAnswer("late") if isinstance(self.wait, Ask) else None)
             case Verb.ANSWER | Verb.TAKE | Verb.RENEW:
-                late = self.wish.context.deadline_us < self.now_us()
-                answer = lease.perform(*self.wish.request)
+                late = self.wait.context.deadline_us < self.now_us()
+                answer = lease.perform(*self.wait.request)
                 self.answer = NoAnswer("late") if late else answer
-            case Verb.MEND if self.answer is not None and self.wish.context.deadline_us < self.now_us():
+            case Verb.MEND if self.answer is not None and self.wait.context.deadline_us < self.now_us():
                 self.answer = NoAnswer("late")
             case Verb.HEAR:
                 answer, self.answer = self.answer, None
@@ -124,13 +124,13 @@ class RunningPod:
         elector = pod.elector
         if elector.phase is Phase.NOT_STARTED:
             return
-        assert (self.wish is None) == (elector.phase is Phase.ENDED)
-        if self.wish is None:
+        assert (self.wait is None) == (elector.phase is Phase.ENDED)
+        if self.wait is None:
             return
         assert self.elector.is_leader == elector.leads
         assert bool(self.work and not self.work[0].canceled) == (elector.turn is not None)
         verbs = {Phase.SLEEPING: "", Phase.TAKING: "update", Phase.RENEWING: "update", Phase.CREATING: "create"}
-        verb, record, _ = self.wish.request if isinstance(self.wish, Ask) else ("", None, 0)
+        verb, record, _ = self.wait.request if isinstance(self.wait, Ask) else ("", None, 0)
         assert verb == verbs.get(elector.phase, "read")
         assert record is None or record.leader_transitions == elector.transitions
 
@@ -149,14 +149,14 @@ def run(seed: int) -> None:
         usual = [move for move in moves if move not in rare and move[0] is not Verb.WRITE]
         verb, pod, world = pick.choice(rare if rare and pick.random() < 0.05 else usual or moves)
         if verb is Verb.TICK:
-            for one in running:
-                one.now += 1 if one.slow else 2
+            for running_pod in running:
+                running_pod.now += 1 if running_pod.slow else 2
         elif verb is Verb.DELETE_LEASE:
             lease.record = None
         else:
             running[pod].do(verb, lease)
-        for one, pod_there in zip(running, world.pods, strict=True):
-            one.expect_same(pod_there)
+        for running_pod, model_pod in zip(running, world.pods, strict=True):
+            running_pod.expect_same(model_pod)
         assert (lease.record is not None) == world.lease.exists
 
 

@@ -73,7 +73,7 @@ def test_a_container_that_is_killed_is_started_again_and_leads_on():
 
 
 def test_who_loses_the_race_to_create_the_object_ends_and_is_started_again():
-    """It looks for a Conflict, and is told AlreadyExists."""
+    """It expects a Conflict, but gets AlreadyExists."""
     electors = the_talk()
     ends = [event for event in electors.timeline.events if event.what.startswith("ends")]
     assert {event.what for event in ends} == {f'ends: failed to create election: endpoints "{DEMO}" already exists'}

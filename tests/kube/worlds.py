@@ -11,10 +11,10 @@ from raft_lab.sim.schedule import Timing
 
 SECOND = 1_000_000
 QUIET = Timing(election_timeout_us=(20 * SECOND, 40 * SECOND), heartbeat_us=10 * SECOND)
-"""One server that leads at once and has little to say: for all that is not about Raft."""
+"""Rare heartbeats, for tests that are not about Raft."""
 QUICK = {"lease_duration": 6, "renew_deadline": 4, "retry_period": 1}
 TIGHT = {"lease_duration": 4, "renew_deadline": 3.9, "retry_period": 3}
-"""What NewLeaderElector accepts, although the lease ends before its holder gives up."""
+"""NewLeaderElector accepts these durations, although the lease ends before its holder gives up."""
 
 
 def quiet(seed: int = 1, **options: Any) -> Electors:
@@ -54,5 +54,5 @@ def when(electors: Electors, who: str, what: str) -> float:
 
 def last_renewal(electors: Electors, who: str) -> float:
     """Return when a pod last received the answer to a renewal, in seconds."""
-    calls = [c for c in electors.network.calls if c.pod == who and type(c.request).__name__ == "Update"]
-    return max(c.received_us for c in calls if c.received_us and isinstance(c.outcome, dict)) / SECOND
+    calls = [call for call in electors.network.calls if call.pod == who and type(call.request).__name__ == "Update"]
+    return max(call.received_us for call in calls if call.received_us and isinstance(call.outcome, dict)) / SECOND

@@ -100,8 +100,8 @@ FILES["odd.yaml"] = FILES["bogus.yaml"].replace("name: app", "name: odd")
 @pytest.mark.parametrize("name", ["leases", "others", "apply"])
 def test_a_session_is_answered_as_by_a_real_api_server(kubectl: Kubectl, name: str) -> None:
     for words, expected in session(SESSIONS / f"{name}.txt"):
-        said = kubectl(words)
-        assert fits(said, expected), f"$ kubectl {words}\n{said}\nexpected:\n{expected}"
+        output = kubectl(words)
+        assert fits(output, expected), f"$ kubectl {words}\n{output}\nexpected:\n{expected}"
 
 
 @pytest.mark.parametrize("name", ["leases", "others", "apply"])
@@ -110,16 +110,16 @@ def test_over_a_real_etcd_the_same_session_is_answered_the_same(
 ) -> None:
     kubectl = at_home(beside_etcd, tmp_path)
     for words, expected in session(SESSIONS / f"{name}.txt"):
-        said = kubectl(words)
-        assert fits(said, expected), f"$ kubectl {words}\n{said}\nexpected:\n{expected}"
+        output = kubectl(words)
+        assert fits(output, expected), f"$ kubectl {words}\n{output}\nexpected:\n{expected}"
 
 
 def test_edit_opens_an_editor_and_sends_what_changed(kubectl: Kubectl) -> None:
     kubectl("create -f lease-a.yaml")
 
-    said = kubectl("edit lease app", KUBE_EDITOR="sed -i 's/holderIdentity: a/holderIdentity: edited/'")
+    output = kubectl("edit lease app", KUBE_EDITOR="sed -i 's/holderIdentity: a/holderIdentity: edited/'")
 
-    assert said == "lease.coordination.k8s.io/app edited\n"
+    assert output == "lease.coordination.k8s.io/app edited\n"
     assert kubectl("get lease app -o jsonpath={.spec.holderIdentity}") == "edited"
 
 
@@ -152,10 +152,10 @@ def test_describe_shows_what_happened_to_a_lease(kubectl: Kubectl) -> None:
     (kubectl.home / "event.yaml").write_text(EVENT % uid)
     kubectl("create -f event.yaml")
 
-    told, listed = kubectl("describe lease app").splitlines()[-4:], kubectl("get events").splitlines()[-1].split()
+    described, listed = kubectl("describe lease app").splitlines()[-4:], kubectl("get events").splitlines()[-1].split()
 
-    assert told[0] == "Events:"
-    assert (told[3].split()[:2], told[3].split()[-4:]) == (
+    assert described[0] == "Events:"
+    assert (described[3].split()[:2], described[3].split()[-4:]) == (
         ["Normal", "LeaderElection"],
         ["elector", "a", "became", "leader"],
     )
@@ -170,8 +170,8 @@ def test_wait_ends_when_the_holder_changes(kubectl: Kubectl) -> None:
 
     kubectl("""patch lease app -p '{"spec":{"holderIdentity":"b"}}'""")
 
-    said, _ = waiting.communicate(timeout=120)
-    assert (waiting.returncode, said) == (0, "lease.coordination.k8s.io/app condition met\n")
+    output, _ = waiting.communicate(timeout=120)
+    assert (waiting.returncode, output) == (0, "lease.coordination.k8s.io/app condition met\n")
 
 
 def test_what_kubectl_writes_stands_in_etcd(kubectl: Kubectl, k8s: Kubernetes) -> None:

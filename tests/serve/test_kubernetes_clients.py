@@ -86,8 +86,8 @@ def record(client: kubernetes.client.ApiClient, kind: str) -> tuple[str, str]:
         spec = kubernetes.client.CoordinationV1Api(client).read_namespaced_lease("app", "default").spec
         return spec.holder_identity, str(spec.renew_time)
     found = kubernetes.client.CoreV1Api(client).read_namespaced_config_map("app", "default").metadata.annotations
-    told = json.loads(found["control-plane.alpha.kubernetes.io/leader"])
-    return told["holderIdentity"], told["renewTime"]
+    received = json.loads(found["control-plane.alpha.kubernetes.io/leader"])
+    return received["holderIdentity"], received["renewTime"]
 
 
 @pytest.mark.parametrize("kind", ["lease", "configmap"])
@@ -166,10 +166,10 @@ def test_the_official_client_reads_watches_and_is_told_of_conflicts(official: ku
         core.replace_namespaced_config_map("app", "default", created)
     watching = kubernetes.watch.Watch()
     version = created.metadata.resource_version
-    told = watching.stream(core.list_namespaced_config_map, "default", resource_version=version, timeout_seconds=1)
+    received = watching.stream(core.list_namespaced_config_map, "default", resource_version=version, timeout_seconds=1)
 
     assert (stale.value.status, json.loads(stale.value.body)["reason"]) == (409, "Conflict")
-    assert [(event["type"], event["object"].data) for event in told] == [("MODIFIED", {"a": "1", "b": "2"})]
+    assert [(event["type"], event["object"].data) for event in received] == [("MODIFIED", {"a": "1", "b": "2"})]
 
 
 def test_the_dynamic_client_finds_out_what_there_is(official: kubernetes.client.ApiClient, tmp_path: Path) -> None:
@@ -195,10 +195,10 @@ def test_lightkube(k8s: Kubernetes) -> None:
     client.apply(mine, field_manager="test", force=True)
     version = created.metadata.resourceVersion
     watch = client.watch(Lease, namespace="default", resource_version=version, server_timeout=60)
-    told = [next(watch) for _ in range(2)]
+    received = [next(watch) for _ in range(2)]
     watch.close()
     client.delete(Lease, "app", namespace="default")
 
     assert (stale.value.status.code, stale.value.status.reason) == (409, "Conflict")
-    assert [(kind, seen.spec.holderIdentity) for kind, seen in told] == [("MODIFIED", "b"), ("MODIFIED", "a")]
+    assert [(kind, seen.spec.holderIdentity) for kind, seen in received] == [("MODIFIED", "b"), ("MODIFIED", "a")]
     assert list(client.list(Lease, namespace="default")) == []

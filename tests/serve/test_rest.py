@@ -142,12 +142,17 @@ MISTAKES = [
 def test_a_mistake_gets_a_status_that_says_what_is_wrong(
     k8s: Kubernetes, mistake: tuple[str, str, object, dict[str, str], int, str, str]
 ) -> None:
-    method, path, body, headers, code, reason, said = mistake
+    method, path, body, headers, code, reason, expected_words = mistake
 
-    status, told, _ = ask(k8s, method, path, body, headers)
+    status, received, _ = ask(k8s, method, path, body, headers)
 
-    assert (status, told.get("kind"), told.get("code"), told.get("reason")) == (code, "Status", code, reason), told
-    assert said in str(told["message"])
+    assert (status, received.get("kind"), received.get("code"), received.get("reason")) == (
+        code,
+        "Status",
+        code,
+        reason,
+    ), received
+    assert expected_words in str(received["message"])
     assert ask(k8s, "GET", LEASES)[0] == 200
 
 
@@ -187,9 +192,9 @@ def test_a_lease_in_protobuf_as_go_clients_send_it(k8s: Kubernetes) -> None:
     lease = part(1, meta) + part(2, spec)
     body = b"k8s\0" + part(1, part(1, b"coordination.k8s.io/v1") + part(2, b"Lease")) + part(2, lease)
 
-    code, told, _ = ask(k8s, "POST", LEASES, body, PROTOBUF)
+    code, received, _ = ask(k8s, "POST", LEASES, body, PROTOBUF)
 
-    assert (code, told["spec"]) == (
+    assert (code, received["spec"]) == (
         201,
         {
             "holderIdentity": "a",
@@ -258,10 +263,10 @@ def test_only_the_metadata_if_one_asks_for_it(k8s: Kubernetes) -> None:
     ask(k8s, "POST", MAPS, {"metadata": {"name": "partial"}, "data": {"a": "1"}})
     accept = {"Accept": "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"}
 
-    _, told, _ = ask(k8s, "GET", f"{MAPS}?fieldSelector=metadata.name=partial", None, accept)
+    _, received, _ = ask(k8s, "GET", f"{MAPS}?fieldSelector=metadata.name=partial", None, accept)
 
-    assert told["kind"] == "PartialObjectMetadataList"
-    assert [sorted(item) for item in told["items"]] == [["apiVersion", "kind", "metadata"]]  # type: ignore[attr-defined]
+    assert received["kind"] == "PartialObjectMetadataList"
+    assert [sorted(item) for item in received["items"]] == [["apiVersion", "kind", "metadata"]]  # type: ignore[attr-defined]
 
 
 def test_who_asks_for_all_resources_at_once_gets_the_plain_documents(k8s: Kubernetes) -> None:
@@ -328,10 +333,10 @@ def test_people_get_indented_json(k8s: Kubernetes, agent: str, words: str, lines
 
 def test_a_watch_ends_when_its_time_is_over_with_a_last_bookmark(k8s: Kubernetes) -> None:
     with Watching(k8s, "timeoutSeconds=2&allowWatchBookmarks=true&fieldSelector=metadata.name%3Dnobody") as watching:
-        told = list(watching.events())
+        received = list(watching.events())
 
-    assert [event["type"] for event in told] == ["BOOKMARK"]
-    assert told[0]["object"]["kind"] == "Lease"  # type: ignore[index]
+    assert [event["type"] for event in received] == ["BOOKMARK"]
+    assert received[0]["object"]["kind"] == "Lease"  # type: ignore[index]
 
 
 def test_a_bookmark_tells_how_far_the_store_has_come_whatever_else_was_written(
@@ -343,8 +348,8 @@ def test_a_bookmark_tells_how_far_the_store_has_come_whatever_else_was_written(
         version = int(written["metadata"]["resourceVersion"])  # type: ignore[index]
 
         assert any(
-            int(told["object"]["metadata"]["resourceVersion"]) >= version  # type: ignore[index]
-            for told in watching.events()
+            int(received["object"]["metadata"]["resourceVersion"]) >= version  # type: ignore[index]
+            for received in watching.events()
         )
     rest = k8s.rest
     assert rest is not None
@@ -378,10 +383,10 @@ def test_a_watch_from_long_ago_is_told_so_in_an_event() -> None:
         assert rest is not None
         rest.storage.call(rest.storage.ask(compact(5)))
         with Watching(k8s, "resourceVersion=1") as watching:
-            (told,) = watching.events()
+            (received,) = watching.events()
 
-    assert (watching.answer.status, told["type"]) == (200, "ERROR")
-    assert told["object"]["code"] == 410  # type: ignore[index]
+    assert (watching.answer.status, received["type"]) == (200, "ERROR")
+    assert received["object"]["code"] == 410  # type: ignore[index]
 
 
 def compact(revision: int) -> Iterator[object]:
@@ -406,11 +411,11 @@ def test_many_watchers_are_all_told(k8s: Kubernetes) -> None:
     watchings = [Watching(k8s, "fieldSelector=metadata.name%3Dnews") for _ in range(100)]
     ask(k8s, "POST", LEASES, {"metadata": {"name": "news"}})
 
-    told = [next(watching.events())["type"] for watching in watchings]
+    received = [next(watching.events())["type"] for watching in watchings]
     for watching in watchings:
         watching.__exit__()
 
-    assert told == ["ADDED"] * 100
+    assert received == ["ADDED"] * 100
 
 
 def test_a_watcher_sees_every_change_once_though_raft_s_leader_crashes() -> None:
@@ -420,10 +425,10 @@ def test_a_watcher_sees_every_change_once_though_raft_s_leader_crashes() -> None
             if name == "d":
                 cluster.crash(cluster.leader)
             wait_until(lambda name=name: ask(k8s, "POST", LEASES, {"metadata": {"name": name}})[0] in (201, 409))  # type: ignore[misc]
-        told = [event["object"]["metadata"] for event in islice(watching.events(), 8)]  # type: ignore[index]
+        received = [event["object"]["metadata"] for event in islice(watching.events(), 8)]  # type: ignore[index]
 
-    versions = [int(meta["resourceVersion"]) for meta in told]
-    assert ("".join(meta["name"] for meta in told), versions) == ("abcdefgh", sorted(set(versions)))
+    versions = [int(meta["resourceVersion"]) for meta in received]
+    assert ("".join(meta["name"] for meta in received), versions) == ("abcdefgh", sorted(set(versions)))
 
 
 # Beginning and end
@@ -545,11 +550,11 @@ def test_without_a_majority_requests_time_out_and_it_goes_on_when_the_cluster_is
         ask(k8s, "POST", LEASES, APP)
         cluster.partition({"S1"}, {"S2"}, {"S3"})
 
-        code, told, _ = ask(k8s, "GET", f"{LEASES}/app?timeout=1s")
+        code, received, _ = ask(k8s, "GET", f"{LEASES}/app?timeout=1s")
         cluster.heal()
         wait_until(lambda: ask(k8s, "GET", f"{LEASES}/app?timeout=10s")[0] == 200)
 
-    assert (code, told["reason"]) == (504, "Timeout")
+    assert (code, received["reason"]) == (504, "Timeout")
 
 
 def test_without_a_majority_it_is_not_healthy_and_says_why() -> None:
@@ -558,8 +563,8 @@ def test_without_a_majority_it_is_not_healthy_and_says_why() -> None:
         wait_until(lambda: ask(k8s, "GET", "/readyz")[1] == {"text": "ok"})
         cluster.partition({"S1"}, {"S2"}, {"S3"})
 
-        code, told, _ = ask(k8s, "GET", "/livez")
-        assert (code, told) == (500, {"text": "[+]ping ok\n[-]etcd failed: reason withheld\nlivez check failed\n"})
+        code, received, _ = ask(k8s, "GET", "/livez")
+        assert (code, received) == (500, {"text": "[+]ping ok\n[-]etcd failed: reason withheld\nlivez check failed\n"})
         cluster.heal()
         wait_until(lambda: ask(k8s, "GET", "/healthz?verbose")[0] == 200)
         assert ask(k8s, "GET", "/healthz?verbose")[1]["text"] == "[+]ping ok\n[+]etcd ok\nhealthz check passed\n"

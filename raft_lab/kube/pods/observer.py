@@ -101,6 +101,7 @@ class Observer:
         """Return the name of the client that has just written this revision, or "" if it has no name of its own."""
         for asked in islice(reversed(self.clients.asked), LATEST_CALLS):
             response = asked.call.outcome
+            # The outcome may be any response, or an error. Only that of a transaction says whether it succeeded.
             wrote = not only_reads(asked.call.request) and getattr(response, "succeeded", True)
             if wrote and getattr(response, "revision", 0) == revision:
                 return "" if _GENERATED_NAME.match(asked.client) else _SESSION_NUMBER.sub("", asked.client)
