@@ -10,7 +10,14 @@ from raft_lab.sim import Action, Cluster, Timing, Violation, World
 
 
 class Replayable:
-    """The features that every found run has."""
+    """The features that every found run has.
+
+    Attributes:
+        start: the world in which the run begins.
+        actions: what happens.
+        origin: Python code that creates the start, for `Cluster.code()`.
+        timing: clocks and their speeds, if time passes in the run.
+    """
 
     start: World
     actions: tuple[Action, ...]
@@ -26,21 +33,26 @@ class Replayable:
         return cluster
 
     def lab(self, **options: Any) -> Any:
-        """Show the run in a lab, at its beginning and ready to play."""
+        """Show the run in a lab, at its beginning and ready to play.
+
+        Args:
+            **options: the arguments of `Cluster.lab`.
+        """
         cluster = self.cluster()
         cluster.goto(0)
         return cluster.lab(**options)
 
     def sentences(self) -> list[str]:
         """Describe what happens, in one numbered line for each action."""
-        run = self.cluster().history[1:]
-        lines = [f"  {n}. {step.sentence}" for n, step in enumerate(run, start=1)]
-        return lines + [f"  {n}. {self.actions[n - 1]} fails." for n in range(len(run) + 1, len(self.actions) + 1)]
+        sentences = [str(step.sentence) for step in self.cluster().history[1:]]
+        sentences += [f"{action} fails." for action in self.actions[len(sentences) :]]
+        return [f"  {number}. {sentence}" for number, sentence in enumerate(sentences, start=1)]
 
     def _beginning(self) -> list[str]:
         """Say where the run begins, unless that is a new cluster."""
-        new = not any(state.current_term for state in self.start.servers.values())
-        return [] if new else [f"  Start: {Cluster.at(self.start).now.sentence}"]
+        if all(state.current_term == 0 for state in self.start.servers.values()):
+            return []
+        return [f"  Start: {Cluster.at(self.start).now.sentence}"]
 
     def _repr_html_(self) -> str:
         return in_lines(str(self))
@@ -52,31 +64,47 @@ def in_lines(text: str) -> str:
     return f'<pre style="{style}">{escape(text)}</pre>'
 
 
-def _count(actions: tuple[Action, ...]) -> str:
-    return f"{len(actions)} action{'s' * (len(actions) != 1)}"
+def _count_actions(count: int) -> str:
+    """Return "1 action", "2 actions" and so on."""
+    return "1 action" if count == 1 else f"{count} actions"
 
 
 class Run(Replayable, Value):
-    """A run that reaches what a search looked for."""
+    """A run that reaches what a search looked for.
+
+    Attributes:
+        start: the world in which the run begins.
+        actions: what happens.
+        origin: Python code that creates the start, for `Cluster.code()`.
+
+    Example:
+        >>> from raft_lab import Cluster, explore
+        >>> run = explore(Cluster(3), until=lambda world: world.servers["S2"].is_leader).found
+        >>> len(run.actions)
+        3
+        >>> run.cluster().world.servers["S2"].is_leader
+        True
+    """
 
     start: World
     actions: tuple[Action, ...]
-    origin: str = ""  # Python that creates the start, for `Cluster.code()`
+    origin: str = ""
 
     def __str__(self) -> str:
-        return "\n".join([f"A run of {_count(self.actions)}:", *self._beginning(), *self.sentences()])
+        return "\n".join([f"A run of {_count_actions(len(self.actions))}:", *self._beginning(), *self.sentences()])
 
     __repr__ = __str__
 
 
 class Counterexample(Replayable, Value):
-    """A run that breaks an invariant.
+    """A run that breaks an invariant. Print it to read it, or watch it with `lab()`.
 
     Attributes:
+        start: the world in which the run begins.
         actions: what happens. The last action breaks the invariant.
         violation: the invariant that breaks, and how.
         shortest: whether no shorter run breaks any invariant.
-        origin: Python that creates the start, for `Cluster.code()`.
+        origin: Python code that creates the start, for `Cluster.code()`.
         minimal: whether every action is needed: if you leave out any one of them, this invariant holds.
         timing: clocks and their speeds, if time passes in the run.
     """
@@ -90,14 +118,16 @@ class Counterexample(Replayable, Value):
     timing: Timing | None = None
 
     def __str__(self) -> str:
-        return "\n".join([f"{self.violation}", self._how, *self._beginning(), *self.sentences()])
+        return "\n".join([str(self.violation), self._introduction(), *self._beginning(), *self.sentences()])
 
     __repr__ = __str__
 
-    @property
-    def _how(self) -> str:
+    def _introduction(self) -> str:
         if not self.actions:
             return "This is already the case before anything happens."
+        length = _count_actions(len(self.actions))
         if self.shortest:
-            return f"The shortest run that shows this has {_count(self.actions)}:"
-        return f"This run has {_count(self.actions)}{', and no single action can be left out' * self.minimal}:"
+            return f"The shortest run that shows this has {length}:"
+        if self.minimal:
+            return f"This run has {length}, and no single action can be left out:"
+        return f"This run has {length}:"

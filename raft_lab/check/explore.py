@@ -6,7 +6,7 @@ The report has the shortest run that breaks an invariant. If none breaks, that i
 import time
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import field, replace
-from typing import Any, Literal
+from typing import Literal
 
 from raft_lab.base.errors import HandlerError, ImpureHandler, RaftLabError
 from raft_lab.base.values import Value
@@ -17,9 +17,9 @@ from raft_lab.raft import Server, base
 from raft_lab.search.moves import Bounds
 from raft_lab.search.raft_system import RaftSystem
 from raft_lab.search.renaming import symmetries
-from raft_lab.search.search import NOWHERE, Search
+from raft_lab.search.search import NOWHERE, Search, Stop
 from raft_lab.sim import Action, Cluster, Violation
-from raft_lab.sim.invariants import INVARIANTS
+from raft_lab.sim.invariants import INVARIANTS, Invariant
 from raft_lab.sim.questions import why_no_answer
 from raft_lab.sim.violations import broken_by, broken_in, known_names
 from raft_lab.sim.world import World, behaviour_name
@@ -28,8 +28,9 @@ __all__ = ["Bounds", "Counterexample", "Report", "Run", "explore"]
 
 Question = Callable[[World], bool]
 
-LATER = "To look further, start later: take the cluster to a point that interests you, and explore from there."
+_START_LATER = "To look further, start later: take the cluster to a point that interests you, and explore from there."
 MOST_RENAMED = 5  # 7 servers have 5,040 renamings, and with 25 a search would never begin
+_LONGEST_ERROR = 200  # in characters; an error message quotes the wrong argument, which may be huge
 
 
 class Report(Value):
@@ -45,7 +46,7 @@ class Report(Value):
         hit: the names of the bounds that stopped it from looking further.
         counterexample: the shortest run that breaks an invariant, or None.
         reached: for each question in `reach`, whether any run made it true.
-        failure: the error that a handler raised, or why its class cannot be trusted; or ''.
+        failure: the error that a handler raised, or why its class cannot be trusted. It is '' if there is none.
         found: the shortest run that makes `until` true, or None.
         failing: the run that ends with the handler's error, or None.
         interrupted: whether the search was interrupted.
@@ -80,24 +81,36 @@ class Report(Value):
         return round(self.states / self.seconds) if self.seconds else 0
 
     def __str__(self) -> str:
-        return "\n".join([*([self.difference.in_a_report()] if self.difference else []), self._searched()])
+        if self.difference:
+            return f"{self.difference.in_a_report()}\n{self._result()}"
+        return self._result()
 
-    def _searched(self) -> str:
-        seen = f"Explored {self.states:,} states and {self.transitions:,} actions, up to {self.depth} actions deep"
-        if self.symmetry > 1:
-            seen += ", with servers treated as interchangeable"
-        if result := self.counterexample or self.failure or self.found:
-            return f"{result}\n({seen}.)"
-        stopped = f" (reached: {', '.join(sorted(self.hit))})" if self.hit else ""
-        early = "interrupted; " if self.interrupted else ""
-        lines = [f"{seen}, within the bounds {self.bounds}{stopped}: {early}no invariant is broken."]
+    def _result(self) -> str:
+        for finding in (self.counterexample, self.failure, self.found):
+            if finding:
+                return f"{finding}\n({self._effort()}.)"
+        lines = [self._nothing_is_broken()]
         if self.has_goal:
             lines.append("None of these runs makes your condition (until=…) true.")
-        if missed := [name for name, came in self.reached.items() if not came]:
+        if missed := [name for name, came_true in self.reached.items() if not came_true]:
             lines.append(f"Never reached: {', '.join(missed)}.")
         if self.hit & {"depth", "states"}:
-            lines.append(LATER)
+            lines.append(_START_LATER)
         return "\n".join(lines)
+
+    def _effort(self) -> str:
+        effort = f"Explored {self.states:,} states and {self.transitions:,} actions, up to {self.depth} actions deep"
+        if self.symmetry > 1:
+            return f"{effort}, with servers treated as interchangeable"
+        return effort
+
+    def _nothing_is_broken(self) -> str:
+        extent = f"{self._effort()}, within the bounds {self.bounds}"
+        if self.hit:
+            extent += f" (reached: {', '.join(sorted(self.hit))})"
+        if self.interrupted:
+            return f"{extent}: interrupted; no invariant is broken."
+        return f"{extent}: no invariant is broken."
 
     __repr__ = __str__
 
@@ -139,146 +152,241 @@ def explore(
         single_steps: whether to compare single steps first. Searches with questions or chosen invariants never do.
         **limits: single bounds by name, as in `explore(cluster, crashes=1)`.
 
+    Returns:
+        The report. Print it to read the result. If it has a `counterexample`, `lab()` on that shows the run.
+
     Raises:
-        ValueError: there is no such invariant or bound, a bound is not a whole number from 0 on, or symmetry is
-            impossible.
+        ValueError: there is no such invariant or bound, a bound is not a whole number of at least 0, symmetry is
+            impossible, a server is paused, or the servers are programs.
         TypeError: an argument has the wrong type.
-        RaftLabError: a question raised an error.
+        RaftLabError: a question raised an error, or returned something that is no answer.
+
+    Example:
+        >>> from raft_lab import Cluster, explore
+        >>> report = explore(Cluster(3), term=1)
+        >>> report.counterexample is None
+        True
+        >>> explore(Cluster(3), term=1, reach={"S1 leads": lambda world: world.servers["S1"].is_leader}).reached
+        {'S1 leads': True}
+
+        To use several cores, put the search into a function of a module, and call it in several processes::
+
+            def with_crashes(crashes):
+                return explore(Cluster(3), crashes=crashes)
+
+            if __name__ == "__main__":
+                with ProcessPoolExecutor() as pool:
+                    reports = list(pool.map(with_crashes, [0, 1, 2]))
     """
     names = None if invariants is None else known_names(invariants)
-    asked = [invariant for invariant in INVARIANTS if names is None or invariant.name in names]
-    _refuse(cluster, bounds, reach, until, symmetry, limits)
-    bounds = replace(bounds or Bounds(), **limits)
-    bounds = replace(bounds, crashes=max(bounds.crashes, bounds.wipes))  # only crashed servers can lose their disks
+    chosen = [invariant for invariant in INVARIANTS if names is None or invariant.name in names]
+    _check_cluster(cluster)
+    bounds = _combine_bounds(bounds, limits)
+    _check_questions(reach, until)
     world = cluster.world
+    has_questions = bool(reach or until)
+
     if symmetry == "auto":
-        symmetry = (
-            len(world.servers) <= MOST_RENAMED
-            and base(world.behaviour) is Server
-            and not (bounds.reconfigurations or bounds.single_changes or reach or until or _changes(world))
-            and all(invariant.scope != "world" for invariant in asked)
-        )
-    if symmetry and len(world.servers) > MOST_RENAMED:
-        why = f"because it tries every renaming; this cluster has {len(world.servers)}"
-        raise ValueError(f"symmetry works with at most {MOST_RENAMED} servers, {why}. Leave symmetry out")
-    fields = sorted({name for state in world.servers.values() for name in state.extra})
-    if symmetry and (fields or names_servers(world.behaviour)):
-        what = f"{fields[0]}, a field that {behaviour_name(world.behaviour)} declares," if fields else "this class"
-        raise ValueError(f"symmetry renames servers, but {what} may contain their names: leave symmetry out")
-    engine = RaftSystem(world, bounds, asked, symmetries(world) if symmetry else ())
-    compares = single_steps and not (names or reach or until)
-    difference = single_step_difference(world.behaviour) if compares else None
-    report = _search(engine, reach or {}, until, cluster.code())
-    if not report.failure and (why := impurity(world.behaviour)):  # what the class did proves nothing
+        symmetry = not has_questions and _symmetry_misses_nothing(world, bounds, chosen)
+    _check_symmetry(symmetry, world)
+    system = RaftSystem(world, bounds, chosen, symmetries(world) if symmetry else ())
+
+    difference = None
+    if single_steps and not names and not has_questions:
+        difference = single_step_difference(world.behaviour)
+    report = _Exploration(system, reach or {}, until, cluster.code()).run()
+    if not report.failure and (why := impurity(world.behaviour)):  # what such a class did proves nothing
         report = replace(report, counterexample=None, found=None, failure=why)
     return replace(report, difference=difference, has_goal=until is not None)
 
 
-def _refuse(cluster: Any, bounds: Any, reach: Any, until: Any, symmetry: Any, limits: Mapping[str, Any]) -> None:
-    """Raise an error that names the first wrong argument."""
+# Arguments
+
+
+def _check_cluster(cluster: object) -> None:
     if not isinstance(cluster, Cluster):
-        raise TypeError(f"explore needs a cluster, as in explore(Cluster(3)), not {cluster!r}"[:200])
+        raise TypeError(f"explore needs a cluster, as in explore(Cluster(3)), not {cluster!r}"[:_LONGEST_ERROR])
     if cluster.world.lacks:
         raise ValueError("a search would have to start a program's processes too often: use fuzz(program(…))")
     if cluster.world.paused:
         raise ValueError(f"a search needs servers that can act: first wake {', '.join(sorted(cluster.world.paused))}")
+
+
+def _combine_bounds(bounds: object, limits: Mapping[str, int]) -> Bounds:
+    """Return `bounds`, or the default ones, with single `limits` replaced."""
     if not isinstance(bounds, Bounds | None):
-        raise TypeError(f"bounds must be Bounds(crashes=1), or use explore(cluster, crashes=1), not {bounds!r}"[:200])
-    if unknown := [name for name in limits if name not in Bounds.__dataclass_fields__]:
-        raise ValueError(f"there is no bound {unknown[0]!r}; the bounds are {', '.join(Bounds.__dataclass_fields__)}")
-    if not (reach is None or (isinstance(reach, Mapping) and all(map(callable, reach.values())))):
+        message = f"bounds must be Bounds(crashes=1), or use explore(cluster, crashes=1), not {bounds!r}"
+        raise TypeError(message[:_LONGEST_ERROR])
+    for name in limits:
+        if name not in Bounds.__dataclass_fields__:
+            raise ValueError(f"there is no bound {name!r}; the bounds are {', '.join(Bounds.__dataclass_fields__)}")
+    combined = replace(bounds or Bounds(), **limits)
+    return replace(combined, crashes=max(combined.crashes, combined.wipes))  # only crashed servers lose their disks
+
+
+def _check_questions(reach: object, until: object) -> None:
+    is_table_of_functions = isinstance(reach, Mapping) and all(map(callable, reach.values()))
+    if reach is not None and not is_table_of_functions:
         raise TypeError(f"reach must map names to functions, as in {{'two leaders': lambda world: …}}, not {reach!r}")
-    if not (until is None or callable(until)):
-        raise TypeError(f"until must be a function of a world, not {until!r}"[:200])
-    if not (isinstance(symmetry, bool) or symmetry == "auto"):
-        raise ValueError(f"symmetry must be True, False or 'auto', not {symmetry!r}"[:200])
+    if until is not None and not callable(until):
+        raise TypeError(f"until must be a function of a world, not {until!r}"[:_LONGEST_ERROR])
 
 
-def _changes(world: World) -> bool:
+def _symmetry_misses_nothing(world: World, bounds: Bounds, invariants: Iterable[Invariant]) -> bool:
+    """Return whether servers are known to be interchangeable. The docstring of `explore` gives the reasons."""
+    if len(world.servers) > MOST_RENAMED or base(world.behaviour) is not Server:
+        return False
+    if bounds.reconfigurations or bounds.single_changes or _members_have_changed(world):
+        return False
+    return not _users_own(invariants)
+
+
+def _members_have_changed(world: World) -> bool:
     """Return whether the configuration has ever changed, or not every server is a voter."""
     everyone = frozenset(world.servers)
-    return any(one.log.configuration_index or one.configuration.voters != everyone for one in world.servers.values())
+    states = world.servers.values()
+    return any(state.log.configuration_index or state.configuration.voters != everyone for state in states)
 
 
-def _search(engine: RaftSystem, reach: Mapping[str, Question], until: Question | None, origin: str) -> Report:
-    """Run the search, and ask the questions about each new state."""
-    begun = time.perf_counter()
-    search, start, bounds = Search(engine), engine.start, engine.bounds
-    reached = dict.fromkeys(reach, False)
-    own = [invariant for invariant in engine.invariants if invariant.scope == "world"]
-    own_is_broken = False
+def _users_own(invariants: Iterable[Invariant]) -> list[Invariant]:
+    """Return the invariants that users have added. They may look at anything in a world, also at names."""
+    return [invariant for invariant in invariants if invariant.scope == "world"]
 
-    def stops_at(state: int) -> bool:
-        nonlocal own_is_broken
-        world = engine.world(*search.parts(state))
-        for name, question in reach.items():
-            reached[name] = reached[name] or _ask(f"the question {name!r}", question, world)
-        own_is_broken = any(invariant.ask(world) for invariant in own)
-        return own_is_broken or (until is not None and _ask("until", until, world))
 
-    failure, failing, counterexample = "", None, None
-    violation = _first_asked(engine, broken_in(start))
-    try:
+def _check_symmetry(symmetry: object, world: World) -> None:
+    if not isinstance(symmetry, bool):
+        raise ValueError(f"symmetry must be True, False or 'auto', not {symmetry!r}"[:_LONGEST_ERROR])
+    if not symmetry:
+        return
+    if len(world.servers) > MOST_RENAMED:
+        raise ValueError(
+            f"symmetry works with at most {MOST_RENAMED} servers, because it tries every renaming; "
+            f"this cluster has {len(world.servers)}. Leave symmetry out"
+        )
+    if own_fields := [name for state in world.servers.values() for name in state.extra]:
+        raise ValueError(
+            f"symmetry renames servers, but {min(own_fields)}, a field that {behaviour_name(world.behaviour)} "
+            "declares, may contain their names: leave symmetry out"
+        )
+    if names_servers(world.behaviour):
+        raise ValueError("symmetry renames servers, but this class may contain their names: leave symmetry out")
+
+
+# The search
+
+
+class _Exploration:
+    """One search, together with the user's questions about each new state."""
+
+    def __init__(self, system: RaftSystem, reach: Mapping[str, Question], until: Question | None, origin: str) -> None:
+        self.system = system
+        self.search = Search(system)
+        self.reach = reach
+        self.until = until
+        self.origin = origin
+        self.reached = dict.fromkeys(reach, False)
+        self.own_invariants = _users_own(system.invariants)
+        self.own_invariant_is_broken = False
+
+    def run(self) -> Report:
+        began_s = time.perf_counter()
+        try:
+            violation = self._find_violation()
+        except HandlerError as error:
+            return replace(self._report(began_s), failure=self._explain(error), failing=self._failing_run())
+        report = self._report(began_s)
+        start = self.system.start
+        if violation is not None:
+            counterexample = Counterexample(start, self.search.labels, violation, shortest=True, origin=self.origin)
+            return replace(report, counterexample=counterexample)
+        if self.search.stopped is Stop.FOUND:
+            return replace(report, found=Run(start, self.search.labels, self.origin))
+        return report
+
+    def _find_violation(self) -> Violation | None:
+        """Run the search, unless an invariant is broken from the start. Return what is broken, or None."""
+        bounds = self.system.bounds
+        violation = self._first_that_counts(broken_in(self.system.start))
         if violation is None:
-            search.run(bounds.depth, bounds.states, stops_at if reach or until or own else None)
-        if search.stopped != "interrupted":
-            engine.behaviour.recheck()
-        if search.stopped == "broken" or own_is_broken:
-            violation = _violation_in(engine, search.labels)
-        counterexample = Counterexample(start, search.labels, violation, True, origin) if violation else None
-    except HandlerError as error:
-        # If a handler did two different things in the same situation, name what it decides by.
-        why = impurity(start.behaviour) if isinstance(error, ImpureHandler) else ""
-        failure = why or str(error)
-        if engine.doing is not None and search.at != NOWHERE:
-            failing = Run(start, (*search.path(search.at), engine.doing), origin)
-    return Report(
-        search.states,
-        search.transitions,
-        search.depth,
-        time.perf_counter() - begun,
-        bounds,
-        frozenset(engine.hit | ({search.stopped} & {"depth", "states"})),
-        counterexample,
-        reached,
-        failure,
-        Run(start, search.labels, origin) if search.stopped == "found" and not (counterexample or failure) else None,
-        failing,
-        search.stopped == "interrupted",
-        len(engine.renamings),
-        engine.behaviour.calls,
-        search.memory() // max(search.states, 1),
-    )
+            needs_worlds = self.reach or self.until or self.own_invariants
+            self.search.run(bounds.depth, bounds.states, self._stops_at if needs_worlds else None)
+        if self.search.stopped is not Stop.INTERRUPTED:
+            self.system.behaviour.recheck()
+        if self.search.stopped is Stop.BROKEN or self.own_invariant_is_broken:
+            return self._violation_in(self.search.labels)
+        return violation
+
+    def _stops_at(self, state: int) -> bool:
+        """Ask the user's questions and invariants about a new state. Return whether the search ends there."""
+        world = self.system.world(*self.search.parts(state))
+        for name, question in self.reach.items():
+            if not self.reached[name]:
+                self.reached[name] = _ask(f"the question {name!r}", question, world)
+        if any(invariant.ask(world) for invariant in self.own_invariants):
+            self.own_invariant_is_broken = True
+            return True
+        return self.until is not None and _ask("until", self.until, world)
+
+    def _violation_in(self, actions: tuple[Action, ...]) -> Violation:
+        """Repeat the run that breaks something, to get the violation in words. The search only knows that it does."""
+        *earlier, last = actions
+        world = self.system.start
+        for action in earlier:
+            world = action.perform(world).world
+        violation = self._first_that_counts(broken_by(world, last, last.perform(world)))
+        if violation is None:
+            raise HandlerError(f"{self.system.behaviour.__name__} broke an invariant, but not when this was repeated")
+        return violation
+
+    def _first_that_counts(self, violations: Iterable[Violation]) -> Violation | None:
+        """Return the first violation of an invariant that the caller asked for."""
+        names = {invariant.name for invariant in self.system.invariants}
+        return next((violation for violation in violations if violation.invariant in names), None)
+
+    def _explain(self, error: HandlerError) -> str:
+        """Describe a handler's error. If it did two different things in one situation, try to name the cause."""
+        if isinstance(error, ImpureHandler) and (cause := impurity(self.system.start.behaviour)):
+            return cause
+        return str(error)
+
+    def _failing_run(self) -> Run | None:
+        """Return the run that ends with a handler's error, or None if the error did not happen in an action."""
+        if self.system.doing is None or self.search.at == NOWHERE:
+            return None
+        return Run(self.system.start, (*self.search.path(self.search.at), self.system.doing), self.origin)
+
+    def _report(self, began_s: float) -> Report:
+        """Return a report with the figures of the search, but without what it found."""
+        search = self.search
+        hit = set(self.system.hit)
+        if search.stopped in (Stop.DEPTH, Stop.STATES):
+            hit.add(search.stopped.value)
+        return Report(
+            states=search.states,
+            transitions=search.transitions,
+            depth=search.depth,
+            seconds=time.perf_counter() - began_s,
+            bounds=self.system.bounds,
+            hit=frozenset(hit),
+            reached=self.reached,
+            interrupted=search.stopped is Stop.INTERRUPTED,
+            symmetry=len(self.system.renamings),
+            handler_calls=self.system.behaviour.calls,
+            bytes_per_state=search.memory() // max(search.states, 1),
+        )
 
 
 def _ask(name: str, question: Question, world: World) -> bool:
     """Ask one question. If it raises an error, say which question it was."""
     try:
         result = question(world)
-        why = why_no_answer(result)
+        complaint = why_no_answer(result)
         is_true = bool(result)
     except Exception as error:
         raise RaftLabError(
             f"{name} failed: {type(error).__name__}: {error}. A question is a function of a World, as in "
             "lambda world: any(state.is_leader for state in world.servers.values())"
         ) from error
-    if why:
-        raise RaftLabError(f"{name} {why}")
+    if complaint:
+        raise RaftLabError(f"{name} {complaint}")
     return is_true
-
-
-def _first_asked(engine: RaftSystem, broken: Iterable[Violation]) -> Violation | None:
-    """Return the first violation of an invariant that the caller asked for."""
-    names = {invariant.name for invariant in engine.invariants}
-    return next((violation for violation in broken if violation.invariant in names), None)
-
-
-def _violation_in(engine: RaftSystem, actions: tuple[Action, ...]) -> Violation:
-    """Repeat the run that the search found to break something, and return the violation in words."""
-    world, (*before, last) = engine.start, actions
-    for action in before:
-        world = action.perform(world).world
-    violation = _first_asked(engine, broken_by(world, last, last.perform(world)))
-    if violation is None:
-        raise HandlerError(f"{engine.behaviour.__name__} broke an invariant, but not when this was repeated")
-    return violation

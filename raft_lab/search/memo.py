@@ -1,4 +1,4 @@
-"""Remember the steps of a class of servers, so that each different (state, event) runs only once."""
+"""Remember the steps of a class of servers, so that a handler runs only once for each different state and event."""
 
 from raft_lab.base.errors import ImpureHandler
 from raft_lab.raft import Event, Outcome, Server, State, base
@@ -7,36 +7,46 @@ from raft_lab.sim.world import Behaviour, behaviour_name
 
 
 class MemoizedServer:
-    """A behaviour that remembers each step of another one, with a clock that stands still."""
+    """A behaviour that remembers each step of another one, with a clock that stands still.
+
+    A remembered outcome may come from an equal state that is another object. So callers must compare its parts with
+    `==`, and not with `is`, to learn whether the step changed something.
+
+    Attributes:
+        behaviour: the class whose steps are remembered.
+        outcomes: the outcome of each state and event so far.
+        trusted: whether the class is Raft's own, possibly with rules switched on or off.
+        calls: how many times a handler has run.
+    """
 
     def __init__(self, behaviour: Behaviour) -> None:
         self.__name__ = behaviour_name(behaviour)
         self.behaviour = behaviour
         self.initial = behaviour.initial
-        self.known: dict[tuple[State, Event], Outcome] = {}
-        self.trusted = base(behaviour) is Server  # Raft's own, possibly with rules switched on or off
+        self.outcomes: dict[tuple[State, Event], Outcome] = {}
+        self.trusted = base(behaviour) is Server
         self.calls = 0
 
     def step(self, state: State, event: Event, now: int = 0) -> Outcome:
-        """Do what the behaviour does. A student's class does it twice, and must do the same: see `ImpureHandler`."""
-        found = self.known.get((state, event))
-        if found is None:
-            found = self.behaviour.step(state, event, now)
+        """Return the outcome of a step. A student's class makes each new step twice, to show that it is pure."""
+        outcome = self.outcomes.get((state, event))
+        if outcome is None:
+            outcome = self.behaviour.step(state, event, now)
             self.calls += 1
             if not self.trusted:
-                self._compare(found, state, event)
-            self.known[state, event] = found
-        return found
+                self._repeat(state, event, outcome)
+            self.outcomes[state, event] = outcome
+        return outcome
 
     def recheck(self, limit: int = 2_000) -> None:
-        """Run the first steps again after all others, and raise an `ImpureHandler` if a result differs."""
+        """Run the first steps again after all others, and raise an `ImpureHandler` if an outcome differs."""
         if not self.trusted:
-            for (state, event), found in list(self.known.items())[:limit]:
-                self._compare(found, state, event)
+            for (state, event), outcome in list(self.outcomes.items())[:limit]:
+                self._repeat(state, event, outcome)
 
-    def _compare(self, found: Outcome, state: State, event: Event) -> None:
+    def _repeat(self, state: State, event: Event, expected: Outcome) -> None:
         self.calls += 1
-        if found != self.behaviour.step(state, event):
+        if expected != self.behaviour.step(state, event):
             raise ImpureHandler(f"{mistake('two different things', self)}, nor on anything stored on the class")
 
     def timers(self, state: State) -> tuple[str, ...]:

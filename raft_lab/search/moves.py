@@ -3,6 +3,7 @@
 import itertools
 from collections.abc import Iterator
 from dataclasses import replace
+from typing import NamedTuple
 
 from raft_lab.base.values import Value
 from raft_lab.raft import Command, Configuration
@@ -42,6 +43,14 @@ class Bounds(Value):
         states: the most situations in the whole search.
         wipes: how many crashed servers restart with an empty disk; at least as many may crash. This breaks some
             invariants at once: choose others.
+
+    Raises:
+        ValueError: a bound is not a whole number of at least 0.
+
+    Example:
+        >>> from raft_lab import Bounds
+        >>> print(Bounds(term=3, crashes=1))
+        term 3, log 3, messages 8, crashes 1, depth 30, states 50,000
     """
 
     term: int = 2
@@ -69,94 +78,128 @@ class Bounds(Value):
                 raise ValueError(f"the bound {name} must be a whole number of at least 0, not {value!r}")
 
     def __str__(self) -> str:
-        always = ("term", "log", "messages", "depth", "states")
-        set_to = {name: getattr(self, name) for name in self.__dataclass_fields__}
-        return ", ".join(f"{name} {n:,}" for name, n in set_to.items() if n or name in always)
+        always_shown = ("term", "log", "messages", "depth", "states")
+        limits = {name: getattr(self, name) for name in self.__dataclass_fields__}
+        return ", ".join(f"{name} {limit:,}" for name, limit in limits.items() if limit or name in always_shown)
 
     def less(self, name: str) -> "Bounds":
-        """Return what a run may still do after one more action that the bound `name` limits."""
+        """Return what a run may still do after one more action of some kind.
+
+        Args:
+            name: the bound that limits such actions, such as "crashes".
+        """
         return replace(self, **{name: getattr(self, name) - 1})
 
 
-Option = tuple[act.Action, str]  # an action, and the name of the limit that it uses up ('' for none)
+class Option(NamedTuple):
+    """A possible action, and the name of the bound that it uses up. Free actions have None."""
 
-
-def _last_of_sessions(state: State) -> list[Command]:
-    """Return the last command of every session in the log. A client sends one command at a time (dissertation 6.3)."""
-    entries = state.log.after(state.log.snapshot.last_included_index)
-    commands = [entry.value for entry in entries if isinstance(entry.value, Command) and entry.value.client]
-    return list({command.client: command for command in commands}.values())
+    action: act.Action
+    bound: str | None = None
 
 
 class Moves:
-    """The possible actions of a server."""
+    """The actions that are possible on a server, apart from the arrival of messages.
+
+    Attributes:
+        bounds: the bounds of the whole search. The methods also take `left`, which is what one run has left of them.
+        behaviour: the class of the servers, which says which timers are running.
+        servers: the names of all servers.
+        reads: the names of reads that were in use before the search began.
+        hit: the names of the bounds that have ruled out an action.
+    """
 
     def __init__(self, bounds: Bounds, behaviour: Behaviour, servers: tuple[str, ...], reads: frozenset[str]) -> None:
         self.bounds = bounds
-        self.behaviour = behaviour  # says which timers are running
+        self.behaviour = behaviour
         self.servers = servers
-        self.reads = reads  # names of reads that are already in use
-        self.hit: set[str] = set()  # the bounds that have ruled out an action
+        self.reads = reads
+        self.hit: set[str] = set()
 
     def of(self, state: State, crashed: bool, left: Bounds) -> Iterator[Option]:
-        name = state.id
+        """Yield what can happen to this server next."""
         if crashed:
-            yield act.Restart(name), ""
+            yield Option(act.Restart(state.id))
             if left.wipes:
-                yield act.Wipe(name), "wipes"
-            return
+                yield Option(act.Wipe(state.id), "wipes")
+        else:
+            yield from self._of_running_server(state, left)
+
+    def _of_running_server(self, state: State, left: Bounds) -> Iterator[Option]:
+        name = state.id
         timers = self.behaviour.timers(state)
         if state.disk is not None:
-            yield act.WriteDisk(name), ""
+            yield Option(act.WriteDisk(name))
         if isinstance(state.role, Follower) and state.role.in_touch:
-            yield act.Silence(name), ""
-        if left.reads:  # a server that may not take it refuses it, and nothing happens
-            yield act.Read(name, self._read(self.bounds.reads - left.reads + 1)), "reads"
+            yield Option(act.Silence(name))
+        if left.reads:  # a server that may not answer the read refuses it, and that does not count as a move
+            yield Option(act.Read(name, self._name_of_next_read(left)), "reads")
         if state.is_leader:
-            if "quorum" in timers:
-                yield act.CheckQuorum(name), ""
-            yield from self._of_leader(state, left)
+            yield from self._of_leader(state, timers, left)
         elif "election" in timers:
             if state.current_term < self.bounds.term:
-                yield act.Timeout(name), ""
+                yield Option(act.Timeout(name))
             else:
                 self.hit.add("term")
         if left.compactions and state.last_applied > state.log.snapshot.last_included_index:
-            yield act.Compact(name), "compactions"
+            yield Option(act.Compact(name), "compactions")
         if left.crashes:
-            yield act.Crash(name), "crashes"
+            yield Option(act.Crash(name), "crashes")
 
-    def _of_leader(self, state: State, left: Bounds) -> Iterator[Option]:
-        name, now, bounds = state.id, state.configuration, self.bounds
+    def _of_leader(self, state: State, timers: tuple[str, ...], left: Bounds) -> Iterator[Option]:
+        leader = state.id
+        if "quorum" in timers:
+            yield Option(act.CheckQuorum(leader))
         if left.heartbeats:
-            yield act.Heartbeat(name), "heartbeats"
+            yield Option(act.Heartbeat(leader), "heartbeats")
         if left.transfers:
-            for other in sorted(now.voters - {name}):
-                yield act.TransferLeadership(name, other), "transfers"
-        appended: list[Option] = []
-        if left.commands:
-            appended.append((act.Propose(name, f"set x {bounds.commands - left.commands + 1}"), "commands"))
-        if left.retries:
-            appended += [(act.Propose(name, c.op, c.client, c.seq), "retries") for c in _last_of_sessions(state)]
-        if left.reconfigurations:
-            wishes = [(now.voters, now.learners | {new}) for new in self.servers if new not in now.members]
-            wishes += [*_with_other_voters(now, 1), *_with_other_voters(now, 2)]
-            appended += [(act.Reconfigure(name, *wanted), "reconfigurations") for wanted in wishes]
-        if left.single_changes:
-            wishes = [*_with_other_voters(now, 1)]
-            appended += [(act.Reconfigure(name, *wanted, single=True), "single_changes") for wanted in wishes]
-        if appended and state.log.last_index >= bounds.log:
+            for successor in sorted(state.configuration.voters - {leader}):
+                yield Option(act.TransferLeadership(leader, successor), "transfers")
+        appending = [*self._commands(state, left), *self._changes_of_members(state, left)]
+        if appending and state.log.last_index >= self.bounds.log:
             self.hit.add("log")
         else:
-            yield from appended
+            yield from appending
 
-    def _read(self, number: int) -> str:
-        free = (f"r{n}" for n in itertools.count(1) if f"r{n}" not in self.reads)
-        return next(itertools.islice(free, number - 1, None))
+    def _commands(self, state: State, left: Bounds) -> Iterator[Option]:
+        if left.commands:
+            number = self.bounds.commands - left.commands + 1
+            yield Option(act.Propose(state.id, f"set x {number}"), "commands")
+        if left.retries:
+            for command in _last_commands_of_sessions(state):
+                yield Option(act.Propose(state.id, command.op, command.client, command.seq), "retries")
+
+    def _changes_of_members(self, state: State, left: Bounds) -> Iterator[Option]:
+        leader = state.id
+        current = state.configuration
+        if left.reconfigurations:
+            outsiders = [name for name in self.servers if name not in current.members]
+            for name in outsiders:
+                yield Option(act.Reconfigure(leader, current.voters, current.learners | {name}), "reconfigurations")
+            for voters in [*_other_voters(current, 1), *_other_voters(current, 2)]:
+                yield Option(act.Reconfigure(leader, voters, current.learners - voters), "reconfigurations")
+        if left.single_changes:
+            for voters in _other_voters(current, 1):
+                yield Option(act.Reconfigure(leader, voters, current.learners - voters, single=True), "single_changes")
+
+    def _name_of_next_read(self, left: Bounds) -> str:
+        reads_so_far = self.bounds.reads - left.reads
+        names = (f"r{number}" for number in itertools.count(1))
+        free_names = (name for name in names if name not in self.reads)
+        return next(itertools.islice(free_names, reads_so_far, None))
 
 
-def _with_other_voters(now: Configuration, count: int) -> Iterator[tuple[frozenset[str], frozenset[str]]]:
-    """Yield configurations in which `count` members have changed: learners became voters, or voters left."""
-    for changed in itertools.combinations(now.members, count):
-        if voters := now.voters ^ frozenset(changed):
-            yield voters, now.learners - voters
+def _last_commands_of_sessions(state: State) -> list[Command]:
+    """Return the last command of every session in the log. A client sends one command at a time (dissertation 6.3)."""
+    last_commands = {}
+    for entry in state.log.after(state.log.snapshot.last_included_index):
+        if isinstance(entry.value, Command) and entry.value.client:
+            last_commands[entry.value.client] = entry.value
+    return list(last_commands.values())
+
+
+def _other_voters(current: Configuration, count: int) -> Iterator[frozenset[str]]:
+    """Yield the sets of voters in which `count` members have changed: learners became voters, or voters left."""
+    for changed in itertools.combinations(current.members, count):
+        if voters := current.voters ^ frozenset(changed):
+            yield voters

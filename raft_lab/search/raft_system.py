@@ -1,8 +1,10 @@
 """Raft as a system that can be searched: the servers of a world, its history, and what is left of the bounds.
 
-A component's local state is a server (up or down), the ghosts, or what a run may still do within the bounds. To learn
-what an action does, the system performs it once for each server state and history, in a world with only that server. So
-nothing here needs to know what an action means. The results of invariants are remembered, too.
+The components are the servers, then the ghosts, and last what a run may still do within the bounds. The ghosts are the
+history that invariants need, such as which entries were ever committed.
+
+To learn what an action does, the system performs it once for each server state and history, in a world with only that
+server. So nothing here needs to know what an action means. The results of invariants are remembered, too.
 
 Votes are the part of the history that differs most. Each server's state therefore includes its own votes, so a step
 need not be performed again just because other servers have voted differently.
@@ -25,30 +27,54 @@ from raft_lab.search.system import Bag, Interned, Move, Part, Renaming, Vector
 from raft_lab.sim.actions import Action, Deliver, Drop, Duplicate
 from raft_lab.sim.invariants import INVARIANTS, Change, Invariant
 from raft_lab.sim.violations import by_scope
-from raft_lab.sim.world import Ghosts, World
+from raft_lab.sim.world import Ghosts, Transition, World
+
+GHOSTS = -2  # the position of the ghosts in a vector; the servers come before them
 
 
 class Local(Value):
-    """A server: its state, whether it is down, and its part of the history."""
+    """The local state of a server.
+
+    Attributes:
+        state: its Raft state.
+        crashed: whether it is down.
+        votes: its own part of `Ghosts.votes`.
+    """
 
     state: State
     crashed: bool
-    votes: FrozenMap[tuple[str, int], str]  # its own votes; see `Ghosts.votes`
+    votes: FrozenMap[tuple[str, int], str]
 
 
 class Doubt(NamedTuple):
-    """What is left to check about a step, because it depends on the other servers."""
+    """What is left to check about a step, because it depends on the other servers.
+
+    Attributes:
+        change: what the step did to its own server.
+        commits: whether it may have committed an entry for the first time. Every server must then fit the new history.
+        whole: the invariants that need the whole world after the step.
+    """
 
     change: Change
-    commits: bool  # whether it commits an entry for the first time; then every server must fit the new history
-    whole: tuple[Invariant, ...]  # the invariants that need the whole world after the step
+    commits: bool
+    whole: tuple[Invariant, ...]
 
 
 class RaftSystem:
-    """A world within bounds, as the search sees it.
+    """A world within bounds, as the search sees it. `System` explains the methods that the search calls.
 
-    The last two components are the ghosts and what is left of the bounds. All methods are pure, and return things in a
-    fixed order. The renamings form a group, the identity first, and the image of a move under each of them is a move.
+    Attributes:
+        start: the world in which the search begins.
+        bounds: the bounds of the search.
+        invariants: the invariants to check.
+        names: the names of the servers, in the order of their components.
+        renamings: the permutations of the servers that make no difference, extended to all components.
+        behaviour: the class of the servers, with remembered steps.
+        options: the possible actions of a server.
+        hit: the names of the bounds that have ruled out something.
+        doing: the action that is being performed. If a handler raises an error, it is the action that failed.
+        locals: the numbers of all `Local`s, `Ghosts` and `Bounds` so far.
+        messages: the numbers of all messages so far.
     """
 
     def __init__(
@@ -60,176 +86,214 @@ class RaftSystem:
     ) -> None:
         self.start = start
         self.bounds = bounds
+        self.invariants = tuple(invariants)
         self.names = tuple(start.servers)
+        self._ghosts_component = len(self.names)
+        self._bounds_component = len(self.names) + 1
+        orders = renamings or [tuple(range(len(self.names)))]
+        self.renamings = tuple((*order, self._ghosts_component, self._bounds_component) for order in orders)
         self.behaviour = MemoizedServer(start.behaviour)
         self.options = Moves(bounds, self.behaviour, self.names, frozenset(start.ghosts.reads))
         self.hit = self.options.hit
-        self.doing: Action | None = None  # the action that is being performed
-        n = len(self.names)
-        self.renamings = tuple((*order, n, n + 1) for order in renamings) or (tuple(range(n + 2)),)
-        self._renamer: Callable[[Renaming], Callable[[Any], Any]] = cache(partial(permuter, self.names))
-        self.locals: Interned[Any] = Interned()  # every `Local`, `Ghosts` and `Bounds`
+        self.doing: Action | None = None
+        self.locals: Interned[Any] = Interned()
         self.messages: Interned[Message] = Interned()
-        self.invariants = tuple(invariants)
-        self._scopes = by_scope(invariants)
-        self._sound, self._options, self._step = cache(self._is_sound), cache(self._options_of), cache(self._perform)
-        self._friends: dict[int, set[int]] = defaultdict(set)  # server states that break no invariant next to this one
 
-    # The interface for the search
+        self._scopes = by_scope(invariants)
+        self._renamer: Callable[[Renaming], Callable[[Any], Any]] = cache(partial(permuter, self.names))
+        self._options = cache(self._list_options)
+        self._move = cache(self._compute_move)
+        self._is_sound = cache(self._check_server)
+        self._compatible: dict[int, set[int]] = defaultdict(set)  # for each server: those that it is known to fit
+
+    # Moves
 
     def first(self) -> tuple[Vector, Bag]:
         """Return the world in which the search begins."""
-        world, votes = self.start, self.start.ghosts.votes
-        own = {name: FrozenMap({key: vote for key, vote in votes.items() if key[0] == name}) for name in self.names}
-        others = FrozenMap({key: vote for key, vote in votes.items() if key[0] not in own})
-        servers = [self.locals[Local(world.servers[name], name in world.crashed, own[name])] for name in self.names]
-        bag = [self.messages[message] for message, copies in world.network.items() for _ in range(copies)]
-        ghosts = replace(world.ghosts, votes=others)
+        world = self.start
+        votes = world.ghosts.votes
+        servers = []
+        for name in self.names:
+            own_votes = FrozenMap({(voter, term): vote for (voter, term), vote in votes.items() if voter == name})
+            servers.append(self.locals[Local(world.servers[name], name in world.crashed, own_votes)])
+        other_votes = {(voter, term): vote for (voter, term), vote in votes.items() if voter not in self.names}
+        ghosts = replace(world.ghosts, votes=FrozenMap(other_votes))
+        bag = []
+        for message, copies in world.network.items():
+            bag += [self.messages[message]] * copies
         return (*servers, self.locals[ghosts], self.locals[self.bounds]), tuple(sorted(bag))
 
     def moves(self, message: int | None) -> list[Part]:
         """Return what may happen on each server; for a message, that it arrives, is lost or is duplicated."""
-        n = len(self.names)
+        ghosts = self._ghosts_component
+        bounds = self._bounds_component
         if message is None:
-            return [((i, n, n + 1), self._actions) for i in range(n)]
-        m = self.messages.seen[message]
+            return [((server, ghosts, bounds), self._own_moves) for server in range(len(self.names))]
+        sent = self.messages.seen[message]
         parts: list[Part] = []
-        if m.dst in self.names and (m.src, m.dst) not in self.start.cuts:
-            parts.append(((self.names.index(m.dst), n), partial(self._arrivals, message)))
+        if sent.dst in self.names and (sent.src, sent.dst) not in self.start.cuts:
+            receiver = self.names.index(sent.dst)
+            parts.append(((receiver, ghosts), partial(self._arrivals, message)))
         if self.bounds.drops or self.bounds.duplicates:
-            parts.append(((n + 1,), partial(self._losses, message)))
+            parts.append(((bounds,), partial(self._network_faults, message)))
         return parts
 
-    def _actions(self, locals: Vector) -> Iterator[Move]:
-        number, ghosts, left = locals
-        for action, paid in self._options(number, left):
-            if move := self._step(number, ghosts, action):
-                yield move._replace(locals=(*move.locals, paid))
+    def _own_moves(self, locals: Vector) -> Iterator[Move]:
+        server, ghosts, left = locals
+        for action, left_after in self._options(server, left):
+            if move := self._move(server, ghosts, action):
+                yield move._replace(locals=(*move.locals, left_after))
 
     def _arrivals(self, message: int, locals: Vector) -> Iterator[Move]:
-        number, ghosts = locals
-        is_up = not self.locals.seen[number].crashed
-        if is_up and (move := self._step(number, ghosts, Deliver(self.messages.seen[message]), message)):
+        receiver, ghosts = locals
+        if self.locals.seen[receiver].crashed:
+            return
+        if move := self._move(receiver, ghosts, Deliver(self.messages.seen[message]), message):
             yield move
 
-    def _losses(self, message: int, locals: Vector) -> Iterator[Move]:
+    def _network_faults(self, message: int, locals: Vector) -> Iterator[Move]:
         left: Bounds = self.locals.seen[locals[0]]
+        sent = self.messages.seen[message]
         if left.drops:
-            yield Move(Drop(self.messages.seen[message]), (self.locals[left.less("drops")],), message)
+            yield Move(Drop(sent), (self.locals[left.less("drops")],), taken=message)
         if left.duplicates:
-            paid = self.locals[left.less("duplicates")]
-            yield Move(Duplicate(self.messages.seen[message]), (paid,), None, (message,))
+            yield Move(Duplicate(sent), (self.locals[left.less("duplicates")],), sent=(message,))
+
+    def _list_options(self, server: int, left: int) -> tuple[tuple[Action, int], ...]:
+        """Return the actions of a server within what is `left` of the bounds, each with what is left after it."""
+        local: Local = self.locals.seen[server]
+        bounds: Bounds = self.locals.seen[left]
+        return tuple(
+            (action, self.locals[bounds.less(bound)] if bound else left)
+            for action, bound in self.options.of(local.state, local.crashed, bounds)
+        )
+
+    def _compute_move(self, server: int, ghosts: int, action: Action, taken: int | None = None) -> Move | None:
+        """Return the move for `action`, or None if the server refused it and nothing happened."""
+        local: Local = self.locals.seen[server]
+        history: Ghosts = self.locals.seen[ghosts]
+        done = self._perform_alone(local, history, action)
+        after = done.world
+        old = local.state
+        new = after.servers[old.id]
+        if isinstance(done.reply, Rejected) and not done.sent and new == old:  # not `is`: see `MemoizedServer`
+            return None
+
+        next_server = self.locals[Local(new, old.id in after.crashed, after.ghosts.votes)]
+        next_ghosts = self.locals[replace(after.ghosts, votes=history.votes)]
+        change = Change(old, new, after.ghosts, action, self.start.behaviour, done.sent, done.answers)
+        broken = any(invariant.ask(change) for invariant in self._scopes["step"])
+        if not broken and new is not old:  # a shortcut: checking an equal state again does no harm
+            broken = not self._is_sound(next_server, next_ghosts)
+        sent = tuple(self.messages[message] for message in done.sent)
+        doubt = self._doubt_about(change, commits=after.ghosts.committed is not history.committed)
+        return Move(action, (next_server, next_ghosts), taken, sent, broken, doubt)
+
+    def _perform_alone(self, local: Local, history: Ghosts, action: Action) -> Transition:
+        """Perform `action` in a world that has only this server, and only the message that it receives."""
+        name = local.state.id
+        servers = FrozenMap({name: local.state})
+        ghosts = replace(history, votes=local.votes)
+        network = FrozenMap({action.message: 1} if isinstance(action, Deliver) else {})
+        crashed = frozenset([name] if local.crashed else [])
+        self.doing = action
+        done = action.perform(World(servers, ghosts, network, crashed, self.start.cuts, self.behaviour))
+        self.doing = None
+        return done
+
+    def _doubt_about(self, change: Change, commits: bool) -> Doubt | None:
+        whole = tuple(invariant for invariant in self._scopes["whole"] if invariant.matters(change))
+        return Doubt(change, commits, whole) if commits or whole else None
 
     def after(self, bag: Bag, taken: int | None, sent: tuple[int, ...]) -> Bag | None:
-        """Return the network after a move, or None if it is beyond the bounds. It counts equal messages."""
-        left = list(bag)
+        """Return the network after a move, or None if it has grown beyond the bound. Each copy of a message counts."""
+        in_flight = list(bag)
         if taken is not None:
-            left.remove(taken)
-        left += sent
-        if len(left) > self.bounds.messages and len(left) > len(bag):
+            in_flight.remove(taken)
+        in_flight += sent
+        if len(in_flight) > self.bounds.messages and len(in_flight) > len(bag):
             self.hit.add("messages")
             return None
-        left.sort()
-        return tuple(left)
-
-    def shape(self, local: int) -> Hashable:
-        """Return what a server looks like without any names. The finer this is, the fewer renamings are tried."""
-        match self.locals.seen[local]:
-            case Local(state, crashed, _):
-                votes = len(state.role.votes) if isinstance(state.role, Candidate | PreCandidate) else 0
-                progress = state.role.progress.values() if isinstance(state.role, Leader) else ()
-                match = tuple(sorted([(peer.match_index, peer.next_index) for peer in progress]))
-                vote = state.voted_for and state.voted_for == state.id
-                log = state.log.last_index, state.log.last_term, state.commit_index
-                return type(state.role).__name__, state.current_term, vote, log, votes, match, crashed
-        return None
-
-    def image(self, local: int, renaming: Renaming) -> int:
-        """Return a server or the history with other names."""
-        value = self.locals.seen[local]
-        return local if isinstance(value, Bounds) else self.locals[self._renamer(renaming)(value)]
-
-    def image_of_message(self, message: int, renaming: Renaming) -> int:
-        return self.messages[self._renamer(renaming)(self.messages.seen[message])]
+        in_flight.sort()
+        return tuple(in_flight)
 
     def world(self, vector: Vector, bag: Bag = ()) -> World:
-        seen = self.locals.seen
-        servers: list[Local] = [seen[number] for number in vector[:-2]]
-        ghosts: Ghosts = seen[vector[-2]]
+        """Return the world for which these numbers stand."""
+        values = self.locals.seen
+        servers: list[Local] = [values[server] for server in vector[:GHOSTS]]
+        ghosts: Ghosts = values[vector[GHOSTS]]
         votes = FrozenMap(itertools.chain(ghosts.votes.items(), *(local.votes.items() for local in servers)))
         return World(
             FrozenMap(zip(self.names, [local.state for local in servers], strict=True)),
             replace(ghosts, votes=votes),
-            FrozenMap({self.messages.seen[number]: bag.count(number) for number in bag}),
+            FrozenMap({self.messages.seen[message]: bag.count(message) for message in bag}),
             frozenset([local.state.id for local in servers if local.crashed]),
             self.start.cuts,
             self.start.behaviour,
         )
 
-    # Remembered results
+    # Symmetry
 
-    def _options_of(self, number: int, bounds: int) -> tuple[tuple[Action, int], ...]:
-        """Return the actions of a server within what is left of the bounds, each with what is left after it."""
-        local, left = self.locals.seen[number], self.locals.seen[bounds]
-        return tuple(
-            (action, self.locals[left.less(cost)] if cost else bounds)
-            for action, cost in self.options.of(local.state, local.crashed, left)
-        )
-
-    def _perform(self, number: int, ghosts: int, action: Action, taken: int | None = None) -> Move | None:
-        """Perform `action` in a world with one server. Return None if the server refused it and nothing happened."""
-        local: Local = self.locals.seen[number]
-        history: Ghosts = self.locals.seen[ghosts]
-        old = local.state
-        network = FrozenMap({action.message: 1} if isinstance(action, Deliver) else {})
-        down = frozenset({old.id}) if local.crashed else frozenset[str]()
-        ghosts_here = replace(history, votes=local.votes)
-        before = World(FrozenMap({old.id: old}), ghosts_here, network, down, self.start.cuts, self.behaviour)
-        self.doing = action
-        done = action.perform(before)
-        self.doing = None
-        new, after = done.world.servers[old.id], done.world
-        if isinstance(done.reply, Rejected) and new is old and not done.sent:
+    def shape(self, local: int) -> Hashable:
+        """Return what a server looks like without any names. The ghosts and the bounds have no shape."""
+        server = self.locals.seen[local]
+        if not isinstance(server, Local):
             return None
-        change = Change(old, new, after.ghosts, action, self.start.behaviour, done.sent, done.answers)
-        here = self.locals[Local(new, old.id in after.crashed, after.ghosts.votes)]
-        then = self.locals[replace(after.ghosts, votes=history.votes)]
-        broken = any(i.ask(change) for i in self._scopes["step"]) or (new is not old and not self._sound(here, then))
-        commits = after.ghosts.committed is not history.committed
-        whole = tuple(i for i in self._scopes["whole"] if i.matters(change))
-        doubt = Doubt(change, commits, whole) if commits or whole else None
-        return Move(action, (here, then), taken, tuple(self.messages[m] for m in done.sent), broken, doubt)
+        state = server.state
+        role = state.role
+        own_vote = None if state.voted_for is None else state.voted_for == state.id
+        log = (state.log.last_index, state.log.last_term, state.commit_index)
+        votes = len(role.votes) if isinstance(role, Candidate | PreCandidate) else 0
+        followers = role.progress.values() if isinstance(role, Leader) else ()
+        progress = tuple(sorted([(follower.match_index, follower.next_index) for follower in followers]))
+        return type(role).__name__, state.current_term, own_vote, log, votes, progress, server.crashed
 
-    # Checks of invariants
+    def image(self, local: int, renaming: Renaming) -> int:
+        """Return a server or the history with other names."""
+        value = self.locals.seen[local]
+        if isinstance(value, Bounds):
+            return local
+        return self.locals[self._renamer(renaming)(value)]
+
+    def image_of_message(self, message: int, renaming: Renaming) -> int:
+        """Return a message with other names."""
+        return self.messages[self._renamer(renaming)(self.messages.seen[message])]
+
+    # Invariants
 
     def sound(self, vector: Vector) -> bool:
-        """Return whether these servers break no invariant next to each other."""
-        servers, world = vector[:-2], self.world(vector)
+        """Return whether these servers break no invariant about several servers."""
+        world = self.world(vector)
         if any(invariant.ask(world) for invariant in self._scopes["servers"]):
             return False
-        return not any(self._clashes(number, servers[:i]) for i, number in enumerate(servers))
+        servers = vector[:GHOSTS]
+        return not any(self._clashes(server, servers[:position]) for position, server in enumerate(servers))
 
     def breaks(self, doubt: Doubt, vector: Vector) -> bool:
         """Return whether a step breaks an invariant that concerns more than its own server."""
-        if doubt.commits and not all(self._sound(other, vector[-2]) for other in vector[:-2]):
+        if doubt.commits and not all(self._is_sound(server, vector[GHOSTS]) for server in vector[:GHOSTS]):
             return True
         if not doubt.whole:
             return False
         world = self.world(vector)
         return any(invariant.ask(doubt.change, world) for invariant in doubt.whole)
 
-    def _is_sound(self, number: int, history: int) -> bool:
-        local, scopes = self.locals.seen[number], self._scopes
-        state, ghosts = local.state, replace(self.locals.seen[history], votes=local.votes)
-        return not (any(i.ask(state) for i in scopes["server"]) or any(i.ask(state, ghosts) for i in scopes["history"]))
-
-    def _clashes(self, number: int, others: Vector) -> bool:
-        friends = self._friends[number]
-        if friends.issuperset(others):
+    def _check_server(self, server: int, ghosts: int) -> bool:
+        """Return whether a server breaks no invariant, on its own or together with this history."""
+        local: Local = self.locals.seen[server]
+        if any(invariant.ask(local.state) for invariant in self._scopes["server"]):
             return False
-        seen = self.locals.seen
+        history = replace(self.locals.seen[ghosts], votes=local.votes)
+        return not any(invariant.ask(local.state, history) for invariant in self._scopes["history"])
+
+    def _clashes(self, server: int, others: Vector) -> bool:
+        """Return whether this server and one of the others break an invariant about pairs of servers."""
+        compatible = self._compatible[server]
+        if compatible.issuperset(others):
+            return False
+        values = self.locals.seen
         for other in others:
-            if any(invariant.ask(seen[number].state, seen[other].state) for invariant in self._scopes["pair"]):
+            if any(invariant.ask(values[server].state, values[other].state) for invariant in self._scopes["pair"]):
                 return True
-        friends.update(others)
+        compatible.update(others)
         return False

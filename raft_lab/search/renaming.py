@@ -1,4 +1,4 @@
-"""Give the servers other names. To Raft the situation stays the same; a student's handler may prefer S1."""
+"""Give the servers other names. To Raft the situation stays the same, but a student's handler may prefer S1."""
 
 import functools
 import itertools
@@ -22,43 +22,54 @@ def renamed(value: T, names: Mapping[str, str]) -> T:
 def renamer(names: Mapping[str, str]) -> Callable[[T], T]:
     """Return a function like `renamed` for these names. It caches the parts of values, because they recur."""
 
-    def part(value: Any) -> Any:
-        if isinstance(value, str):
-            return names.get(value, value)
-        return value if value is None or isinstance(value, int) else cached_copy(value)
+    def rename_part(part: Any) -> Any:
+        if isinstance(part, str):
+            return names.get(part, part)
+        if part is None or isinstance(part, int):
+            return part
+        return rename_cached(part)
 
-    def copy(value: Any) -> Any:
+    def rename(value: Any) -> Any:
         match value:
             case Command() | Machine():
-                return value  # their strings belong to clients
+                return value  # their strings belong to clients, even if they look like names of servers
             case FrozenMap():
-                return FrozenMap({part(key): part(item) for key, item in value.items()})
+                return FrozenMap({rename_part(key): rename_part(item) for key, item in value.items()})
             case tuple():
-                return tuple([part(item) for item in value])
+                return tuple([rename_part(item) for item in value])
             case frozenset():
-                return frozenset([part(item) for item in value])
+                return frozenset([rename_part(item) for item in value])
             case Log():
-                return Log(part(value.snapshot), [part(entry) for _, entry in value])
+                return Log(rename_part(value.snapshot), [rename_part(entry) for _, entry in value])
             case _ if is_dataclass(value) and not isinstance(value, type):
-                parts = {name: part(getattr(value, name)) for name in _fields(type(value))}
+                parts = {name: rename_part(getattr(value, name)) for name in _field_names(type(value))}
                 if isinstance(value, State):
                     parts["waiting"] = _in_sending_order(parts["waiting"])
                 return type(value)(**parts)
         return value
 
-    cached_copy = functools.cache(copy)
-    return copy
+    rename_cached = functools.cache(rename)
+    return rename
 
 
 @functools.cache
-def _fields(kind: Any) -> tuple[str, ...]:
+def _field_names(kind: Any) -> tuple[str, ...]:
     return tuple(field.name for field in fields(kind))
 
 
 def _in_sending_order(waiting: Iterable[Message]) -> tuple[Message, ...]:
-    """Sort the requests of each campaign by name, as a candidate sends them."""
-    campaigns = itertools.groupby(waiting, lambda m: m.term if isinstance(m, RequestVote) else None)
-    return tuple(m for term, sent in campaigns for m in (sent if term is None else sorted(sent, key=lambda m: m.dst)))
+    """Sort the vote requests of each election by their receivers, because a candidate sends them in that order."""
+    ordered: list[Message] = []
+    for term, messages in itertools.groupby(waiting, _election_term):
+        if term is None:
+            ordered += messages
+        else:
+            ordered += sorted(messages, key=lambda message: message.dst)
+    return tuple(ordered)
+
+
+def _election_term(message: Message) -> int | None:
+    return message.term if isinstance(message, RequestVote) else None
 
 
 def permuter(servers: tuple[str, ...], order: tuple[int, ...]) -> Callable[[T], T]:
@@ -68,5 +79,6 @@ def permuter(servers: tuple[str, ...], order: tuple[int, ...]) -> Callable[[T], 
 
 def symmetries(world: World) -> list[tuple[int, ...]]:
     """Return the permutations of the servers that leave `world` unchanged, the identity first."""
-    orders = itertools.permutations(range(len(world.servers)))
-    return [order for order in orders if permuter(tuple(world.servers), order)(world) == world]
+    servers = tuple(world.servers)
+    orders = itertools.permutations(range(len(servers)))
+    return [order for order in orders if permuter(servers, order)(world) == world]

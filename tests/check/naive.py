@@ -50,7 +50,7 @@ def search(cluster: Cluster, bounds: Bounds) -> Seen:
         for (world, left), run in level:
             for action, rest in possible(world, left, bounds):
                 done = action.perform(world)
-                if isinstance(done.reply, Rejected) and done.world.servers is world.servers and not done.sent:
+                if isinstance(done.reply, Rejected) and done.world.servers == world.servers and not done.sent:
                     continue
                 seen.transitions += 1
                 if broken_by(world, action, done):

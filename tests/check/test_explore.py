@@ -146,9 +146,13 @@ def test_it_sees_what_a_search_without_any_ideas_sees(model):
     assert len(seen.states) > 100
 
 
-def anywhere(rng: random.Random) -> tuple[Cluster, Bounds]:
-    """A cluster in the middle of a run, with some optional rules, and bounds that allow a little of everything."""
-    rules = [rule.name for rule in RULES if rule.optional and rng.random() < 0.3]
+def anywhere(seed: int) -> tuple[Cluster, Bounds]:
+    """A cluster in the middle of a run, with some optional rules, and bounds that allow a little of everything.
+
+    Each rule has its own random number, so a new rule changes only the cases in which it is on.
+    """
+    rules = [rule.name for rule in RULES if rule.optional and random.Random(f"{rule.name} {seed}").random() < 0.3]
+    rng = random.Random(f"in a life {seed}")
     cluster = Cluster(rng.choice((2, 3, 4)), rules=rules)
     for _ in range(rng.choice((0, 10, 30))):
         if cluster.leader and rng.random() < 0.2:
@@ -175,12 +179,42 @@ def anywhere(rng: random.Random) -> tuple[Cluster, Bounds]:
 
 @pytest.mark.parametrize("seed", range(10))
 def test_wherever_it_starts_it_sees_what_a_search_without_any_ideas_sees(seed):
-    cluster, bounds = anywhere(random.Random(f"in a life {seed}"))
+    cluster, bounds = anywhere(seed)
     seen, report = naive.search(cluster, bounds), explore(cluster, bounds=bounds, symmetry=False)
     assert (report.states, report.transitions, report.depth) == (len(seen.states), seen.transitions, seen.depth)
     assert report.counterexample is None
     assert not seen.broken
     assert report.states > 10
+
+
+@pytest.mark.parametrize("refused", [Read("S1", "r1"), Propose("S1", "set x 1")], ids=str)
+def test_a_refusal_is_no_move_even_if_it_is_remembered_from_an_equal_state(refused):
+    world = Cluster(2).world
+    engine = RaftSystem(world, Bounds())
+    twin = replace(world.servers["S1"])
+    refused.perform(replace(world, servers=world.servers.with_item("S1", twin), behaviour=engine.behaviour))
+    (follower, _, ghosts, _), _ = engine.first()
+    assert engine._move(follower, ghosts, refused) is None
+    assert engine.behaviour.calls == 1
+
+
+def test_a_refused_read_uses_up_none_of_the_reads():
+    cluster = Cluster(2, seed=0, rules=["commit notice"])
+    cluster.step(5)
+    cluster.propose("set y 1", "S2")
+    cluster.step(2)
+    cluster.cut("S2", "S1")
+    cluster.step(4)
+    cluster.read("S2", name="r14")
+    cluster.step(3)
+    cluster.read("S2", name="r18")
+    cluster.step(6)
+    cluster.propose("set y 1", "S2")
+    cluster.step(5)
+    budgets = {"commands": 2, "crashes": 1, "duplicates": 1, "reads": 1, "reconfigurations": 2, "single_changes": 1}
+    bounds = Bounds(term=5, log=5, messages=5, transfers=2, depth=5, **budgets)
+    seen, report = naive.search(cluster, bounds), explore(cluster, bounds=bounds, symmetry=False)
+    assert (report.states, report.transitions) == (len(seen.states), seen.transitions)
 
 
 SYMMETRIC = (

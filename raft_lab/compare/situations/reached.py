@@ -107,7 +107,7 @@ def reached(server: type[Server]) -> Iterator[Situation]:
             with suppress(HandlerError):
                 if Search(system).run(states=STATES).stopped == "interrupted":
                     raise KeyboardInterrupt  # callers remember these situations, so they must be complete
-            for state, event in system.behaviour.known:
+            for state, event in system.behaviour.outcomes:
                 if state.disk is not None and event != raft.DiskWritten():
                     continue  # what waits for a slow disk is compared when it is written
                 yield Situation(state, event)

@@ -1,0 +1,85 @@
+"""Choose one representative for all states that differ only by a renaming of their components.
+
+A renamed state is called an *image*. The representative is found in three steps, from cheap to expensive. Each step
+keeps only the renamings that give the smallest result:
+
+1. the shapes of the components, which no renaming changes, so that this step just sorts the components;
+2. the renamed local states;
+3. the renamed bag of messages.
+"""
+
+from collections.abc import Callable, Hashable
+from typing import TypeAlias
+
+from raft_lab.search.system import Bag, Interned, Memoized, System, Vector
+
+Candidates: TypeAlias = tuple[int, ...]  # some renamings, as positions in `System.renamings`
+IDENTITY: Candidates = (0,)  # only the renaming that changes nothing
+
+
+class Symmetry:
+    """The renamings of a system, with tables of what they do to local states and messages."""
+
+    def __init__(self, system: System) -> None:
+        self._system = system
+        self._components = range(len(system.renamings[0]))
+        # For each renaming and each position in an image: the component that moves to this position.
+        self._sources = [tuple(map(renaming.index, self._components)) for renaming in system.renamings]
+        self._shape_numbers: Interned[Hashable] = Interned()
+        self._shapes: Memoized[int, int] = Memoized(self._shape_number)
+        self._sorting: Memoized[Vector, Candidates] = Memoized(self._renamings_that_sort)
+        self._local_images: Memoized[tuple[int, int], int] = Memoized(self._local_image)
+        self._message_images: Memoized[tuple[int, int], int] = Memoized(self._message_image)
+
+    def least(self, vector: Vector) -> tuple[Vector, Candidates]:
+        """Return the image that represents `vector`, and the renamings that lead to it."""
+        images = self._local_images
+        shapes = self._shapes
+        candidates = self._sorting[tuple([shapes[local] for local in vector])]
+        if candidates == IDENTITY:
+            return vector, candidates
+        if len(candidates) > 1:
+            candidates = self._keep_smallest(candidates, lambda renaming, source: images[vector[source], renaming])
+        chosen = candidates[0]
+        return tuple([images[vector[source], chosen] for source in self._sources[chosen]]), candidates
+
+    def least_bag(self, bag: Bag, candidates: Candidates) -> Bag:
+        """Return the smallest image of `bag` under these renamings."""
+        if candidates == IDENTITY or not bag:
+            return bag
+        if len(candidates) == 1:
+            return self._bag_image(bag, candidates[0])
+        return min([self._bag_image(bag, renaming) for renaming in candidates])
+
+    def _keep_smallest(self, candidates: Candidates, value_of: Callable[[int, int], int]) -> Candidates:
+        """Return the renamings whose images are smallest, comparing them position by position.
+
+        `value_of(renaming, component)` is what that component contributes to the image under that renaming.
+        """
+        for position in self._components:
+            values = [value_of(renaming, self._sources[renaming][position]) for renaming in candidates]
+            smallest = min(values)
+            pairs = zip(candidates, values, strict=True)
+            candidates = tuple([renaming for renaming, value in pairs if value == smallest])
+        return candidates
+
+    def _bag_image(self, bag: Bag, renaming: int) -> Bag:
+        images = self._message_images
+        return tuple(sorted([images[message, renaming] for message in bag]))
+
+    # The functions that fill the tables
+
+    def _shape_number(self, local: int) -> int:
+        return self._shape_numbers[self._system.shape(local)]
+
+    def _renamings_that_sort(self, shapes: Vector) -> Candidates:
+        every_renaming = tuple(range(len(self._sources)))
+        return self._keep_smallest(every_renaming, lambda _, source: shapes[source])
+
+    def _local_image(self, key: tuple[int, int]) -> int:
+        local, renaming = key
+        return self._system.image(local, self._system.renamings[renaming])
+
+    def _message_image(self, key: tuple[int, int]) -> int:
+        message, renaming = key
+        return self._system.image_of_message(message, self._system.renamings[renaming])
