@@ -46,7 +46,6 @@ UPWARDS = {
     # A check in a notebook tries whether the grader will agree
     "raft_lab.course.exercises.checking": {"grading"},
     "raft_lab.course.exercises.puzzle": {"grading"},
-    "raft_lab.check.fuzz.runs": {"programs"},
 }
 """The only modules that call rooms above their own. They import them inside the function that needs them."""
 MODULES = sorted(HOUSE.rglob("*.py"))

@@ -5,12 +5,18 @@
 The lab owns the clock, so a process is a function of the lines that it has read, and these lines are its state. That
 makes it a value like any other server: it can go back, branch, be saved, and be tested with random runs.
 
-    process.py   one process: write a line to it, and read what it answers
-    lives.py     the lines that a server has read, and which process has read them
-    protocol.py  what these lines mean
-    server.py    a class of servers whose steps a program makes
-    levels.py    the levels of a course, each a mix of faults
-    starting.py  `program`, which turns a command line into such a class
+    starting.py     `program`, which turns a command line into a class of servers
+    server.py       that class: it turns events into lines, and the program's lines into outcomes
+    lives.py        the lines that a server has read, and which process has read them
+    process.py      one process: write a line to it, and read what it answers
+    fields.py       the fields of a line, however they are spelled
+    states.py       what a program says about its state
+    protocol.py     its messages to other servers
+    requests.py     what clients ask of it, and its answers
+    duties.py       the checks that only programs need
+    level_mixes.py  the levels of a course, each a mix of faults
+    levels.py       an attempt at a level
+    machine.py      faults of this machine, which must not count against a program
 """
 
 import lazy_loader

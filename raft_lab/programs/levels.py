@@ -1,80 +1,45 @@
-"""The levels of a course. Each is a mix of faults, and its seed decides every run, so all machines agree.
-
-`tests/programs` has a collection of wrong programs. It decides which mixes are good enough.
-"""
+"""Let a program attempt a level, and tell its author how it did."""
 
 from dataclasses import replace
 
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
-from raft_lab.check.fuzz.liveness import ANSWERS, ELECTION, GOALS, PROGRESS, Recovery
-from raft_lab.check.fuzz.mixes import Mix
+from raft_lab.check.fuzz.liveness import GOALS, Recovery
 from raft_lab.check.fuzz.runs import fuzz
 from raft_lab.check.fuzz.stepper import Stepper
+from raft_lab.programs.level_mixes import LEVELS, Level, levels_for
 from raft_lab.programs.lives import NotRepeatable
 from raft_lab.programs.machine import refuse_full_disk
 from raft_lab.programs.server import Program
 
+__all__ = ["LEVELS", "RUNS", "Attempt", "Level", "attempt", "supported"]
+
 RUNS = 50  # how many runs a level has
-ACTIONS = (0, 30, 60, 120, 200)  # the lengths of the runs; the last one repeats. Short ones are quick to shorten.
-
-_NEVER = dict.fromkeys(("read", "silence", "check", "write", "propose", "crash", "restart"), 0)
-_ELECTIONS = _NEVER | {"timeout": 2.0, "duplicate": 4.0, "drop": 3.0, "partition": 0.6, "lose": 5.0}
-_REPLICATION = _NEVER | {"deliver": 25, "timeout": 0.4, "campaign": 3.0, "order": 3.0, "isolate": 1.0, "lose": 10.0}
-_CRASHES = _REPLICATION | {"crash": 0.7, "restart": 3.0, "ambush": 100}
-_CLIENTS = _REPLICATION | {"crash": 0.2, "restart": 2.0, "request": 0.5, "isolate": 0.7}
-_WRITES = ("set x {number}",)
-_REQUESTS = (*["set {key} {number}"] * 4, "get {key}", "get {key}", "get y", "cas {key} {latest} {number}")
-_SIZES = (3, 3, 3, 4, 5, 5)
-
-
-class Level(Value):
-    """A kind of runs that a program must get through."""
-
-    number: int
-    mix: Mix
-    needs: str = ""  # what a program must say that it supports
-
-    def __str__(self) -> str:
-        return f"Level {self.number}, {self.mix.name}"
-
-
-def _mix(name: str, weights: dict[str, float], goal: str) -> Mix:
-    return Mix(name, weights, sizes=_SIZES, commands=_REQUESTS if goal == ANSWERS else _WRITES, goal=goal)
-
-
-LEVELS = (
-    Level(1, _mix("elections", _ELECTIONS, ELECTION)),
-    Level(2, _mix("replication", _REPLICATION, PROGRESS)),
-    Level(3, _mix("crashes", _CRASHES, PROGRESS)),
-    Level(4, _mix("clients", _CLIENTS, ANSWERS)),
-    Level(5, _mix("snapshots", _CLIENTS | {"compact": 5.0, "crash": 0.8, "order": 1.5}, ANSWERS), "snapshots"),
-    Level(6, _mix("members", _CLIENTS | {"boot": 0.3, "single": 1.2, "order": 1.5}, ANSWERS), "members"),
-)
+ACTIONS = (0, 30, 60, 120, 200)  # the lengths of the runs; the last one repeats. Short ones are quick to shrink.
+_SEEDS_PER_ATTEMPT = 1_000_000
+_MOST_IDLE_ACTIONS = 200  # how many actions without progress to keep in `Attempt.whole_run`
+_IDLE_ACTIONS_SHOWN = 12  # and how many of them to print
 
 
 class Attempt(Value):
-    """How a program did at a level."""
+    """How a program did at a level.
+
+    Attributes:
+        level: the level.
+        runs: how many runs were made.
+        counterexample: a short run that goes wrong, or None.
+        failure: why the level could not be judged, or ''.
+    """
 
     level: Level
-    runs: int  # how many runs were made
-    counterexample: Counterexample | None = None  # a short run that goes wrong
-    failure: str = ""  # why the level could not be judged
+    runs: int
+    counterexample: Counterexample | None = None
+    failure: str = ""
 
     @property
     def passed(self) -> bool:
+        """Whether all runs were made, and none went wrong."""
         return not self.failure and self.counterexample is None
-
-    def __str__(self) -> str:
-        if self.passed:
-            return f"✓ {self.level}: nothing went wrong in {self.runs} runs."
-        short, whole = self.counterexample, self.whole_run
-        if short is None or whole is None or short == whole:
-            return f"✗ {self.level}: {self.failure or short}"
-        steps, count = whole.sentences(), len(short.actions)
-        reason = short.violation.reason if count else short.violation.reason.replace("after this run, ", "")
-        later = ["Time passes without any more faults, and this is how it begins:", *steps[count : count + 12], "  …"]
-        return "\n".join([f"✗ {self.level}: {reason}", *steps[:count], *later])
 
     @property
     def whole_run(self) -> Counterexample | None:
@@ -85,32 +50,70 @@ class Attempt(Value):
         stepper = Stepper(run.start)
         for action in run.actions:
             stepper.perform(action)
-        return replace(run, actions=(*run.actions, *Recovery(stepper, run.violation.invariant).in_vain[:200]))
+        idle_actions = Recovery(stepper, run.violation.invariant).in_vain[:_MOST_IDLE_ACTIONS]
+        return replace(run, actions=(*run.actions, *idle_actions))
+
+    def __str__(self) -> str:
+        if self.passed:
+            return f"✓ {self.level}: nothing went wrong in {self.runs} runs."
+        run = self.counterexample
+        whole_run = self.whole_run
+        if run is None or whole_run is None or run == whole_run:
+            return f"✗ {self.level}: {self.failure or run}"
+        return f"✗ {self.level}: {_describe_standstill(run, whole_run)}"
+
+
+def _describe_standstill(run: Counterexample, whole_run: Counterexample) -> str:
+    """Describe a run after which there is no progress, and the first things that happen after it."""
+    reason = run.violation.reason
+    if not run.actions:
+        reason = reason.replace("after this run, ", "")
+    sentences = whole_run.sentences()
+    faults = sentences[: len(run.actions)]
+    idling = sentences[len(run.actions) :][:_IDLE_ACTIONS_SHOWN]
+    transition = "Time passes without any more faults, and this is how it begins:"
+    return "\n".join([reason, *faults, transition, *idling, "  …"])
 
 
 def attempt(server: type[Program], level: Level, seed: int = 0, runs: int = RUNS) -> Attempt:
-    """Make the runs of a level, until one goes wrong. If this machine has a fault, raise a `MachineFault`."""
-    assert server.runner is not None
+    """Make the runs of a level, until one goes wrong.
+
+    Args:
+        server: the program.
+        level: the level to try.
+        seed: which set of runs to make.
+        runs: how many runs to make.
+
+    Raises:
+        MachineFault: this machine has a fault, so the result would say nothing about the program.
+    """
     if level.needs and level.needs not in server.supports:
         return Attempt(level, 0, failure=f'The program does not say "supports": ["{level.needs}"] in its `done`.')
     try:
         for number in range(runs):
-            actions = ACTIONS[min(number, len(ACTIONS) - 1)]
-            report = fuzz(server, [seed * 1_000_000 + number], actions, mix=level.mix, progress=False)
-            if report.interrupted:
-                raise KeyboardInterrupt
-            if report.counterexample or number % 20 == 2:  # repeating every run would take twice as long
-                server.runner.repeat()
-            server.runner.stop()
-            if report.counterexample:
+            if counterexample := _make_run(server, level, seed, number):
                 refuse_full_disk()
-                return Attempt(level, number + 1, report.counterexample)
+                return Attempt(level, number + 1, counterexample)
     except NotRepeatable as error:
         refuse_full_disk()
         return Attempt(level, 0, failure=str(error))
     return Attempt(level, runs)
 
 
+def _make_run(server: type[Program], level: Level, seed: int, number: int) -> Counterexample | None:
+    """Make one run of a level. Return a short version of it if it goes wrong."""
+    assert server.runner is not None
+    actions = ACTIONS[min(number, len(ACTIONS) - 1)]
+    report = fuzz(server, [seed * _SEEDS_PER_ATTEMPT + number], actions, mix=level.mix, progress=False)
+    if report.interrupted:
+        raise KeyboardInterrupt
+    is_spot_check = number % 20 == 2  # repeating every run would take twice as long
+    if report.counterexample or is_spot_check:
+        server.runner.repeat()
+    server.runner.stop()
+    return report.counterexample
+
+
 def supported(server: type[Program]) -> list[Level]:
     """Return the levels that a program can try."""
-    return [level for level in LEVELS if level.needs in ("", *server.supports)]
+    return levels_for(server.supports)

@@ -10,14 +10,14 @@ import subprocess
 import threading
 from collections.abc import Sequence
 from itertools import zip_longest
-from typing import Any
+from typing import Any, NamedTuple
 from weakref import WeakValueDictionary
 
 from raft_lab.base.errors import HandlerError, RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.base.words import printable
 from raft_lab.programs.machine import refuse_full_disk, refuse_shortage
-from raft_lab.programs.process import Disk, Failed, Process, Start
+from raft_lab.programs.process import Disk, Failed, JsonMessage, Process, Start
 from raft_lab.sim.saved.values import register, register_as
 
 MOST_PROCESSES = 30  # how many processes wait for their next line, of all programs together
@@ -29,14 +29,30 @@ class NotRepeatable(RaftLabError):
 
 
 class Life:
-    """The lines that a server has read: the latest one, and the life before it. Each `init` starts a new process."""
+    """The lines that a server has read: the latest one, and the life before it. Each `init` starts a new process.
+
+    Attributes:
+        before: the life without the latest line, or None if that is the first.
+        line: the latest line.
+        first: the life that has only the first line, which is an `init`.
+        length: the number of lines.
+        digest: a hash of all lines. Lives are equal if their digests are.
+        printed: what the program wrote to stderr after the latest line.
+    """
 
     def __init__(self, before: "Life | None", line: str) -> None:
-        self.before, self.line = before, line
+        self.before = before
+        self.line = line
         self.first: Life = before.first if before else self
         self.length: int = before.length + 1 if before else 1
-        self.digest: str = hashlib.sha256(f"{before.digest if before else ''}{line}".encode()).hexdigest()[:24]
-        self.printed = ""  # what the program wrote to stderr after the latest line
+        earlier_digest = before.digest if before else ""
+        self.digest: str = hashlib.sha256(f"{earlier_digest}{line}".encode()).hexdigest()[:24]
+        self.printed = ""
+
+    @property
+    def starts_a_process(self) -> bool:
+        """Whether the latest line is an `init`."""
+        return self.line == self.first.line
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Life) and self.digest == other.digest
@@ -49,47 +65,80 @@ class Life:
 
 
 class SavedLife(Value):
-    """A life in a file. An earlier step has the life before it."""
+    """A life in a file.
+
+    Attributes:
+        before: the digest of the life before it, which an earlier step of the file contains; or '' if there is none.
+        line: the latest line.
+    """
 
     before: str
     line: str
 
 
-_LOADED: WeakValueDictionary[str, Life] = WeakValueDictionary()
+_LOADED: WeakValueDictionary[str, Life] = WeakValueDictionary()  # by their digests
 
 
-def _loaded(saved: SavedLife) -> Life:
+def _save(life: Life) -> SavedLife:
+    return SavedLife(life.before.digest if life.before else "", life.line)
+
+
+def _load(saved: SavedLife) -> Life:
     life = Life(_LOADED[saved.before] if saved.before else None, saved.line)
     return _LOADED.setdefault(life.digest, life)
 
 
 register(SavedLife)
-register_as(Life, SavedLife, lambda life: SavedLife(life.before.digest if life.before else "", life.line), _loaded)
+register_as(Life, SavedLife, _save, _load)
+
+
+class _Response(NamedTuple):
+    """What a program did after the latest line of a life.
+
+    Attributes:
+        messages: what it wrote to stdout, with `done` last. It is empty if there is a problem.
+        problem: how it failed, as the end of a sentence about it; or ''.
+        printed: what it wrote to stderr.
+    """
+
+    messages: list[JsonMessage]
+    problem: str
+    printed: str
+
 
 _WAITING: dict[tuple["Runner", Life], Process] = {}  # by what each has read, the longest waiting first
 _LOCK = threading.RLock()
 
 
 class Runner:
-    """Runs the processes of one program, and remembers what they wrote."""
+    """Runs the processes of one program, and remembers what they wrote.
+
+    Attributes:
+        command: the words that start the program.
+        start: the function that starts a process. The grader passes one that confines it.
+    """
 
     def __init__(self, command: Sequence[str], start: Start = subprocess.Popen) -> None:
-        self.command, self.start = command, start
-        self._known: dict[str, tuple[list[Any] | str, str]] = {}  # the messages, or why there are none; and stderr
-        self._disks: dict[str, Disk] = {}  # what each restart found
+        self.command = command
+        self.start = start
+        self._responses: dict[str, _Response] = {}  # by the digest of the life
+        self._disks: dict[str, Disk] = {}  # what each restart found, by the digest of the life
 
-    def written(self, life: Life) -> list[Any]:
+    def written(self, life: Life) -> list[JsonMessage]:
         """Return the messages that the program writes after the latest line of a life.
 
-        If it hangs, ends, or writes something else, raise a `HandlerError`. It may also turn out `NotRepeatable`.
+        Raises:
+            HandlerError: the program hangs, ends, or writes something that is no message.
+            NotRepeatable: it had to read earlier lines again, and then wrote something else than before.
         """
         with _LOCK:
-            if life.digest not in self._known:
+            if life.digest not in self._responses:
                 self._catch_up(life)
-            messages, life.printed = self._known[life.digest]
-        if isinstance(messages, str):
-            raise failure(life, messages)
-        return messages
+            response = self._responses[life.digest]
+            life.printed = response.printed
+        if response.problem:
+            raise failure(life, response.problem)
+        return response.messages
 
     def repeat(self) -> None:
         """Let new processes read what the waiting ones have read. Raise `NotRepeatable` if they act differently."""
@@ -111,71 +160,100 @@ class Runner:
 
     def _catch_up(self, life: Life) -> None:
         """Let a process read what it lacks of this life. Unless it fails, it then waits for its next line."""
-        unread, known = [], life
-        while (self, known) not in _WAITING and known.line != known.first.line and known.before:
-            unread.append(known)
-            known = known.before
-        if (process := _WAITING.pop((self, known), None)) is None:
-            unread.append(known)
-            try:
-                process = Process(self.command, self._disk(known), self.start)
-            except (Failed, OSError) as error:
-                refuse_shortage(error)
-                refuse_full_disk()
-                hint = ". Check its #! line, and its line endings" if isinstance(error, FileNotFoundError) else ""
-                raise failure(known, f"could not start: {getattr(error, 'strerror', error)}{hint}") from None
+        process, unread = self._nearest_process(life)
         try:
-            failed = next((one for one in reversed(unread) if not self._read(process, one)), None)
-            if failed is None:
-                _WAITING[self, life] = process
+            for step in unread:
+                response = self._read(process, step)
+                if response.problem:
+                    problem = f"could not go on, because at an earlier line it {response.problem}"
+                    # If the step is `life` itself, it already has its own response, which stays.
+                    self._responses.setdefault(life.digest, _Response([], problem, response.printed))
+                    return
+            _WAITING[self, life] = process
         finally:
             if (self, life) not in _WAITING:
                 process.stop()
         if len(_WAITING) > MOST_PROCESSES:
-            _WAITING.pop(next(iter(_WAITING))).stop()
-        if failed is not None:
-            what, printed = self._known[failed.digest]
-            self._known.setdefault(life.digest, (f"could not go on, because at an earlier line it {what}", printed))
+            longest_waiting = next(iter(_WAITING))
+            _WAITING.pop(longest_waiting).stop()
 
-    def _disk(self, start: Life) -> Disk:
-        """Return what a process finds on its disk when it reads this `init`."""
-        if start.before and start.digest not in self._disks:
-            self._catch_up(start.before)
-            self.written(start.before)
+    def _nearest_process(self, life: Life) -> tuple[Process, list[Life]]:
+        """Return a process that has read the beginning of this life, or a new one, and the steps that it lacks."""
+        unread: list[Life] = []
+        step = life
+        while (self, step) not in _WAITING:
+            unread.append(step)
+            if step.before is None or step.starts_a_process:
+                return self._start_process(step), unread[::-1]
+            step = step.before
+        return _WAITING.pop((self, step)), unread[::-1]
+
+    def _start_process(self, init: Life) -> Process:
+        try:
+            return Process(self.command, self._disk_at(init), self.start)
+        except (Failed, OSError) as error:
+            refuse_shortage(error)
             refuse_full_disk()
-            self._disks[start.digest] = _WAITING.pop((self, start.before)).crash()
-        return self._disks.get(start.digest, {})
+            reason = str(error.strerror if isinstance(error, OSError) else error)
+            if isinstance(error, FileNotFoundError):  # the program exists, so its interpreter does not
+                reason += ". Check its #! line, and its line endings"
+            raise failure(init, f"could not start: {reason}") from None
 
-    def _read(self, process: Process, life: Life) -> bool:
-        """Let a process read the latest line of a life. Return whether it can go on."""
-        if len(self._known) > MOST_KNOWN:
+    def _disk_at(self, init: Life) -> Disk:
+        """Return what a process finds on its disk when it reads this `init`: what the process before it has left."""
+        if init.before is None:
+            return {}
+        if init.digest not in self._disks:
+            self._catch_up(init.before)
+            self.written(init.before)  # raises an error if that process has failed
+            refuse_full_disk()
+            self._disks[init.digest] = _WAITING.pop((self, init.before)).crash()
+        return self._disks[init.digest]
+
+    def _read(self, process: Process, life: Life) -> _Response:
+        """Let a process read the latest line of a life. Remember its response, or compare it with the earlier one."""
+        if len(self._responses) > MOST_KNOWN:
             self._forget()
-        messages: list[Any] | str
-        try:  # Go visits the keys of a map in a random order, and messages to different servers have no order anyway
-            *sent, done = process.read(life.line)
-            messages = [*sorted(sent, key=lambda message: message["dest"]), done]
-        except Failed as failed:
-            refuse_full_disk()
-            messages = str(failed)
-        printed = "\n".join(map(printable, process.printed().replace("\t", "  ").splitlines()))
-        before = self._known.setdefault(life.digest, (messages, printed))[0]
-        if before != messages:
-            raise NotRepeatable(_difference(life, before, messages))
-        return not isinstance(messages, str)
+        response = _respond(process, life.line)
+        earlier = self._responses.setdefault(life.digest, response)
+        if (earlier.messages, earlier.problem) != (response.messages, response.problem):
+            raise NotRepeatable(_describe_difference(life, earlier, response))
+        return earlier
 
     def _forget(self) -> None:
-        """Forget the older half of the answers, except the last one of each waiting process: it cannot repeat that."""
+        """Forget the older half of the responses. Keep the last one of each waiting process, which cannot repeat it."""
         waiting = {life.digest for _, life in _WAITING}
-        for digest in {*list(self._known)[: MOST_KNOWN // 2]} - waiting:
-            del self._known[digest]
+        for digest in list(self._responses)[: MOST_KNOWN // 2]:
+            if digest not in waiting:
+                del self._responses[digest]
         self._disks = {}
+
+
+def _respond(process: Process, line: str) -> _Response:
+    try:
+        *sent, done = process.read(line)
+    except Failed as failed:
+        refuse_full_disk()
+        return _Response([], str(failed), _printed_by(process))
+    # Go visits the keys of a map in a random order, and messages to different servers have no order anyway.
+    sent.sort(key=lambda message: message["dest"])
+    return _Response([*sent, done], "", _printed_by(process))
+
+
+def _printed_by(process: Process) -> str:
+    lines = process.printed().replace("\t", "  ").splitlines()
+    return "\n".join(map(printable, lines))
 
 
 def failure(life: Life, what: str) -> HandlerError:
     """Return the error for a program that did `what` after the latest line of this life."""
-    printed = "".join(f"\n    {line}" for line in life.printed.splitlines())
-    told = f"{_when(life)}, it {what}{'' if what.endswith('?') else '.'}"
-    return HandlerError(f"{told} It printed:{printed}" if printed else told)
+    text = f"{_when(life)}, it {what}"
+    if not text.endswith("?"):
+        text += "."
+    if life.printed:
+        text += " It printed:"
+        text += "".join(f"\n    {line}" for line in life.printed.splitlines())
+    return HandlerError(text)
 
 
 def _when(life: Life) -> str:
@@ -183,17 +261,24 @@ def _when(life: Life) -> str:
     return f"After {message['dest']} read {json.dumps(message['body'])[:300]}"
 
 
-def _difference(life: Life, first: list[Any] | str, second: list[Any] | str) -> str:
-    """Name the first difference between two answers to the same lines."""
-    answers = ([answer] if isinstance(answer, str) else answer for answer in (first, second))
-    pair = next(pair for pair in zip_longest(*answers) if pair[0] != pair[1])
-    if all(isinstance(one, dict) for one in pair) and pair[0]["dest"] == pair[1]["dest"]:
-        old, new = (one["body"] for one in pair)
-        key = next((key for key in ("type", *old, *new) if old.get(key) != new.get(key)), "type")
-        pair = tuple({"dest": one["dest"], "type": one["body"]["type"], key: one["body"].get(key)} for one in pair)
-    before, now = (one if isinstance(one, str) else f"wrote {json.dumps(one)[:300]}" for one in pair)
+def _describe_difference(life: Life, first: _Response, second: _Response) -> str:
+    """Name the first difference between two responses to the same lines."""
+    pairs = zip_longest(first.messages, second.messages)
+    old, new = next(((old, new) for old, new in pairs if old != new), (None, None))
+    if old and new and old["dest"] == new["dest"]:
+        keys = ("type", *old["body"], *new["body"])
+        key = next((key for key in keys if old["body"].get(key) != new["body"].get(key)), "type")
+        old, new = _excerpt(old, key), _excerpt(new, key)
     return (
-        f"The program did something else when a run was repeated. {_when(life)}, it first {before}, but the second "
-        f"time it {now}. A program must not use random numbers, the time, threads that race, or files outside its "
-        "working directory. If you have changed it in the meantime, start again."
+        f"The program did something else when a run was repeated. {_when(life)}, it first {_deed(first, old)}, but the "
+        f"second time it {_deed(second, new)}. A program must not use random numbers, the time, threads that race, or "
+        "files outside its working directory. If you have changed it in the meantime, start again."
     )
+
+
+def _excerpt(message: JsonMessage, key: str) -> dict[str, Any]:
+    return {"dest": message["dest"], "type": message["body"]["type"], key: message["body"].get(key)}
+
+
+def _deed(response: _Response, message: object) -> str:
+    return response.problem or f"wrote {json.dumps(message)[:300]}"

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
 
-LEAST_FREE = 32 * 2**20  # the bytes that must be free in the folder for temporary files while programs run
+LEAST_FREE_BYTES = 32 * 2**20  # this much must be free in the folder for temporary files while programs run
 SHORTAGES = {  # errors by which the system says that it has run out of something
     errno.ENOSPC: "disk space",
     errno.EDQUOT: "disk quota",
@@ -39,9 +39,12 @@ def refuse_full_disk() -> None:
     """
     folder = Path(tempfile.gettempdir())
     way_out = "Make room there, or set TMPDIR to another folder"
-    if (free := shutil.disk_usage(folder).free) < LEAST_FREE:
-        needed = f"programs need {LEAST_FREE >> 20} MiB for their files"
-        raise MachineFault(f"the disk of {folder} is full: {free >> 10:,} KiB are free, but {needed}. {way_out}")
+    free_bytes = shutil.disk_usage(folder).free
+    if free_bytes < LEAST_FREE_BYTES:
+        raise MachineFault(
+            f"the disk of {folder} is full: {free_bytes // 2**10:,} KiB are free, but programs need "
+            f"{LEAST_FREE_BYTES // 2**20} MiB for their files. {way_out}"
+        )
     try:  # a quota, or a limit on the number of files, does not show in the free space
         with tempfile.TemporaryFile(dir=folder, buffering=0) as trial:
             trial.write(bytes(4096))

@@ -11,7 +11,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.programs.lives import Runner
 from raft_lab.programs.server import Program
 
-Word = str | os.PathLike[str]  # of a command
+Word = str | os.PathLike[str]  # one word of a command
 
 _INTERPRETERS = {
     ".py": (sys.executable,),
@@ -24,13 +24,28 @@ _COMPILERS = {".go": "go build -o my-raft", ".rs": "rustc -O -o my-raft", ".java
 def program(*command: Word | Sequence[Word]) -> type[Program]:
     """Return a class of servers that run your own program, for `Cluster(server=…)` and `fuzz`.
 
-    `command` is an executable, a file that ends with .py, .js or .jar, or a whole command such as "ruby raft.rb".
-    Its words may also be given one by one, or as a list: `program(["ruby", "raft.rb"])`.
-    If there is no such program, or it does not answer the first message, raise a `RaftLabError`.
+    `lessons/write-your-own-raft.md` describes what the program must do.
+
+    Args:
+        *command: an executable, a file that ends with .py, .js or .jar, or a whole command such as "ruby raft.rb". You
+            can also give its words one by one, or as a list.
+
+    Raises:
+        RaftLabError: there is no such program, or it does not answer the first message as it must.
+
+    Example:
+        These lines need a program of your own::
+
+            cluster = Cluster(3, server=program("./my-raft"))
+            report = fuzz(program(["ruby", "raft.rb"]))
     """
-    words = [word for part in command for word in (part if isinstance(part, list | tuple) else [part])]
-    given = [_as_text(word) for word in words]
-    return Program.of(Runner(command_of(*given)), f"program({', '.join(map(repr, given))})")
+    words: list[str] = []
+    for part in command:
+        if isinstance(part, list | tuple):
+            words += map(_as_text, part)
+        else:
+            words.append(_as_text(part))
+    return Program.of(Runner(command_of(*words)), f"program({', '.join(map(repr, words))})")
 
 
 def _as_text(word: object) -> str:
@@ -42,22 +57,53 @@ def _as_text(word: object) -> str:
 
 
 def command_of(*given: str) -> tuple[str, ...]:
-    """Return the words of a command, with absolute paths, because each server runs in a folder of its own."""
-    try:
-        is_text = len(given) == 1 and not os.path.exists(given[0])  # noqa: PTH110  it accepts any text
-        words = shlex.split(given[0].replace("\\", "/") if os.name == "nt" else given[0]) if is_text else given
-        first, *rest = (str(Path(word).absolute()) if os.path.exists(word) else word for word in words)  # noqa: PTH110
-    except ValueError:
-        raise RaftLabError(f"{' '.join(given)!r} is not a command; name a program, such as ./my-raft") from None
-    if Path(first).is_dir() and not shutil.which(words[0]):
+    """Return the words of a command, with absolute paths, because each server runs in a folder of its own.
+
+    Args:
+        *given: the words of the command, or the whole command in one text. A script gets its interpreter.
+
+    Raises:
+        RaftLabError: the command is empty, or names a folder, source code that must be compiled, or nothing executable.
+    """
+    words = _split(given)
+    executable, *arguments = (_absolute_if_it_exists(word) for word in words)
+    path = Path(executable)
+    if path.is_dir() and not shutil.which(words[0]):
         raise RaftLabError(f"{words[0]} is a folder; name the program in it")
-    suffix = Path(first).suffix.lower() if Path(first).is_file() else ""
+    suffix = path.suffix.lower() if path.is_file() else ""
     if suffix in _COMPILERS:
         raise RaftLabError(f"compile it first, and name the result: {_COMPILERS[suffix]} {words[0]}")
     if suffix in _INTERPRETERS:
         interpreter, *flags = _INTERPRETERS[suffix]
-        first, rest = interpreter, [*flags, first, *rest]
-    if not (found := shutil.which(first)):
-        why = "is not executable; try chmod +x" if Path(first).is_file() else "was not found"
-        raise RaftLabError(f"the program {first} {why}")
-    return found, *rest
+        return _find_executable(interpreter), *flags, executable, *arguments
+    return _find_executable(executable), *arguments
+
+
+def _split(given: Sequence[str]) -> Sequence[str]:
+    """Return the words of a command. Split a single text as a shell would, unless it is the name of a file."""
+    words = given
+    if len(given) == 1 and not _exists(given[0]):
+        text = given[0].replace("\\", "/") if os.name == "nt" else given[0]  # shlex would take backslashes for escapes
+        try:
+            words = shlex.split(text)
+        except ValueError:
+            words = []
+    if not words:
+        raise RaftLabError(f"{' '.join(given)!r} is not a command; name a program, such as ./my-raft")
+    return words
+
+
+def _exists(word: str) -> bool:
+    return os.path.exists(word)  # noqa: PTH110  unlike `Path.exists`, it accepts any text
+
+
+def _absolute_if_it_exists(word: str) -> str:
+    return str(Path(word).absolute()) if _exists(word) else word
+
+
+def _find_executable(name: str) -> str:
+    if path := shutil.which(name):
+        return path
+    if Path(name).is_file():
+        raise RaftLabError(f"the program {name} is not executable; try chmod +x")
+    raise RaftLabError(f"the program {name} was not found")

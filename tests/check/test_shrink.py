@@ -6,7 +6,7 @@ import pytest
 
 from check.broken import VotesTwice
 from raft_lab import Cluster, Counterexample, HandlerError, RequestVote, Server, fuzz, shrink, without
-from raft_lab.check.fuzz import runs as fuzzing
+from raft_lab.check import fuzz as fuzzing
 from raft_lab.check.fuzz.mixes import MIXES
 from raft_lab.check.fuzz.shrink import replay
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS

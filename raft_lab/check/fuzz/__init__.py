@@ -9,6 +9,21 @@ The cheapest checks come first: a comparison of single steps with Raft's, and a 
 All invariants are checked after every action. At the end of a run, just enough servers are healed, and they must make
 progress. There must also be an order of the clients' operations that explains the answers. If a run goes wrong, it is
 made as small as possible. FoundationDB and TigerBeetle test in the same way.
+
+    runs.py            `fuzz` itself: the order of the checks, the progress bar and the executor
+    arguments.py       the checks of its arguments
+    plan.py            the settings of a campaign
+    mixes.py           the families of runs
+    playing.py         one run from start to end, with all its checks
+    random_run.py      the choice of the next action
+    random_actions.py  the kinds of random actions
+    stepper.py         performing an action and checking the invariants
+    coverage.py        the names of what happened
+    liveness.py        healing, and the check of progress
+    shrink.py          making a run small
+    short_search.py    the searches before the runs, and the search for a shorter run
+    report.py          what the user reads
+    external.py        what a program must tell `fuzz`
 """
 
 import lazy_loader

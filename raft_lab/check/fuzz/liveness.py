@@ -3,23 +3,28 @@
 This is how TigerBeetle does it. If everything were healed, a cluster that needs all its servers would go unnoticed.
 """
 
-from collections.abc import Callable, Iterator
-from typing import Any
+from collections.abc import Iterator
+from itertools import product
+from typing import NamedTuple, cast
 
 from raft_lab.check.fuzz.stepper import Stepper
-from raft_lab.raft import Accepted, Candidate, Configuration, Leader, State
+from raft_lab.raft import Accepted, Candidate, Configuration, Leader, Server, State
 from raft_lab.raft.messages import AppendEntries, InstallSnapshot
 from raft_lab.sim import Violation, World
 from raft_lab.sim.actions import Action, Crash, Heal, Heartbeat, Partition, Propose, Restart, Stall, Timeout
 from raft_lab.sim.external import is_program
 from raft_lab.sim.schedule import Schedule, Timing, draw
 
-PROGRESS = "Progress"  # the violation if servers that could make progress elect no leader, or commit nothing new
-ELECTION, ANSWERS = "A Leader Is Elected", "Clients Get Answers"  # goals for programs: less than `PROGRESS`, and more
+# The goals that healed servers must reach, the easiest first. Each is also the name of its violation.
+ELECTION = "A Leader Is Elected"
+PROGRESS = "Progress"  # a new command is committed, and every healthy member applies it
+ANSWERS = "Clients Get Answers"
 GOALS = (ELECTION, PROGRESS, ANSWERS)
 
 STEPS = 3000  # how many timers and messages may come before progress. None of 3,000 runs of Raft needed over 1,000.
-TIMERS = 80  # programs are slow, so they get this many timers, and three more per entry, to go back one entry at a time
+PROGRAM_TIMERS = 80  # programs are slow, so they get only this many timers,
+PROGRAM_TIMERS_PER_ENTRY = 3  # and this many more for each entry, because a leader may go back one entry at a time
+RETRY_STEPS = 50  # how often the client repeats a command that the leader has refused
 
 
 def can_make_progress(world: World, up: frozenset[str]) -> bool:
@@ -29,151 +34,219 @@ def can_make_progress(world: World, up: frozenset[str]) -> bool:
     effect when it arrives (dissertation 4.1), so it must not need any other server.
     """
     servers = [world.servers[name] for name in sorted(up)]
-    heading = [s for s in servers if isinstance(s.role, Leader | Candidate)]
-    needed = [s.configuration for s in heading] + [_in_use(world, s) for s in heading]
-    needed += _configurations_on_their_way(world, up)
-    return all(one.has_quorum(up) for one in needed) and any(_would_win(world, s, servers) for s in servers)
+    configurations = list(_configurations_in_flight(world, up))
+    for server in servers:
+        if isinstance(server.role, Leader | Candidate):
+            configurations += [server.configuration, _configuration_in_use(world, server)]
+    if not all(configuration.has_quorum(up) for configuration in configurations):
+        return False
+    return any(_would_win(world, candidate, servers) for candidate in servers)
 
 
-def _in_use(world: Any, server: State) -> Any:
+def _configuration_in_use(world: World, server: State) -> Configuration:
     """Return the configuration that `server` uses. In some classes, it is not the latest in the log."""
-    return world.behaviour(server).configuration
+    server_class = cast("type[Server]", world.behaviour)
+    return server_class(server).configuration
 
 
-def _configurations_on_their_way(world: World, up: frozenset[str]) -> Iterator[Configuration]:
-    for m in world.network:
-        if m.dst in up and isinstance(m, InstallSnapshot):
-            yield m.snapshot.configuration
-        elif m.dst in up and isinstance(m, AppendEntries):
-            yield from (entry.value for entry in m.entries if isinstance(entry.value, Configuration))
+def _configurations_in_flight(world: World, receivers: frozenset[str]) -> Iterator[Configuration]:
+    for message in world.network:
+        if message.dst not in receivers:
+            continue
+        if isinstance(message, InstallSnapshot):
+            yield message.snapshot.configuration
+        elif isinstance(message, AppendEntries):
+            yield from (entry.value for entry in message.entries if isinstance(entry.value, Configuration))
 
 
 def _would_win(world: World, candidate: State, voters: list[State]) -> bool:
     if not candidate.is_leader and "election" not in world.behaviour.timers(candidate):
         return False
-    mine = (candidate.log.last_term, candidate.log.last_index)
-    granting = [s.id for s in voters if (s.log.last_term, s.log.last_index) <= mine]
-    return candidate.configuration.has_quorum(granting) and _in_use(world, candidate).has_quorum(granting)
+    end_of_log = (candidate.log.last_term, candidate.log.last_index)
+    votes = [voter.id for voter in voters if (voter.log.last_term, voter.log.last_index) <= end_of_log]
+    return candidate.configuration.has_quorum(votes) and _configuration_in_use(world, candidate).has_quorum(votes)
 
 
 def healthy_servers(world: World) -> frozenset[str]:
     """Return a group of servers that can make progress and is linked only with itself, or an empty set."""
-    up = [name for name in world.servers if name not in world.crashed]
-    for name in up:
-        group = frozenset(o for o in up if o == name or not {(name, o), (o, name)} <= world.cuts)
-        whole = not any((a, b) in world.cuts for a in group for b in group)
-        alone = all((a, b) in world.cuts and (b, a) in world.cuts for a in group for b in up if b not in group)
-        if whole and alone and can_make_progress(world, group):
+    running = [name for name in world.servers if name not in world.crashed]
+    for name in running:
+        group = frozenset(other for other in running if other == name or _are_linked(world, name, other))
+        outsiders = set(running) - group
+        is_connected = world.cuts.isdisjoint(product(group, group))
+        is_isolated = not any(_are_linked(world, member, outsider) for member, outsider in product(group, outsiders))
+        if is_connected and is_isolated and can_make_progress(world, group):
             return group
     return frozenset()
 
 
+def _are_linked(world: World, first: str, second: str) -> bool:
+    """Return whether messages pass between two servers in at least one direction."""
+    return (first, second) not in world.cuts or (second, first) not in world.cuts
+
+
 def healing(world: World, *key: object) -> Iterator[Action]:
     """Yield the actions that heal just enough servers. `key` decides which; the others are down or cut off."""
-    names = sorted(world.servers, key=lambda name: draw(*key, "core", name))
-    groups = (frozenset(names[:count]) for count in range(1, len(names)))
-    healed = next((group for group in groups if can_make_progress(world, group)), frozenset(names))
-    outside = frozenset(names) - healed
-    for name in sorted(outside - world.crashed):
+    healed = _just_enough_servers(world, key)
+    others = frozenset(world.servers) - healed
+    for name in sorted(others - world.crashed):
         if draw(*key, "down", name) % 2:
             yield Crash(name)
-    if outside:
-        yield Partition((healed, outside))
+    if others:
+        yield Partition((healed, others))
     elif world.cuts:
         yield Heal()
     for name in sorted(healed & world.crashed):
         yield Restart(name)
 
 
+def _just_enough_servers(world: World, key: tuple[object, ...]) -> frozenset[str]:
+    """Take servers in a random order, until they can make progress or none is left."""
+    names = sorted(world.servers, key=lambda name: draw(*key, "core", name))
+    for count in range(1, len(names)):
+        group = frozenset(names[:count])
+        if can_make_progress(world, group):
+            return group
+    return frozenset(names)
+
+
+class _Leadership(NamedTuple):
+    leader: str
+    term: int
+
+
 class Recovery:
-    """Let time go on without new faults, with a client that sends commands, until there is progress."""
+    """Let time pass without new faults, while a client sends commands, until the goal is reached.
 
-    def __init__(self, run: Stepper, goal: str = PROGRESS) -> None:
-        self.run, self.goal = run, goal
-        self.healthy = healthy_servers(run.world)
+    All this happens when the object is created. It moves the stepper on.
+
+    Attributes:
+        violation: the goal that was missed, or an invariant that broke on the way; None if all went well.
+        actions: what happened. If a goal was missed, this is empty, because the run before is enough to show that.
+        in_vain: what happened, if a goal was missed.
+    """
+
+    def __init__(self, stepper: Stepper, goal: str = PROGRESS) -> None:
         self.actions: list[Action] = []
-        self.in_vain: list[Action] = []  # the actions, if there was no progress
-        self.asked: tuple[str, int] | None = None
-        self.entry: Accepted | None = None
-        self.schedule = Schedule.begin(run.world, 0, run.timing or Timing(), run.now_us)
-        self.violation = self._go_on() if self.healthy else None  # "Progress" itself, or an invariant on the way
+        self.in_vain: list[Action] = []
+        self._stepper = stepper
+        self._healthy = healthy_servers(stepper.world)
+        self._schedule = Schedule.begin(stepper.world, 0, stepper.timing or Timing(), stepper.now_us)
+        self._asked: _Leadership | None = None  # whom the client has asked for its present command
+        self._entry: Accepted | None = None  # the entry that the client's latest command became
+        self.violation = self._recover(goal) if self._healthy else None
 
-    def _go_on(self) -> Violation | None:
-        if self.goal == ELECTION:
-            return self._until(lambda: self._leader() is not None, "")
-        broken = self._until(lambda: self.entry is not None and self._is_everywhere(self.entry), "set healed {}")
-        if self.goal == ANSWERS:
-            for op in ("get y", "get x", "set x 0", "cas x 0 1"):
-                broken = broken or self._until(self._is_answered, op)
-        return broken
-
-    def _until(self, is_reached: Callable[[], bool], op: str) -> Violation | None:
-        """Let time pass while a client asks for `op`, unless that is ''."""
-        self.asked, world = None, self.run.world
-        longest = max(state.log.last_index for state in world.servers.values())
-        timers = TIMERS + 3 * longest if is_program(world.behaviour) else STEPS
-        for number in range(STEPS):
-            due = self.schedule.next(self.run.world)
-            if due is None or not timers:
-                break
-            due_us, action = due
-            if isinstance(action, Heartbeat | Timeout) and action.actor in self.healthy:
-                timers -= 1
-            if broken := self._perform(action, max(due_us, self.schedule.now_us)) or self._ask(op, number):
-                return broken
-            if is_reached():
-                return None
-        up, goal = ", ".join(sorted(self.healthy)), PROGRESS if op else ELECTION
-        led = f"the leader, {self.asked[0]}, commits nothing new" if self.asked else "no leader is elected"
-        if self.asked and is_reached == self._is_answered:
-            goal, led = ANSWERS, f'a client that asks the leader, {self.asked[0]}, for "{op}" never gets a result'
-        elif self.entry is not None and self._is_committed(self.entry):
-            is_joint = self.run.world.ghosts.committed.configuration.is_joint
-            led = "the joint configuration never ends" if is_joint else "some servers never learn what is committed"
-        self.in_vain, self.actions = self.actions, []
-        return Violation(goal, f"Enough servers are running and connected ({up}), but after this run, {led}.")
-
-    def _perform(self, action: Action, now_us: int) -> Violation | None:
-        passed = now_us - self.schedule.now_us
-        if passed > 0 and self.run.timing is not None:
-            self.actions.append(Stall(passed))
-            self.run.perform(Stall(passed))
-        before = self.run.world
-        self.actions.append(action)
-        done, broken = self.run.check(action)
-        if done is None or broken:
-            return broken[0]
-        self.schedule = self.schedule.follow(before, action, done, now_us)
-        if isinstance(action, Propose) and isinstance(done.reply, Accepted):
-            self.entry = done.reply
+    def _recover(self, goal: str) -> Violation | None:
+        if goal == ELECTION:
+            return self._wait_for(ELECTION, command=None)
+        stages = [(PROGRESS, "set healed {}")]
+        if goal == ANSWERS:
+            stages += [(ANSWERS, command) for command in ("get y", "get x", "set x 0", "cas x 0 1")]
+        for stage, command in stages:
+            if violation := self._wait_for(stage, command):
+                return violation
         return None
 
+    def _wait_for(self, goal: str, command: str | None) -> Violation | None:
+        """Let time pass until `goal` is reached, while the client sends `command`. `{}` in it becomes a number."""
+        self._asked = None
+        timers_left = self._allowed_timers()
+        for step in range(STEPS):
+            due = self._schedule.next(self._stepper.world)
+            if due is None or not timers_left:
+                break
+            due_us, action = due
+            if isinstance(action, Heartbeat | Timeout) and action.actor in self._healthy:
+                timers_left -= 1
+            if violation := self._perform(action, max(due_us, self._schedule.now_us)):
+                return violation
+            if command is not None and (violation := self._let_client_ask(command, step)):
+                return violation
+            if self._is_reached(goal):
+                return None
+        return self._give_up(goal, command)
+
+    def _allowed_timers(self) -> int:
+        world = self._stepper.world
+        if not is_program(world.behaviour):
+            return STEPS
+        longest_log = max(state.log.last_index for state in world.servers.values())
+        return PROGRAM_TIMERS + PROGRAM_TIMERS_PER_ENTRY * longest_log
+
+    def _perform(self, action: Action, now_us: int) -> Violation | None:
+        stepper = self._stepper
+        passed_us = now_us - self._schedule.now_us
+        if passed_us > 0 and stepper.timing is not None:
+            self.actions.append(Stall(passed_us))
+            stepper.perform(Stall(passed_us))
+        before = stepper.world
+        self.actions.append(action)
+        done, broken = stepper.check(action)
+        if done is None or broken:
+            return broken[0]
+        self._schedule = self._schedule.follow(before, action, done, now_us)
+        if isinstance(action, Propose) and isinstance(done.reply, Accepted):
+            self._entry = done.reply
+        return None
+
+    def _let_client_ask(self, command: str, step: int) -> Violation | None:
+        """Send the command to each new leader. If the leader refuses it, try again from time to time."""
+        leader = self._leader()
+        if leader is None:
+            return None
+        leadership = _Leadership(leader.id, leader.current_term)
+        is_time_to_retry = self._entry is None and step % RETRY_STEPS == 0
+        if leadership == self._asked and not is_time_to_retry:
+            return None
+        self._asked = leadership
+        self._entry = None
+        return self._perform(Propose(leader.id, command.format(step)), self._schedule.now_us)
+
     def _leader(self) -> State | None:
-        leaders = [s for s in self.run.world.servers.values() if s.is_leader and s.id in self.healthy]
-        return max(leaders, key=lambda s: s.current_term, default=None)
+        states = self._stepper.world.servers.values()
+        leaders = [state for state in states if state.is_leader and state.id in self._healthy]
+        return max(leaders, key=lambda leader: leader.current_term, default=None)
 
-    def _is_answered(self) -> bool:
-        return self.asked is not None and self.run.clients.requests[-1].result is not None
-
-    def _ask(self, op: str, number: int) -> Violation | None:
-        """Send a command to each new leader. If the leader refuses it, try again from time to time."""
-        if not op or (leader := self._leader()) is None:
-            return None
-        if self.asked == (leader.id, leader.current_term) and (self.entry or number % 50):
-            return None
-        self.asked, self.entry = (leader.id, leader.current_term), None
-        return self._perform(Propose(leader.id, op.format(number)), self.schedule.now_us)
+    def _is_reached(self, goal: str) -> bool:
+        if goal == ELECTION:
+            return self._leader() is not None
+        if goal == ANSWERS:
+            return self._asked is not None and self._stepper.clients.requests[-1].result is not None
+        return self._entry is not None and self._is_everywhere(self._entry)
 
     def _is_everywhere(self, entry: Accepted) -> bool:
         """Return whether the entry is committed, every healthy member applied it, and no change of members is left."""
-        world = self.run.world
+        world = self._stepper.world
         configuration = world.ghosts.committed.configuration
         if configuration.is_joint or not self._is_committed(entry):
             return False
-        members = self.healthy.intersection(configuration.members)
+        members = self._healthy.intersection(configuration.members)
         return all(world.servers[name].last_applied >= entry.index for name in members)
 
     def _is_committed(self, entry: Accepted) -> bool:
-        committed = self.run.world.ghosts.committed
-        compacted = entry.index < committed.first_index
-        return committed.last_index >= entry.index and (compacted or committed.term(entry.index) == entry.term)
+        committed = self._stepper.world.ghosts.committed
+        if entry.index > committed.last_index:
+            return False
+        is_compacted = entry.index < committed.first_index
+        return is_compacted or committed.term(entry.index) == entry.term
+
+    def _give_up(self, goal: str, command: str | None) -> Violation:
+        """Return the violation for a missed goal. If the client found no leader to ask, progress is what is missing."""
+        if goal == ANSWERS and self._asked is not None:
+            problem = f'a client that asks the leader, {self._asked.leader}, for "{command}" never gets a result'
+        else:
+            goal = ELECTION if goal == ELECTION else PROGRESS
+            problem = self._why_no_progress()
+        self.in_vain = self.actions
+        self.actions = []
+        healthy = ", ".join(sorted(self._healthy))
+        return Violation(goal, f"Enough servers are running and connected ({healthy}), but after this run, {problem}.")
+
+    def _why_no_progress(self) -> str:
+        if self._entry is not None and self._is_committed(self._entry):
+            if self._stepper.world.ghosts.committed.configuration.is_joint:
+                return "the joint configuration never ends"
+            return "some servers never learn what is committed"
+        if self._asked is not None:
+            return f"the leader, {self._asked.leader}, commits nothing new"
+        return "no leader is elected"

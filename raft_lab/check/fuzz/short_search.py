@@ -8,32 +8,54 @@ from typing import Any
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.explore import Bounds, Report, explore
-from raft_lab.check.fuzz.mixes import COSTS, SCENARIOS
+from raft_lab.check.fuzz.mixes import SCENARIOS
 from raft_lab.check.fuzz.random_run import scenario
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.compare.differences import OPTIONAL
 from raft_lab.raft import Server, with_rules
-from raft_lab.sim import Cluster, Violation, actions as act
+from raft_lab.sim import Action, Cluster, Violation, World, actions as act
 from raft_lab.sim.invariants import INVARIANTS
 
 STATES = 1_000  # the limit for each starting point
 SHORTER_STATES = 15_000  # the limit for finding a shorter counterexample
 
+_BOUND_OF_VERB = {  # the bound of a search that allows each kind of action; the other kinds are free
+    "propose": "commands",
+    "heartbeat": "heartbeats",
+    "crash": "crashes",
+    "drop": "drops",
+    "duplicate": "duplicates",
+    "read": "reads",
+    "reconfigure": "reconfigurations",
+    "transfer_leadership": "transfers",
+    "compact": "compactions",
+}
+
 
 class ShortSearches(Value):
-    """The results of short searches from several starting points."""
+    """The results of short searches from several starting points.
+
+    Attributes:
+        beginnings: from how many starting points they searched.
+        states: how many states they visited in total.
+        counterexample: the run that the last of them found, or None.
+    """
 
     beginnings: int
     states: int
     counterexample: Counterexample | None = None
 
     def __str__(self) -> str:
-        found = "none broke an invariant" if self.counterexample is None else "one broke an invariant"
-        return f"Short searches (situations: {self.beginnings}, states: {self.states:,}): {found}."
+        result = "none broke an invariant" if self.counterexample is None else "one broke an invariant"
+        return f"Short searches (situations: {self.beginnings}, states: {self.states:,}): {result}."
 
 
 def explore_from(starts: Iterable[tuple[Cluster, Bounds]], **options: Any) -> Iterator[Report]:
     """Explore from one start after another, until a search finds something. That is then the last report.
+
+    Args:
+        starts: the clusters to begin with, each with the bounds of its search.
+        **options: more arguments for `explore`.
 
     Raises:
         KeyboardInterrupt: a search was interrupted. Its report would look like that of a search that found nothing.
@@ -47,48 +69,69 @@ def explore_from(starts: Iterable[tuple[Cluster, Bounds]], **options: Any) -> It
             return
 
 
-def searched(server: type[Server]) -> ShortSearches:
+def search_briefly(server: type[Server]) -> ShortSearches:
     """Explore from a few new clusters, and from the middle of each scenario."""
-    reports = [*explore_from(_beginnings(server))]
-    return ShortSearches(len(reports), sum(report.states for report in reports), _found(reports[-1]))
+    starts = ((Cluster.at(world), _bounds_just_beyond(world)) for world in _starting_worlds(server))
+    reports = list(explore_from(starts))
+    return ShortSearches(len(reports), sum(report.states for report in reports), _counterexample_in(reports[-1]))
 
 
-def _beginnings(server: Any) -> Iterator[tuple[Cluster, Bounds]]:
-    """Yield new clusters, and one late in each scenario, each with bounds for what can happen next."""
+def _starting_worlds(server: type[Server]) -> list[World]:
+    """Return new clusters with and without optional rules, and the world after two thirds of each scenario."""
     worlds = [Cluster(3, server=with_rules(server, *rules)).world for rules in ((), *OPTIONAL)]
-    for name in () if server.another_machine else SCENARIOS:  # their clients speak to the lab's own state machine
-        if staged := scenario(name, server):
-            world, actions = staged
-            for action in actions[: len(actions) * 2 // 3]:
+    if server.another_machine:  # the scenarios' clients speak to the lab's own state machine
+        return worlds
+    for name in SCENARIOS:
+        if opening := scenario(name, server):  # type: ignore[arg-type]  # classes are hashable
+            world = opening.start
+            for action in opening.actions[: len(opening.actions) * 2 // 3]:
                 world = action.perform(world).world
             worlds.append(world)
-    for world in worlds:
-        term = max(state.current_term for state in world.servers.values()) + 1
-        log = max(state.log.last_index for state in world.servers.values()) + 1
-        yield Cluster.at(world), Bounds(term=term, log=log, commands=1, crashes=1, heartbeats=1, states=STATES)
+    return worlds
 
 
-def _found(report: Report) -> Counterexample | None:
+def _bounds_just_beyond(world: World) -> Bounds:
+    """Return bounds that allow one more term, entry, crash and round of heartbeats."""
+    term = max(state.current_term for state in world.servers.values()) + 1
+    log = max(state.log.last_index for state in world.servers.values()) + 1
+    return Bounds(term=term, log=log, commands=1, crashes=1, heartbeats=1, states=STATES)
+
+
+def _counterexample_in(report: Report) -> Counterexample | None:
     """Return the run that breaks an invariant, or in which a handler fails."""
-    if (failing := report.failing) is None:
+    failing = report.failing
+    if failing is None:
         return report.counterexample
     violation = Violation(NO_HANDLER_FAILS, report.failure)
-    return Counterexample(failing.start, failing.actions, violation, True, failing.origin)
+    return Counterexample(failing.start, failing.actions, violation, shortest=True, origin=failing.origin)
 
 
-def shorter(small: Counterexample) -> Counterexample:
-    """Return a shorter run that breaks the same invariant, if a search with the same kinds of actions finds one."""
-    name = small.violation.invariant
-    names = [known.name for known in INVARIANTS if known.name == name]
-    if len(small.actions) < 3 or not (names or name == NO_HANDLER_FAILS):
-        return small
-    uses = Counter(
-        "single_changes" if isinstance(action, act.Reconfigure) and action.single else COSTS[action.verb]
-        for action in small.actions
-        if action.verb in COSTS
-    )
-    first = max(state.current_term for state in small.start.servers.values())
-    bounds = Bounds(term=first + 2, log=4, states=SHORTER_STATES, depth=len(small.actions) - 1)
-    start = Cluster.at(small.start, origin=small.origin)
-    found = _found(explore(start, bounds=replace(bounds, **uses), invariants=names))
-    return small if found is None or found.violation.invariant != name else replace(found, minimal=True)
+def search_for_shorter(run: Counterexample) -> Counterexample:
+    """Return a shorter run that breaks the same invariant, or `run` if a search with its kinds of actions finds none.
+
+    Shrinking only leaves actions out. A search can also find another way to the same mistake.
+    """
+    name = run.violation.invariant
+    is_invariant = any(invariant.name == name for invariant in INVARIANTS)
+    can_be_searched = is_invariant or name == NO_HANDLER_FAILS  # unlike progress and linearizability
+    if len(run.actions) < 3 or not can_be_searched:
+        return run
+    start = Cluster.at(run.start, origin=run.origin)
+    report = explore(start, bounds=_bounds_for_shorter(run), invariants=[name] if is_invariant else [])
+    shorter = _counterexample_in(report)
+    if shorter is None or shorter.violation.invariant != name:
+        return run
+    return replace(shorter, minimal=True)
+
+
+def _bounds_for_shorter(run: Counterexample) -> Bounds:
+    """Return bounds that allow as many actions of each kind as `run` has, but fewer in total."""
+    used = Counter(_bound_of(action) for action in run.actions if action.verb in _BOUND_OF_VERB)
+    first_term = max(state.current_term for state in run.start.servers.values())
+    return Bounds(term=first_term + 2, log=4, states=SHORTER_STATES, depth=len(run.actions) - 1, **used)
+
+
+def _bound_of(action: Action) -> str:
+    if isinstance(action, act.Reconfigure) and action.single:
+        return "single_changes"
+    return _BOUND_OF_VERB[action.verb]

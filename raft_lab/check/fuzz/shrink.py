@@ -12,85 +12,109 @@ from typing import Any
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.liveness import GOALS, Recovery
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY, Stepper
-from raft_lab.sim import World, actions as act
+from raft_lab.sim import Violation, World, actions as act
 from raft_lab.sim.actions import Action, OnMessage
 from raft_lab.sim.arguments import first_world
 from raft_lab.sim.external import is_program
 
-BUDGET = 3000  # how many candidates to replay by default
+REPLAYS = 3000  # how many candidates to replay by default
 PLAIN = "x"  # the command that replaces others, where it does not matter what a client asks for
 
 
-def shrink(found: Counterexample, *, replays: int = BUDGET, alone: bool = False) -> Counterexample:
-    """Return a smaller run that breaks the same invariant. Unless it is `minimal`, the replays ran out.
+def shrink(found: Counterexample, *, replays: int = REPLAYS, alone: bool = False) -> Counterexample:
+    """Return a smaller run that breaks the same invariant. If the result is not `minimal`, the replays ran out.
 
-    At most `replays` candidates are tried. With `alone`, other invariants that break earlier in the run are ignored.
-    A `ValueError` means that `found` does not break its invariant, or that `replays` is not a positive number.
+    Args:
+        found: the run that goes wrong.
+        replays: the most candidates to try.
+        alone: whether to ignore other invariants that break earlier in the run.
+
+    Raises:
+        TypeError: `found` is not a `Counterexample`.
+        ValueError: `found` does not break its invariant, or `replays` is not a positive number.
     """
     if not isinstance(found, Counterexample):
         raise TypeError(f"shrink takes the Counterexample of a report, not {found!r}"[:200])
     if not isinstance(replays, int) or replays < 1:
         raise ValueError(f"replays must be a whole number above 0, not {replays!r}")
-    search = _Search(found, replays, alone)
-    if not search.attempt(found.actions):
+    shrinker = _Shrinker(found, replays, alone)
+    if not shrinker.attempt(found.actions):
         raise ValueError(f"this run does not break {found.violation.invariant}, or something else before it")
     try:
-        search.leave_out()
-        while search.simplify():
-            search.leave_out()
-    except _OutOfBudgetError:
-        return search.best
-    return replace(search.best, minimal=True)
+        shrinker.leave_out_actions()
+        while shrinker.simplify():
+            shrinker.leave_out_actions()
+    except _OutOfReplays:
+        return shrinker.best
+    return replace(shrinker.best, minimal=True)
 
 
-class _OutOfBudgetError(Exception):
+class _OutOfReplays(Exception):
     """No replays are left."""
 
 
-class _Search:
+class _Shrinker:
     """The smallest run so far, and how many more candidates may be tried."""
 
     def __init__(self, found: Counterexample, replays: int, alone: bool) -> None:
-        self.left = replays
-        self.alone = alone
         self.best = found
+        self.replays_left = replays
+        self.alone = alone
 
     def attempt(self, actions: Iterable[Action], start: World | None = None) -> bool:
         """Replay a candidate. If it breaks the same invariant, it becomes the smallest run. Return whether it did."""
-        if not self.left:
-            raise _OutOfBudgetError
-        self.left -= 1
-        done = replay(self.best, self.best.start if start is None else start, actions, self.alone)
-        self.best = done or self.best
-        return done is not None
+        if not self.replays_left:
+            raise _OutOfReplays
+        self.replays_left -= 1
+        candidate = replay(self.best, self.best.start if start is None else start, actions, self.alone)
+        if candidate is None:
+            return False
+        self.best = candidate
+        return True
 
-    def leave_out(self) -> None:
-        """Leave out halves, quarters and so on, the last ones first, until every single action is needed."""
-        size = max(1, len(self.best.actions) // 2)
-        while True:
-            end, gone = len(self.best.actions), False
-            while end > 0:
-                begin = max(0, end - size)
-                actions = self.best.actions
-                gone |= self.attempt(actions[:begin] + actions[end:])
-                end = min(begin, len(self.best.actions))
-            if size == 1 and not gone:
-                return
-            size = max(1, size // 2)
+    def leave_out_actions(self) -> None:
+        """Leave out halves, quarters and so on, and then single actions until every one of them is needed."""
+        size = len(self.best.actions) // 2
+        while size > 1:
+            self._leave_out_blocks(size)
+            size //= 2
+        while self._leave_out_blocks(1):
+            pass
+
+    def _leave_out_blocks(self, size: int) -> bool:
+        """Try to leave out each block of `size` actions, the last one first. Return whether any could be left out."""
+        has_shrunk = False
+        end = len(self.best.actions)
+        while end > 0:
+            begin = max(0, end - size)
+            actions = self.best.actions
+            if self.attempt(actions[:begin] + actions[end:]):
+                has_shrunk = True
+            end = min(begin, len(self.best.actions))
+        return has_shrunk
 
     def simplify(self) -> bool:
-        """Remove servers and replace actions with simpler ones. Return whether anything changed."""
-        first = self.best
-        for name in reversed(tuple(first.start.servers)):
-            if (smaller := _without_server(self.best.start, name)) is not None:
-                spared = [_spared(action, name) for action in self.best.actions]
-                self.attempt([action for action in spared if action is not None], smaller)
-        for number in range(len(first.actions)):
-            actions = self.best.actions
-            for plainer in _plainer(actions[number]) if number < len(actions) else ():
-                if self.attempt((*actions[:number], plainer, *actions[number + 1 :])):
-                    break
-        return self.best is not first
+        """Remove servers, and replace commands with plainer ones. Return whether anything changed."""
+        before = self.best
+        for name in reversed(tuple(before.start.servers)):
+            self._remove_server(name)
+        for position in range(len(before.actions)):
+            self._simplify_action(position)
+        return self.best is not before
+
+    def _remove_server(self, name: str) -> None:
+        smaller = _without_server(self.best.start, name)
+        if smaller is not None:
+            adapted = [_action_without(action, name) for action in self.best.actions]
+            self.attempt([action for action in adapted if action is not None], smaller)
+
+    def _simplify_action(self, position: int) -> None:
+        actions = self.best.actions
+        if position >= len(actions):  # the run has become shorter in the meantime
+            return
+        for plainer in _plainer(actions[position]):
+            if self.attempt((*actions[:position], plainer, *actions[position + 1 :])):
+                return
 
 
 def replay(found: Counterexample, start: World, actions: Iterable[Action], solo: bool = False) -> Counterexample | None:
@@ -98,26 +122,40 @@ def replay(found: Counterexample, start: World, actions: Iterable[Action], solo:
 
     No other invariant may break before that, unless `solo` is set. The result has only the actions that happened.
     """
-    run, taken, wanted = Stepper(start, found.timing), [], found.violation.invariant
-    wrong = None
-    for action in actions:
-        if (fitting := run.fitting(action)) is None:
-            continue
-        taken.append(fitting)
-        done, broken = run.check(fitting)
-        if wrong := next((violation for violation in broken if violation.invariant == wanted), None):
-            break
-        if done is None or (broken and not solo):
-            return None
-    else:
-        if wanted in GOALS:
-            wrong = Recovery(run, wanted).violation
-        elif wanted == LINEARIZABILITY:
-            wrong = run.check_clients()
-    if wrong is None or wrong.invariant != wanted:
+    wanted = found.violation.invariant
+    performed, violation = _perform_until_broken(Stepper(start, found.timing), actions, wanted, solo)
+    if violation is None or violation.invariant != wanted:
         return None
     origin = found.origin if start is found.start else ""
-    return replace(found, start=start, actions=tuple(taken), violation=wrong, shortest=False, origin=origin)
+    return replace(found, start=start, actions=tuple(performed), violation=violation, shortest=False, origin=origin)
+
+
+def _perform_until_broken(
+    stepper: Stepper, actions: Iterable[Action], wanted: str, ignores_others: bool
+) -> tuple[list[Action], Violation | None]:
+    """Return the actions that were possible, and the violation that ended them, if there is one."""
+    performed = []
+    for planned in actions:
+        action = stepper.fitting(planned)
+        if action is None:
+            continue
+        performed.append(action)
+        done, broken = stepper.check(action)
+        for violation in broken:
+            if violation.invariant == wanted:
+                return performed, violation
+        if done is None or (broken and not ignores_others):
+            return performed, broken[0]
+    return performed, _check_the_end(stepper, wanted)
+
+
+def _check_the_end(stepper: Stepper, wanted: str) -> Violation | None:
+    """Check progress or linearizability, if that is wanted. Only a whole run can break them."""
+    if wanted in GOALS:
+        return Recovery(stepper, wanted).violation
+    if wanted == LINEARIZABILITY:
+        return stepper.check_clients()
+    return None
 
 
 def _without_server(world: World, name: str) -> World | None:
@@ -130,12 +168,12 @@ def _without_server(world: World, name: str) -> World | None:
     return first_world(tuple(other for other in names if other != name), behaviour, {})
 
 
-def _spared(action: Action, name: str) -> Action | None:
+def _action_without(action: Action, name: str) -> Action | None:
     """Return the action for a cluster without the server `name`, or None if it concerns that server."""
     match action:
         case OnMessage(message) if name in (message.src, message.dst):
             return None
-        case act.OnLink(one, other) | act.TransferLeadership(one, other) if name in (one, other):
+        case act.OnLink(first, second) | act.TransferLeadership(first, second) if name in (first, second):
             return None
         case act.Partition(groups):
             return act.Partition(tuple(group - {name} for group in groups))
@@ -145,6 +183,7 @@ def _spared(action: Action, name: str) -> Action | None:
 
 
 def _plainer(action: Action) -> Iterator[Action]:
+    """Yield simpler actions to try in place of this one, the simplest first."""
     if isinstance(action, act.Propose) and action.op != PLAIN:
         if action.client:
             yield act.Propose(action.server, PLAIN)

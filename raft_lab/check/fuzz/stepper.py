@@ -1,5 +1,6 @@
 """Perform one action after another in a world, and check everything after each."""
 
+from collections.abc import Iterable
 from dataclasses import fields, replace
 from typing import Any
 
@@ -7,6 +8,7 @@ from raft_lab.base.errors import HandlerError
 from raft_lab.histories.linearizability import check_linearizable
 from raft_lab.histories.models import machine
 from raft_lab.histories.recorder import Recorder
+from raft_lab.raft import Message
 from raft_lab.sim import Timing, Transition, UnknownName, Violation, World, actions as act
 from raft_lab.sim.actions import Action, OnMessage
 from raft_lab.sim.violations import broken_by
@@ -17,16 +19,24 @@ LINEARIZABILITY_STEPS = 20_000  # if the search for that order takes more, the r
 
 
 class Stepper:
-    """A world. With `timing`, time passes, and timers run out only when they are due."""
+    """A world that moves on, one action at a time.
+
+    Attributes:
+        world: the present world.
+        timing: clocks and their speeds. If it is None, no time passes, and timers may run out at any moment.
+        now_us: the present time.
+        clients: the record of what clients asked, and of their answers.
+    """
 
     def __init__(self, world: World, timing: Timing | None = None) -> None:
         self.world = world
         self.timing = timing
         self.now_us = 0
-        self._since = dict.fromkeys(world.servers, 0)
         self.clients = Recorder(world)
+        self._timer_started_us = dict.fromkeys(world.servers, 0)
 
     def refusal(self, action: Action) -> str | None:
+        """Return why `action` is not possible now, or None."""
         try:
             refusal = action.refusal(self.world)
         except UnknownName as unknown:
@@ -39,21 +49,24 @@ class Stepper:
         """Return how long it takes until the minimum election timeout of `server` has passed."""
         if self.timing is None:
             return 0
-        return self._since[server] + self.timing.lasts(server, self.timing.election_timeout_us[0]) - self.now_us
+        shortest_timeout_us = self.timing.election_timeout_us[0]
+        return self._timer_started_us[server] + self.timing.lasts(server, shortest_timeout_us) - self.now_us
 
     def perform(self, action: Action) -> Transition:
-        timing, before = self.timing, self.world
-        if timing is None:
-            done = action.perform(self.world)
-        else:
-            if isinstance(action, act.Stall):
-                self.now_us += action.us
-            actor = action.actor
-            done = action.perform(self.world, timing.local(actor, self.now_us))
-            if actor and (done.timer_reset or isinstance(action, act.Restart | act.Boot | act.Timeout)):
-                self._since[actor] = self.now_us
+        """Perform `action`, without checking invariants."""
+        before = self.world
+        done = action.perform(before) if self.timing is None else self._perform_in_time(action, self.timing)
         self.world = done.world
         self.clients.record(before, action, done)
+        return done
+
+    def _perform_in_time(self, action: Action, timing: Timing) -> Transition:
+        if isinstance(action, act.Stall):
+            self.now_us += action.us
+        actor = action.actor
+        done = action.perform(self.world, timing.local(actor, self.now_us))
+        if actor and (done.timer_reset or isinstance(action, act.Restart | act.Boot | act.Timeout)):
+            self._timer_started_us[actor] = self.now_us
         return done
 
     def check(self, action: Action) -> tuple[Transition | None, list[Violation]]:
@@ -69,7 +82,7 @@ class Stepper:
         """Return a violation if no order explains the clients' answers. Local reads promise nothing."""
         history = self.clients.history()
         server: Any = self.world.behaviour
-        strong = tuple(o for o in history.operations if not o.kind.endswith("(local)"))
+        strong = tuple(operation for operation in history.operations if not operation.kind.endswith("(local)"))
         model = machine(server, history.start)
         verdict = check_linearizable(replace(history, operations=strong), model, budget=LINEARIZABILITY_STEPS)
         return Violation(LINEARIZABILITY, verdict.reason) if verdict.linearizable is False else None
@@ -77,11 +90,19 @@ class Stepper:
     def fitting(self, action: Action) -> Action | None:
         """Return `action` if it is possible here, or None. The most similar message replaces one that is not there."""
         if isinstance(action, OnMessage) and action.message not in self.world.network:
-            m = action.message
-            alike = [o for o in self.world.network if (type(o), o.src, o.dst) == (type(m), m.src, m.dst)]
-            if not alike:
+            substitute = _most_similar(action.message, self.world.network)
+            if substitute is None:
                 return None
-            names = [field.name for field in fields(m)]
-            closest = max(alike, key=lambda o: sum(getattr(o, name) == getattr(m, name) for name in names))
-            action = replace(action, message=closest)
+            action = replace(action, message=substitute)
         return action if self.refusal(action) is None else None
+
+
+def _most_similar(wanted: Message, in_flight: Iterable[Message]) -> Message | None:
+    """Return the message of the same kind, sender and receiver that has the most equal fields, or None."""
+
+    def equal_fields(message: Message) -> int:
+        return sum(getattr(message, field.name) == getattr(wanted, field.name) for field in fields(wanted))
+
+    same_kind = [message for message in in_flight if type(message) is type(wanted)]
+    candidates = [message for message in same_kind if (message.src, message.dst) == (wanted.src, wanted.dst)]
+    return max(candidates, key=equal_fields, default=None)

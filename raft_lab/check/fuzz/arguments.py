@@ -1,0 +1,69 @@
+"""Check the arguments of `fuzz`, and turn them into a plan and its seeds. Each error names the wrong argument."""
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from concurrent.futures import Executor
+
+from raft_lab.check.fuzz.external import FuzzableProgram
+from raft_lab.check.fuzz.liveness import GOALS
+from raft_lab.check.fuzz.mixes import MIXES, Mix
+from raft_lab.check.fuzz.plan import Plan
+from raft_lab.check.fuzz.stepper import LINEARIZABILITY, NO_HANDLER_FAILS
+from raft_lab.raft import Server
+from raft_lab.sim.invariants import INVARIANTS
+from raft_lab.sim.violations import known_names
+
+
+def make_plan(server: type[Server], actions: int, mix: Mix | str | None, invariants: Collection[str] | None) -> Plan:
+    """Return the plan for these arguments of `fuzz`."""
+    if not (isinstance(server, type) and issubclass(server, Server)):
+        raise ValueError(f"server must be a subclass of Server, not {server!r}")
+    check_number("actions", actions, least=0)
+    chosen_mix = _find_mix(mix, server)
+    names = None if invariants is None else known_names(invariants, *GOALS, LINEARIZABILITY, NO_HANDLER_FAILS)
+    users_own = tuple(invariant for invariant in INVARIANTS if invariant.scope == "world")
+    return Plan(server, actions, chosen_mix, names, users_own)
+
+
+def check_number(name: str, number: object, least: int) -> None:
+    """Refuse anything but a whole number of at least `least`."""
+    if not isinstance(number, int) or isinstance(number, bool) or number < least:
+        raise ValueError(f"{name} must be a whole number of at least {least}, not {number!r}")
+
+
+def check_executor(executor: object) -> None:
+    """Refuse anything but an executor or None."""
+    if not isinstance(executor, Executor | None):
+        raise ValueError(f"executor must be a concurrent.futures.Executor, not {executor!r}")
+
+
+def list_seeds(seeds: int | Iterable[int]) -> Sequence[int]:
+    """Return the seed of each run. A range stays a range, because it may be too long for a tuple."""
+    numbers: Sequence[int]
+    if type(seeds) is int:
+        numbers = range(seeds)
+    elif isinstance(seeds, range):
+        numbers = seeds
+    else:
+        numbers = tuple(seeds) if isinstance(seeds, Iterable) else (seeds,)
+        if any(type(seed) is not int for seed in numbers):
+            raise ValueError(f"seeds must be whole numbers, or how many runs to make, not {seeds!r}")
+    if not numbers:
+        raise ValueError("at least one run is needed")
+    return numbers
+
+
+def _find_mix(mix: object, server: type[Server]) -> Mix | None:
+    if isinstance(mix, Mix | None):
+        return mix
+    if not isinstance(mix, str):
+        raise ValueError(f"mix must be a Mix or the name of one, not {mix!r}")
+    mixes = _mixes_for(server)
+    if mix not in mixes:
+        raise ValueError(f"there is no mix {mix!r}; the mixes are: {', '.join(mixes)}")
+    return mixes[mix]
+
+
+def _mixes_for(server: type[Server]) -> Mapping[str, Mix]:
+    if issubclass(server, FuzzableProgram):
+        return {mix.name: mix for mix in server.supported_mixes()}
+    return MIXES

@@ -1,0 +1,87 @@
+"""Describe a campaign of random runs: the settings that, together with a seed, decide everything about a run."""
+
+from collections.abc import Iterable
+
+from raft_lab.base.values import Value
+from raft_lab.check.fuzz.external import FuzzableProgram
+from raft_lab.check.fuzz.mixes import LEASES, LEASES_AND_CHANGES, SWARM, Mix
+from raft_lab.raft import Server, base
+from raft_lab.sim import Violation
+from raft_lab.sim.external import is_program
+from raft_lab.sim.invariants import Invariant
+from raft_lab.sim.schedule import draw
+
+_DEFAULT_MIXES = (LEASES, LEASES_AND_CHANGES, *[SWARM] * 6)  # a seed draws one of these eight
+
+
+class Plan(Value):
+    """The settings that all runs of a campaign share.
+
+    Attributes:
+        server: the class of the servers.
+        actions: how many actions a run has before it is healed.
+        mix: the family of runs; if None, each seed chooses one.
+        invariants: the names of the invariants that count; all of them if None.
+        own: the invariants that the user has added. Workers in other processes learn of them through the plan.
+    """
+
+    server: type[Server]
+    actions: int
+    mix: Mix | None
+    invariants: frozenset[str] | None
+    own: tuple[Invariant, ...] = ()
+
+    @property
+    def is_program(self) -> bool:
+        """Whether the servers are processes. Their states cannot be made up, and searches are too slow for them."""
+        return is_program(self.server)
+
+    def mix_of(self, seed: int) -> Mix:
+        """Return the family to which the run of this `seed` belongs."""
+        if self.mix is not None:
+            return self.mix
+        if issubclass(self.server, FuzzableProgram):
+            mixes = self.server.supported_mixes()
+            return mixes[seed % len(mixes)]
+        return _DEFAULT_MIXES[draw(seed, "mix") % len(_DEFAULT_MIXES)]
+
+    def counts(self, broken: Iterable[Violation]) -> list[Violation]:
+        """Return those of the `broken` invariants that count in this campaign."""
+        if self.invariants is None:
+            return list(broken)
+        return [violation for violation in broken if violation.invariant in self.invariants]
+
+    def code(self, seed: int) -> str:
+        """Return Python code that repeats the run of this `seed`."""
+        arguments = [server_code(self.server), f"seeds=[{seed}]", f"actions={self.actions}"]
+        if self.mix is not None:
+            arguments.append(f"mix={self.mix.name!r}")
+        if self.invariants is not None:
+            arguments.append(f"invariants={sorted(self.invariants)!r}")
+        return f"fuzz({', '.join(arguments)})"
+
+
+def server_code(server: type[Server]) -> str:
+    """Return the Python expression for a class of servers.
+
+    Args:
+        server: the class, possibly with rules switched on or off.
+
+    Example:
+        >>> from raft_lab import Server, with_rules
+        >>> from raft_lab.check.fuzz import server_code
+        >>> server_code(with_rules(Server, "pre-vote"))
+        "with_rules(Server, 'pre-vote')"
+    """
+    code: str = base(server).__name__
+    if base(server) is server:
+        return code
+    if server.rules_off:
+        code = f"without({code}, {_quoted(server.rules_off)})"
+    if server.rules_on:
+        code = f"with_rules({code}, {_quoted(server.rules_on)})"
+    return code
+
+
+def _quoted(rules: Iterable[str]) -> str:
+    return ", ".join(map(repr, rules))

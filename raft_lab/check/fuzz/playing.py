@@ -1,0 +1,109 @@
+"""Play one run of a campaign: random actions, then healing, then the checks of progress and of the clients' answers."""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
+
+from raft_lab.base.values import Value
+from raft_lab.check.counterexample import Counterexample
+from raft_lab.check.fuzz.coverage import events_of
+from raft_lab.check.fuzz.liveness import ANSWERS, Recovery, healing
+from raft_lab.check.fuzz.plan import Plan
+from raft_lab.check.fuzz.random_run import RandomRun
+from raft_lab.sim import Action, Violation
+from raft_lab.sim.invariants import INVARIANTS, Invariant
+
+
+class RunResult(Value):
+    """The result of one run.
+
+    Attributes:
+        seed: the seed of the run.
+        actions: how many actions it had, including those that heal servers and check for progress.
+        seen: what happened, and how often.
+        found: the whole run if it goes wrong, or else None.
+    """
+
+    seed: int
+    actions: int
+    seen: Mapping[str, int]
+    found: Counterexample | None = None
+
+    @property
+    def violation(self) -> Violation | None:
+        """What the run has broken, or None."""
+        return None if self.found is None else self.found.violation
+
+
+def play(plan: Plan, seed: int) -> RunResult:
+    """Make one run, and return its result.
+
+    Args:
+        plan: the settings of the campaign.
+        seed: the seed of this run.
+    """
+    _add_invariants(plan.own)
+    game = _Game(plan, seed)
+    violations = game.play()
+    if not violations:
+        return RunResult(seed, len(game.actions), game.events)
+    run = game.run
+    found = Counterexample(run.start, tuple(game.actions), violations[0], shortest=False, timing=run.settings.timing)
+    return RunResult(seed, len(game.actions), game.events, found)
+
+
+def counterexample(plan: Plan, seed: int) -> Counterexample | None:
+    """Return a run, unshortened, or None if nothing goes wrong in it.
+
+    Args:
+        plan: the settings of the campaign.
+        seed: the seed of this run.
+    """
+    return play(plan, seed).found
+
+
+def _add_invariants(own: Iterable[Invariant]) -> None:
+    """Add the user's invariants to those that are checked. A worker in another process does not know them yet."""
+    for invariant in own:
+        if all(known.name != invariant.name for known in INVARIANTS):
+            INVARIANTS.append(invariant)
+
+
+class _Game:
+    """A run that is being played, with its actions and events so far."""
+
+    def __init__(self, plan: Plan, seed: int) -> None:
+        self.plan = plan
+        self.mix = plan.mix_of(seed)
+        self.run = RandomRun(seed, plan.server, self.mix)
+        self.actions: list[Action] = []
+        self.events: Counter[str] = Counter()
+
+    def play(self) -> list[Violation]:
+        """Play until something goes wrong, or to the end. Return the violations that count."""
+        run = self.run
+        for action in self._faults_and_healing():
+            before = run.world
+            self.actions.append(action)
+            done, broken = run.stepper.check(action)
+            violations = self.plan.counts(broken)
+            if violations or done is None:  # after a handler has failed, the run cannot go on
+                return violations
+            run.note_answers(done)
+            self.events.update(events_of(before, action, done))
+        violation = self._check_the_end()
+        return [] if violation is None else self.plan.counts([violation])
+
+    def _faults_and_healing(self) -> Iterator[Action]:
+        while self.run.number < self.plan.actions:
+            yield self.run.next_action()
+        yield from healing(self.run.world, self.run.key)
+
+    def _check_the_end(self) -> Violation | None:
+        """Check that the healed servers make progress, and that the clients' answers are linearizable."""
+        recovery = Recovery(self.run.stepper, self.mix.goal)
+        self.actions += recovery.actions
+        if recovery.violation:
+            return recovery.violation
+        if self.plan.is_program and self.mix.goal != ANSWERS:
+            return None  # at the early levels, a program need not answer clients yet
+        return self.run.stepper.check_clients()

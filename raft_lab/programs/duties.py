@@ -1,0 +1,64 @@
+"""Check the rules of Figure 2 that the engine keeps for our own servers, but that a program must keep itself."""
+
+from collections.abc import Iterator
+
+from raft_lab.base.words import names
+from raft_lab.raft import AppendEntries, Log, State
+from raft_lab.sim import Action, Transition, Violation, World, actions
+
+_DISK = "Crash Keeps the Disk"
+_HEARTBEATS = "Heartbeats"
+_SNAPSHOT = "Snapshot Is the Prefix"
+
+
+def neglected_duties(before: World, action: Action, done: Transition) -> Iterator[Violation]:
+    """Yield the rules that a program broke in one step."""
+    if action.actor not in before.servers:
+        return
+    old = before.servers[action.actor]
+    new = done.world.servers[action.actor]
+    match action:
+        case actions.Wipe():
+            return
+        case actions.Restart():
+            yield from _after_restart(old, new)
+        case actions.OnMessage(AppendEntries() as message):
+            yield from _after_append_entries(message, new, done)
+        case actions.Heartbeat() if new.is_leader:
+            yield from _after_heartbeat(new, done)
+        case actions.Compact():
+            yield from _after_compaction(old, new, before.ghosts.committed)
+
+
+def _after_restart(old: State, new: State) -> Iterator[Violation]:
+    last = old.log.last_index
+    if new.log.last_index != last or not new.log.same_prefix(old.log, last):
+        yield Violation(_DISK, f"Before its crash, {new.id} had {old.log}, but it restarted with {new.log}.")
+
+
+def _after_append_entries(message: AppendEntries, new: State, done: Transition) -> Iterator[Violation]:
+    is_from_its_leader = message.term == new.current_term and not new.is_leader
+    if is_from_its_leader and not done.timer_reset:
+        reason = f'{new.id} heard from its leader, {message.src}, but did not say "reset_timer": true.'
+        yield Violation(_HEARTBEATS, reason)
+
+
+def _after_heartbeat(leader: State, done: Transition) -> Iterator[Violation]:
+    receivers = {message.dst for message in done.sent}
+    if left_out := sorted(set(leader.configuration.members) - receivers - {leader.id}):
+        reason = f"It was time for {leader.id}'s heartbeats, but it sent nothing to {names(left_out)}."
+        yield Violation(_HEARTBEATS, reason)
+
+
+def _after_compaction(old: State, new: State, committed: Log) -> Iterator[Violation]:
+    index = new.log.snapshot.last_included_index
+    term = new.log.snapshot.last_included_term
+    if not committed.matches(index, term):
+        reason = f"{new.id}'s snapshot ends with entry {index} of term {term}, which is not committed."
+        yield Violation(_SNAPSHOT, reason)
+    if new.log.last_index != old.log.last_index:
+        reason = (
+            f"{new.id}'s log ended with entry {old.log.last_index}, but after its snapshot it ends with "
+            f'{new.log.last_index}. If "log" begins with a dummy entry, write its index as "from".'
+        )
+        yield Violation(_SNAPSHOT, reason)

@@ -1,0 +1,63 @@
+"""Translate between the lab's commands, such as "set x 1", and the requests and answers of Maelstrom's clients."""
+
+from typing import Any, NamedTuple
+
+from raft_lab.base.words import printable
+from raft_lab.programs.fields import Fields, plain_spelling
+
+
+class RequestForm(NamedTuple):
+    """The first word of the lab's command for a request, and the fields of the request that follow this word."""
+
+    verb: str
+    fields: tuple[str, ...]
+
+
+REQUESTS = {  # by the type of the message
+    "write": RequestForm("set", ("key", "value")),
+    "read": RequestForm("get", ("key",)),
+    "cas": RequestForm("cas", ("key", "from", "to")),
+}
+
+# The results of requests, other than values that were read
+OK = "ok"
+NO_VALUE = "no value"
+ANOTHER_VALUE = "another value"
+
+_RESULT_OF_ERROR = {20: NO_VALUE, 22: ANOTHER_VALUE}  # Maelstrom's key-does-not-exist and precondition-failed
+_INDEFINITE_ERRORS = (0, 13)  # Maelstrom's timeout and crash: the request may still take effect
+
+
+def request_of(command: str) -> dict[str, str] | None:
+    """Return the body of the message for a command such as "set x 1", or None if there is none."""
+    for kind, form in REQUESTS.items():
+        words = command.split(maxsplit=len(form.fields))
+        if len(words) == 1 + len(form.fields) and words[0] in (form.verb, kind):
+            return {"type": kind, **dict(zip(form.fields, words[1:], strict=True))}
+    return None
+
+
+def command_in(request: Fields, kind: str) -> str:
+    """Return the lab's command for a request of this type."""
+    form = REQUESTS[kind]
+    values = [str(request.values.get(name)) for name in form.fields]
+    return printable(" ".join([form.verb, *values]))
+
+
+def result_of(body: dict[str, Any]) -> str | None:
+    """Return what an answer tells the client, in the words of `Program.apply`, or None if it tells no result."""
+    answer = Fields(body)
+    match plain_spelling(body["type"]):
+        case "error":
+            return _RESULT_OF_ERROR.get(answer.get("code", 0))
+        case "readok":
+            value = answer.values.get("value")
+            return NO_VALUE if value in (None, "") else printable(str(value))
+        case "writeok" | "casok":
+            return OK
+    return None
+
+
+def is_definite_error(body: dict[str, Any]) -> bool:
+    """Return whether an answer says that the request has failed, and will never take effect."""
+    return body["type"] == "error" and Fields(body).get("code", -1) not in _INDEFINITE_ERRORS

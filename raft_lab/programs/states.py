@@ -1,0 +1,164 @@
+"""Read the state that a program reports in its `done`. Names may be spelled in many ways, as in recordings."""
+
+import functools
+import json
+from typing import Any
+
+from raft_lab.base.values import FrozenMap
+from raft_lab.base.words import printable
+from raft_lab.programs.fields import Fields, plain_spelling
+from raft_lab.programs.process import Failed
+from raft_lab.programs.requests import REQUESTS, command_in
+from raft_lab.raft import Command, Configuration, Entry, Log, Message, Noop, Snapshot, State, messages as rpc
+from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate, Progress, Role
+from raft_lab.recordings.json_lines import NAMES, ROLE, server_name
+from raft_lab.recordings.states import with_end
+
+_REQUIRED = {  # the fields that every `done` must have, with their spellings
+    "term": NAMES["term"],
+    "role": NAMES["role"],
+    "vote": NAMES["vote"],
+    "commit": NAMES["commit"],
+    "log": "log logs entries from",
+}
+_SNAPSHOT_INDEX = "snapshotindex lastincludedindex snapindex lastsnapshotindex baseindex"
+_SNAPSHOT_TERM = "snapshotterm lastincludedterm snapterm lastsnapshotterm baseterm"
+_COMMAND_FIELDS = ("command", "cmd", "op", "data", "value")
+_to_json = json.JSONEncoder(sort_keys=True).encode
+
+
+def state_of(done: Fields, old: State, received: Message | None) -> State:
+    """Return the state that a `done` describes. The server had the state `old`, and perhaps `received` a message."""
+    for name, spellings in _REQUIRED.items():
+        if not done.has(spellings):
+            raise Failed(f'wrote a `done` without "{name}". Write it each time, even if it is 0 or empty')
+    term = done.get(NAMES["term"], -1)
+    commit = done.get(NAMES["commit"], -1)
+    if term < 0 or commit < 0:
+        raise Failed('wrote a `done` whose "term" or "commit" is not a whole number from 0 on. Entries count from 1')
+    if done.get(NAMES["vote"], -1) >= 0 and not old.id.isdecimal():
+        raise Failed('wrote a `done` whose "vote" is a number. Write the name of the server, such as "S2", or null')
+    vote = server_name(done.get(NAMES["vote"], ""))
+    log = _log(done, old.log, received)
+    # Figure 2, followed to the letter, can lower commitIndex for a moment, which does no harm.
+    commit = max(commit, old.commit_index, log.snapshot.last_included_index)
+    return State(old.id, term, vote, log, commit, commit, role=_role(done, old, term, received))
+
+
+# Roles
+
+
+def _role(done: Fields, old: State, term: int, received: Message | None) -> Role:
+    """Return the role. What a program need not say, such as who has voted for it, follows from its messages."""
+    word = done.get(NAMES["role"], "").lower()
+    stem = ROLE.search(word)
+    if stem is None:
+        raise Failed('wrote a `done` whose "role" is not one of the words "follower", "candidate" and "leader"')
+    earlier = old.role if old.current_term == term else None  # a new term makes the old role irrelevant
+    if stem.group() == "lead":
+        return Leader(_progress(done, old.id))
+    if stem.group() == "foll":
+        return Follower(_known_leader(earlier, term, received))
+
+    votes = {old.id}
+    if word.startswith("pre"):
+        if isinstance(earlier, PreCandidate):
+            votes = set(earlier.votes)
+        if isinstance(received, rpc.PreVoteReply) and received.vote_granted:
+            votes.add(received.src)
+        return PreCandidate(frozenset(votes))
+    if isinstance(earlier, Candidate):
+        votes = set(earlier.votes)
+    if isinstance(received, rpc.RequestVoteReply) and received.vote_granted and received.term == term:
+        votes.add(received.src)
+    return Candidate(frozenset(votes))
+
+
+def _progress(done: Fields, leader: str) -> FrozenMap[str, Progress]:
+    """Return nextIndex and matchIndex of the followers for which the program reports both."""
+    next_indexes: dict[str, object] = done.get("nextindex next", {})
+    match_indexes: dict[str, object] = done.get("matchindex match", {})
+    progress = {}
+    for peer in sorted(next_indexes.keys() - {leader}):
+        next_index = next_indexes[peer]
+        match_index = match_indexes.get(peer)
+        if type(next_index) is int and type(match_index) is int:
+            progress[peer] = Progress(next_index, match_index)
+    return FrozenMap(progress)
+
+
+def _known_leader(earlier: Role | None, term: int, received: Message | None) -> str | None:
+    if isinstance(received, rpc.AppendEntries | rpc.InstallSnapshot) and received.term == term:
+        return received.src
+    return earlier.leader_id if isinstance(earlier, Follower) else None
+
+
+# Logs
+
+
+def _log(done: Fields, old: Log, received: Message | None) -> Log:
+    """Return the log. A `done` lists either all entries after the snapshot, or only those that replace the old end."""
+    is_whole = done.has(NAMES["log"])
+    snapshot_index = done.get(_SNAPSHOT_INDEX, 0)
+    snapshot_term = done.get(_SNAPSHOT_TERM, 0)
+    entries = entries_of(done.get(NAMES["log"] if is_whole else NAMES["entries"], []))
+    # Many programs begin their log with a dummy entry of term 0, so that real entries count from 1.
+    dummies = 1 if is_whole and entries and entries[0].term <= 0 else 0
+    real_entries = entries[dummies:]
+    is_json_object = bool(done.get(NAMES["log"], {}))
+    if is_json_object or any(entry.term <= 0 for entry in real_entries):
+        raise Failed('wrote a `done` whose "log" is not a list of entries such as {"term": 1, "command": …}')
+
+    first = done.get(NAMES["first"], snapshot_index + 1 - dummies)
+    known_up_to = snapshot_index if is_whole else max(snapshot_index, old.last_index)
+    if not 0 <= first <= known_up_to + 1:
+        raise Failed(f'wrote a `done` whose entries begin at index {first}, with a gap. Is "snapshot_index" missing?')
+    return with_end(_with_snapshot(old, snapshot_index, snapshot_term, received), first + dummies, real_entries)
+
+
+def _with_snapshot(log: Log, index: int, term: int, received: Message | None) -> Log:
+    """Return the log with a snapshot that ends at this entry. Its members follow from the message or from the log."""
+    old = log.snapshot
+    if (index, term) == (old.last_included_index, old.last_included_term):
+        return log
+    source = received.snapshot if isinstance(received, rpc.InstallSnapshot) else old
+    members = source.configuration if source.last_included_index == index else log.configuration_at(index)
+    kept = log.after(index) if index >= old.last_included_index else ()
+    return Log(Snapshot(members, index, term), kept)
+
+
+def entries_of(given: list[Any]) -> list[Entry]:
+    """Read entries. Each is written as an object, as [term, command], or as a term."""
+    return [_entry(_to_json(entry)) for entry in given]
+
+
+@functools.lru_cache(maxsize=10_000)  # this is why it takes a text: programs repeat their whole log in every `done`
+def _entry(text: str) -> Entry:
+    given = json.loads(text)
+    if isinstance(given, list):
+        given = dict(zip(("term", "command"), given, strict=False))
+    elif not isinstance(given, dict):
+        given = {"term": given}
+    fields = Fields(given)
+    return Entry(fields.get("term", 0), _content(fields))
+
+
+def _content(entry: Fields) -> Command | Configuration | Noop:
+    kind = entry.get("type op", "").lower()
+    if kind in REQUESTS:
+        return Command(command_in(entry, kind))
+    voters: list[object] = entry.get("members voters", [])
+    if voters and kind != "noop":
+        old_voters: list[object] = entry.get("old", [])
+        return Configuration(frozenset(map(str, voters)), frozenset(map(str, old_voters)))
+    commands = [entry.values[name] for name in _COMMAND_FIELDS if name in entry.values]
+    if not commands:
+        return Command("a command")  # the program reports only terms
+    command = next(filter(None, commands), None)
+    return Noop() if _means_nothing(command) else Command(printable(str(command)[:1000]))
+
+
+def _means_nothing(command: object) -> bool:
+    if command is None or "noop" in plain_spelling(str(command)):
+        return True
+    return isinstance(command, dict) and not any(command.values())  # an empty struct, as Go writes it
