@@ -1,46 +1,80 @@
-"""A situation, with Raft's result and that of another class."""
+"""Define what is compared: a situation, with Raft's outcome and that of another class."""
 
 from dataclasses import replace
-from typing import Any
+from typing import NamedTuple
 
 from raft_lab.base.values import Value
-from raft_lab.compare.situations.situation import Situation
+from raft_lab.compare.situations.situation import Crash, Situation
+from raft_lab.raft import Message
 from raft_lab.raft.state import DiskWritten, Outcome, Receive, State
 
 
 class Case(Value):
-    """A situation, what Raft does in it, and what the other class does."""
+    """A situation, what Raft does in it, and what the other class does.
+
+    In both outcomes, messages that begin to wait for the disk count as sent. Only the claim "disk" compares whether
+    they wait.
+
+    Attributes:
+        situation: the server's state, and the event.
+        expected: what Raft does.
+        actual: what the other class does.
+        is_free: whether the class may do anything that a single step cannot judge. That is so in `fuzz` and `explore`,
+            which judge a whole design. An exercise asks for exactly what Raft does.
+    """
 
     situation: Situation
-    right: Outcome
-    found: Outcome
-    is_free: bool = False  # whether the class may do whatever a single step cannot judge
+    expected: Outcome
+    actual: Outcome
+    is_free: bool = False
 
     def __post_init__(self) -> None:
-        """Count messages that wait for the disk as sent; the row "disk" compares whether they wait."""
-        before = 0 if isinstance(self.situation.event, DiskWritten) else len(self.before.waiting)
-        for name, outcome in (("right", self.right), ("found", self.found)):
-            messages = (*outcome.state.waiting, *outcome.messages)[before:]
-            object.__setattr__(self, name, replace(outcome, messages=messages))
+        object.__setattr__(self, "expected", self._with_waiting_messages(self.expected))
+        object.__setattr__(self, "actual", self._with_waiting_messages(self.actual))
+
+    def _with_waiting_messages(self, outcome: Outcome) -> Outcome:
+        messages = (*outcome.state.waiting, *outcome.messages)
+        if not isinstance(self.situation.event, DiskWritten):
+            messages = messages[len(self.before.waiting) :]  # those that waited already belong to earlier steps
+        return replace(outcome, messages=messages)
 
     @property
     def before(self) -> State:
+        """The server's state before the event."""
         return self.situation.state
 
     @property
-    def remembers(self) -> bool:
-        """Whether the class has noted something in its own fields, so that it may act later."""
-        noted = self.found.state.extra
-        return self.is_free and (noted != self.before.extra or any(noted.values()))
-
-    @property
-    def message(self) -> Any:
-        return self.situation.event.message if isinstance(self.situation.event, Receive) else None
+    def message(self) -> Message | None:
+        """The message that arrives, or None if the event is something else."""
+        event = self.situation.event
+        return event.message if isinstance(event, Receive) else None
 
     @property
     def is_stale(self) -> bool:
         """Whether a message with an old term arrives."""
         return self.message is not None and self.message.term < self.before.current_term
 
+    @property
+    def is_crash(self) -> bool:
+        """Whether the server crashes."""
+        return isinstance(self.situation.event, Crash)
 
-Contrast = tuple[str, str]  # what was expected and what was found, as the two halves of one sentence
+    @property
+    def may_act_later(self) -> bool:
+        """Whether a free class has noted something in its own fields. It may then be postponing its reaction."""
+        own_fields = self.actual.state.extra
+        return self.is_free and (own_fields != self.before.extra or any(own_fields.values()))
+
+
+class Contrast(NamedTuple):
+    """What was expected and what was found, as the two halves of one sentence."""
+
+    expected: str
+    found: str
+
+
+def compare_values(name: str, expected: object, actual: object) -> Contrast | None:
+    """Return the sentence for a value that is not what it should be, or None if it is."""
+    if expected == actual:
+        return None
+    return Contrast(f"{name} should now be {expected};", f"with your code, it is {actual}.")

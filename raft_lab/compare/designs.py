@@ -1,4 +1,4 @@
-"""Make the Raft with which a class is compared: where Raft leaves a choice to the whole class, it chooses the same."""
+"""Make the Raft with which a class is compared. Where Raft leaves a choice to the whole class, it chooses the same."""
 
 import functools
 from dataclasses import replace
@@ -16,8 +16,8 @@ class _CountsWhenCommitted(Server):
 
     @classmethod
     def crashed(cls, state: State) -> State:
-        left = super().crashed(state)
-        return replace(left, commit_index=max(left.commit_index, state.commit_index))
+        after = super().crashed(state)
+        return replace(after, commit_index=max(after.commit_index, state.commit_index))
 
     def on_restart(self) -> None:
         super().on_restart()
@@ -30,18 +30,22 @@ class _CountsWhenCommitted(Server):
 
 def uses_committed_configuration(server: type[Server]) -> bool:
     """Return whether a class uses a configuration only once it is committed."""
-    log = Log(Snapshot(THREE), [*entries((1,)), Entry(1, JOINT)])
-    return server.configuration is not Server.configuration and server(make_state(1, log=log)).configuration == THREE
+    if server.configuration is Server.configuration:
+        return False
+    with_uncommitted_change = Log(Snapshot(THREE), [*entries((1,)), Entry(1, JOINT)])
+    return server(make_state(1, log=with_uncommitted_change)).configuration == THREE
 
 
 def alike(server: type[Server]) -> type[Server]:
-    """Return Raft with the choices of `server`."""
-    plain = _CountsWhenCommitted if uses_committed_configuration(server) else Server
-    return plain_raft(server.rules_on, server.compact_above, plain)
+    """Return Raft with the choices of `server`: its optional rules, when it compacts, and when configurations count."""
+    design = _CountsWhenCommitted if uses_committed_configuration(server) else Server
+    return plain_raft(server.rules_on, server.compact_above, design)
 
 
 @functools.cache
-def plain_raft(rules: tuple[str, ...], above: int | None, plain: type[Server] = Server) -> type[Server]:
-    """Return Raft with these optional rules."""
-    raft = with_rules(plain, *rules)
-    return raft if above is None else type("Raft", (raft,), {"compact_above": above})
+def plain_raft(rules: tuple[str, ...], compact_above: int | None, design: type[Server] = Server) -> type[Server]:
+    """Return Raft with these optional rules, and with this value of `Server.compact_above`."""
+    raft = with_rules(design, *rules)
+    if compact_above is None:
+        return raft
+    return type("Raft", (raft,), {"compact_above": compact_above})

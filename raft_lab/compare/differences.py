@@ -1,6 +1,6 @@
 """Compare a class with Raft, and return the smallest situation in which it does something else.
 
-Both get every small situation, and `claims.py` compares their results row by row. Where Raft leaves a choice, every
+Both get every small situation, and `claims.py` compares their results claim by claim. Where Raft leaves a choice, every
 option is right. Each comparison takes only one step of one server, so this is the first check to run: it finds most
 mistakes at once, together with the rule that they break.
 """
@@ -9,12 +9,13 @@ import functools
 import itertools
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import field, replace
-from typing import Any
+from typing import Any, TypeGuard
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.values import Value
-from raft_lab.compare.case import Case
-from raft_lab.compare.claims import CLAIMS, LATE, does_more, waits
+from raft_lab.compare.allowances import is_allowed
+from raft_lab.compare.case import Case, Contrast
+from raft_lab.compare.claims import CLAIMS, LATE
 from raft_lab.compare.designs import alike, plain_raft, uses_committed_configuration
 from raft_lab.compare.purity import impurity, names_servers
 from raft_lab.compare.reasons import hint, rule
@@ -29,17 +30,35 @@ from raft_lab.sim.tape import Step
 
 MaybeRaft = type[Server] | None
 
+OPTIONAL = (("leader stickiness", "pre-vote", "check-quorum"), ("slow disk",))
+"""The groups of optional rules with which a class is tried, too."""
+_KINDS_WITH_OPTIONAL_RULES = tuple(  # fewer, to save time
+    kind for kind in KINDS if kind not in ("AppendEntries", "InstallSnapshot", "PreVote")
+)
+AHEAD = 50  # how many situations to announce at a time to a class that runs in another process
+
 
 class Difference(Value):
-    """The smallest situation in which a handler breaks a rule."""
+    """The smallest situation in which a handler breaks a rule. Print it to read it as one paragraph.
 
-    situation: str  # the server's state and the event, in words
+    Attributes:
+        situation: the server's state and the event, in words.
+        expected: what Raft does, as the first half of a sentence.
+        found: what the class does, as the second half.
+        rule: the rule behind it, with its section of the paper.
+        about: the name of the claim in `claims.py` that fails. It is "error" if the handler raised one, and "purity" if
+            the class cannot be trusted. In the latter case, only `found` has a text.
+        kind: the kind of the event, such as "RequestVote".
+        tried: how many situations had been compared by then.
+    """
+
+    situation: str
     expected: str
     found: str
-    rule: str  # the rule, with its section
-    about: str = ""  # the row of the table in `claims.py` in which they differ
+    rule: str
+    about: str = ""
     kind: str = ""
-    tried: int = field(default=0, compare=False)  # how many situations had been compared by then
+    tried: int = field(default=0, compare=False)
 
     def __str__(self) -> str:
         return f"{self.situation} {self.expected} {self.found} {self.rule}".strip()
@@ -62,93 +81,151 @@ def differences(
     If the class depends on chance or on something that servers share, that is the only difference reported, because the
     next comparison might show something else.
 
-    `raft` is Raft with the choices of the class. With it, the class is also free in everything that a single step
-    cannot judge; an exercise asks for exactly what Raft does. `or_as` is Raft without the optional rules. Handlers that
-    never check these rules may behave like it, but must still wait for the disk, and delay their votes after a restart.
+    Args:
+        server: the class to compare.
+        kinds: the kinds of events to try, from `KINDS`.
+        raft: Raft with the choices of the class; see `designs.alike`. If it is given, the class is also free in
+            everything that a single step cannot judge. Otherwise, as in an exercise, it must do exactly what Raft does.
+        or_as: Raft without the optional rules. Handlers that never check these rules may behave like it, but must
+            still wait for the disk, and delay their votes after a restart.
+        only: if it is given, the situations for which it returns False are left out.
 
-    If `only` is given, the situations for which it returns False are left out.
+    Raises:
+        ValueError: there is no such kind.
+
+    Example:
+        >>> from raft_lab import Server
+        >>> from raft_lab.compare.differences import differences
+        >>> differences(Server, ["RequestVote"]) is None
+        True
+        >>> class Deaf(Server):
+        ...     def on_request_vote(self, m):
+        ...         pass
+        >>> difference = differences(Deaf, ["RequestVote"])
+        >>> print(difference.expected, difference.found)
+        S1 should send S2 one reply; your code sends nothing.
     """
     if unknown := sorted(set(kinds) - set(KINDS)):
         raise ValueError(f"there is no kind {unknown[0]!r}; there are {', '.join(KINDS)}")
-    wanted = tuple(kind for kind in KINDS if kind in kinds)
     if why := impurity(server):
-        return Difference("", "", f"{why}.", "", about="purity")
-    late: Difference | None = None
-    situations = filter(only, _situations(server, wanted))
+        return _impure(why)
+    situations = _situations(server, tuple(kind for kind in KINDS if kind in kinds))
+    if only is not None:
+        situations = filter(only, situations)
+
+    first_minor: Difference | None = None  # reported only if nothing more important follows
     for tried, situation in enumerate(_announced(server, situations), start=1):
-        found = difference(server, situation, raft)
-        if found and or_as and found.about != "disk" and found.kind != "Restart":
-            found = found if difference(server, situation, or_as) else None
-        if found is not None and found.about not in LATE:
-            return replace(found, tried=tried)
-        if found is not None and late is None:
-            late = replace(found, tried=tried)
-    return late
+        mismatch = difference(server, situation, raft)
+        if mismatch is None or _only_ignores_optional_rules(server, situation, mismatch, or_as):
+            continue
+        if mismatch.about not in LATE:
+            return replace(mismatch, tried=tried)
+        if first_minor is None:
+            first_minor = replace(mismatch, tried=tried)
+    return first_minor
+
+
+def _only_ignores_optional_rules(
+    server: type[Server], situation: Situation, mismatch: Difference, without_rules: MaybeRaft
+) -> bool:
+    """Return whether the class does what Raft does without the optional rules, in a step where that is safe."""
+    if without_rules is None or mismatch.about == "disk" or mismatch.kind == "Restart":
+        return False
+    return difference(server, situation, without_rules) is None
+
+
+def _impure(why: str, kind: str = "") -> Difference:
+    return Difference(situation="", expected="", found=f"{why}.", rule="", about="purity", kind=kind)
 
 
 def single_step_difference(server: Any) -> Difference | None:
-    """Return the smallest difference to Raft; None for Raft itself, and for classes with another state machine."""
-    is_own = isinstance(server, type) and issubclass(server, Server) and base(server) is not Server
-    if not is_own or server.another_machine:
+    """Return the smallest difference between a whole class and Raft, as `explore` and `fuzz` report it, or None.
+
+    Args:
+        server: the class. Raft itself, and classes with another state machine, are not compared.
+    """
+    if not _is_server_class(server) or base(server) is Server or server.another_machine:
         return None
     try:
         server.initial("S1", Log(Snapshot(THREE)))
     except Exception:  # the class has no first state; the runs that follow say why
         return None
-    return _with_and_without_rules(server)
+    return _with_and_without_rules(server)  # type: ignore[arg-type]  # classes are hashable
+
+
+def _is_server_class(behaviour: object) -> TypeGuard[type[Server]]:
+    return isinstance(behaviour, type) and issubclass(behaviour, Server)
 
 
 @functools.lru_cache(maxsize=16)
-def _with_and_without_rules(server: Any) -> Difference | None:
+def _with_and_without_rules(server: type[Server]) -> Difference | None:
     """Compare a class as it is, and if that shows nothing, with groups of optional rules on."""
-    found = differences(server, raft=alike(server))
+    if mismatch := differences(server, raft=alike(server)):
+        return mismatch
     for rules in OPTIONAL:
-        ruled = with_rules(server, *rules)
-        if found is None and ruled is not server:
-            found = differences(ruled, _FEWER, raft=alike(ruled), or_as=alike(server))
-            found = found and replace(found, situation=f"With optional rules ({', '.join(rules)}): {found.situation}")
-    return found
-
-
-OPTIONAL = (("leader stickiness", "pre-vote", "check-quorum"), ("slow disk",))  # groups of rules to try, too
-_FEWER = tuple(kind for kind in KINDS if kind not in ("AppendEntries", "InstallSnapshot", "PreVote"))  # to save time
-
-
-def difference(server: type[Server], situation: Situation, raft: MaybeRaft = None) -> Difference | None:
-    """Return how `server` differs from Raft in one situation, or None. See `differences` for `raft`."""
-    like = raft or plain_raft(server.rules_on, server.compact_above)
-    right = _right(like, situation)
-    mark = _mark(situation.event)
-    try:
-        found = stepped(server, _with_first_fields(server, situation))
-    except HandlerError as error:
-        said = "Raft can handle this event;", f"your code cannot: {error}."
-        return Difference(situation_in_words(situation), *said, hint(situation), "error", kind_of(situation))
-    if _mark(situation.event) != mark:
-        for remembered in (all_small_situations, small_situations, _right):
-            remembered.cache_clear()  # otherwise the next class would get the changed message
-        return Difference("", "", f"{mistake('changed message', server)}.", "", about="purity", kind=kind_of(situation))
-    if found == right or found == replace(right, state=replace(right.state, extra=found.state.extra)):
-        return None
-    case = Case(situation, right, found, is_free=raft is not None)
-    if does_more(case) or waits(case) or _takes_fewer_entries(case, found, like):
-        return None
-    for about, judge in CLAIMS.items():
-        if contrast := judge(case):
-            return Difference(situation_in_words(situation), *contrast, rule(case, about), about, kind_of(situation))
+        variant = with_rules(server, *rules)
+        if variant is server:
+            continue
+        if mismatch := differences(variant, _KINDS_WITH_OPTIONAL_RULES, raft=alike(variant), or_as=alike(server)):
+            return replace(mismatch, situation=f"With optional rules ({', '.join(rules)}): {mismatch.situation}")
     return None
 
 
-def _takes_fewer_entries(case: Case, found: Outcome, raft: type[Server]) -> bool:
+def difference(server: type[Server], situation: Situation, raft: MaybeRaft = None) -> Difference | None:
+    """Return how a class differs from Raft in one situation, or None.
+
+    Args:
+        server: the class to compare.
+        situation: a state and an event.
+        raft: Raft with the choices of the class; see `differences`.
+    """
+    reference = raft or plain_raft(server.rules_on, server.compact_above)
+    expected = _expected_outcome(reference, situation)
+    event_before = _fingerprint(situation.event)
+    try:
+        actual = stepped(server, _with_first_fields(server, situation))
+    except HandlerError as error:
+        contrast = Contrast("Raft can handle this event;", f"your code cannot: {error}.")
+        return _describe(situation, contrast, hint(situation), about="error")
+    if _fingerprint(situation.event) != event_before:
+        _forget_situations()
+        return _impure(mistake("changed message", server), kind_of(situation))
+
+    if _are_equal_but_for_own_fields(expected, actual):
+        return None
+    case = Case(situation, expected, actual, is_free=raft is not None)
+    if is_allowed(case) or _takes_fewer_entries(case, actual, reference):
+        return None
+    for about, claim in CLAIMS.items():
+        if failed := claim(case):
+            return _describe(situation, failed, rule(case, about), about)
+    return None
+
+
+def _describe(situation: Situation, contrast: Contrast, reason: str, about: str) -> Difference:
+    words = situation_in_words(situation)
+    return Difference(words, contrast.expected, contrast.found, reason, about, kind_of(situation))
+
+
+def _are_equal_but_for_own_fields(expected: Outcome, actual: Outcome) -> bool:
+    if actual == expected:  # by far the most frequent case
+        return True
+    return actual == replace(expected, state=replace(expected.state, extra=actual.state.extra))
+
+
+def _takes_fewer_entries(case: Case, actual: Outcome, raft: type[Server]) -> bool:
     """Return whether a follower stores and acknowledges only the first entries of a message, as if it had no others."""
-    m = case.message
-    return isinstance(m, AppendEntries) and any(
-        found == stepped(raft, replace(case.situation, event=Receive(replace(m, entries=m.entries[:count]))))
-        for count in range(1, len(m.entries))
-    )
+    request = case.message
+    if not isinstance(request, AppendEntries):
+        return False
+    for count in range(1, len(request.entries)):
+        shorter = replace(request, entries=request.entries[:count])
+        if actual == stepped(raft, replace(case.situation, event=Receive(shorter))):
+            return True
+    return False
 
 
-def _mark(event: Event | Crash) -> int | None:
+def _fingerprint(event: Event | Crash) -> int | None:
     """Return a value that changes if a handler modifies the event."""
     try:
         return hash(event)
@@ -156,22 +233,29 @@ def _mark(event: Event | Crash) -> int | None:
         return None
 
 
+def _forget_situations() -> None:
+    """Empty the caches after a handler has changed a message. Otherwise the next class would get that message."""
+    all_small_situations.cache_clear()
+    small_situations.cache_clear()
+    _expected_outcome.cache_clear()
+
+
 def _with_first_fields(server: type[Server], situation: Situation) -> Situation:
     """Give a state the first values of the fields that the class declares, if it has none yet."""
-    if situation.state.extra or not (server.durable or server.volatile):
+    state = situation.state
+    if state.extra or not (server.durable or server.volatile):
         return situation
-    return replace(situation, state=replace(situation.state, extra=server.initial("S1", situation.state.log).extra))
+    return replace(situation, state=replace(state, extra=server.initial("S1", state.log).extra))
 
 
 def stepped(server: type[Server], situation: Situation) -> Outcome:
-    """Return what a class does in a situation."""
+    """Return what the class `server` does in a `situation`."""
     if isinstance(situation.event, Crash):
         return Outcome(explained(f"{server.__name__}.crashed failed", server.crashed, situation.state))
     return server.step(situation.state, situation.event, situation.now)
 
 
-_right: Any = functools.lru_cache(maxsize=10_000)(stepped)
-AHEAD = 50  # how many situations to announce at a time to a class that runs in another process
+_expected_outcome: Any = functools.lru_cache(maxsize=10_000)(stepped)  # only for Raft, which is pure
 
 
 def _situations(server: type[Server], kinds: tuple[str, ...]) -> Iterator[Situation]:
@@ -181,53 +265,69 @@ def _situations(server: type[Server], kinds: tuple[str, ...]) -> Iterator[Situat
     right after a restart, when volatile fields have their first values, and in situations that its own runs reach. So
     is a class that uses configurations later than Raft, or that prefers some servers.
     """
-    prefers = names_servers(server)
-    if not (server.durable or server.volatile or prefers or uses_committed_configuration(server)):
+    prefers_servers = names_servers(server)
+    if not (server.durable or server.volatile or prefers_servers or uses_committed_configuration(server)):
         yield from small_situations(*kinds)
         return
     if not server.durable and server.on_restart is Server.on_restart:
-        yield from (one for one in small_situations(*kinds) if one.state == Server.crashed(one.state))
-    found = dict.fromkeys(reached(server)) if prefers else situations_of(server)
-    yield from (one for one in found if kind_of(one) in kinds)
+        for situation in small_situations(*kinds):
+            is_just_restarted = situation.state == Server.crashed(situation.state)
+            if is_just_restarted:
+                yield situation
+    # If names matter to the class, its situations must not be renamed.
+    own_situations = dict.fromkeys(reached(server)) if prefers_servers else situations_of(server)
+    yield from (situation for situation in own_situations if kind_of(situation) in kinds)
 
 
-def _announced(server: type[Server], asked: Iterator[Situation]) -> Iterator[Situation]:
-    """Yield the situations unchanged, but announce each batch to a class that runs in another process (`foresee`)."""
+def _announced(server: type[Server], situations: Iterator[Situation]) -> Iterator[Situation]:
+    """Yield the situations unchanged, but announce them in batches to a class that runs in another process.
+
+    The grader's classes have a method `foresee` for that. It saves them a round trip for each step.
+    """
     foresee = getattr(server, "foresee", None)
     if foresee is None:
-        yield from asked
+        yield from situations
         return
-    while batch := list(itertools.islice(asked, AHEAD)):
-        known = [_with_first_fields(server, situation) for situation in batch]
-        foresee([(s.state, s.event, s.now) for s in known if not isinstance(s.event, Crash)])
+    while batch := list(itertools.islice(situations, AHEAD)):
+        steps = [_with_first_fields(server, situation) for situation in batch]
+        foresee([(step.state, step.event, step.now) for step in steps if not isinstance(step.event, Crash)])
         yield from batch
 
 
-class _Watched:
-    """A behaviour that records what happened to which server."""
+class _SituationRecorder:
+    """A behaviour that does what another one does, and records each situation."""
 
     def __init__(self, server: type[Server]) -> None:
-        self.server, self.initial, self.timers = server, server.initial, server.timers
-        self.seen: dict[Situation, None] = {}
+        self.server = server
+        self.initial = server.initial
+        self.timers = server.timers
+        self.situations: list[Situation] = []
 
     def step(self, state: State, event: Event, now: int = 0) -> Outcome:
-        self.seen[Situation(state, event, now)] = None
+        self.situations.append(Situation(state, event, now))
         return self.server.step(state, event, now)
 
     def crashed(self, state: State) -> State:
-        self.seen[Situation(state, Crash())] = None
+        self.situations.append(Situation(state, Crash()))
         return self.server.crashed(state)
 
 
 def departure(step: Step) -> Difference | None:
-    """Return what a server does at `step` that Raft would not do, or None."""
+    """Return what a server does at one step of a run that Raft would not do, or None.
+
+    Args:
+        step: a step from a cluster's history.
+    """
     if step.parent is None or step.action is None:
         return None
     before = step.parent.world
     server = before.behaviour
-    if not (isinstance(server, type) and issubclass(server, Server)):
+    if not _is_server_class(server):
         return None
-    watched = _Watched(server)
+    recorder = _SituationRecorder(server)
     now = step.schedule.timing.local(step.action.actor, step.schedule.now_us)
-    step.action.perform(replace(before, behaviour=watched), now)
-    return next(filter(None, (difference(server, situation) for situation in watched.seen)), None)
+    step.action.perform(replace(before, behaviour=recorder), now)
+    for situation in recorder.situations:
+        if mismatch := difference(server, situation):
+            return mismatch
+    return None

@@ -1,178 +1,282 @@
-"""Compare what two servers send and tell their clients; see the table in `claims.py`."""
+"""Compare what Raft and another class send to servers and tell their clients; see the table in `claims.py`."""
 
 import itertools
-from typing import Any
 
-from raft_lab.compare.case import Case, Contrast
+from raft_lab.compare.case import Case, Contrast, compare_values
 from raft_lab.raft import messages as rpc
 from raft_lab.raft.clients import ANSWERED
-from raft_lab.raft.state import Accepted, Applied, HeartbeatTimeout, ReadDone, Rejected, State
+from raft_lab.raft.state import Accepted, Answer, Applied, HeartbeatTimeout, Leader, ReadDone, Rejected, State
+
+_VoteRequest = rpc.RequestVote | rpc.PreVote
+_VoteReply = rpc.RequestVoteReply | rpc.PreVoteReply
+_Replication = rpc.AppendEntries | rpc.InstallSnapshot
+_ReplicationReply = rpc.AppendEntriesReply | rpc.InstallSnapshotReply
 
 
-def vote(c: Case) -> Contrast | None:
-    """Compare the replies to a request for a vote."""
-    m = c.message
-    if not isinstance(m, rpc.RequestVote | rpc.PreVote):
+# Elections
+
+
+def vote(case: Case) -> Contrast | None:
+    """Compare the replies to a request for a vote. A server may ignore an old request, and may send more besides."""
+    request = case.message
+    if not isinstance(request, _VoteRequest) or (case.is_stale and not case.actual.messages):
         return None
-    answers = [a for a in c.found.messages if isinstance(a, rpc.RequestVoteReply | rpc.PreVoteReply) and a.dst == m.src]
-    if c.is_stale and not c.found.messages:
+    name = case.before.id
+    expected = next((sent for sent in case.expected.messages if isinstance(sent, _VoteReply)), None)
+    replies = [sent for sent in case.actual.messages if isinstance(sent, _VoteReply) and sent.dst == request.src]
+    if expected is None:  # because of leader stickiness
+        return Contrast(f"{name} should ignore the request;", "your code replies.") if replies else None
+    if len(replies) != 1 or type(replies[0]) is not type(expected):
+        return _not_one_reply(case, request)
+    return _compare_vote_replies(case, expected, replies[0])
+
+
+def _compare_vote_replies(case: Case, expected: _VoteReply, actual: _VoteReply) -> Contrast | None:
+    name = case.before.id
+    if expected.vote_granted and not actual.vote_granted:
+        return Contrast(f"{name} should grant the vote;", "your code refuses it.")
+    if actual.vote_granted and not expected.vote_granted:
+        return Contrast(f"{name} should refuse the vote;", "your code grants it.")
+    if actual.term == expected.term:
         return None
-    right = next((a for a in c.right.messages if isinstance(a, rpc.RequestVoteReply | rpc.PreVoteReply)), None)
-    if right is None:  # leader stickiness: the request is ignored
-        return (f"{c.before.id} should ignore the request;", "your code replies.") if answers else None
-    if len(answers) != 1 or type(answers[0]) is not type(right):
-        return f"{c.before.id} should send {m.src} one reply;", f"your code sends {_what_is_sent(c)}."
-    if answers[0].vote_granted != right.vote_granted:
-        should, does = ("grant", "refuses") if right.vote_granted else ("refuse", "grants")
-        return f"{c.before.id} should {should} the vote;", f"your code {does} it."
-    if answers[0].term != right.term:
-        whose = "the requested term" if right.term != c.right.state.current_term else "the current term"
-        return f"The reply should carry {whose}, {right.term};", f"yours carries {answers[0].term}."
+    # A granted pre-vote carries the term of its request, which the voter has not entered.
+    which = "current" if expected.term == case.expected.state.current_term else "requested"
+    return Contrast(f"The reply should carry the {which} term, {expected.term};", f"yours carries {actual.term}.")
+
+
+def _not_one_reply(case: Case, request: rpc.Message) -> Contrast:
+    expected = f"{case.before.id} should send {request.src} one reply;"
+    count = len(case.actual.messages)
+    if count == 0:
+        return Contrast(expected, "your code sends nothing.")
+    if count == 1:
+        return Contrast(expected, "your code sends something else.")
+    return Contrast(expected, f"your code sends {count} messages.")
+
+
+def campaign(case: Case) -> Contrast | None:
+    """Compare the requests for votes. Each other voter must get one; a candidate may also ask other servers."""
+    expected = {sent for sent in case.expected.messages if isinstance(sent, _VoteRequest)}
+    actual = {sent for sent in case.actual.messages if isinstance(sent, _VoteRequest)}
+    if missing := expected - actual:
+        request = min(missing, key=lambda request: request.dst)
+        return Contrast(
+            f"{request.src} should send {request.dst} a {type(request).__name__} of term {request.term} "
+            f"with lastLogIndex {request.last_log_index} and lastLogTerm {request.last_log_term};",
+            "your code does not.",
+        )
+    asked_besides = {request.dst for request in actual - expected}
+    if asked_besides and not expected:
+        return Contrast(f"{case.before.id} should not ask for votes;", f"your code asks {min(asked_besides)}.")
+    if asked_twice := asked_besides & {request.dst for request in expected}:
+        return Contrast("Each voter should get one request;", f"your code sends {min(asked_twice)} two.")
     return None
 
 
-def _what_is_sent(c: Case) -> str:
-    count = len(c.found.messages)
-    return "nothing" if not count else "something else" if count == 1 else f"{count} messages"
+# A follower's replies
 
 
-def campaign(c: Case) -> Contrast | None:
-    """Compare the requests for votes: each other voter gets one, with the end of the candidate's log."""
-    kinds = (rpc.RequestVote, rpc.PreVote)
-    wanted = {m for m in c.right.messages if isinstance(m, kinds)}
-    asked = {m for m in c.found.messages if isinstance(m, kinds)}
-    voters = {m.dst for m in wanted}
-    if missing := sorted(wanted - asked, key=lambda m: m.dst):
-        m = missing[0]
-        last = f"lastLogIndex {m.last_log_index} and lastLogTerm {m.last_log_term}"
-        return f"{m.src} should send {m.dst} a {type(m).__name__} of term {m.term} with {last};", "your code does not."
-    if not wanted and asked:
-        return f"{c.before.id} should not ask for votes;", f"your code asks {min(m.dst for m in asked)}."
-    extra = [m for m in asked - wanted if m.dst in voters]
-    return ("Each voter should get one request;", f"your code sends {extra[0].dst} two.") if extra else None
+def answer(case: Case) -> Contrast | None:
+    """Compare the replies to AppendEntries and InstallSnapshot.
 
-
-def answer(c: Case) -> Contrast | None:
-    """Compare the replies to AppendEntries and InstallSnapshot."""
-    m = c.message
-    if not isinstance(m, rpc.AppendEntries | rpc.InstallSnapshot):
+    A server may ignore an old request. It may confirm a higher matchIndex, as far as its log is committed. With a
+    refusal, it may give any hint that leads back, or none.
+    """
+    request = case.message
+    if not isinstance(request, _Replication):
         return None
-    kind = rpc.AppendEntriesReply if isinstance(m, rpc.AppendEntries) else rpc.InstallSnapshotReply
-    right = next(a for a in c.right.messages if isinstance(a, kind))
-    answers: list[Any] = [a for a in c.found.messages if isinstance(a, kind) and a.dst == m.src]
-    if (c.is_stale or c.remembers) and not c.found.messages:
+    sent = case.actual.messages
+    if not sent and (case.is_stale or case.may_act_later):
         return None
-    if len(answers) != 1 or len(c.found.messages) != 1:
-        return f"{c.before.id} should send {m.src} one reply;", f"your code sends {_what_is_sent(c)}."
-    found = answers[0]
-    if isinstance(right, rpc.AppendEntriesReply) and right.success != found.success:
-        should, does = ("accept", "refuses") if right.success else ("refuse", "accepts")
-        return f"{c.before.id} should {should} this AppendEntries;", f"your code {does} it."
-    if found.term != right.term:
-        return f"The reply should carry the current term, {right.term};", f"yours carries {found.term}."
-    if isinstance(right, rpc.AppendEntriesReply) and not right.success and not c.is_stale:
-        return _refusal(c, right, found)
-    most = max(right.match_index, c.right.state.commit_index)
-    if getattr(right, "success", right.match_index) and not right.match_index <= found.match_index <= most:
-        return f"The reply's matchIndex should be {right.match_index};", f"yours is {found.match_index}."
-    return None
+    if len(sent) != 1 or sent[0].dst != request.src:
+        return _not_one_reply(case, request)
+    expected = next(reply for reply in case.expected.messages if isinstance(reply, _ReplicationReply))
+    actual = sent[0]
+    if isinstance(expected, rpc.AppendEntriesReply) and isinstance(actual, rpc.AppendEntriesReply):
+        return _compare_append_replies(case, expected, actual)
+    if isinstance(expected, rpc.InstallSnapshotReply) and isinstance(actual, rpc.InstallSnapshotReply):
+        return _compare_snapshot_replies(case, expected, actual)
+    return _not_one_reply(case, request)
 
 
-def _refusal(c: Case, right: rpc.AppendEntriesReply, found: Any) -> Contrast | None:
-    if found.prev_log_index != right.prev_log_index:
-        return f"The reply's prevLogIndex should be {right.prev_log_index};", f"yours is {found.prev_log_index}."
-    end = c.before.log.last_index + 1 if c.is_free else 0  # hashicorp/raft always names the end of the log
-    if not 0 <= found.conflict_index <= max(right.prev_log_index, end):
-        most = right.prev_log_index
-        return f"The reply's conflictIndex should be at most {most};", f"yours is {found.conflict_index}."
-    return None
+def _compare_append_replies(
+    case: Case, expected: rpc.AppendEntriesReply, actual: rpc.AppendEntriesReply
+) -> Contrast | None:
+    name = case.before.id
+    if expected.success and not actual.success:
+        return Contrast(f"{name} should accept this AppendEntries;", "your code refuses it.")
+    if actual.success and not expected.success:
+        return Contrast(f"{name} should refuse this AppendEntries;", "your code accepts it.")
+    if actual.term != expected.term:
+        return _wrong_term(expected, actual)
+    if expected.success:
+        return _compare_match_index(case, expected, actual)
+    return None if case.is_stale else _compare_hints(case, expected, actual)
 
 
-def sending(c: Case) -> Contrast | None:
-    """Check that everything the class sends is true, and that it was the server's turn to send it."""
-    replicates = any(isinstance(m, rpc.AppendEntries | rpc.InstallSnapshot) for m in c.right.messages)
-    leads = replicates or c.found.state.is_leader
-    turns = [(type(m), m.dst) for m in c.right.messages]
-    for m in c.found.messages:
-        if isinstance(m, rpc.AppendEntries | rpc.InstallSnapshot):
-            if not leads:
-                return "Only a leader should send entries;", f"your code sends {m.dst} an {type(m).__name__}."
-            if untrue := _untrue(m, c.found.state):
-                return untrue
-        elif not isinstance(m, rpc.RequestVote | rpc.PreVote) and (type(m), m.dst) not in turns:
-            return f"{c.before.id} should not send {m.dst} {_name(m)};", "your code does."
-    # A leader that leaves the cluster may do so without a successor. One that was asked to hand over may not.
-    told = c.right.messages if c.right.state.is_leader else ()
-    missing = [m for m in told if isinstance(m, rpc.TimeoutNow) and m not in c.found.messages]
-    return (f"{c.before.id} should send {missing[0].dst} a TimeoutNow;", "your code does not.") if missing else None
+def _compare_snapshot_replies(
+    case: Case, expected: rpc.InstallSnapshotReply, actual: rpc.InstallSnapshotReply
+) -> Contrast | None:
+    if actual.term != expected.term:
+        return _wrong_term(expected, actual)
+    is_refused = expected.match_index == 0
+    return None if is_refused else _compare_match_index(case, expected, actual)
 
 
-def disk(c: Case) -> Contrast | None:
-    """Check that votes, campaigns and acknowledgements wait until the state behind them is on disk."""
-    state, written = c.found.state, c.found.state.disk
-    if written is None:
+def _wrong_term(expected: _ReplicationReply, actual: _ReplicationReply) -> Contrast:
+    return Contrast(f"The reply should carry the current term, {expected.term};", f"yours carries {actual.term}.")
+
+
+def _compare_match_index(case: Case, expected: _ReplicationReply, actual: _ReplicationReply) -> Contrast | None:
+    highest = max(expected.match_index, case.expected.state.commit_index)
+    if expected.match_index <= actual.match_index <= highest:
         return None
-    for m in c.found.messages:
-        match m:
-            case rpc.RequestVote() | rpc.RequestVoteReply(vote_granted=True):
-                stored = (written.current_term, written.voted_for) == (state.current_term, state.voted_for)
-            case rpc.AppendEntriesReply(success=True) | rpc.InstallSnapshotReply():
-                stored = written.current_term == state.current_term and m.match_index <= state.durable_index
-            case _:
-                continue
-        if not stored and m not in state.waiting:
-            return f"{m.src} should write to disk before it sends {_name(m)};", "your code sends it too early."
+    return Contrast(f"The reply's matchIndex should be {expected.match_index};", f"yours is {actual.match_index}.")
+
+
+def _compare_hints(case: Case, expected: rpc.AppendEntriesReply, actual: rpc.AppendEntriesReply) -> Contrast | None:
+    refused_index = expected.prev_log_index
+    if actual.prev_log_index != refused_index:
+        return Contrast(f"The reply's prevLogIndex should be {refused_index};", f"yours is {actual.prev_log_index}.")
+    highest = refused_index
+    if case.is_free:  # hashicorp/raft always names the end of the log
+        highest = max(highest, case.before.log.last_index + 1)
+    if 0 <= actual.conflict_index <= highest:
+        return None
+    return Contrast(
+        f"The reply's conflictIndex should be at most {refused_index};", f"yours is {actual.conflict_index}."
+    )
+
+
+def disk(case: Case) -> Contrast | None:
+    """Check that votes, campaigns and acknowledgements wait until the state behind them is on disk. More may wait."""
+    state = case.actual.state
+    for sent in case.actual.messages:
+        if sent not in state.waiting and _promises_more_than_the_disk(sent, state):
+            expected = f"{sent.src} should write to disk before it sends {_with_article(sent)};"
+            return Contrast(expected, "your code sends it too early.")
     return None
 
 
-def _untrue(m: rpc.AppendEntries | rpc.InstallSnapshot, sender: State) -> Contrast | None:
-    held = sender.log
-    if m.term != sender.current_term:
-        return f"A message should carry its sender's term, {sender.current_term};", f"yours carries {m.term}."
-    if isinstance(m, rpc.InstallSnapshot):
-        return None if m.snapshot == held.snapshot else ("The leader should send its own snapshot;", "yours differs.")
-    if not held.snapshot.last_included_index <= m.prev_log_index <= held.last_index:
-        return "prevLogIndex should be the index of an entry in the leader's log;", f"yours is {m.prev_log_index}."
-    if m.prev_log_term != (term := held.term(m.prev_log_index)):
-        return f"prevLogTerm should be that of entry {m.prev_log_index}, {term};", f"yours is {m.prev_log_term}."
-    if m.entries != held.after(m.prev_log_index, len(m.entries)):
-        return f"The message should contain the log's entries from {m.prev_log_index + 1} on;", "yours is different."
-    if m.leader_commit > sender.commit_index:
-        return f"leaderCommit should be at most {sender.commit_index};", f"yours is {m.leader_commit}."
+def _promises_more_than_the_disk(message: rpc.Message, state: State) -> bool:
+    written = state.disk
+    if written is None:  # nothing is being written, so the whole state is on disk
+        return False
+    match message:
+        case rpc.RequestVote() | rpc.RequestVoteReply(vote_granted=True):
+            return (written.current_term, written.voted_for) != (state.current_term, state.voted_for)
+        case rpc.AppendEntriesReply(success=True) | rpc.InstallSnapshotReply():
+            return written.current_term != state.current_term or message.match_index > state.durable_index
+    return False
+
+
+# A leader's messages
+
+
+def sending(case: Case) -> Contrast | None:
+    """Check that everything the class sends is true, and that it was the server's turn to send it.
+
+    A leader chooses when it sends entries and how many. It may name a lower leaderCommit, and send extra heartbeats.
+    """
+    for sent in case.actual.messages:
+        if contrast := _check_message(case, sent):
+            return contrast
+    if not case.expected.state.is_leader:
+        return None  # a leader that leaves the cluster need not appoint a successor
+    for sent in case.expected.messages:
+        if isinstance(sent, rpc.TimeoutNow) and sent not in case.actual.messages:
+            return Contrast(f"{case.before.id} should send {sent.dst} a TimeoutNow;", "your code does not.")
     return None
 
 
-def heartbeat(c: Case) -> Contrast | None:
+def _check_message(case: Case, sent: rpc.Message) -> Contrast | None:
+    if isinstance(sent, _VoteRequest):
+        return None  # `campaign` checks these
+    if isinstance(sent, _Replication):
+        raft_replicates = any(isinstance(message, _Replication) for message in case.expected.messages)
+        if raft_replicates or case.actual.state.is_leader:
+            return _check_against_sender(sent, case.actual.state)
+        return Contrast("Only a leader should send entries;", f"your code sends {sent.dst} {_with_article(sent)}.")
+    if any(type(message) is type(sent) and message.dst == sent.dst for message in case.expected.messages):
+        return None
+    return Contrast(f"{case.before.id} should not send {sent.dst} {_with_article(sent)};", "your code does.")
+
+
+def _check_against_sender(sent: _Replication, sender: State) -> Contrast | None:
+    """Check that entries or a snapshot agree with the sender's term and log."""
+    if sent.term != sender.current_term:
+        expected = f"A message should carry its sender's term, {sender.current_term};"
+        return Contrast(expected, f"yours carries {sent.term}.")
+    if isinstance(sent, rpc.AppendEntries):
+        return _check_entries(sent, sender)
+    if sent.snapshot != sender.log.snapshot:
+        return Contrast("The leader should send its own snapshot;", "yours differs.")
+    return None
+
+
+def _check_entries(sent: rpc.AppendEntries, sender: State) -> Contrast | None:
+    log = sender.log
+    index = sent.prev_log_index
+    if not log.snapshot.last_included_index <= index <= log.last_index:
+        return Contrast("prevLogIndex should be the index of an entry in the leader's log;", f"yours is {index}.")
+    if sent.prev_log_term != log.term(index):
+        expected = f"prevLogTerm should be that of entry {index}, {log.term(index)};"
+        return Contrast(expected, f"yours is {sent.prev_log_term}.")
+    if sent.entries != log.after(index, len(sent.entries)):
+        return Contrast(f"The message should contain the log's entries from {index + 1} on;", "yours is different.")
+    if sent.leader_commit > sender.commit_index:
+        return Contrast(f"leaderCommit should be at most {sender.commit_index};", f"yours is {sent.leader_commit}.")
+    return None
+
+
+def heartbeat(case: Case) -> Contrast | None:
     """Check that a new leader and every heartbeat reach all members."""
-    elected = c.right.state.is_leader and not c.before.is_leader
-    if not (elected or isinstance(c.situation.event, HeartbeatTimeout)):
+    is_elected = case.expected.state.is_leader and not case.before.is_leader
+    if not (is_elected or isinstance(case.situation.event, HeartbeatTimeout)):
         return None
-    kinds = (rpc.AppendEntries, rpc.InstallSnapshot)
-    reached = {m.dst for m in c.found.messages if isinstance(m, kinds)}
-    missing = sorted({m.dst for m in c.right.messages if isinstance(m, kinds)} - reached)
-    who = "A new leader" if elected else "The leader"
-    return (f"{who} should send every server a heartbeat;", f"your code skips {missing[0]}.") if missing else None
+    expected = {sent.dst for sent in case.expected.messages if isinstance(sent, _Replication)}
+    actual = {sent.dst for sent in case.actual.messages if isinstance(sent, _Replication)}
+    skipped = expected - actual
+    if not skipped:
+        return None
+    leader = "A new leader" if is_elected else "The leader"
+    return Contrast(f"{leader} should send every server a heartbeat;", f"your code skips {min(skipped)}.")
 
 
-def clients(c: Case) -> Contrast | None:
-    """Compare what clients and administrators are told."""
-    if c.right.state.is_leader and not c.found.state.is_leader:
+def _with_article(message: rpc.Message) -> str:
+    name = type(message).__name__
+    return f"an {name}" if name.startswith(("A", "I")) else f"a {name}"
+
+
+# Clients
+
+
+def clients(case: Case) -> Contrast | None:
+    """Compare what clients and administrators are told.
+
+    A refusal may give any reason, and need not name a leader. If a repeated command was answered so long ago that Raft
+    has forgotten the reply, any reply is right.
+    """
+    if case.expected.state.is_leader and not case.actual.state.is_leader:
         return None  # it has stepped down after a handover, and its clients ask the next leader
-    for one, other in itertools.zip_longest(c.right.answers, c.found.answers):
-        match one, other:
-            case Rejected(leader_id), Rejected(told):
-                same = told in (leader_id, None)
-            case Applied(index, command, reply), Applied(where):
-                same = other == Applied(index, command, reply) or (reply == ANSWERED and where == index)
-            case _:
-                same = one == other
-        if not same:
-            return f"In Raft, the client {_told(one)};", f"with your code, it {_told(other)}."
+    for expected, actual in itertools.zip_longest(case.expected.answers, case.actual.answers):
+        if not _is_as_good(expected, actual):
+            return Contrast(
+                f"In Raft, the client {_answer_in_words(expected)};", f"with your code, it {_answer_in_words(actual)}."
+            )
     return None
 
 
-def _told(said: object) -> str:
-    match said:
+def _is_as_good(expected: Answer | None, actual: Answer | None) -> bool:
+    if isinstance(expected, Rejected) and isinstance(actual, Rejected):
+        return actual.leader_id in (expected.leader_id, None)
+    if isinstance(expected, Applied) and isinstance(actual, Applied) and expected.reply == ANSWERED:
+        return actual.index == expected.index
+    return actual == expected
+
+
+def _answer_in_words(answer: Answer | None) -> str:
+    match answer:
         case Accepted(index, term):
             return f"learns that its request is entry {index} of term {term}"
         case Rejected(leader_id):
@@ -184,6 +288,60 @@ def _told(said: object) -> str:
     return "gets no reply yet"
 
 
-def _name(m: rpc.Message) -> str:
-    name = type(m).__name__
-    return ("an " if name[0] in "AI" else "a ") + name
+def reads(case: Case) -> Contrast | None:
+    """Compare the heartbeat rounds that strong reads wait for, on a leader and in a follower's replies.
+
+    A leader may number more rounds, may set the read index only when it needs it, and may ignore leases.
+    """
+    expected = case.expected.state.role
+    actual = case.actual.state.role
+    if isinstance(expected, Leader) and isinstance(actual, Leader):
+        if contrast := _compare_waiting_reads(expected, actual):
+            return contrast
+        if contrast := _compare_acknowledged_rounds(expected, actual):
+            return contrast
+    return _compare_rounds_in_replies(case)
+
+
+def _compare_waiting_reads(expected: Leader, actual: Leader) -> Contrast | None:
+    if actual.round < expected.round:
+        return Contrast(
+            f"The read should start heartbeat round {expected.round};", f"your code stays at round {actual.round}."
+        )
+    waiting = {read.id: read for read in actual.reads}
+    for read in expected.reads:
+        kept = waiting.get(read.id)
+        if kept is None or kept.round < read.round or kept.index not in (0, read.index):
+            return Contrast(
+                f"The read should wait for heartbeat round {read.round};", "your code does not wait for it."
+            )
+    return None
+
+
+def _compare_acknowledged_rounds(expected: Leader, actual: Leader) -> Contrast | None:
+    for peer in sorted(expected.progress.keys() & actual.progress.keys()):
+        true = expected.progress[peer]
+        noted = actual.progress[peer]
+        if noted.acked_round != true.acked_round:
+            return compare_values(f"The acked_round of {peer}", true.acked_round, noted.acked_round)
+        if noted.acked_at > true.acked_at:  # an earlier time only shortens the lease
+            return compare_values(f"The acked_at of {peer}", true.acked_at, noted.acked_at)
+    return None
+
+
+def _compare_rounds_in_replies(case: Case) -> Contrast | None:
+    expected = next((sent for sent in case.expected.messages if isinstance(sent, _ReplicationReply)), None)
+    actual = next((sent for sent in case.actual.messages if isinstance(sent, _ReplicationReply)), None)
+    if expected is None or actual is None:
+        return None
+    if actual.round != expected.round:
+        return Contrast(
+            f"The reply should carry the round of its request, {expected.round};", f"yours carries {actual.round}."
+        )
+    request = case.message
+    if not isinstance(request, _Replication):
+        return None
+    latest = expected.sent_at if case.is_stale else request.sent_at
+    if actual.sent_at > latest:
+        return Contrast("The reply's sent_at should be that of its request;", f"yours is {actual.sent_at}.")
+    return None

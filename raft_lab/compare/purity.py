@@ -6,13 +6,14 @@ it in a sample of small situations.
 """
 
 import dis
+import itertools
 import logging
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, MutableSequence
 from dataclasses import replace
 from types import FunctionType, ModuleType
-from typing import Any
+from typing import Any, NamedTuple, cast
 from weakref import WeakKeyDictionary
 
 from raft_lab.base.authorship import is_ours
@@ -28,23 +29,35 @@ SAMPLE = 10  # how many situations of each kind to try
 
 OUTSIDE = frozenset({"os", "pathlib", "shutil", "tempfile", "socket", "subprocess", "threading"})
 """Modules that reach files, the network, other programs or threads."""
-_ELSEWHERE = OUTSIDE | {"random", "_random", "secrets", "uuid", "time", "datetime", "posix", "nt", "asyncio"}
-_BUILTINS = frozenset({"id", "hash", "input", "open"})
-_NAMINGS = tuple(  # other names for the servers, which sort in the same order
+_IMPURE_MODULES = OUTSIDE | {"random", "_random", "secrets", "uuid", "time", "datetime", "posix", "nt", "asyncio"}
+_IMPURE_BUILTINS = frozenset({"id", "hash", "input", "open"})
+_OTHER_NAMES = tuple(  # other names for the servers, which sort in the same order but have other hashes
     {f"S{number}": f"S{number}{digits}" for number in range(1, 10)} for digits in ("1", "47", "902", "38", "6", "555")
 )
+_ATOMS = (str, bytes, int, float, type(None))
+_CODE = (ModuleType, type, FunctionType)
 
 
 class NamesServers(ImpureHandler):
     """A class treats some servers differently by name. Searches then cannot rename servers, and exercises refuse it."""
 
 
-# For each class, why it was refused, or ''. A second check might miss the reason, such as once a shared list is full.
-_TRIED: WeakKeyDictionary[type[Server], tuple[type[ImpureHandler], str]] = WeakKeyDictionary()
+class _Refusal(NamedTuple):
+    """The error for an impure class. The error itself is not kept, because its traceback would keep the class alive."""
+
+    kind: type[ImpureHandler]
+    message: str
+
+
+# The verdict on each class so far. A second check might miss the reason, such as once a shared list is full.
+_REFUSALS: WeakKeyDictionary[type[Server], _Refusal | None] = WeakKeyDictionary()
 
 
 def impurity(server: Any) -> str:
-    """Return why `server` cannot be trusted, or ''. It may name servers. Endless loops are left to the searches."""
+    """Return why `server` cannot be trusted, or ''.
+
+    It does not count here if the class prefers some servers by name. Endless loops are left to the searches.
+    """
     try:
         refuse_impure(server)
     except HandlerError as error:
@@ -56,16 +69,20 @@ def refuse_impure(server: Any) -> None:
     """Raise an `ImpureHandler` that says why a class is not pure. This package's own code is trusted."""
     if not (isinstance(server, type) and issubclass(server, Server)) or not student_code(server).functions:
         return
-    if server not in _TRIED:
-        try:
-            _refuse_what_it_uses(server)
-            _refuse_what_it_does(server)
-            _TRIED[server] = ImpureHandler, ""
-        except ImpureHandler as error:
-            _TRIED[server] = type(error), str(error)
-    kind, why = _TRIED[server]
-    if why:
-        raise kind(why)
+    if server not in _REFUSALS:
+        _REFUSALS[server] = _examine(server)
+    if refusal := _REFUSALS[server]:
+        raise refusal.kind(refusal.message)
+
+
+def _examine(server: type[Server]) -> _Refusal | None:
+    try:
+        _check_outside_values(server)
+        _check_instructions(server)
+        _check_behaviour(server)
+    except ImpureHandler as error:
+        return _Refusal(type(error), str(error))
+    return None
 
 
 def names_servers(server: Any) -> bool:
@@ -77,56 +94,89 @@ def names_servers(server: Any) -> bool:
     return False
 
 
-def _refuse_what_it_uses(server: type[Server]) -> None:
+# Reading the code
+
+
+def _check_outside_values(server: type[Server]) -> None:
+    """Refuse a class whose functions refer to an impure module, or to a function from one."""
     for function in student_code(server).functions:
         for name, value in outside_values(function).items():
-            module = value.__name__ if isinstance(value, ModuleType) else str(getattr(value, "__module__", ""))
-            if module.split(".")[0] in _ELSEWHERE and (isinstance(value, ModuleType) or callable(value)):
-                raise ImpureHandler(_not_allowed(server, function.__qualname__, name))
-    for where, code in student_code(server).codes.items():
-        for step in dis.get_instructions(code):
-            if step.opname == "LOAD_GLOBAL" and step.argval in _BUILTINS:
-                raise ImpureHandler(_not_allowed(server, where.split(":")[0], f"{step.argval}()"))
-            if step.opname == "IMPORT_NAME" and step.argval.split(".")[0] in _ELSEWHERE:
-                raise ImpureHandler(_not_allowed(server, where.split(":")[0], step.argval))
+            if _is_from_impure_module(value):
+                raise _not_allowed(server, function.__qualname__, name)
 
 
-def _not_allowed(server: type[Server], where: str, name: str) -> str:
-    return mistake("not allowed", server, used=name, where=where.rsplit(".", maxsplit=1)[-1])
+def _is_from_impure_module(value: object) -> bool:
+    if isinstance(value, ModuleType):
+        return _is_impure_module(value.__name__)
+    return callable(value) and _is_impure_module(str(getattr(value, "__module__", "")))
 
 
-def _refuse_what_it_does(server: type[Server]) -> None:
-    extra = server.initial("S1", small_situations("Crash")[0].state.log).extra
-    before, prefers = _marks(server), False
-    constants = [code.co_consts for code in student_code(server).codes.values()]
-    named = frozenset(re.findall(r"'(S\d+)'", f"{constants} {before}"))
-    for number, situation in enumerate(_sample()):
-        event: Any = renamed(situation.event, {})
-        tried = Situation(replace(situation.state, extra=extra), event, situation.now)
-        first = _tried(server, tried)
-        for name, mark in _marks(server).items():
-            if before.get(name, mark) != mark:
-                raise ImpureHandler(mistake("changes what is shared", server, what=name))
-        if event != situation.event:
+def _is_impure_module(name: str) -> bool:
+    return name.split(".")[0] in _IMPURE_MODULES
+
+
+def _check_instructions(server: type[Server]) -> None:
+    """Refuse a class that uses an impure built-in function, or imports an impure module inside a function."""
+    for place, code in student_code(server).codes.items():
+        function = place.split(":")[0]
+        for instruction in dis.get_instructions(code):
+            name = instruction.argval
+            if instruction.opname == "LOAD_GLOBAL" and name in _IMPURE_BUILTINS:
+                raise _not_allowed(server, function, f"{name}()")
+            if instruction.opname == "IMPORT_NAME" and _is_impure_module(name):
+                raise _not_allowed(server, function, name)
+
+
+def _not_allowed(server: type[Server], function: str, used: str) -> ImpureHandler:
+    return ImpureHandler(mistake("not allowed", server, used=used, where=function.split(".")[-1]))
+
+
+# Running the code
+
+
+def _check_behaviour(server: type[Server]) -> None:
+    """Run the class in a sample of situations. Refuse it if anything but the state and the event matters."""
+    own_fields = server.initial("S1", small_situations("Crash")[0].state.log).extra
+    shared = _shared_values(server)
+    mentioned = _mentioned_servers(server, shared)
+    prefers_servers = False
+    for sample, other_names in zip(_sample(), itertools.cycle(_OTHER_NAMES)):
+        copy_of_event = renamed(sample.event, {})  # the handler might change it
+        situation = Situation(replace(sample.state, extra=own_fields), copy_of_event, sample.now)
+        outcome = _try_step(server, situation)
+        _check_nothing_shared_changed(server, shared)
+        if situation.event != sample.event:
             raise ImpureHandler(mistake("changed message", server))
-        if first is None:
+        if outcome is None:
             continue  # the search that needs this step reports the failure
-        if first != _tried(server, tried):
+        if outcome != _try_step(server, situation):
             raise ImpureHandler(mistake("two different things", server))
-        naming = _NAMINGS[number % len(_NAMINGS)]
-        if _depends_on_names(server, tried, first, naming):
-            # Is it about the servers that the class names?
-            if _depends_on_names(server, tried, first, {o: n for o, n in naming.items() if o not in named}):
+        if _depends_on_names(server, situation, outcome, other_names):
+            # A class may prefer servers that it mentions. If other names matter too, the order of a set decides.
+            unmentioned = {old: new for old, new in other_names.items() if old not in mentioned}
+            if _depends_on_names(server, situation, outcome, unmentioned):
                 raise ImpureHandler(mistake("other names", server))
-            prefers = True
-    if prefers:
+            prefers_servers = True
+    if prefers_servers:
         raise NamesServers(mistake("other names", server))
 
 
-def _depends_on_names(server: type[Server], s: Situation, first: Outcome, names: Mapping[str, str]) -> bool:
-    """Return whether the class does something else if servers have these names. `first` is what it did before."""
-    elsewhere = Situation(renamed(s.state, names), renamed(s.event, names), s.now)
-    return as_bag(renamed(first, names)) != as_bag(_tried(server, elsewhere))
+def _mentioned_servers(server: type[Server], shared: Mapping[str, object]) -> frozenset[str]:
+    """Return the names of servers that occur in the class's code or in its shared values."""
+    constants = [code.co_consts for code in student_code(server).codes.values()]
+    return frozenset(re.findall(r"'(S\d+)'", f"{constants} {shared}"))
+
+
+def _check_nothing_shared_changed(server: type[Server], before: Mapping[str, object]) -> None:
+    for description, fingerprint in _shared_values(server).items():
+        if description in before and before[description] != fingerprint:
+            raise ImpureHandler(mistake("changes what is shared", server, what=description))
+
+
+def _depends_on_names(server: type[Server], situation: Situation, outcome: Outcome, names: Mapping[str, str]) -> bool:
+    """Return whether the class does something else than `outcome` if servers have these other names."""
+    with_other_names = Situation(renamed(situation.state, names), renamed(situation.event, names), situation.now)
+    return as_bag(renamed(outcome, names)) != as_bag(_try_step(server, with_other_names))
 
 
 def _sample() -> Iterator[Situation]:
@@ -134,12 +184,13 @@ def _sample() -> Iterator[Situation]:
     for kind in KINDS:
         if kind != "Crash":
             everything = small_situations(kind)
-            yield from everything[:: max(1, len(everything) // SAMPLE)]
+            stride = max(1, len(everything) // SAMPLE)
+            yield from everything[::stride]
 
 
-def _tried(server: type[Server], situation: Situation) -> Outcome | None:
-    """Return the outcome of a step, or None if the handler fails."""
-    event: Event = situation.event  # type: ignore[assignment]
+def _try_step(server: type[Server], situation: Situation) -> Outcome | None:
+    """Return the outcome of a step, or None if the handler fails. If it never ends, give up: that is too slow."""
+    event = cast("Event", situation.event)  # the sample has no crashes
     try:
         return server.step(situation.state, event, situation.now)
     except HandlerError as error:
@@ -152,40 +203,53 @@ def as_bag(outcome: Outcome | None) -> object:
     """Return an outcome without the order of its messages, and without the wording of refusals."""
     if outcome is None:
         return None
-    told = Counter(replace(answer, reason="") if isinstance(answer, Rejected) else answer for answer in outcome.answers)
-    return outcome.state, Counter(outcome.messages), outcome.timer_reset, told
+    answers = [replace(answer, reason="") if isinstance(answer, Rejected) else answer for answer in outcome.answers]
+    return outcome.state, Counter(outcome.messages), outcome.timer_reset, Counter(answers)
 
 
-def _marks(server: type[Server]) -> dict[str, object]:
-    """Return a fingerprint of everything outside the servers' states that the class's code can reach."""
-    found: dict[str, object] = {}
+# What servers share
+
+
+def _shared_values(server: type[Server]) -> dict[str, object]:
+    """Return a fingerprint of each value outside the servers' states that the code can reach, by its description."""
+    values: dict[str, object] = {}
     for base in server.__mro__:
-        if is_ours(base):
-            continue
-        for name, value in vars(base).items():
-            plain = not callable(value) and not isinstance(value, classmethod | staticmethod | property)
-            if plain and not name.startswith("__") and name not in ("durable", "volatile"):
-                found[f"{name} (an attribute of the class {base.__name__})"] = _mark(value)
+        if not is_ours(base):
+            values |= _class_attributes(base)
     for function in student_code(server).functions:
-        for number, value in enumerate(function.__defaults__ or ()):
-            found[f"a default value of {function.__name__} (number {number + 1})"] = _mark(value)
+        for number, value in enumerate(function.__defaults__ or (), start=1):
+            values[f"a default value of {function.__name__} (number {number})"] = value
         for name, value in outside_values(function).items():
-            if not isinstance(value, ModuleType | type | FunctionType):
-                found[f"{name} (a variable outside the class)"] = _mark(value)
-    return found
+            if not isinstance(value, _CODE):
+                values[f"{name} (a variable outside the class)"] = value
+    return {description: _fingerprint(value) for description, value in values.items()}
 
 
-def _mark(value: object, depth: int = 4) -> object:
+def _class_attributes(cls: type) -> dict[str, object]:
+    """Return the data that a class defines, by its description."""
+    attributes = {}
+    for name, value in vars(cls).items():
+        is_method = callable(value) or isinstance(value, classmethod | staticmethod | property)
+        is_declaration = name.startswith("__") or name in ("durable", "volatile")
+        if not is_method and not is_declaration:
+            attributes[f"{name} (an attribute of the class {cls.__name__})"] = value
+    return attributes
+
+
+def _fingerprint(value: object, depth: int = 4) -> object:
+    """Return an immutable summary that changes if `value` does, down to `depth` levels."""
+    if isinstance(value, _ATOMS):
+        return value
     if isinstance(value, logging.Logger | logging.LoggerAdapter | logging.Handler):
         return type(value)  # logging changes its caches and streams, but no server reads them
-    if depth == 0 or isinstance(value, str | bytes | int | float | bool | type(None)):
-        return value if isinstance(value, str | bytes | int | float | bool | type(None)) else type(value)
+    if depth == 0:
+        return type(value)
     if isinstance(value, dict):
-        return tuple((_mark(key, depth - 1), _mark(item, depth - 1)) for key, item in value.items())
+        return tuple((_fingerprint(key, depth - 1), _fingerprint(item, depth - 1)) for key, item in value.items())
     if isinstance(value, set | frozenset):
-        return frozenset(_mark(item, depth - 1) for item in value)
+        return frozenset(_fingerprint(item, depth - 1) for item in value)
     if isinstance(value, tuple | MutableSequence):  # such as a list or a deque
-        return tuple(_mark(item, depth - 1) for item in value)
-    if hasattr(value, "__dict__") and not isinstance(value, ModuleType | type | FunctionType):
-        return tuple((name, _mark(item, depth - 1)) for name, item in vars(value).items())
+        return tuple(_fingerprint(item, depth - 1) for item in value)
+    if hasattr(value, "__dict__") and not isinstance(value, _CODE):
+        return tuple((name, _fingerprint(item, depth - 1)) for name, item in vars(value).items())
     return id(value)

@@ -1,116 +1,153 @@
-"""Name the rule behind a difference. `reasons.toml` has the rules, with the sections of the paper that state them."""
+"""Name the rule behind a difference. `reasons.toml` has the rules, with the sections of the paper that state them.
+
+Each claim in `claims.py` has a general rule of the same name. The functions here return the names of more precise
+rules, or None where the general one is the best.
+"""
 
 import tomllib
 from pathlib import Path
 
 from raft_lab.compare.case import Case
-from raft_lab.compare.situations.situation import Crash, Situation, kind_of
+from raft_lab.compare.situations.situation import Situation, kind_of
 from raft_lab.raft import messages as rpc
-from raft_lab.raft.state import Applied, Compact, Leader, ReadDone
+from raft_lab.raft.state import Applied, Compact, Leader, ReadDone, State
 
 _RULES: dict[str, str] = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
+_CRASH_RULES = {"term and vote": "crash: term and vote", "log": "crash: log", "role": "crash: role"}  # by the claim
 
 
-def rule(c: Case, about: str) -> str:
-    """Return the rule that decides this case, in one sentence. `about` is the row of the table that differs."""
-    return _RULES[_more_precise(c, about) or about]
+def rule(case: Case, about: str) -> str:
+    """Return the rule that decides this case. `about` names the claim that fails."""
+    return _RULES[_precise_rule(case, about) or about]
 
 
 def hint(situation: Situation) -> str:
-    """Return a rule that explains a frequent error in this situation, or ''."""
-    state, role = situation.state, situation.state.role
-    if kind_of(situation) != "AppendEntriesReply" or not isinstance(role, Leader) or not state.commit_index:
+    """Return a rule that explains why handlers often raise an error in this situation, or ''."""
+    state = situation.state
+    if kind_of(situation) != "AppendEntriesReply" or not isinstance(state.role, Leader):
         return ""
-    nothing_known = not any(progress.match_index for progress in role.progress.values())
-    return _RULES["new leader knows nothing"] if nothing_known else ""
+    knows_no_match = all(peer.match_index == 0 for peer in state.role.progress.values())
+    return _RULES["new leader knows nothing"] if state.commit_index and knows_no_match else ""
 
 
-def _more_precise(c: Case, about: str) -> str:
-    """Return the name of a rule that fits the case better than the one for the whole row of the table, or ''."""
-    m = c.message
-    if isinstance(m, rpc.RequestVote | rpc.PreVote) and about == "vote":
-        return _vote_rule(c)
-    if isinstance(m, rpc.AppendEntries) and about == "answer" and _store_the_same(c):
-        return "what an answer confirms"
-    if isinstance(m, rpc.AppendEntries) and about in ("log", "answer"):
-        return _append_rule(c, m)
-    if isinstance(m, rpc.InstallSnapshot) and about in ("log", "commit", "answer"):
-        return _snapshot_rule(c, m)
-    if isinstance(m, rpc.InstallSnapshot) and about == "state machine":
-        return "snapshot's state machine"
-    if c.is_stale:
+def _precise_rule(case: Case, about: str) -> str | None:
+    if name := _rule_for_request(case, about):
+        return name
+    if case.is_stale:
         return "old term"
     if about == "clients":
-        return _client_rule(c)
-    if isinstance(c.situation.event, Crash):
-        if c.right.state.commit_index > c.found.state.commit_index:
-            return "configuration after a crash"
-        return f"crash: {about}" if about in ("term and vote", "log", "role") else "crash"
-    if isinstance(c.situation.event, Compact):
+        return _client_rule(case)
+    if case.is_crash:
+        return _crash_rule(case, about)
+    if isinstance(case.situation.event, Compact):
         return "compaction"
-    if c.right.state.log.configuration_index > c.before.log.configuration_index and about in ("log", "progress"):
-        return "second half of a change"
-    if about == "commit" and c.found.state.is_leader and c.found.state.commit_index < c.before.commit_index:
+    return _rule_for_claim(case, about)
+
+
+def _rule_for_request(case: Case, about: str) -> str | None:
+    """Return the rule for handling the request that arrives, if the claim concerns the heart of that handler."""
+    match case.message, about:
+        case rpc.PreVote(), "vote":
+            return "pre-vote"
+        case rpc.RequestVote() as request, "vote":
+            return _vote_rule(case.before, request)
+        case rpc.AppendEntries(), "answer" if _both_store_the_same(case):
+            return "what an answer confirms"
+        case rpc.AppendEntries() as request, "log" | "answer":
+            return _append_rule(case.before, request)
+        case rpc.InstallSnapshot() as request, "log" | "commit" | "answer":
+            return _snapshot_rule(case.before, request)
+        case rpc.InstallSnapshot(), "state machine":
+            return "snapshot's state machine"
+    return None
+
+
+def _rule_for_claim(case: Case, about: str) -> str | None:
+    expected = case.expected.state
+    appends_configuration = expected.log.configuration_index > case.before.log.configuration_index
+    commits_too_much = case.actual.state.commit_index > expected.commit_index
+    match about, case.message:
+        case "log" | "progress", _ if appends_configuration:
+            return "second half of a change"
+        case "log", _ if expected.is_leader and commits_too_much:
+            return "leader's commit"
+        case "commit", _:
+            return _commit_rule(case)
+        case "role", rpc.RequestVoteReply() if case.before.configuration.is_joint:
+            return "joint majority"
+        case "timer" | "role", rpc.AppendEntries() | rpc.InstallSnapshot():
+            return "follow the leader"
+    return None
+
+
+def _commit_rule(case: Case) -> str | None:
+    expected = case.expected.state
+    actual = case.actual.state
+    if actual.is_leader and actual.commit_index < case.before.commit_index:
         return "new leader knows nothing"
-    too_much = c.found.state.commit_index > c.right.state.commit_index
-    if c.right.state.is_leader and (about == "commit" or (about == "log" and too_much)):
+    if expected.is_leader:
         return "leader's commit"
-    if about == "commit" and c.right.state.commit_index == c.found.state.commit_index:
-        return "apply"
-    if isinstance(m, rpc.RequestVoteReply) and about == "role" and c.before.configuration.is_joint:
-        return "joint majority"
-    if isinstance(m, rpc.AppendEntries | rpc.InstallSnapshot) and about in ("timer", "role"):
-        return "follow the leader"
-    return ""
+    return "apply" if expected.commit_index == actual.commit_index else None
 
 
-def _store_the_same(c: Case) -> bool:
+def _crash_rule(case: Case, about: str) -> str:
+    if case.expected.state.commit_index > case.actual.state.commit_index:
+        return "configuration after a crash"
+    return _CRASH_RULES.get(about, "crash")
+
+
+def _both_store_the_same(case: Case) -> bool:
     """Return whether both classes accept the entries and have the same log."""
-    answers = (m for m in (*c.right.messages, *c.found.messages) if isinstance(m, rpc.AppendEntriesReply))
-    return c.right.state.log == c.found.state.log and all(answer.success for answer in answers)
+    sent = (*case.expected.messages, *case.actual.messages)
+    both_accept = all(reply.success for reply in sent if isinstance(reply, rpc.AppendEntriesReply))
+    return both_accept and case.expected.state.log == case.actual.state.log
 
 
-def _vote_rule(c: Case) -> str:
-    state, m = c.before, c.message
-    if isinstance(m, rpc.PreVote):
-        return "pre-vote"
-    if m.term < state.current_term:
+def _vote_rule(voter: State, request: rpc.RequestVote) -> str:
+    if request.term < voter.current_term:
         return "vote: old term"
-    if m.term == state.current_term and state.voted_for not in (None, m.src):
+    earlier_vote = voter.voted_for if request.term == voter.current_term else None
+    if earlier_vote not in (None, request.src):
         return "vote: one a term"
-    if (m.last_log_term, m.last_log_index) < (state.log.last_term, state.log.last_index):
+    if (request.last_log_term, request.last_log_index) < (voter.log.last_term, voter.log.last_index):
         return "vote: old log"
-    return "vote: again" if m.term == state.current_term and state.voted_for == m.src else "vote: grant"
+    return "vote: again" if earlier_vote == request.src else "vote: grant"
 
 
-def _append_rule(c: Case, m: rpc.AppendEntries) -> str:
-    mine = c.before.log
-    if c.is_stale:
+def _append_rule(follower: State, request: rpc.AppendEntries) -> str:
+    log = follower.log
+    if request.term < follower.current_term:
         return "append: old term"
-    if m.prev_log_index > mine.last_index:
+    if request.prev_log_index > log.last_index:
         return "append: gap"
-    if not mine.matches(m.prev_log_index, m.prev_log_term):
+    if not log.matches(request.prev_log_index, request.prev_log_term):
         return "append: other term before"
-    for index, entry in enumerate(m.entries, start=m.prev_log_index + 1):
-        if mine.last_index >= index >= mine.first_index and mine.term(index) != entry.term:
+    for index, entry in enumerate(request.entries, start=request.prev_log_index + 1):
+        if log.first_index <= index <= log.last_index and log.term(index) != entry.term:
             return "append: conflict"
-    return "append: short" if m.prev_log_index + len(m.entries) < mine.last_index else "append: new"
+    last_new_index = request.prev_log_index + len(request.entries)
+    return "append: short" if last_new_index < log.last_index else "append: new"
 
 
-def _snapshot_rule(c: Case, m: rpc.InstallSnapshot) -> str:
-    index = m.snapshot.last_included_index
-    if c.is_stale:
+def _snapshot_rule(follower: State, request: rpc.InstallSnapshot) -> str:
+    index = request.snapshot.last_included_index
+    if request.term < follower.current_term:
         return "snapshot: old term"
-    if index <= c.before.commit_index:
+    if index <= follower.commit_index:
         return "snapshot: known"
-    fits = index <= c.before.log.last_index and c.before.log.matches(index, m.snapshot.last_included_term)
-    return "snapshot: keep the rest" if fits else "snapshot: replace the log"
+    if index <= follower.log.last_index and follower.log.matches(index, request.snapshot.last_included_term):
+        return "snapshot: keep the rest"
+    return "snapshot: replace the log"
 
 
-def _client_rule(c: Case) -> str:
-    """Return the rule about the first answer that only one of the two classes gives."""
-    right, found = c.right.answers, c.found.answers
-    only = [a for a in right if a not in found] + [a for a in found if a not in right]
-    if any(isinstance(answer, ReadDone) for answer in only):
+def _client_rule(case: Case) -> str | None:
+    """Return the rule about the answers that only one of the two classes gives."""
+    expected = case.expected.answers
+    actual = case.actual.answers
+    missing = [answer for answer in expected if answer not in actual]
+    surplus = [answer for answer in actual if answer not in expected]
+    if any(isinstance(answer, ReadDone) for answer in missing + surplus):
         return "client's read"
-    return "client's command" if any(isinstance(answer, Applied) for answer in only) else ""
+    if any(isinstance(answer, Applied) for answer in missing + surplus):
+        return "client's command"
+    return None

@@ -1,102 +1,214 @@
-"""Describe situations in words."""
+"""Describe a situation in words: the server's role, the parts of its state that matter, and the event."""
 
-import tomllib
-from pathlib import Path
+from collections import defaultdict
 
-from raft_lab.compare.situations.situation import Situation
+from raft_lab.compare.situations.situation import Crash, Situation
 from raft_lab.raft import Log, messages as rpc, state as raft
+
+_MOST_ENTRIES = 12  # of a longer log, only the end is shown
+_SECOND_US = 1_000_000
 
 
 def situation_in_words(situation: Situation) -> str:
     """Describe the server's state, then the event."""
-    state, event = situation.state, situation.event
-    message = event.message if isinstance(event, raft.Receive) else None
-    known = (_voter_in_words if isinstance(message, rpc.RequestVote | rpc.PreVote) else _state_in_words)(state)
-    late = f" Its clock shows {situation.now // 1_000_000} s." if situation.now > 60_000_000 else ""
-    role = role_in_words(state.role, f" in term {state.current_term}")
-    return f"{state.id} is {role}. {known}{late} {_event_in_words(situation)}"
+    state = situation.state
+    event = situation.event
+    sentences = [f"{state.id} is {role_in_words(state.role, state.current_term)}."]
+    if isinstance(event, raft.Receive) and isinstance(event.message, rpc.RequestVote | rpc.PreVote):
+        sentences.append(_voter_in_words(state))
+    else:
+        sentences.append(_state_in_words(state))
+        if isinstance(state.role, raft.Leader):
+            sentences += _leader_in_words(state.role)
+    if situation.now > 60 * _SECOND_US:
+        sentences.append(f"Its clock shows {situation.now // _SECOND_US} s.")
+    if isinstance(event, raft.Receive):
+        sentences.append(_message_in_words(event.message, state))
+    else:
+        sentences.append(_event_in_words(event, state))
+    return " ".join(sentences)
+
+
+# States
 
 
 def log_in_words(log: Log) -> str:
     """Return a log as its snapshot, if any, and the terms of its entries: `[terms 1 1 2]`."""
-    kept = log.after(log.last_index - 12) if len(log) > 12 else log.after(log.snapshot.last_included_index)
-    shown = f"[{'… ' * (len(log) > 12)}term{'s' * (len(kept) > 1)} {' '.join(str(entry.term) for entry in kept)}]"
-    base = log.snapshot
-    if not base.last_included_index:
-        return shown if len(log) else "empty"
-    snapshot = f"a snapshot up to entry {base.last_included_index} (term {base.last_included_term})"
-    return f"{snapshot}, followed by {shown}" if len(log) else snapshot
+    snapshot = log.snapshot
+    parts = []
+    if snapshot.last_included_index:
+        parts.append(f"a snapshot up to entry {snapshot.last_included_index} (term {snapshot.last_included_term})")
+    if len(log):
+        parts.append(_terms_in_words([entry.term for _, entry in log]))
+    return ", followed by ".join(parts) or "empty"
 
 
-def role_in_words(role: raft.Role, when: str = "") -> str:
-    """Describe a server's role. `when` may add its term."""
+def _terms_in_words(terms: list[int]) -> str:
+    shown = " ".join(map(str, terms[-_MOST_ENTRIES:]))
+    if len(terms) == 1:
+        return f"[term {shown}]"
+    if len(terms) > _MOST_ENTRIES:
+        return f"[… terms {shown}]"
+    return f"[terms {shown}]"
+
+
+def role_in_words(role: raft.Role, term: int | None = None) -> str:
+    """Describe a server's role, and its term if that is given."""
+    in_term = "" if term is None else f" in term {term}"
     match role:
-        case raft.Candidate(votes) | raft.PreCandidate(votes):
-            kind = "candidate" if isinstance(role, raft.Candidate) else "pre-candidate"
-            given = f"vote{'s' * (len(votes) != 1)}" + f" (from {', '.join(sorted(votes))})" * bool(votes)
-            return f"a {kind}{when} with {len(votes) or 'no'} {given}"
+        case raft.Candidate(votes):
+            return f"a candidate{in_term} with {_votes_in_words(votes)}"
+        case raft.PreCandidate(votes):
+            return f"a pre-candidate{in_term} with {_votes_in_words(votes)}"
         case raft.Leader():
-            return f"the leader{when.replace('in', 'of')}"
-    return f"a follower{when}"
+            return "the leader" if term is None else f"the leader of term {term}"
+    return f"a follower{in_term}"
+
+
+def _votes_in_words(votes: frozenset[str]) -> str:
+    if not votes:
+        return "no votes"
+    count = "1 vote" if len(votes) == 1 else f"{len(votes)} votes"
+    return f"{count} (from {', '.join(sorted(votes))})"
 
 
 def _voter_in_words(state: raft.State) -> str:
-    whom = "itself" if state.voted_for == state.id else state.voted_for
-    vote = f"has voted for {whom}" if whom else "has not voted in this term"
-    last = f"ends with entry {state.log.last_index} of term {state.log.last_term}"
-    return f"It {vote}, and its log {last if state.log.last_index else 'is empty'}."
+    log = _end_of_log_in_words(state.log.last_index, state.log.last_term)
+    if not state.voted_for:
+        return f"It has not voted in this term, and its log {log}."
+    candidate = "itself" if state.voted_for == state.id else state.voted_for
+    return f"It has voted for {candidate}, and its log {log}."
+
+
+def _end_of_log_in_words(index: int, term: int) -> str:
+    return f"ends with entry {index} of term {term}" if index else "is empty"
 
 
 def _state_in_words(state: raft.State) -> str:
+    """Describe the log, and whatever else is unusual."""
     parts = [f"Its log is {log_in_words(state.log)}"]
     if state.commit_index > state.log.snapshot.last_included_index:
         parts.append(f"its commitIndex is {state.commit_index}")
     if state.voted_for not in (None, state.id):
         parts.append(f"it has voted for {state.voted_for}")
-    if state.configuration.is_joint or state.configuration.learners or len(state.configuration.voters) != 3:
-        parts.append(f"its {'joint ' * state.configuration.is_joint}configuration is {state.configuration}")
-    text = f"{', '.join(parts[:-1])}, and {parts[-1]}." if len(parts) > 1 else f"{parts[0]}."
-    if isinstance(state.role, raft.Leader):
-        alike: dict[tuple[int, int], list[str]] = {}
-        for name, peer in sorted(state.role.progress.items()):
-            alike.setdefault((peer.next_index, peer.match_index), []).append(name)
-        for (following, matching), names in alike.items():
-            text += f" For {', '.join(names)}, nextIndex is {following} and matchIndex is {matching}."
-        if state.role.transferee:
-            text += f" It is handing leadership over to {state.role.transferee}."
+    configuration = state.configuration
+    if configuration.is_joint:
+        parts.append(f"its joint configuration is {configuration}")
+    elif configuration.learners or len(configuration.voters) != 3:
+        parts.append(f"its configuration is {configuration}")
+    if len(parts) > 1:
+        parts[-1] = f"and {parts[-1]}"
+    return f"{', '.join(parts)}."
+
+
+def _leader_in_words(leader: raft.Leader) -> list[str]:
+    """Describe what a leader knows. Followers with the same indexes share a sentence."""
+    followers = defaultdict(list)
+    for name, peer in sorted(leader.progress.items()):
+        followers[peer.next_index, peer.match_index].append(name)
+    sentences = [
+        f"For {', '.join(names)}, nextIndex is {next_index} and matchIndex is {match_index}."
+        for (next_index, match_index), names in followers.items()
+    ]
+    if leader.transferee:
+        sentences.append(f"It is handing leadership over to {leader.transferee}.")
+    return sentences
+
+
+# Events
+
+
+def _event_in_words(event: raft.Event | Crash, state: raft.State) -> str:
+    """Describe an event other than the arrival of a message."""
+    name = state.id
+    match event:
+        case Crash():
+            return f"{name} crashes."
+        case raft.Restart():
+            return f"{name} restarts after a crash."
+        case raft.ElectionTimeout():
+            return f"{name}'s election timer runs out."
+        case raft.HeartbeatTimeout():
+            return "It is time to send heartbeats."
+        case raft.QuorumTimeout():
+            in_touch = sorted(state.role.in_touch) if isinstance(state.role, raft.Leader) else []
+            return f"During the last election timeout, {name} heard from {', '.join(in_touch) or 'no other server'}."
+        case raft.Silence():
+            return "The minimum election timeout has passed without a message from a leader."
+        case raft.DiskWritten():
+            return f"Everything that {name} was writing is now on disk."
+        case raft.Compact():
+            return "It is time to compact the log."
+        case raft.ClientRequest():
+            return f"A client sends the command {event.op!r}."
+        case raft.ReadRequest():
+            return f"A client sends a read request ({event.how})."
+        case raft.TransferLeadership():
+            return f"An administrator asks {name} to hand leadership over to {event.to}."
+        case raft.ChangeConfiguration():
+            return _change_in_words(event)
+    return f"{name} handles {type(event).__name__}."
+
+
+def _change_in_words(change: raft.ChangeConfiguration) -> str:
+    voters = ", ".join(sorted(change.voters)) or "none"
+    if change.single:
+        return f"An administrator asks for these voters in a single-server change: {voters}."
+    return f"An administrator asks for these voters: {voters}."
+
+
+def _message_in_words(message: rpc.Message, receiver: raft.State) -> str:
+    leader = f"{message.src}, the leader of term {message.term},"
+    reply_arrives = f"{message.src}'s reply from term {message.term} arrives"
+    match message:
+        case rpc.RequestVote() | rpc.PreVote():
+            return _vote_request_in_words(message, receiver)
+        case rpc.RequestVoteReply() | rpc.PreVoteReply():
+            kind = "vote" if isinstance(message, rpc.RequestVoteReply) else "pre-vote"
+            decision = "granted" if message.vote_granted else "refused"
+            return f"{reply_arrives}: {kind} {decision}."
+        case rpc.AppendEntries():
+            return f"{leader} sends {_entries_in_words(message)}."
+        case rpc.AppendEntriesReply(success=False):
+            return f"{reply_arrives}: {_refusal_in_words(message)}."
+        case rpc.AppendEntriesReply():
+            return f"{reply_arrives}: success, with matchIndex {message.match_index}."
+        case rpc.InstallSnapshot(snapshot=snapshot):
+            last_entry = f"entry {snapshot.last_included_index} of term {snapshot.last_included_term}"
+            return f"{leader} sends a snapshot that ends with {last_entry}."
+        case rpc.InstallSnapshotReply():
+            return f"{reply_arrives}, with matchIndex {message.match_index}."
+        case rpc.TimeoutNow():
+            return f"{leader} asks {receiver.id} to start an election immediately (TimeoutNow)."
+    return f"{message.src}'s {type(message).__name__} from term {message.term} arrives."
+
+
+def _vote_request_in_words(request: rpc.RequestVote | rpc.PreVote, voter: raft.State) -> str:
+    kind = "vote" if isinstance(request, rpc.RequestVote) else "pre-vote"
+    log = _end_of_log_in_words(request.last_log_index, request.last_log_term)
+    text = f"{request.src} asks for {voter.id}'s {kind} in term {request.term}. {request.src}'s log {log}."
+    if isinstance(request, rpc.RequestVote) and request.term > voter.current_term:
+        text += f" {voter.id} first moves to term {request.term}, in which it has not voted yet."
     return text
 
 
-_WORDS: dict[str, str] = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
+def _entries_in_words(request: rpc.AppendEntries) -> str:
+    terms = " ".join(str(entry.term) for entry in request.entries)
+    match len(request.entries):
+        case 0:
+            content = "a heartbeat"
+        case 1:
+            content = f"an entry of term {terms}"
+        case _:
+            content = f"entries [terms {terms}]"
+    position = f"prevLogIndex {request.prev_log_index}"
+    if request.prev_log_index:
+        position += f", prevLogTerm {request.prev_log_term}"
+    return f"{content} with {position} and leaderCommit {request.leader_commit}"
 
 
-def _event_in_words(situation: Situation) -> str:
-    event, name = situation.event, situation.state.id
-    match event.message if isinstance(event, raft.Receive) else event:
-        case raft.ChangeConfiguration(voters) as m:
-            how = " in a single-server change" if m.single else ""
-            return f"An administrator asks for these voters{how}: {', '.join(sorted(voters)) or 'none'}."
-        case raft.QuorumTimeout():
-            heard = sorted(situation.state.role.in_touch) if isinstance(situation.state.role, raft.Leader) else []
-            return f"During the last election timeout, {name} heard from {', '.join(heard) or 'no other server'}."
-        case rpc.RequestVote() | rpc.PreVote() as m:
-            asked = f"asks for {name}'s {'vote' if isinstance(m, rpc.RequestVote) else 'pre-vote'}"
-            last = f"ends with entry {m.last_log_index} of term {m.last_log_term}" if m.last_log_index else "is empty"
-            is_newer = isinstance(m, rpc.RequestVote) and m.term > situation.state.current_term
-            moves = f" {name} first moves to term {m.term}, in which it has not voted yet." if is_newer else ""
-            return f"{m.src} {asked} in term {m.term}. {m.src}'s log {last}.{moves}"
-        case rpc.RequestVoteReply() | rpc.PreVoteReply() as m:
-            kind = "vote" if isinstance(m, rpc.RequestVoteReply) else "pre-vote"
-            return f"{m.src}'s reply from term {m.term} arrives: {kind} {'granted' if m.vote_granted else 'refused'}."
-        case rpc.AppendEntries() as m:
-            terms = " ".join(str(e.term) for e in m.entries)
-            what = f"entries [terms {terms}]" if len(m.entries) > 1 else f"an entry of term {terms}"
-            place = f"prevLogIndex {m.prev_log_index}" + f", prevLogTerm {m.prev_log_term}" * bool(m.prev_log_index)
-            sent = f"{m.src}, the leader of term {m.term}, sends {what if m.entries else 'a heartbeat'}"
-            return f"{sent} with {place} and leaderCommit {m.leader_commit}."
-        case rpc.AppendEntriesReply(success=False) as m:
-            hint = f" and suggests trying from entry {m.conflict_index}" if m.conflict_index else ""
-            refused = f"it refuses the message with prevLogIndex {m.prev_log_index}"
-            return f"{m.src}'s reply from term {m.term} arrives: {refused}{hint}."
-        case it:
-            return _WORDS[type(it).__name__].format(server=name, it=it)
+def _refusal_in_words(reply: rpc.AppendEntriesReply) -> str:
+    text = f"it refuses the message with prevLogIndex {reply.prev_log_index}"
+    if reply.conflict_index:
+        text += f" and suggests trying from entry {reply.conflict_index}"
+    return text

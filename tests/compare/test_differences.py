@@ -8,9 +8,11 @@ from check import broken
 from raft_lab import AppendEntries, AppendEntriesReply, Candidate, Configuration, Follower, Leader, Server, with_rules
 from raft_lab.base.values import FrozenMap
 from raft_lab.compare.claims import CLAIMS
-from raft_lab.compare.differences import differences, single_step_difference
+from raft_lab.compare.differences import difference, differences, single_step_difference
+from raft_lab.compare.situations.situation import Situation, make_state
 from raft_lab.compare.situations.small import KINDS, small_situations
-from raft_lab.raft.state import ReadDone
+from raft_lab.raft import Log
+from raft_lab.raft.state import ElectionTimeout, ReadDone
 
 # --- What Raft leaves open ----------------------------------------------------------------------------------------
 
@@ -423,3 +425,16 @@ def test_every_kind_has_situations_and_the_table_names_every_row():
         assert small_situations(kind), kind
     for about in CLAIMS:
         assert f"| {about} |" in claims.__doc__
+
+
+class CompactsBeyondItsLog(Server):
+    def on_election_timeout(self):
+        super().on_election_timeout()
+        beyond = replace(self.log.snapshot, last_included_index=self.log.last_index + 2, last_included_term=1)
+        self.log = Log(beyond)
+
+
+@pytest.mark.parametrize("voters", [{"S1"}, {"S1", "S2", "S3"}], ids=["elected at once", "candidate"])
+def test_a_snapshot_beyond_the_end_of_the_log_is_a_difference_like_any_other(voters):
+    state = make_state(1, configuration=Configuration(frozenset(voters)))
+    assert difference(CompactsBeyondItsLog, Situation(state, ElectionTimeout())).about == "log"

@@ -11,7 +11,7 @@ from raft_lab.raft.state import Follower, Leader, PendingRead, Progress, State
 
 
 def rare_situations() -> Iterator[Situation]:
-    """Yield all of them."""
+    """Yield all these situations. Each happens to S1."""
     for state, message in (*_votes(), *_to_followers(), *_replies()):
         yield Situation(state, raft.Receive(message))
     yield from _requests()
@@ -20,27 +20,32 @@ def rare_situations() -> Iterator[Situation]:
 def _votes() -> Iterator[tuple[State, rpc.Message]]:
     # The candidate was told to start an election, but its log is behind.
     for term in (1, 2):
-        yield make_state(1, (1,), role=Follower("S3")), rpc.RequestVote("S2", "S1", term, 0, 0, True)
+        state = make_state(1, (1,), role=Follower("S3"))
+        yield state, rpc.RequestVote("S2", "S1", term=term, last_log_index=0, last_log_term=0, disrupt=True)
     # Text would sort terms of one and two digits the wrong way round.
-    yield make_state(9, (9,)), rpc.RequestVote("S2", "S1", 11, 1, 10)
+    yield make_state(9, (9,)), rpc.RequestVote("S2", "S1", term=11, last_log_index=1, last_log_term=10)
     # The voter's log is only a snapshot.
-    yield make_state(1, (1,), commit=1, snapshot=1), rpc.RequestVote("S2", "S1", 2, 0, 0)
+    state = make_state(1, (1,), commit=1, snapshot=1)
+    yield state, rpc.RequestVote("S2", "S1", term=2, last_log_index=0, last_log_term=0)
     # The candidate is a new member, which the voter does not know yet.
-    yield make_state(1), rpc.RequestVote("S4", "S1", 2, 2, 1)
+    yield make_state(1), rpc.RequestVote("S4", "S1", term=2, last_log_index=2, last_log_term=1)
     # The vote completes a majority of five, or only one half of a joint majority.
     for configuration in (FIVE, JOINT):
         role = raft.Candidate(frozenset({"S1", "S3"}))
         state = make_state(1, voted_for="S1", role=role, configuration=configuration)
-        yield state, rpc.RequestVoteReply("S2", "S1", 1, True)
+        yield state, rpc.RequestVoteReply("S2", "S1", term=1, vote_granted=True)
     # The leader tells the server to start an election.
-    for state in (make_state(1, (1,), role=Follower("S2")), make_state(2, (1,)), make_leader(1, (1,), {"S2": 0})):
-        yield from ((state, rpc.TimeoutNow("S2", "S1", term)) for term in (1, 2) if term == 2 or not state.is_leader)
+    for state in (make_state(1, (1,), role=Follower("S2")), make_state(2, (1,))):
+        yield state, rpc.TimeoutNow("S2", "S1", term=1)
+        yield state, rpc.TimeoutNow("S2", "S1", term=2)
+    yield make_leader(1, (1,), {"S2": 0}), rpc.TimeoutNow("S2", "S1", term=2)
     # A follower hears from its leader, and learns of a higher term from a late reply to its own campaign.
-    yield make_state(1, (1,), role=Follower("S3", in_touch=True)), rpc.RequestVoteReply("S2", "S1", 2, False)
+    state = make_state(1, (1,), role=Follower("S3", in_touch=True))
+    yield state, rpc.RequestVoteReply("S2", "S1", term=2, vote_granted=False)
 
 
 _SESSION = (Entry(1, Command("hello", "alice")), Entry(1, Command("add x 1", "alice", 1)))
-_CHANGED = (*_SESSION, Entry(1, Configuration(frozenset({"S1", "S2"}))))
+_SESSION_AND_CHANGE = (*_SESSION, Entry(1, Configuration(frozenset({"S1", "S2"}))))
 
 
 def _with_log(*log: Entry, commit: int = 0, snapshot: int = 0) -> State:
@@ -49,55 +54,65 @@ def _with_log(*log: Entry, commit: int = 0, snapshot: int = 0) -> State:
 
 def _to_followers() -> Iterator[tuple[State, rpc.Message]]:
     # A bare heartbeat shows that the follower lacks an entry. Our own leaders would send entries, too.
-    yield make_state(1), rpc.AppendEntries("S2", "S1", 1, 1, 1, (), 0, 1)
+    state = make_state(1)
+    message = rpc.AppendEntries(
+        "S2", "S1", term=1, prev_log_index=1, prev_log_term=1, entries=(), leader_commit=0, round=1
+    )
+    yield state, message
     # A client repeats its question, because the reply, None, was lost. By now, the answer would be another.
     question = Entry(1, Command("get y", "alice", 2))
     state = _with_log(*_SESSION, question, Entry(1, Command("set y 1")), question)
-    yield state, rpc.AppendEntries("S2", "S1", 1, 5, 1, (), 5)
+    yield state, rpc.AppendEntries("S2", "S1", term=1, prev_log_index=5, prev_log_term=1, entries=(), leader_commit=5)
     # A command is applied after a later one of the same client.
     machine = Machine(FrozenMap({"x": "ab"}), FrozenMap({"alice": Session(2, "ab")}))
     state = replace(_with_log(*entries((1,)), _SESSION[1], commit=1), machine=machine)
-    yield state, rpc.AppendEntries("S2", "S1", 1, 2, 1, (), 2)
+    yield state, rpc.AppendEntries("S2", "S1", term=1, prev_log_index=2, prev_log_term=1, entries=(), leader_commit=2)
     # A snapshot has a session or another configuration. Some followers have more than the snapshot.
-    for length, commit, end in ((0, 0, 2), (0, 0, 3), (1, 0, 1), (2, 0, 1), (2, 2, 1)):
-        snapshot = _with_log(*_CHANGED, commit=end, snapshot=end).log.snapshot
-        yield _with_log(*_CHANGED[:length], commit=commit), rpc.InstallSnapshot("S2", "S1", 1, snapshot)
+    for log_length, commit, snapshot_index in ((0, 0, 2), (0, 0, 3), (1, 0, 1), (2, 0, 1), (2, 2, 1)):
+        snapshot = _with_log(*_SESSION_AND_CHANGE, commit=snapshot_index, snapshot=snapshot_index).log.snapshot
+        state = _with_log(*_SESSION_AND_CHANGE[:log_length], commit=commit)
+        yield state, rpc.InstallSnapshot("S2", "S1", term=1, snapshot=snapshot)
 
 
 def _replies() -> Iterator[tuple[State, rpc.Message]]:
     # The reply is to the same leader, but in an earlier term.
-    yield make_leader(2, (2,), {"S2": 0, "S3": 0}), rpc.AppendEntriesReply("S2", "S1", 1, True, 1)
+    state = make_leader(2, (2,), {"S2": 0, "S3": 0})
+    yield state, rpc.AppendEntriesReply("S2", "S1", term=1, success=True, match_index=1)
     # Two of four servers store an entry, which is one too few.
     state = make_leader(1, (1,), {"S2": 0, "S3": 0, "S4": 0}, configuration=FOUR)
-    yield state, rpc.AppendEntriesReply("S2", "S1", 1, True, 1)
+    yield state, rpc.AppendEntriesReply("S2", "S1", term=1, success=True, match_index=1)
     # A leader has committed more than its matchIndexes show now. Its commitIndex must not go back (Figure 2).
-    yield make_leader(1, (1, 1), {"S2": 0, "S3": 0}, commit=2), rpc.AppendEntriesReply("S2", "S1", 1, True, 1)
+    state = make_leader(1, (1, 1), {"S2": 0, "S3": 0}, commit=2)
+    yield state, rpc.AppendEntriesReply("S2", "S1", term=1, success=True, match_index=1)
     # A new leader knows less about the others than its snapshot shows.
     state = make_leader(2, (1, 2), {"S2": 0, "S3": 0}, commit=1, snapshot=1)
-    yield state, rpc.AppendEntriesReply("S2", "S1", 2, True)
+    yield state, rpc.AppendEntriesReply("S2", "S1", term=2, success=True)
     # S3 needs an entry that the leader has compacted.
     role = Leader(FrozenMap({"S2": Progress(2, 1), "S3": Progress(2)}))
     state = make_state(1, (1,), voted_for="S1", role=role, commit=1, snapshot=1)
-    yield state, rpc.AppendEntriesReply("S3", "S1", 1, False, 0, 1, 1)
+    message = rpc.AppendEntriesReply(
+        "S3", "S1", term=1, success=False, match_index=0, prev_log_index=1, conflict_index=1
+    )
+    yield state, message
     # A read is confirmed while a later entry is not committed yet.
     reading = Leader(round=1, reads=(PendingRead("r", 1, 1),))
     state = make_leader(1, (1, 1), {"S2": 1, "S3": 0}, commit=1, more=reading)
-    yield state, rpc.AppendEntriesReply("S2", "S1", 1, True, 1, round=1)
+    yield state, rpc.AppendEntriesReply("S2", "S1", term=1, success=True, match_index=1, round=1)
     # A read is confirmed by a majority of the new members, but not of the old ones.
-    known = dict.fromkeys(("S2", "S3", "S5"), Progress(4, 3)) | {"S4": Progress(4, 3, acked_round=1)}
-    role = Leader(FrozenMap(known), round=1, reads=(PendingRead("r", 1, 3),))
+    progress = dict.fromkeys(("S2", "S3", "S5"), Progress(4, 3)) | {"S4": Progress(4, 3, acked_round=1)}
+    role = Leader(FrozenMap(progress), round=1, reads=(PendingRead("r", 1, 3),))
     state = make_state(1, (1, 1, 1), voted_for="S1", role=role, commit=3, configuration=JOINT)
-    yield state, rpc.AppendEntriesReply("S5", "S1", 1, True, 3, round=1)
+    yield state, rpc.AppendEntriesReply("S5", "S1", term=1, success=True, match_index=3, round=1)
     # A joint configuration with a learner is committed.
     change = Configuration(frozenset({"S1", "S2"}), THREE.voters, frozenset({"S4"}))
     log = Log(Snapshot(THREE), [*entries((1,)), Entry(1, change)])
     state = make_leader(1, (), {"S2": 1, "S3": 0, "S4": 0}, commit=1, log=log)
-    yield state, rpc.AppendEntriesReply("S2", "S1", 1, True, 2)
+    yield state, rpc.AppendEntriesReply("S2", "S1", term=1, success=True, match_index=2)
     # A removed leader learns that the change is committed, or only an entry before it.
     for before in ((1,), (1, 1)):
         log = Log(Snapshot(THREE), [*entries(before), Entry(1, Configuration(frozenset({"S2", "S3"})))])
         state = make_leader(1, (), {"S2": 1, "S3": 2}, commit=1, log=log)
-        yield state, rpc.AppendEntriesReply("S2", "S1", 1, True, 2)
+        yield state, rpc.AppendEntriesReply("S2", "S1", term=1, success=True, match_index=2)
 
 
 def _requests() -> Iterator[Situation]:
@@ -105,7 +120,7 @@ def _requests() -> Iterator[Situation]:
     yield Situation(make_state(2, (1,)), raft.Compact())
     # The log has a session, or a configuration that is not applied yet.
     yield Situation(_with_log(*_SESSION, commit=2), raft.Compact())
-    yield Situation(_with_log(*_CHANGED, commit=1), raft.Compact())
+    yield Situation(_with_log(*_SESSION_AND_CHANGE, commit=1), raft.Compact())
     # The successor did not take over in time, but may still do so.
     state = make_leader(1, (1,), {"S2": 1, "S3": 1}, commit=1, more=Leader(transferee="S2", asked_over=True))
     yield Situation(state, raft.QuorumTimeout())

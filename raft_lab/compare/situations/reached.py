@@ -3,15 +3,15 @@
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.compare.situations.situation import Crash, Situation
 from raft_lab.raft import AppendEntries, Server, state as raft, with_rules
 from raft_lab.search.moves import Bounds
-from raft_lab.search.raft_system import RaftSystem
-from raft_lab.search.search import Search
-from raft_lab.sim import ActionRefused, Cluster, scenarios
+from raft_lab.search.raft_system import Local, RaftSystem
+from raft_lab.search.search import Search, Stop
+from raft_lab.search.system import Bag
+from raft_lab.sim import ActionRefused, Cluster, World, scenarios
 from raft_lab.sim.scenarios import Director
 
 STATES = 250  # how many states of the cluster to search from each starting point
@@ -88,48 +88,76 @@ _STARTS: tuple[tuple[Callable[[type[Server]], Cluster], dict[str, int]], ...] = 
 """Where servers start, and what may happen there besides messages, elections and restarts."""
 
 
+class _MessagesStay(RaftSystem):
+    """A system in which no message leaves the network. It can be delayed and duplicated, so it may arrive any time."""
+
+    def after(self, bag: Bag, taken: int | None, sent: tuple[int, ...]) -> Bag:
+        return tuple(sorted({*bag, *sent}))
+
+
 def reached(server: type[Server]) -> Iterator[Situation]:
     """Yield the situations that servers of this class get into. They are always the same, the nearest ones first."""
-
-    class Remembers(RaftSystem):
-        """Messages can be delayed and duplicated, so each one may arrive at any time after it was sent."""
-
-        def after(self, bag: Any, taken: Any, sent: Any) -> Any:
-            return tuple(sorted({*bag, *sent}))
-
     for start, limits in _STARTS:
-        with suppress(ActionRefused, HandlerError):
-            world = start(server).world
-            states = world.servers.values()
-            term = max(state.current_term for state in states) + (1 if world.ghosts.votes else 2)
-            log = max(state.log.last_index for state in states) + 2
-            system = Remembers(world, Bounds(term=term, log=log, **limits), ())
-            with suppress(HandlerError):
-                if Search(system).run(states=STATES).stopped == "interrupted":
-                    raise KeyboardInterrupt  # callers remember these situations, so they must be complete
-            for state, event in system.behaviour.outcomes:
-                if state.disk is not None and event != raft.DiskWritten():
-                    continue  # what waits for a slow disk is compared when it is written
-                yield Situation(state, event)
-                if isinstance(event, raft.Receive) and isinstance(event.message, AppendEntries):
-                    # Other correct leaders might send a bare heartbeat instead.
-                    yield Situation(state, raft.Receive(replace(event.message, entries=())))
-            for state in {one.state: None for one in system.locals.seen if not getattr(one, "crashed", True)}:
-                if state.disk is None:
-                    yield from (Situation(state, event) for event in _requests(state))
+        with suppress(ActionRefused, HandlerError):  # a wrong class may not get to this starting point
+            system = _search_from(start(server).world, limits)
+            yield from _steps_made_in(system)
+            for state in _running_states_in(system):
+                yield from (Situation(state, event) for event in _other_events(state))
 
 
-def _requests(state: raft.State) -> Iterator[raft.Event | Crash]:
+def _search_from(world: World, limits: dict[str, int]) -> RaftSystem:
+    """Search briefly, and return the system, which remembers all steps and states."""
+    states = world.servers.values()
+    more_terms = 1 if world.ghosts.votes else 2  # a new cluster needs a first election before anything else
+    term = max(state.current_term for state in states) + more_terms
+    log = max(state.log.last_index for state in states) + 2
+    system = _MessagesStay(world, Bounds(term=term, log=log, **limits), invariants=())
+    with suppress(HandlerError):  # the steps up to the error are still useful
+        if Search(system).run(states=STATES).stopped is Stop.INTERRUPTED:
+            raise KeyboardInterrupt  # callers remember these situations, so they must be complete
+    return system
+
+
+def _steps_made_in(system: RaftSystem) -> Iterator[Situation]:
+    for state, event in system.behaviour.outcomes:
+        if state.disk is not None and event != raft.DiskWritten():
+            continue  # what waits for a slow disk is compared when it is written
+        yield Situation(state, event)
+        if isinstance(event, raft.Receive) and isinstance(event.message, AppendEntries):
+            # Other correct leaders might send a bare heartbeat instead.
+            yield Situation(state, raft.Receive(replace(event.message, entries=())))
+
+
+def _running_states_in(system: RaftSystem) -> list[raft.State]:
+    """Return the different states of servers that are up, and are not waiting for their disks."""
+    servers = [local for local in system.locals.seen if isinstance(local, Local)]
+    return list(dict.fromkeys(local.state for local in servers if not local.crashed and local.state.disk is None))
+
+
+def _other_events(state: raft.State) -> Iterator[raft.Event | Crash]:
     """Yield what clients and administrators may ask of a server in this state, and what its own timers may do."""
-    voters, learners = state.configuration.voters, state.configuration.learners
-    others = sorted(voters - {state.id})
-    yield from (Crash(), raft.ClientRequest("add x 1"), raft.ReadRequest("r"))
+    others = sorted(state.configuration.voters - {state.id})
+    yield Crash()
+    yield raft.ClientRequest("add x 1")
+    yield raft.ReadRequest("r")
     if state.last_applied > state.log.snapshot.last_included_index:
         yield raft.Compact()
     yield raft.TransferLeadership(others[0] if others else state.id)
     if state.is_leader:
-        yield from (raft.HeartbeatTimeout(), raft.QuorumTimeout(), raft.ClientRequest("add x 1", "alice", 1))
-        yield from (raft.ReadRequest("r", "lease"), raft.ReadRequest("r", "local"))
-        yield from (raft.ChangeConfiguration(voters - {one}, single=True) for one in (state.id, *others[:1]))
-        yield raft.ChangeConfiguration(voters - frozenset(others[1:2]), learners)
-        yield raft.ChangeConfiguration(frozenset({state.id}) | learners)
+        yield from _events_of_a_leader(state, others)
+
+
+def _events_of_a_leader(state: raft.State, other_voters: list[str]) -> Iterator[raft.Event]:
+    voters = state.configuration.voters
+    learners = state.configuration.learners
+    yield raft.HeartbeatTimeout()
+    yield raft.QuorumTimeout()
+    yield raft.ClientRequest("add x 1", "alice", 1)
+    yield raft.ReadRequest("r", "lease")
+    yield raft.ReadRequest("r", "local")
+    # Remove the leader or the first other voter in a single step.
+    for removed in (state.id, *other_voters[:1]):
+        yield raft.ChangeConfiguration(voters - {removed}, single=True)
+    # By joint consensus, remove the second other voter; or replace all other voters with the learners.
+    yield raft.ChangeConfiguration(voters - frozenset(other_voters[1:2]), learners)
+    yield raft.ChangeConfiguration(frozenset({state.id}) | learners)

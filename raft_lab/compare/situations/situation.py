@@ -4,7 +4,7 @@ from dataclasses import replace
 from typing import Any
 
 from raft_lab.base.values import FrozenMap, Value
-from raft_lab.raft import Command, Configuration, Entry, Log, Server, Snapshot
+from raft_lab.raft import Command, Configuration, Entry, Log, Machine, Server, Snapshot
 from raft_lab.raft.state import Event, Follower, Leader, Progress, Receive, Role, State
 
 
@@ -43,21 +43,41 @@ def make_state(
     configuration: Configuration = THREE,
     log: Log | None = None,
 ) -> State:
-    """Return S1 in `term` with this log: `commit` entries are committed and applied, `snapshot` are compacted."""
+    """Return a state of S1.
+
+    Args:
+        term: its current term.
+        terms: the term of each entry in its log.
+        voted_for: its vote in this term.
+        role: its role; a follower if None.
+        commit: how many entries are committed and applied.
+        snapshot: how many entries are compacted.
+        configuration: the members before the first entry.
+        log: its log, in place of `terms` and `configuration`.
+    """
     log = log or Log(Snapshot(configuration), entries(terms))
-    applied = Server(State("S1", term, voted_for, log, commit_index=commit))
-    applied.apply_committed()
+    machine = _machine_after(log, commit)
     if snapshot:
-        at_snapshot = make_state(term, terms, commit=snapshot, configuration=configuration, log=log).machine
-        configuration = log.configuration_at(snapshot)
-        log = log.compact(Snapshot(configuration, snapshot, log.term(snapshot), at_snapshot))
-    return State("S1", term, voted_for, log, commit, commit, applied.machine, role or Follower())
+        members = log.configuration_at(snapshot)
+        log = log.compact(Snapshot(members, snapshot, log.term(snapshot), _machine_after(log, snapshot)))
+    return State("S1", term, voted_for, log, commit, commit, machine, role or Follower())
+
+
+def _machine_after(log: Log, index: int) -> Machine:
+    """Return the state machine after the entries up to `index` are applied."""
+    server = Server(State("S1", log.last_term, None, log, commit_index=index))
+    server.apply_committed()
+    return server.machine
 
 
 def make_leader(
     term: int, terms: tuple[int, ...], matches: dict[str, int], more: Leader | None = None, **options: Any
 ) -> State:
-    """Return the state of S1 as leader of `term`. `matches` gives the matchIndex of each other server."""
+    """Return a state of S1 as the leader.
+
+    `matches` gives the matchIndex of each other server, and `more` the other fields of its role. The remaining
+    arguments are those of `make_state`.
+    """
     progress = FrozenMap({peer: Progress(match + 1, match) for peer, match in matches.items()})
     role = replace(more or Leader(), progress=progress)
     return make_state(term, terms, voted_for="S1", role=role, **options)
@@ -66,13 +86,20 @@ def make_leader(
 def kind_of(situation: Situation) -> str:
     """Return the kind of a situation: one of `KINDS`, or the name of another event."""
     event = situation.event
-    name = type(event.message if isinstance(event, Receive) else event).__name__
-    compacted = name == "AppendEntries" and situation.state.log.snapshot.last_included_index
-    return "AppendEntries over a snapshot" if compacted else name
+    if not isinstance(event, Receive):
+        return type(event).__name__
+    name = type(event.message).__name__
+    if name == "AppendEntries" and situation.state.log.snapshot.last_included_index:
+        return "AppendEntries over a snapshot"
+    return name
 
 
 def size(situation: Situation) -> int:
     """Return how complex a situation is. Simpler ones are shown first, such as those of a follower among three."""
-    state, configuration = situation.state, situation.state.configuration
-    unusual = abs(len(configuration.members) - 3) + configuration.is_joint + (not isinstance(state.role, Follower))
-    return state.current_term + 2 * state.log.last_index + unusual
+    state = situation.state
+    points = state.current_term + 2 * state.log.last_index + abs(len(state.configuration.members) - 3)
+    if state.configuration.is_joint:
+        points += 1
+    if not isinstance(state.role, Follower):
+        points += 1
+    return points

@@ -14,12 +14,13 @@ from raft_lab.raft.server import Server
 from raft_lab.raft.state import Receive
 from raft_lab.search.renaming import renamer
 
-KINDS = (  # the kinds of events that can happen to a server
-    *("RequestVote", "RequestVoteReply", "PreVote", "PreVoteReply", "AppendEntries", "AppendEntries over a snapshot"),
-    *("AppendEntriesReply", "InstallSnapshot", "InstallSnapshotReply", "TimeoutNow", "ElectionTimeout"),
-    *("HeartbeatTimeout", "ClientRequest", "ReadRequest", "ChangeConfiguration", "TransferLeadership", "Compact"),
-    *("Silence", "QuorumTimeout", "DiskWritten", "Restart", "Crash"),
-)
+KINDS = (
+    "RequestVote", "RequestVoteReply", "PreVote", "PreVoteReply", "AppendEntries", "AppendEntries over a snapshot",
+    "AppendEntriesReply", "InstallSnapshot", "InstallSnapshotReply", "TimeoutNow", "ElectionTimeout",
+    "HeartbeatTimeout", "ClientRequest", "ReadRequest", "ChangeConfiguration", "TransferLeadership", "Compact",
+    "Silence", "QuorumTimeout", "DiskWritten", "Restart", "Crash",
+)  # fmt: skip
+"""The kinds of events that can happen to a server."""
 
 
 @functools.cache
@@ -35,11 +36,11 @@ def all_small_situations() -> Iterable[Situation]:
 
 
 def situations_of(server: type[Server]) -> Iterable[Situation]:
-    """Return the situations that servers of a class get into, each of them once and always told of S1."""
-    return dict.fromkeys(map(_told_of_s1, reached(server)))
+    """Return the situations that servers of a class get into, each of them once, and renamed to happen to S1."""
+    return dict.fromkeys(map(_with_standard_names, reached(server)))
 
 
-def _told_of_s1(situation: Situation) -> Situation:
+def _with_standard_names(situation: Situation) -> Situation:
     """Return the same situation with other names: it happens to S1, and messages come from S2."""
     server = situation.state.id
     sender = situation.event.message.src if isinstance(situation.event, Receive) else ""
@@ -50,5 +51,5 @@ def _told_of_s1(situation: Situation) -> Situation:
 
 @functools.cache
 def _renamer(server: str, sender: str, members: tuple[str, ...]) -> Callable[[Situation], Situation]:
-    names = filter(None, dict.fromkeys((server, sender, *members)))
+    names = [name for name in dict.fromkeys((server, sender, *members)) if name]  # the sender may be ''
     return renamer({name: f"S{number}" for number, name in enumerate(names, start=1)})

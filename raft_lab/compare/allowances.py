@@ -1,0 +1,96 @@
+"""Recognize steps that differ from Raft's in many ways at once, but are still right. No claim is checked for them."""
+
+from dataclasses import replace
+
+from raft_lab.compare.case import Case
+from raft_lab.raft import Entry, Noop, messages as rpc
+from raft_lab.raft.state import Follower, Leader, Restart
+
+
+def is_allowed(case: Case) -> bool:
+    """Return whether the class has made one of these choices."""
+    return _commits_more(case) or _commits_no_noop(case) or _appends_more_noops(case) or _waits(case)
+
+
+def leads_without_noop(case: Case) -> bool:
+    """Return whether a new leader of a free class leaves its log as it is. Figure 2 has no no-op."""
+    is_elected = case.expected.state.is_leader and case.actual.state.is_leader and not case.before.is_leader
+    return case.is_free and is_elected and case.actual.state.log == case.before.log
+
+
+def _commits_more(case: Case) -> bool:
+    """Return whether the class's commitIndex is above Raft's, but still covers only committed entries."""
+    return case.expected.state.commit_index < case.actual.state.commit_index <= _certainly_committed(case)
+
+
+def _certainly_committed(case: Case) -> int:
+    """Return the last index that is certainly committed: as known before a crash, or because all members store it."""
+    before = case.before
+    actual = case.actual.state
+    if isinstance(case.situation.event, Restart) and before.extra:  # only the class knows what it has kept
+        return actual.log.last_index
+    if case.is_crash:
+        index = min(before.commit_index, actual.log.last_index)
+        return index if actual.log.same_prefix(before.log, index) else 0
+    if isinstance(actual.role, Leader):
+        return min((peer.match_index for peer in actual.role.progress.values()), default=0)
+    return 0
+
+
+def _commits_no_noop(case: Case) -> bool:
+    """Return whether the only server of a cluster commits less than Raft, because it has no no-op to commit."""
+    return case.actual.state.commit_index < case.expected.state.commit_index and leads_without_noop(case)
+
+
+def _appends_more_noops(case: Case) -> bool:
+    """Return whether a new leader has Raft's log, followed by more no-ops."""
+    expected = case.expected.state
+    actual = case.actual.state
+    was_leader = case.before.is_leader and case.before.current_term == actual.current_term
+    if was_leader or not (expected.is_leader and actual.is_leader):
+        return False
+    end = expected.log.last_index
+    has_next_entry = actual.log.first_index <= end + 1 <= actual.log.last_index
+    if not has_next_entry or not actual.log.same_prefix(expected.log, end):
+        return False
+    noop = Entry(actual.current_term, Noop())
+    return all(actual.log.entry(index) == noop for index in range(end + 1, actual.log.last_index + 1))
+
+
+def _waits(case: Case) -> bool:
+    """Return whether the class stays silent, and may have good reasons.
+
+    That cannot do harm, because messages get lost and servers crash. Only runs can show whether there is progress.
+    """
+    if case.actual.messages or case.expected.answers or case.is_crash:
+        return False
+    if _refuses_vote_in_silence(case):
+        return True
+    return (case.may_act_later or _sticks_to_its_leader(case)) and _does_nothing(case)
+
+
+def _refuses_vote_in_silence(case: Case) -> bool:
+    if not (case.is_free and isinstance(case.message, rpc.RequestVote | rpc.PreVote)):
+        return False
+    for reply in case.expected.messages:
+        is_refusal = isinstance(reply, rpc.RequestVoteReply | rpc.PreVoteReply) and not reply.vote_granted
+        if not is_refusal:
+            return False
+    expected = case.expected.state
+    return replace(case.actual.state, waiting=expected.waiting) == expected
+
+
+def _sticks_to_its_leader(case: Case) -> bool:
+    """Return whether a free class may ignore a candidate because it knows a leader (dissertation 4.2.3)."""
+    request = case.message
+    is_ordinary_request = isinstance(request, rpc.RequestVote) and not request.disrupt
+    return case.is_free and is_ordinary_request and case.before.leader_id is not None
+
+
+def _does_nothing(case: Case) -> bool:
+    """Return whether the state is unchanged, except that the class may use its own fields or step down."""
+    before = case.before
+    state = replace(case.actual.state, extra=before.extra)
+    if state.role == Follower():
+        state = replace(state, role=before.role)
+    return state == before

@@ -1,0 +1,236 @@
+"""Compare the states that Raft and another class reach in one step; see the table in `claims.py`."""
+
+from raft_lab.base.values import FrozenMap
+from raft_lab.compare.allowances import leads_without_noop
+from raft_lab.compare.case import Case, Contrast, compare_values
+from raft_lab.compare.wording import log_in_words, role_in_words
+from raft_lab.raft import Log, Server, Snapshot, messages as rpc
+from raft_lab.raft.machine import Session
+from raft_lab.raft.state import Candidate, Compact, Follower, Leader, PreCandidate
+
+# Terms and roles
+
+
+def term_and_vote(case: Case) -> Contrast | None:
+    """Compare the term, and the vote in it."""
+    expected = case.expected.state
+    actual = case.actual.state
+    if expected.current_term != actual.current_term:
+        return compare_values(f"{expected.id}'s currentTerm", expected.current_term, actual.current_term)
+    return compare_values(f"{expected.id}'s votedFor", expected.voted_for, actual.voted_for)
+
+
+def role(case: Case) -> Contrast | None:
+    """Compare the roles, and the votes that a candidate counts.
+
+    A follower need not know its leader. A candidate may give up when it is refused. A leader may step down once it has
+    told its successor to start an election.
+    """
+    expected = case.expected.state.role
+    actual = case.actual.state.role
+    if isinstance(expected, Candidate | PreCandidate):
+        is_right = actual == expected or _gives_up(case)
+    elif isinstance(expected, Leader) and expected.asked_over:
+        is_right = isinstance(actual, Leader | Follower)
+    else:
+        is_right = type(actual) is type(expected)
+    if is_right:
+        return None
+    return Contrast(
+        f"{case.before.id} should now be {role_in_words(expected)};", f"with your code, it is {role_in_words(actual)}."
+    )
+
+
+def _gives_up(case: Case) -> bool:
+    """Return whether a refused candidate gives up, as in etcd. To count refusals, the class needs fields of its own."""
+    reply = case.message
+    is_refused = isinstance(reply, rpc.RequestVoteReply | rpc.PreVoteReply) and not reply.vote_granted
+    return is_refused and bool(case.before.extra) and case.actual.state.role == Follower()
+
+
+# The log, and what is committed
+
+
+def log(case: Case) -> Contrast | None:
+    """Compare the logs, snapshots included.
+
+    A follower may compact with an old snapshot that arrives, and may delete the entry because of which it refuses a
+    message. A free class may also compact at any time, and lead without a no-op.
+    """
+    expected = case.expected.state.log
+    actual = case.actual.state.log
+    if expected == actual or _compacts_more(case) or leads_without_noop(case) or _deletes_the_conflict(case):
+        return None
+    snapshots_end_together = expected.snapshot.last_included_index == actual.snapshot.last_included_index
+    if snapshots_end_together and expected.snapshot != actual.snapshot:
+        return _contrast_snapshots(expected.snapshot, actual.snapshot)
+    if log_in_words(expected) != log_in_words(actual):
+        return compare_values(f"{case.before.id}'s log", log_in_words(expected), log_in_words(actual))
+    return _contrast_entries(expected, actual)
+
+
+def _contrast_snapshots(expected: Snapshot, actual: Snapshot) -> Contrast | None:
+    if expected.last_included_term != actual.last_included_term:
+        return compare_values("The snapshot's last term", expected.last_included_term, actual.last_included_term)
+    if expected.configuration != actual.configuration:
+        return compare_values("The snapshot's configuration", expected.configuration, actual.configuration)
+    return Contrast("The snapshot should contain the state machine with its client sessions;", "yours is different.")
+
+
+def _contrast_entries(expected: Log, actual: Log) -> Contrast | None:
+    """Name the difference between logs that look the same in words, where only the last terms are shown."""
+    if expected.last_index != actual.last_index:
+        return compare_values("The last index of the log", expected.last_index, actual.last_index)
+    for index, entry in expected:
+        if contrast := compare_values(f"Entry {index}", entry, actual.entry(index)):
+            return contrast
+    return None
+
+
+def _compacts_more(case: Case) -> bool:
+    """Return whether the logs differ only because the class has also compacted committed entries."""
+    expected = case.expected.state
+    actual_log = case.actual.state.log
+    if case.is_free and actual_log == Server.step(expected, Compact()).state.log:
+        return True
+    if not isinstance(case.message, rpc.InstallSnapshot):
+        return False
+    snapshot = case.message.snapshot
+    covers_committed_entries = expected.log.first_index <= snapshot.last_included_index <= expected.commit_index
+    return covers_committed_entries and actual_log == expected.log.compact(snapshot)
+
+
+def _deletes_the_conflict(case: Case) -> bool:
+    """Return whether a follower that refuses also deletes its own entry at prevLogIndex, which no majority has."""
+    request = case.message
+    if not isinstance(request, rpc.AppendEntries) or case.is_stale:
+        return False
+    index = request.prev_log_index
+    expected_log = case.expected.state.log
+    if not case.before.commit_index < index <= expected_log.last_index:
+        return False
+    conflicts = expected_log.term(index) != request.prev_log_term
+    return conflicts and case.actual.state.log == expected_log.truncate(index)
+
+
+def commit(case: Case) -> Contrast | None:
+    """Compare commitIndex and lastApplied. `allowances.py` says when a class may commit more."""
+    expected = case.expected.state
+    actual = case.actual.state
+    if expected.commit_index != actual.commit_index:
+        return compare_values(f"{expected.id}'s commitIndex", expected.commit_index, actual.commit_index)
+    return compare_values(f"{expected.id}'s lastApplied", expected.last_applied, actual.last_applied)
+
+
+def state_machine(case: Case) -> Contrast | None:
+    """Compare the state machines, clients' sessions included."""
+    expected = case.expected.state.machine
+    actual = case.actual.state.machine
+    if expected == actual:
+        return None
+    if isinstance(expected.data, FrozenMap) and isinstance(actual.data, FrozenMap):
+        for key in sorted(expected.data.keys() | actual.data.keys(), key=str):
+            name = f"In the state machine, {key}"
+            if contrast := compare_values(name, expected.data.get(key, "unset"), actual.data.get(key, "unset")):
+                return contrast
+    for client in sorted(expected.sessions.keys() | actual.sessions.keys()):
+        expected_session = expected.sessions.get(client)
+        actual_session = actual.sessions.get(client)
+        if expected_session != actual_session:
+            return Contrast(
+                f"{client}'s session should now be {_session_in_words(expected_session)};",
+                f"with your code, it is {_session_in_words(actual_session)}.",
+            )
+    return Contrast("The state machine should be the result of the applied entries;", "with your code, it is not.")
+
+
+def _session_in_words(session: Session | None) -> str:
+    return "unknown" if session is None else f"at command {session.seq}, which returned {session.reply!r}"
+
+
+# What a leader knows about its followers
+
+
+def progress(case: Case) -> Contrast | None:
+    """Compare what the leader knows about the others' logs.
+
+    matchIndex must be equal. nextIndex must be above it and within the log, and must decrease after a refusal. A leader
+    may go back as far as it likes, may go back for an old refusal, and may count on entries that are on their way.
+    """
+    expected = case.expected.state.role
+    actual = case.actual.state.role
+    if not (isinstance(expected, Leader) and isinstance(actual, Leader)):
+        return None
+    if expected.progress.keys() != actual.progress.keys():
+        wanted = ", ".join(sorted(expected.progress))
+        tracked = ", ".join(sorted(actual.progress)) or "no server"
+        return Contrast(f"The leader should track the progress of {wanted};", f"your code tracks {tracked}.")
+    for peer in sorted(expected.progress):
+        match_index = expected.progress[peer].match_index
+        if contrast := compare_values(f"matchIndex for {peer}", match_index, actual.progress[peer].match_index):
+            return contrast
+        allowed = range(match_index + 1, _highest_next_index(case, peer, expected) + 1)
+        next_index = actual.progress[peer].next_index
+        if next_index not in allowed:
+            return compare_values(f"nextIndex for {peer}", " or ".join(map(str, allowed)), next_index)
+    return None
+
+
+def _highest_next_index(case: Case, peer: str, expected: Leader) -> int:
+    """Return the highest nextIndex for `peer` that is right after this step."""
+    after_the_log = case.expected.state.log.last_index + 1
+    reply = case.message
+    earlier = case.before.role
+    if not isinstance(reply, rpc.AppendEntriesReply) or reply.success or reply.src != peer:
+        return after_the_log
+    if not isinstance(earlier, Leader) or peer not in earlier.progress:
+        return after_the_log
+
+    # The peer has refused entries.
+    highest = earlier.progress[peer].next_index
+    if expected.progress[peer].next_index < highest:  # Raft goes back, so the class must go back by at least one
+        highest -= 1
+    for sent in case.actual.messages:
+        is_retry = isinstance(sent, rpc.AppendEntries) and sent.prev_log_index < max(highest, reply.prev_log_index)
+        if is_retry and sent.dst == peer:
+            return after_the_log  # the missing entries are on their way
+    return highest
+
+
+# Timers and notes
+
+
+def timer(case: Case) -> Contrast | None:
+    """Compare whether the election timer restarts."""
+    if case.is_crash or case.expected.timer_reset == case.actual.timer_reset:
+        return None
+    name = case.before.id
+    if not case.expected.timer_reset:
+        return Contrast(f"{name}'s election timer should keep running;", "your code resets it.")
+    return Contrast(
+        f"{name} {_why_the_timer_restarts(case)}, so its election timer should restart;",
+        "your code does not call self.reset_election_timer().",
+    )
+
+
+def _why_the_timer_restarts(case: Case) -> str:
+    if any(isinstance(reply, rpc.RequestVoteReply) and reply.vote_granted for reply in case.expected.messages):
+        return "grants its vote"
+    return "starts an election" if case.message is None else "hears from its leader"
+
+
+def notes(case: Case) -> Contrast | None:
+    """Compare the fields that serve transfers, leases and learners. A follower need not know its leader."""
+    expected = case.expected.state.role
+    actual = case.actual.state.role
+    if isinstance(expected, Follower) and isinstance(actual, Follower):
+        if actual.leader_id not in (expected.leader_id, None):
+            return compare_values("The follower's leader_id", expected.leader_id, actual.leader_id)
+        return compare_values("The follower's in_touch", expected.in_touch, actual.in_touch)
+    if isinstance(expected, Leader) and isinstance(actual, Leader):
+        return (
+            compare_values("The leader's in_touch", expected.in_touch, actual.in_touch)
+            or compare_values("The leader's transferee", expected.transferee, actual.transferee)
+            or compare_values("The leader's asked_over", expected.asked_over, actual.asked_over)
+        )
+    return None
