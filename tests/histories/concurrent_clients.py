@@ -42,9 +42,9 @@ def run_clients(
 ) -> History:
     """Return what `clients` of a correct store see if each has one operation at a time.
 
-    Each operation takes effect somewhere between its call and its return; with the odds `unanswered` the client
-    never hears of it (and goes on under another name), whether it takes effect or not. With the odds `refused`, the
-    store does nothing and says so.
+    Each operation takes effect somewhere between its call and its return. With about the probability `unanswered`,
+    the client gets no answer, whether the operation takes effect or not; it then continues under another name. With
+    the probability `refused`, the store refuses the operation.
     """
     assert store.reply is not None
     rng = random.Random(f"history {seed}")
@@ -65,9 +65,9 @@ def run_clients(
         if refused and not in_effect and rng.random() < refused:
             done.append(replace(operation, returned=moment, failed=True))
         elif not in_effect and rng.random() >= unanswered / 2:
-            _, after = store.step(state, operation)
-            operation = replace(operation, result=store.reply(state, operation))
-            state, under_way[client] = after, (operation, True)
+            result = store.reply(state, operation)
+            _, state = store.step(state, operation)
+            under_way[client] = replace(operation, result=result), True
         elif in_effect and rng.random() >= unanswered / 2:
             done.append(replace(operation, returned=moment))
         else:

@@ -1,6 +1,7 @@
-"""A real etcd of one member or more, started for a test, that answers our requests with our values."""
+"""Start a real etcd for a test. It takes our requests, and its responses are converted to our values."""
 
 import contextlib
+import math
 import os
 import queue
 import shutil
@@ -31,7 +32,7 @@ class HashKV:
 
 
 def binary():
-    """Where etcd is; without it the test is skipped, or fails where everything must be there."""
+    """Return the path of etcd. If it is not installed, skip the test; in CI, fail it."""
     found = shutil.which("etcd")
     if found is None:
         if os.environ.get("CI"):
@@ -60,19 +61,19 @@ class Member:
         )  # fmt: skip
 
     def end(self):
-        """Let it end by itself, even if it was paused; then it is gone."""
+        """Ask the process to end, even if it is paused, and wait until it has."""
         if self.process.poll() is None:
             self.process.send_signal(signal.SIGCONT)
             self.process.terminate()
         self.process.wait(timeout=60)
 
     def kill(self):
-        """It is gone at once, as when the power fails."""
+        """End the process at once, as a power failure would."""
         self.process.kill()
         self.process.wait(timeout=60)
 
     def pause(self, paused=True):
-        """It stands still and says nothing, or goes on."""
+        """Freeze the process, or let it continue."""
         self.process.send_signal(signal.SIGSTOP if paused else signal.SIGCONT)
         if paused:  # on a busy machine, its threads may answer one more request before the signal takes effect
             os.waitpid(self.process.pid, os.WUNTRACED)
@@ -84,7 +85,7 @@ def local_url():
 
 @contextlib.contextmanager
 def real_cluster(directory: Path, count=3):
-    """Members that know of one another, once all of them answer."""
+    """Start a cluster, and yield its members as soon as all of them accept connections."""
     urls = {f"m{number}": (local_url(), local_url()) for number in range(1, count + 1)}
     cluster = ",".join(f"{name}={peer}" for name, (_, peer) in urls.items())
     members = [Member(directory, name, client, peer, cluster) for name, (client, peer) in urls.items()]
@@ -122,7 +123,7 @@ class RealEtcd:
         return self.methods[name]
 
     def ask(self, request):
-        """The answer as one of our values: a response, or the error."""
+        """Send a request, and return the response or the error as one of our values."""
         name = "Maintenance/HashKV" if isinstance(request, HashKV) else wire.method_of(request)
         method, message = self.method(name), wire.to_message(request)
         try:
@@ -133,13 +134,13 @@ class RealEtcd:
             return wire.error_of(error)
 
     def number_size(self):
-        """How many bytes the number takes that the member gives to each request: it begins with the member's own."""
+        """Return the size of this member's request ids as varints. An id is 16 bits of the member's id and 48 more."""
         status = self.method("Maintenance/Status")(wire.message_class("StatusRequest")(), timeout=60)
-        first = status.header.member_id % 2**16
-        return -(-(first.bit_length() + 48) // 7)
+        prefix = status.header.member_id % 2**16
+        return math.ceil((prefix.bit_length() + 48) / 7)
 
     def lagging(self):
-        """How many watchers have not caught up."""
+        """Return how many watchers have not caught up."""
         with urllib.request.urlopen(f"http://{self.endpoint}/metrics", timeout=60) as answer:
             for line in answer.read().decode().splitlines():
                 if line.startswith("etcd_debugging_mvcc_slow_watcher_total "):
@@ -148,7 +149,7 @@ class RealEtcd:
 
 
 class WatchStream:
-    """A stream of watchers at a real etcd; what they are told is kept by watcher."""
+    """A stream of watchers at a real etcd. `told` has the responses so far, by the watcher's id."""
 
     def __init__(self, etcd: RealEtcd):
         self.etcd = etcd
@@ -172,7 +173,7 @@ class WatchStream:
         self.requests.put(wire.message_class("WatchRequest")(**choice))
 
     def wait(self, counts, seconds=20):
-        """Until every watcher was told so many things, and none lags."""
+        """Wait until each watcher has as many responses as `counts` says, and none lags behind."""
 
         def enough():
             return all(len(self.told.get(name, ())) >= count for name, count in counts.items())

@@ -1,8 +1,8 @@
-"""Our store and a real etcd 3.4, asked the same: every result, revision, event, error and checksum is the same.
+"""Send the same requests to our store and to a real etcd 3.4, and compare all responses, events and checksums.
 
-Excluded is only what etcd leaves undefined (ties in a sort of more than 12 keys, the order between watchers, the order
-in which a lease's keys are listed), and the one request that ends a real 3.4.23: a range sorted by an unknown target.
-How long a lease has left is compared as exactly as it can be known from outside when it was given.
+The comparison leaves out only what etcd leaves undefined: ties in a sort of more than 12 keys, the order between
+watchers, and the order of a lease's keys. One request is never sent, because it crashes etcd 3.4.23: a range sorted by
+an unknown target. The time that a lease has left is compared as exactly as a client can know when it was granted.
 
 A longer campaign: `RAFT_LAB_ETCD_CALLS=20000 python -m pytest tests/kv/test_against_etcd.py -n 0`.
 """
@@ -42,12 +42,12 @@ pytestmark = pytest.mark.xdist_group("etcd")
 CALLS = int(os.environ.get("RAFT_LAB_ETCD_CALLS", "2000"))
 SEED = int(os.environ.get("RAFT_LAB_ETCD_SEED", "0"))
 LENGTH = 30
-"""The least calls in a sequence."""
+"""The minimum number of calls in a sequence."""
 
 # --- What is asked ---------------------------------------------------------------------------------------------------
 
 NOW = 1 << 40
-"""In what is drawn, a revision near this one is meant relative to the present one."""
+"""Stands for the present revision in generated requests: `NOW - 2` means two revisions ago."""
 
 keys = st.sampled_from([b"a", b"a\0", b"ab", b"b", b"c", b"c/1", b"c/2", b"d", b"\0", b"\xff"])
 some_key = st.one_of(keys, keys, keys, keys, st.just(b""))
@@ -114,14 +114,14 @@ calls = st.one_of(
 )
 
 
-def meant(request, now):
-    """The request with revisions of its own where what was drawn is relative to the present one."""
+def with_real_revisions(request, now):
+    """Return the request with each revision near `NOW` replaced by the matching one near `now`."""
     if isinstance(request, tuple):
-        return tuple(meant(part, now) for part in request)
-    if type(request) is int and request > NOW - 1000 and request < NOW + 1000:
+        return tuple(with_real_revisions(part, now) for part in request)
+    if type(request) is int and abs(request - NOW) < 1000:
         return request - NOW + now
     if hasattr(request, "__dataclass_fields__"):
-        return replace(request, **{f.name: meant(getattr(request, f.name), now) for f in fields(request)})
+        return replace(request, **{f.name: with_real_revisions(getattr(request, f.name), now) for f in fields(request)})
     return request
 
 
@@ -129,7 +129,7 @@ def meant(request, now):
 
 
 class Pair:
-    """Our store and a real one that began alike."""
+    """Our store and a real etcd, which get the same requests."""
 
     def __init__(self, etcd):
         self.etcd = etcd
@@ -140,8 +140,8 @@ class Pair:
         self.given = {}  # lease -> between which two moments it was given or renewed, in µs
         self.calls = 0
 
-    def begin_anew(self):
-        """Nothing is there, and all that was is compacted away; only the revisions go on."""
+    def reset(self):
+        """Delete all keys, leases, watchers and history. Only the revision continues."""
         self.theirs.close()
         self.theirs, self.stream, self.told = WatchStream(self.etcd), watch_stream.WatchStream(), {}
         for lease in self.ask(LeaseLeases()).leases:
@@ -150,9 +150,9 @@ class Pair:
         self.ask(Compaction(self.store.revision, physical=True))
 
     def ask(self, request):
-        """Ask both. The answers are the same, and watchers are told the same."""
+        """Send a request to both, and check that the responses are equal."""
         self.calls += 1
-        request = meant(request, self.store.revision)
+        request = with_real_revisions(request, self.store.revision)
         if isinstance(request, str):
             return self.ask_stream(*request.split())
         if isinstance(request, WatchCreate):
@@ -163,14 +163,15 @@ class Pair:
         theirs = self.etcd.ask(request)
         after = time.monotonic_ns() // 1000
         if isinstance(request, LeaseGrant) and request.id == 0 and not isinstance(theirs, EtcdError):
-            request = replace(request, id=theirs.id)  # etcd draws a name
+            request = replace(request, id=theirs.id)  # etcd chooses a random id
         ours = self.ours(request, before)
         if isinstance(request, LeaseGrant | LeaseKeepAlive) and not isinstance(ours, EtcdError):
             self.given[ours.id] = before, after
         if isinstance(request, LeaseTimeToLive) and ours.ttl >= 0:
-            first, last = self.given[request.id]
-            left = [ours.granted_ttl + (moment - asked) // 10**6 for moment, asked in ((first, after), (last, before))]
-            assert left[0] <= theirs.ttl <= left[1]
+            granted_after, granted_before = self.given[request.id]
+            least_left = ours.granted_ttl + (granted_after - after) // 10**6
+            most_left = ours.granted_ttl + (granted_before - before) // 10**6
+            assert least_left <= theirs.ttl <= most_left
             theirs = replace(theirs, ttl=ours.ttl, keys=tuple(sorted(theirs.keys)))
         assert ours == theirs, f"to {request!r} we said {ours!r}, etcd {theirs!r}"
         self.stream, told = watch_stream.poll(self.stream, self.store)
@@ -212,12 +213,12 @@ class Pair:
             self.told.setdefault(response.watch_id, []).append(response)
 
     def wait(self):
-        """What we were told has also come from the real one."""
+        """Wait for the real watchers, and check that they have received the same responses as ours."""
         self.theirs.wait({name: len(responses) for name, responses in self.told.items()})
         assert self.told == self.theirs.told
 
     def check(self):
-        """Watchers were told the same, and both hold the same."""
+        """Check that the watchers have received the same, and that both stores have the same checksum."""
         self.wait()
         self.ask(HashKV())
 
@@ -243,7 +244,7 @@ def pair(etcd):
 )
 @given(st.lists(calls, min_size=LENGTH, max_size=3 * LENGTH))
 def test_the_same_calls_give_the_same_answers_events_and_checksums(pair, sequence):
-    pair.begin_anew()
+    pair.reset()
     for request in sequence:
         pair.ask(request)
     pair.check()
@@ -275,7 +276,7 @@ def test_a_store_in_which_nothing_was_ever_compacted(tmp_path):
 
 
 def test_a_watcher_of_the_compacted_revision_is_told_of_puts_and_not_of_deletions(pair):
-    pair.begin_anew()
+    pair.reset()
     pair.ask(Put("a"))
     pair.ask(Txn((), [Put("b", "2"), DeleteRange("a"), Put("c", "3")]))
     pair.ask(Compaction(pair.store.revision, physical=True))
@@ -284,7 +285,7 @@ def test_a_watcher_of_the_compacted_revision_is_told_of_puts_and_not_of_deletion
 
 
 def test_more_revisions_than_one_response_tells_a_watcher_of_the_past(pair):
-    pair.begin_anew()
+    pair.reset()
     begin = pair.store.revision + 1
     for number in range(1100):
         pair.ask(Put(f"k{number % 3}", str(number)))
@@ -295,7 +296,7 @@ def test_more_revisions_than_one_response_tells_a_watcher_of_the_past(pair):
 
 
 def test_a_lease_ends_by_itself_and_takes_its_keys_along(pair):
-    pair.begin_anew()
+    pair.reset()
     pair.ask(LeaseGrant(1, 5))
     for key in ("b", "a", "c"):
         pair.ask(Put(key, lease=5))
@@ -310,14 +311,14 @@ def test_a_lease_ends_by_itself_and_takes_its_keys_along(pair):
 
 
 def test_a_transaction_of_every_size(pair):
-    pair.begin_anew()
+    pair.reset()
     for outer in (1, 64, 127, 128, 129):
         for inner in (0, 1, 63, 64, 65):
             pair.ask(Txn([Compare("a")], [Put(f"{n}") for n in range(outer - 1)] + [Txn((), [Range("a")] * inner)]))
 
 
 def test_a_request_may_be_large_but_not_too_large(pair):
-    pair.begin_anew()
+    pair.reset()
     for size in (1_572_000, 2_000_000):
         pair.ask(Put("a", bytes(size)))
         pair.ask(Range("a", bytes(size)))
@@ -364,7 +365,7 @@ def test_the_largest_request_is_as_large_to_the_byte(another_etcd, kind):
 
 
 def test_what_is_too_large_for_one_message_comes_in_the_same_parts(pair):
-    pair.begin_anew()
+    pair.reset()
     begin = pair.store.revision + 1
     for number, size in enumerate((900_000, 900_000, 600_000, 10, 1_500_000, 300_000, 1_400_000, 100)):
         pair.ask(Put(f"k{number % 3}", bytes(size)))

@@ -2,7 +2,7 @@
 
 import pytest
 
-from raft_lab import ActionRefused, Cluster, check_linearizable
+from raft_lab import ActionRefused, Cluster, check_linearizable, kv
 from raft_lab.kv import KV, NODELETE, EtcdError, KVServer, Put, Range, Unknown, etcd, value, version
 from raft_lab.kv.clients.clients import Clients, Program, clients_of
 from raft_lab.kv.protocol.requests import Compaction, RegisterClient
@@ -363,10 +363,8 @@ def test_a_cluster_with_another_state_machine_is_refused() -> None:
 
 
 def test_both_kinds_of_lease_still_have_their_earlier_name():
-    from raft_lab.kv import Lease, LeaseHandle, store as stores
-
     cluster = Cluster(3, server=KVServer)
     handle = KV(cluster).lease(10)
     granted = cluster[cluster.leader].machine.data.leases[handle.id]
-    assert type(handle) is LeaseHandle is Lease
-    assert type(granted) is stores.GrantedLease is stores.Lease
+    assert type(handle) is kv.LeaseHandle is kv.Lease
+    assert type(granted) is kv.store.GrantedLease is kv.store.Lease
