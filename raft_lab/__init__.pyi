@@ -1,11 +1,14 @@
 from .base.errors import HandlerError as HandlerError, RaftLabError as RaftLabError, TraceError as TraceError
 from .check.counterexample import Counterexample as Counterexample
-from .check.explore import Bounds as Bounds, Report as Report, explore as explore
-from .check.fuzz.runs import Finding as Finding, FuzzReport as FuzzReport, fuzz as fuzz
+from .check.explore import Report as Report, explore as explore
+from .check.fuzz.report import Finding as Finding, FuzzReport as FuzzReport
+from .check.fuzz.runs import fuzz as fuzz
 from .check.fuzz.shrink import shrink as shrink
-from .histories.history import History as History, HistoryError as HistoryError, Operation as Operation
+from .histories.errors import HistoryError as HistoryError
+from .histories.history import History as History
 from .histories.linearizability import Linearizability as Linearizability, check_linearizable as check_linearizable
 from .histories.models import MODELS as MODELS, Model as Model
+from .histories.operation import Operation as Operation
 from .histories.recorder import history_of as history_of
 from .programs.starting import program as program
 from .raft.log import Command as Command, Entry as Entry, Log as Log, Noop as Noop, Snapshot as Snapshot
@@ -35,11 +38,12 @@ from .raft.state import (
 )
 from .raft.switching import with_rules as with_rules, without as without
 from .recordings.replaying import replay as replay
+from .search.moves import Bounds as Bounds
 from .sim.cluster.cluster import Cluster as Cluster
 from .sim.cluster.handles import Proposal as Proposal, ReadHandle as ReadHandle, Transfer as Transfer
 from .sim.errors import ActionRefused as ActionRefused, UnknownName as UnknownName
-from .sim.invariants import INVARIANTS as INVARIANTS, invariant as invariant
-from .sim.schedule import Timing as Timing
+from .sim.invariant_registry import INVARIANTS as INVARIANTS, invariant as invariant
+from .sim.timing import Timing as Timing
 from .sim.violations import broken_by as broken_by
 
 __version__: str

@@ -98,6 +98,7 @@ class FrozenMap(dict[K, V]):
             return self._hash
 
     def _refuse(self, *_: object, **__: object) -> NoReturn:
+        """Raise a `TypeError`, because a FrozenMap cannot change."""
         raise TypeError("a FrozenMap cannot change; use with_item(key, value) or without(key) to make a new one")
 
     __setitem__ = __delitem__ = __ior__ = _refuse

@@ -2,11 +2,15 @@
 
 import contextlib
 from html import escape
-from typing import Any
+from typing import TYPE_CHECKING, Unpack
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.values import Value
 from raft_lab.sim import Action, Cluster, Timing, Violation, World
+
+if TYPE_CHECKING:
+    from raft_lab.view.lab.options import LabOptions
+    from raft_lab.view.lab.widget import Lab
 
 
 class Replayable:
@@ -32,7 +36,7 @@ class Replayable:
                 cluster.perform(action)
         return cluster
 
-    def lab(self, **options: Any) -> Any:
+    def lab(self, **options: "Unpack[LabOptions]") -> "Lab":
         """Show the run in a lab, at its beginning and ready to play.
 
         Args:

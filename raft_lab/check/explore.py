@@ -19,10 +19,11 @@ from raft_lab.search.raft_system import RaftSystem
 from raft_lab.search.renaming import symmetries
 from raft_lab.search.search import NOWHERE, Search, Stop
 from raft_lab.sim import Action, Cluster, Violation
-from raft_lab.sim.invariants import INVARIANTS, Invariant
+from raft_lab.sim.behaviour import behaviour_name
+from raft_lab.sim.invariant_registry import INVARIANTS, Invariant
 from raft_lab.sim.questions import why_no_answer
 from raft_lab.sim.violations import broken_by, broken_in, known_names
-from raft_lab.sim.world import World, behaviour_name
+from raft_lab.sim.world import World
 
 __all__ = ["Bounds", "Counterexample", "Report", "Run", "explore"]
 

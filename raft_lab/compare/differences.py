@@ -24,7 +24,8 @@ from raft_lab.compare.situations.situation import THREE, Crash, Situation, kind_
 from raft_lab.compare.situations.small import KINDS, all_small_situations, situations_of, small_situations
 from raft_lab.compare.wording import situation_in_words
 from raft_lab.raft import AppendEntries, Log, Server, Snapshot, base, with_rules
-from raft_lab.raft.guard.step import explained, mistake
+from raft_lab.raft.guard.checks import mistake
+from raft_lab.raft.guard.step import explained
 from raft_lab.raft.state import Event, Outcome, Receive, State
 from raft_lab.sim.tape import Step
 

@@ -21,7 +21,7 @@ from raft_lab.base.errors import HandlerError, ImpureHandler
 from raft_lab.compare.situations.situation import Situation
 from raft_lab.compare.situations.small import KINDS, small_situations
 from raft_lab.raft import Event, Outcome, Rejected, Server
-from raft_lab.raft.guard.step import mistake
+from raft_lab.raft.guard.checks import mistake
 from raft_lab.raft.guard.student_code import outside_values, student_code
 from raft_lab.search.renaming import renamed
 

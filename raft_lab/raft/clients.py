@@ -28,7 +28,7 @@ class Clients(Reconfiguration):
     # Commands
 
     def on_client_request(self, request: ClientRequest) -> None:
-        """Leaders: append the command to the log. Other servers: name the leader (5.3, 8)."""
+        """Leaders: append the command of the `request` to the log. Other servers: name the leader (5.3, 8)."""
         if not isinstance(self.role, Leader):
             self.answer(Rejected(self.leader_id, f"{self.id} is not the leader"))
             return
@@ -60,7 +60,12 @@ class Clients(Reconfiguration):
         return EXPIRED if known is None else self.apply_in_session(known, command)
 
     def apply_in_session(self, known: Session, command: Command) -> Any:
-        """Apply a command if it is new to the session. If it is the latest one again, return its stored reply (6.3)."""
+        """Apply a command if it is new to the session. If it is the latest one again, return its stored reply (6.3).
+
+        Args:
+            known: what the state machine remembers of the client's session.
+            command: a command of that client.
+        """
         if self.was_applied(known, command):
             return known.reply if command.seq == known.seq else ANSWERED
         data, reply = self.apply(self.machine.data, command.op)
@@ -72,7 +77,7 @@ class Clients(Reconfiguration):
         return command.seq <= session.seq
 
     def remember(self, machine: Machine, command: Command, reply: Any) -> Machine:
-        """Return `machine` with the reply stored in the client's session."""
+        """Return `machine` with the `reply` to `command` stored in the client's session."""
         session = Session(command.seq, reply, machine.clock_us)
         return replace(machine, sessions=machine.sessions.with_item(command.client, session))
 
@@ -115,7 +120,13 @@ class Clients(Reconfiguration):
             self.begin_read(self.role, m.id, m.src)
 
     def begin_read(self, role: Leader, id: str, follower: str = "") -> None:
-        """Start a heartbeat round, to make sure that no other leader has been elected (6.4)."""
+        """Start a heartbeat round, to make sure that no other leader has been elected (6.4).
+
+        Args:
+            role: this server's role.
+            id: the name of the read.
+            follower: the follower that has passed the read on, or ''.
+        """
         next_round = role.round + 1  # all messages from now on belong to it
         pending = PendingRead(id, next_round, follower=follower)
         self.role = replace(role, round=next_round, reads=(*role.reads, pending))
@@ -147,7 +158,12 @@ class Clients(Reconfiguration):
         return self.has_committed_in_its_term()
 
     def is_confirmed(self, read: PendingRead, confirmed: int) -> bool:
-        """Return whether a quorum has answered a heartbeat round that started after the read arrived (6.4)."""
+        """Return whether a quorum has answered a heartbeat round that started after the read arrived (6.4).
+
+        Args:
+            read: a read that waits.
+            confirmed: the latest round that a quorum has answered.
+        """
         return confirmed >= read.round
 
     def acked_round(self, server: str) -> int:

@@ -37,7 +37,11 @@ class Election(Core):
         return latest > self.commit_index and self.log.configuration_at(latest - 1).is_voter(self.id)
 
     def campaign(self, disrupt: bool = False) -> None:
-        """Start a new term, vote for this server, and ask the other voters for their votes (section 5.2)."""
+        """Start a new term, vote for this server, and ask the other voters for their votes (section 5.2).
+
+        Args:
+            disrupt: whether voters should listen although they still hear from a leader, as in a transfer (4.2.3).
+        """
         self.current_term += 1
         self.voted_for = self.id
         # with a slow disk, `on_disk_written` counts its own vote
@@ -76,6 +80,10 @@ class Election(Core):
         """Return whether a candidate's log is at least as up-to-date as this one (election restriction, 5.4.1).
 
         The log whose last entry has the higher term is more up-to-date. If the terms are equal, the longer log is.
+
+        Args:
+            last_log_index: the index of the candidate's last entry.
+            last_log_term: the term of that entry.
         """
         return (last_log_term, last_log_index) >= (self.log.last_term, self.log.last_index)
 

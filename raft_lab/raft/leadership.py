@@ -104,7 +104,10 @@ class Leadership(Snapshots):
     # Leadership transfer (dissertation 3.10)
 
     def on_transfer_leadership(self, request: TransferLeadership) -> None:
-        """Leaders: hand over to another voter once it has the whole log. Give up after an election timeout (3.10)."""
+        """Leaders: hand over to the voter in the `request` once it has the whole log (3.10).
+
+        The leader gives up after an election timeout.
+        """
         to = request.to
         if not isinstance(self.role, Leader):
             self.answer(Rejected(self.leader_id, "only the leader can hand over leadership"))

@@ -14,7 +14,7 @@ class Reconfiguration(Leadership):
     """Change the members without ever allowing two independent majorities."""
 
     def on_change_configuration(self, wanted: ChangeConfiguration) -> None:
-        """Leaders: append the new configuration, or first C_old,new if voters change by joint consensus (4.1, 4.3)."""
+        """Leaders: append the `wanted` configuration, or first C_old,new for joint consensus (4.1, 4.3)."""
         if not isinstance(self.role, Leader):
             self.answer(Rejected(self.leader_id, "only the leader can change the configuration"))
         elif self.role.transferee is not None:
@@ -30,7 +30,7 @@ class Reconfiguration(Leadership):
             self.replicate()
 
     def refuses_change(self, wanted: ChangeConfiguration) -> str:
-        """Return why the change cannot start now, or ''."""
+        """Return why the `wanted` change cannot start now, or ''."""
         voters = self.configuration.voters
         if not wanted.voters:
             return "a cluster needs at least one voter"
@@ -58,12 +58,12 @@ class Reconfiguration(Leadership):
         return self.log.matches(self.commit_index, self.current_term)
 
     def has_caught_up(self, server: str) -> bool:
-        """Return whether a learner has finished a catch-up round. 4.2.1 also requires that the last round was short."""
+        """Return whether the learner `server` has finished a catch-up round. 4.2.1 also requires a short last round."""
         known = self.role.progress.get(server) if isinstance(self.role, Leader) else None
         return known is not None and known.rounds > 0
 
     def note_match(self, peer: str, match_index: int) -> None:
-        """Leaders: also count the catch-up rounds of learners (4.2.1)."""
+        """Leaders: when `peer` has stored the log up to `match_index`, also count its catch-up rounds (4.2.1)."""
         assert isinstance(self.role, Leader)
         known = self.role.progress[peer]
         if peer in self.configuration.learners and max(known.match_index, match_index) >= known.round_end:

@@ -145,7 +145,14 @@ class Replication(Election):
             self.acknowledge(m, False, conflict_index=first, conflict_term=term)
 
     def acknowledge(self, m: AppendEntries, success: bool, match_index: int = 0, **conflict: int) -> None:
-        """Answer an AppendEntries of the current term."""
+        """Answer an AppendEntries of the current term.
+
+        Args:
+            m: the message to answer.
+            success: whether this log contained the entry before the message's entries.
+            match_index: after a success, the index up to which this log now equals the leader's.
+            **conflict: after a refusal, the reply's hints about where the logs differ.
+        """
         echoed = {"prev_log_index": m.prev_log_index, "round": m.round, "sent_at": self.holds_on_from(m)}
         self.send(AppendEntriesReply(self.id, m.src, self.current_term, success, match_index, **echoed, **conflict))
 
@@ -205,7 +212,7 @@ class Replication(Election):
         return m.conflict_index
 
     def note_progress(self, peer: str, progress: Progress) -> None:
-        """Record what is known about another member."""
+        """Record the `progress` of `peer`, another member."""
         assert isinstance(self.role, Leader)
         self.role = self.role.with_progress(peer, progress)
 
@@ -247,7 +254,7 @@ class Replication(Election):
         return False
 
     def may_commit(self, index: int) -> bool:
-        """Return whether copies on a quorum commit this entry: only if it is from the current term (5.4.2)."""
+        """Return whether copies on a quorum commit entry `index`: only if it is from the current term (5.4.2)."""
         return self.log.term(index) == self.current_term
 
     def apply_committed(self) -> None:

@@ -21,7 +21,7 @@ class Server(Clients):
     For each event, the lab creates a `Server` from the server's `State`, and calls one handler, such as
     `on_request_vote` or `on_election_timeout`. The handler assigns to the fields below. It can also call
     `send(message)`, `reset_election_timer()` and, to answer a client, `answer(…)`. A subclass has no `__init__`: if it
-    needs more fields, it declares them in `durable` or `volatile`.
+    needs more fields, it declares them in `durable` or `volatile`. In all methods, `m` is the message that has arrived.
 
     Attributes:
         id: the server's name. Handlers must not change it.

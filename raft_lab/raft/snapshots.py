@@ -56,7 +56,7 @@ class Snapshots(Replication):
             self.answer_reads()
 
     def send_append_entries(self, peer: str) -> None:
-        """Send AppendEntries, or the snapshot if the leader has discarded the next entry to send (section 7)."""
+        """Send `peer` AppendEntries, or the snapshot if the leader has discarded the next entry to send (section 7)."""
         assert isinstance(self.role, Leader)
         if self.role.progress[peer].next_index > self.log.snapshot.last_included_index:
             super().send_append_entries(peer)

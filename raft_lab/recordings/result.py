@@ -1,7 +1,7 @@
 """What `replay` returns: the recorded run, and a report about it."""
 
 from collections.abc import Iterator
-from typing import Any, cast, overload
+from typing import TYPE_CHECKING, Any, Unpack, cast, overload
 
 from raft_lab.base.words import printable
 from raft_lab.recordings.incidents import Incidents
@@ -13,6 +13,11 @@ from raft_lab.recordings.seen import LoggedRole, Seen
 from raft_lab.recordings.signs import while_running
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.recording import Arrive, Record, Recorded
+
+if TYPE_CHECKING:
+    from raft_lab.view.lab.options import LabOptions
+    from raft_lab.view.lab.widget import Lab
+    from raft_lab.view.tables import Tables
 
 Reigns = dict[tuple[int, str], str]
 """For each term and its leader, the source of a line that shows it."""
@@ -105,11 +110,11 @@ class Replay:
         self._other_clusters.append(other)
 
     @property
-    def tables(self) -> Any:
+    def tables(self) -> "Tables":
         """The run as pandas DataFrames, like `Cluster.tables`."""
         return self.cluster.tables
 
-    def lab(self, **options: Any) -> Any:
+    def lab(self, **options: "Unpack[LabOptions]") -> "Lab":
         """Show the run in the lab, at the first broken rule or else at its end.
 
         Args:

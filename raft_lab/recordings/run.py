@@ -11,8 +11,9 @@ from raft_lab.recordings.judging import Doubt, Judge
 from raft_lab.recordings.seen import MessageId, ReplayError, Seen
 from raft_lab.recordings.states import check_log, next_state, words_for
 from raft_lab.sim import Cluster
+from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.recording import Arrive, Record, RecordedMessage
-from raft_lab.sim.world import Ghosts, World
+from raft_lab.sim.world import World
 
 MOST_STEPS = 100_000  # lines that change a server; others, such as most lines of etcd, do not count
 

@@ -2,8 +2,9 @@
 
 from raft_lab.base.errors import ImpureHandler
 from raft_lab.raft import Event, Outcome, Server, State, base
-from raft_lab.raft.guard.step import explained, mistake
-from raft_lab.sim.world import Behaviour, behaviour_name
+from raft_lab.raft.guard.checks import mistake
+from raft_lab.raft.guard.step import explained
+from raft_lab.sim.behaviour import Behaviour, behaviour_name
 
 
 class MemoizedServer:

@@ -9,7 +9,7 @@ from raft_lab.base.values import Value
 from raft_lab.raft import Command, Configuration
 from raft_lab.raft.state import Follower, State
 from raft_lab.sim import actions as act
-from raft_lab.sim.world import Behaviour
+from raft_lab.sim.behaviour import Behaviour
 
 
 class Bounds(Value):

@@ -12,7 +12,7 @@ need not be performed again just because other servers have voted differently.
 
 import itertools
 from collections import defaultdict
-from collections.abc import Callable, Collection, Hashable, Iterator
+from collections.abc import Callable, Collection, Hashable, Iterator, Mapping
 from dataclasses import replace
 from functools import cache, partial
 from typing import Any, NamedTuple
@@ -25,9 +25,10 @@ from raft_lab.search.moves import Bounds, Moves
 from raft_lab.search.renaming import permuter
 from raft_lab.search.system import Bag, Interned, Move, Part, Renaming, Vector
 from raft_lab.sim.actions import Action, Deliver, Drop, Duplicate
-from raft_lab.sim.invariants import INVARIANTS, Change, Invariant
+from raft_lab.sim.ghosts import Ghosts
+from raft_lab.sim.invariant_registry import INVARIANTS, Change, Invariant
 from raft_lab.sim.violations import by_scope
-from raft_lab.sim.world import Ghosts, Transition, World
+from raft_lab.sim.world import Transition, World
 
 GHOSTS = -2  # the position of the ghosts in a vector; the servers come before them
 
@@ -43,7 +44,7 @@ class Local(Value):
 
     state: State
     crashed: bool
-    votes: FrozenMap[tuple[str, int], str]
+    votes: Mapping[tuple[str, int], str]
 
 
 class Doubt(NamedTuple):

@@ -11,13 +11,13 @@ from raft_lab.sim.actions.requests import MOST_SERVERS, misnamed
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.external import is_program
 from raft_lab.sim.saved.server_classes import servers_by_name as servers_by_name
-from raft_lab.sim.schedule import Timing
 from raft_lab.sim.start import (
     EntryLike as EntryLike,
     check_handlers as check_handlers,
     first_world as first_world,
     origin_code as origin_code,
 )
+from raft_lab.sim.timing import Timing
 
 _LONGEST_SHOWN = 100  # characters of a wrong argument in an error message
 _LONGEST_DURATION_MS = 1e9
@@ -155,7 +155,7 @@ def check_timing(timing: Timing, names: Sequence[str]) -> None:
     if timing.heartbeat_us < 1000 and timing.heartbeat_us * 10 < shortest_latency_us:
         warn(
             f"heartbeat_us={timing.heartbeat_us} is in microseconds, so the leader will flood the network. "
-            f"For {timing.heartbeat_us} ms, write heartbeat_us={timing.heartbeat_us * 1000:_}."
+            f"For {timing.heartbeat_us} ms, write heartbeat_ms={timing.heartbeat_us}."
         )
 
 

@@ -13,8 +13,10 @@ from raft_lab.base.values import Value
 from raft_lab.raft.messages import Message
 from raft_lab.raft.state import Answer, State
 from raft_lab.sim.actions import Action
+from raft_lab.sim.behaviour import Behaviour
+from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.questions import takes_arguments, why_no_answer
-from raft_lab.sim.world import Behaviour, Ghosts, World
+from raft_lab.sim.world import World
 
 Reasons = Iterator[str]  # sentences that say how an invariant is broken
 Check = TypeVar("Check", bound=Callable[..., Reasons])

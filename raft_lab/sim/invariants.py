@@ -15,6 +15,7 @@ from raft_lab.raft.clients import ANSWERED
 from raft_lab.raft.messages import PreVote, PreVoteReply
 from raft_lab.raft.state import Applied, Candidate, Disk, Follower, Leader, PreCandidate, ReadDone, State
 from raft_lab.sim.actions import Crash, Read, Restart
+from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.invariant_registry import (
     INVARIANTS,
     Change,
@@ -25,7 +26,7 @@ from raft_lab.sim.invariant_registry import (
     invariant,
     raft_invariant,
 )
-from raft_lab.sim.world import Ghosts, World
+from raft_lab.sim.world import World
 
 __all__ = ["INVARIANTS", "Change", "Invariant", "Invariants", "Scope", "invariant"]
 

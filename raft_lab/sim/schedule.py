@@ -6,15 +6,16 @@ numbers elsewhere as they were.
 """
 
 import hashlib
-from collections.abc import Iterator, Mapping
-from dataclasses import field, fields, replace
-from typing import Any
+from collections.abc import Iterable, Mapping
+from dataclasses import field, replace
+from typing import Any, NamedTuple
 
 from raft_lab.base.values import FrozenMap, Value
 from raft_lab.raft.messages import ANSWERS, Message
 from raft_lab.sim import actions as act
-from raft_lab.sim.regions import REGIONS, one_way_us
+from raft_lab.sim.regions import one_way_us
 from raft_lab.sim.saved.values import LATER
+from raft_lab.sim.timing import Timing as Timing
 from raft_lab.sim.world import Transition, World
 
 DRAWS = 1 << 64  # how many numbers can be drawn
@@ -40,190 +41,52 @@ class Draws:
         return draw(self.seed, purpose, count)
 
     def between(self, purpose: str, low: int, high: int) -> int:
+        """Return the next number for this purpose, from `low` to `high` inclusive."""
         return low + self.draw(purpose) % (high - low + 1)
 
     def happens(self, purpose: str, probability: float) -> bool:
-        return bool(probability) and self.draw(purpose) < probability * DRAWS
-
-
-def _is_number(value: object, kind: Any = int | float) -> bool:
-    return isinstance(value, kind) and not isinstance(value, bool)
-
-
-class Timing(Value):
-    """How long things take, in microseconds, and how unreliable the network is.
-
-    Attributes:
-        election_timeout_us: shortest and longest election timeout. Every timer gets a random one (section 5.2).
-        heartbeat_us: how often a leader sends heartbeats.
-        latency_us: shortest and longest time from sending a message to its arrival.
-        answer_us: the same for replies, if it differs. It includes the recipient's disk and processor (section 5.6).
-        loss: probability that the network loses a message.
-        duplication: probability that the network delivers a message twice.
-        disk_us: shortest and longest time of a write to a disk (rule "slow disk").
-        speeds: how fast the clocks of some servers run, by name. 1 is correct, 0.5 is half as fast.
-        regions: where servers are: "Frankfurt", "London", "Sydney", "Tokyo" or "Virginia", by name. Between them,
-            messages take as long as between real data centers (`sim/regions.py`) instead of `latency_us`.
-    """
-
-    election_timeout_us: tuple[int, int] = (150_000, 300_000)
-    heartbeat_us: int = 50_000
-    latency_us: tuple[int, int] = (5_000, 15_000)
-    loss: float = 0.0
-    duplication: float = 0.0
-    disk_us: tuple[int, int] = (1_000, 5_000)
-    speeds: FrozenMap[str, float] = field(default_factory=FrozenMap)
-    answer_us: tuple[int, int] | None = None
-    regions: FrozenMap[str, str] = field(default_factory=FrozenMap, metadata=LATER)
-
-    def __post_init__(self) -> None:
-        for name in ("election_timeout_us", "latency_us", "disk_us", "answer_us"):
-            pair = getattr(self, name)
-            if pair is None and name == "answer_us":
-                continue
-            low, high = pair if isinstance(pair, tuple | list) and len(pair) == 2 else (0, 0)
-            if not (_is_number(low, int) and _is_number(high, int) and 0 < low <= high):
-                raise ValueError(f"{name} must be two whole numbers of microseconds, 0 < shortest <= longest")
-            object.__setattr__(self, name, (low, high))
-        if not (_is_number(self.heartbeat_us, int) and self.heartbeat_us > 0):
-            raise ValueError("heartbeat_us must be a whole number of microseconds above 0")
-        for name in ("loss", "duplication"):
-            odds = getattr(self, name)
-            if not (isinstance(odds, int | float) and 0 <= odds < 1):
-                raise ValueError(f"{name} is a probability: at least 0 and below 1")
-        for name, is_valid, wanted in (
-            ("speeds", lambda speed: _is_number(speed) and 0 < speed < 1000, "numbers above 0, such as {'S1': 0.5}"),
-            ("regions", REGIONS.__contains__, f"{', '.join(REGIONS)}, such as {{'S1': 'Tokyo'}}"),
-        ):
-            chosen = getattr(self, name)
-            if not (isinstance(chosen, dict) and all(isinstance(n, str) and is_valid(v) for n, v in chosen.items())):
-                raise ValueError(f"{name} maps servers to {wanted}")
-            object.__setattr__(self, name, FrozenMap(chosen))
-
-    def changes(self) -> dict[str, Any]:
-        """Return the settings that are not the usual ones, by name."""
-        usual = Timing()
-        values = {setting.name: getattr(self, setting.name) for setting in fields(self)}
-        return {name: value for name, value in values.items() if value != getattr(usual, name)}
-
-    def __repr__(self) -> str:
-        return f"Timing({', '.join(f'{name}={value!r}' for name, value in self.changes().items())})"
-
-    def local(self, server: str, now_us: int) -> int:
-        """Return what the server's own clock shows at `now_us`."""
-        return int(now_us * self.speeds[server]) if server in self.speeds else now_us
-
-    def lasts(self, server: str, local_us: int) -> int:
-        """Return how much time really passes while the server's clock moves by `local_us`."""
-        return max(1, int(local_us / self.speeds[server])) if server in self.speeds else local_us
+        """Return True with this probability. For what never happens, no number is used up."""
+        return probability > 0 and self.draw(purpose) < probability * DRAWS
 
 
 class Flight(Value):
-    """One copy of a message in flight."""
+    """One copy of a message in flight.
 
-    serial: int  # a number that no other copy in this run has
+    Attributes:
+        serial: a number that no other copy in this run has.
+        message: the message.
+        sent_us: when it was sent.
+        due_us: when it will arrive.
+        held: whether it waits until it is released.
+        lost: whether the network will lose it when it is due.
+        twin: whether the network will duplicate it when it is due.
+    """
+
+    serial: int
     message: Message
     sent_us: int
     due_us: int
-    held: bool = False  # whether it waits until it is released
-    lost: bool = False  # whether the network will lose it when it is due
-    twin: bool = False  # whether the network will duplicate it when it is due
+    held: bool = False
+    lost: bool = False
+    twin: bool = False
 
 
 class Timer(Value):
-    """A running timer."""
+    """A running timer: when it was started, and when it will run out."""
 
     from_us: int
     due_us: int
 
 
-class Schedule(Value):
-    """The clock, and when everything is due."""
+class Due(NamedTuple):
+    """Something that will happen by itself, and when."""
 
-    seed: int  # chooses all random numbers
-    timing: Timing = Timing()  # durations and probabilities
-    now_us: int = 0  # the clock, in microseconds since the start
-    flights: tuple[Flight, ...] = ()  # every copy of a message in flight, in the order of sending
-    # The running timers by server and kind: "election", "heartbeat", "silence", "quorum", "disk".
-    timers: FrozenMap[tuple[str, str], Timer] = field(default_factory=FrozenMap)
-    drawn: FrozenMap[str, int] = field(default_factory=FrozenMap)  # how many random numbers were used, by purpose
-    serials: int = 0  # the serial number of the last copy that was sent
-    # How long messages take on links whose latency was set, in microseconds, by (from, to).
-    latencies: FrozenMap[tuple[str, str], int] = field(default_factory=FrozenMap, metadata=LATER)
+    at_us: int
+    action: act.Action
 
-    @classmethod
-    def begin(cls, world: World, seed: int, timing: Timing, now_us: int = 0) -> "Schedule":
-        """Return the schedule of a world that starts at `now_us`."""
-        draft = _Draft(cls(seed, timing, now_us))
-        for message, copies in world.network.items():
-            draft.send([message] * copies)
-        draft.settle_timers(None, world, None, None)
-        return draft.done()
 
-    def follow(self, before: World, action: act.Action, done: Transition, now_us: int) -> "Schedule":
-        """Return the schedule after `action` at `now_us`, which turned `before` into `done.world`."""
-        draft = _Draft(replace(self, now_us=now_us))
-        match action:
-            case act.Deliver(message) | act.Drop(message):
-                gone = self.first_flight(message)
-                draft.flights = [flight for flight in draft.flights if flight is not gone]
-            case act.Duplicate(message):
-                flight = self.first_flight(message)
-                draft.flights[draft.flights.index(flight)] = replace(flight, twin=False)
-                draft.send([message], may_fail=False)
-            case act.Hold(message) | act.Release(message):
-                held = isinstance(action, act.Hold)
-                flight = self.first_flight(message, held=not held) or self.first_flight(message)
-                due = flight.due_us if held else max(flight.due_us, now_us)
-                draft.flights[draft.flights.index(flight)] = replace(flight, held=held, due_us=due)
-            case act.Delay(message, us):
-                flight = self.first_flight(message)
-                due = max(flight.due_us, now_us) + us
-                draft.flights[draft.flights.index(flight)] = replace(flight, due_us=due)
-            case act.SetLatency():
-                others = {link: us for link, us in self.latencies.items() if link not in action.links}
-                changed = dict.fromkeys(action.links, action.us) if action.us else {}
-                draft.schedule = replace(draft.schedule, latencies=FrozenMap(others | changed))
-        draft.send(done.sent)
-        fired = (action.actor, TIMERS[action.verb]) if action.verb in TIMERS else None
-        draft.settle_timers(before, done.world, done.timer_reset, fired)
-        return draft.done()
-
-    def latency_us(self, src: str, dst: str) -> int | None:
-        """Return how long messages take on this link, or None if it is a random time, as on most links."""
-        regions = self.timing.regions
-        if (src, dst) in self.latencies:
-            return self.latencies[src, dst]
-        return one_way_us(regions[src], regions[dst]) if src in regions and dst in regions else None
-
-    def first_flight(self, message: Message, held: bool | None = None) -> Flight:
-        """Return the copy of `message` that is due first, or None if `held` excludes all copies."""
-        copies = [f for f in self.flights if f.message == message and (held is None or f.held == held)]
-        return min(copies, key=lambda f: (f.held, f.due_us, f.serial), default=None)  # type: ignore[return-value]
-
-    def next(self, world: World) -> tuple[int, act.Action] | None:
-        """Return when something is due next, and what will happen then, or None if nothing is due."""
-        due = min(self._due(world), default=None)  # ranks are unique, so flights and timers are never compared
-        return (due[0], self._action(due[3], world)) if due else None
-
-    def _due(self, world: World) -> Iterator[tuple[int, int, int, Flight | tuple[str, str]]]:
-        """Yield when everything is due, except at paused servers. Messages come before timers, the oldest first."""
-        for flight in self.flights:
-            if not flight.held and flight.message.dst not in world.paused:
-                yield flight.due_us, 0, flight.serial, flight
-        for rank, (timer_of, timer) in enumerate(self.timers.items()):
-            if timer_of[0] not in world.paused:
-                yield timer.due_us, 1, rank, timer_of
-
-    def _action(self, due: Flight | tuple[str, str], world: World) -> act.Action:
-        """Return the action that happens when this message or timer is due."""
-        if isinstance(due, tuple):
-            name, kind = due
-            return _ON_TIMER[kind](name)
-        if due.lost or world.blocked(due.message):
-            return act.Drop(due.message)
-        return act.Duplicate(due.message) if due.twin else act.Deliver(due.message)
-
+TimerName = tuple[str, str]
+"""A server, and one of its timers: "election", "silence", "heartbeat", "quorum" or "disk"."""
 
 _ON_TIMER: dict[str, type[act.OnServer]] = {
     "election": act.Timeout,
@@ -232,7 +95,112 @@ _ON_TIMER: dict[str, type[act.OnServer]] = {
     "quorum": act.CheckQuorum,
     "disk": act.WriteDisk,
 }
-TIMERS = {action.verb: kind for kind, action in _ON_TIMER.items()}  # the kind of timer behind each of these verbs
+TIMERS = {action.verb: kind for kind, action in _ON_TIMER.items()}
+"""For the verb of each action that a timer causes, the kind of that timer."""
+
+_RESET_WITH_ELECTION_TIMER = ("election", "silence", "quorum")
+
+
+class Schedule(Value):
+    """The clock, and when everything is due.
+
+    Attributes:
+        seed: chooses all random numbers.
+        timing: durations and probabilities.
+        now_us: the clock, in microseconds since the start.
+        flights: every copy of a message in flight, in the order of sending.
+        timers: the running timers, by server and kind.
+        drawn: how many random numbers were used, by purpose.
+        serials: the serial number of the last copy that was sent.
+        latencies: how long messages take on links whose latency was set, in microseconds, by (from, to).
+    """
+
+    seed: int
+    timing: Timing = Timing()
+    now_us: int = 0
+    flights: tuple[Flight, ...] = ()
+    timers: FrozenMap[TimerName, Timer] = field(default_factory=FrozenMap)
+    drawn: FrozenMap[str, int] = field(default_factory=FrozenMap)
+    serials: int = 0
+    latencies: FrozenMap[tuple[str, str], int] = field(default_factory=FrozenMap, metadata=LATER)
+
+    @classmethod
+    def begin(cls, world: World, seed: int, timing: Timing, now_us: int = 0) -> "Schedule":
+        """Return the schedule of a world that starts at `now_us`."""
+        draft = _Draft(cls(seed, timing, now_us))
+        for message, copies in world.network.items():
+            draft.send([message] * copies)
+        for name in world.servers:
+            draft.update_timers(world, name, restarted=())
+        return draft.done()
+
+    def follow(self, before: World, action: act.Action, done: Transition, now_us: int) -> "Schedule":
+        """Return the schedule after `action` at `now_us`, which turned `before` into `done.world`."""
+        draft = _Draft(replace(self, now_us=now_us))
+        draft.change_network(action)
+        draft.send(done.sent)
+        after = done.world
+        for name, state in after.servers.items():
+            restarted = _restarted_timers(name, action, done)
+            has_changed = state is not before.servers.get(name) or after.crashed is not before.crashed
+            if has_changed or restarted or action.verb in TIMERS:
+                draft.update_timers(after, name, restarted)
+        return draft.done()
+
+    def latency_us(self, src: str, dst: str) -> int | None:
+        """Return how long messages from `src` to `dst` take, or None if it is a random time, as on most links."""
+        if (src, dst) in self.latencies:
+            return self.latencies[src, dst]
+        regions = self.timing.regions
+        if src in regions and dst in regions:
+            return one_way_us(regions[src], regions[dst])
+        return None
+
+    def first_flight(self, message: Message) -> Flight:
+        """Return the copy of `message` that will arrive first. The message must be in flight."""
+        return min((flight for flight in self.flights if flight.message == message), key=_order_of_arrival)
+
+    def next(self, world: World) -> Due | None:
+        """Return what is due next in `world`, or None if nothing is. Nothing is due at a paused server.
+
+        If several things are due at the same time, messages come before timers, and older ones before newer ones.
+        """
+        flight, timer = self._next_flight(world), self._next_timer(world)
+        if flight is not None and (timer is None or flight.due_us <= self.timers[timer].due_us):
+            return Due(flight.due_us, _fate(flight, world))
+        if timer is not None:
+            server, kind = timer
+            return Due(self.timers[timer].due_us, _ON_TIMER[kind](server))
+        return None
+
+    def _next_flight(self, world: World) -> Flight | None:
+        moving = (flight for flight in self.flights if not flight.held and flight.message.dst not in world.paused)
+        return min(moving, key=_order_of_arrival, default=None)
+
+    def _next_timer(self, world: World) -> TimerName | None:
+        running = ((server, kind) for server, kind in self.timers if server not in world.paused)
+        return min(running, key=lambda name: self.timers[name].due_us, default=None)
+
+
+def _order_of_arrival(flight: Flight) -> tuple[bool, int, int]:
+    return flight.held, flight.due_us, flight.serial
+
+
+def _fate(flight: Flight, world: World) -> act.Action:
+    """Return what happens to a copy of a message when it is due."""
+    if flight.lost or world.blocked(flight.message):
+        return act.Drop(flight.message)
+    if flight.twin:
+        return act.Duplicate(flight.message)
+    return act.Deliver(flight.message)
+
+
+def _restarted_timers(server: str, action: act.Action, done: Transition) -> tuple[str, ...]:
+    """Return the kinds of this server's timers that begin again: those that it reset, and the one that ran out."""
+    reset = _RESET_WITH_ELECTION_TIMER if server == done.timer_reset else ()
+    if action.verb in TIMERS and server == action.actor:
+        return (*reset, TIMERS[action.verb])
+    return reset
 
 
 class _Draft(Draws):
@@ -240,47 +208,99 @@ class _Draft(Draws):
 
     def __init__(self, schedule: Schedule) -> None:
         super().__init__(schedule.seed, schedule.drawn)
-        self.schedule = schedule
+        self.old = schedule
         self.flights = list(schedule.flights)
         self.timers = dict(schedule.timers)
         self.serials = schedule.serials
+        self.latencies = schedule.latencies
 
     def done(self) -> Schedule:
-        flights, timers, drawn = tuple(self.flights), FrozenMap(self.timers), FrozenMap(self.drawn)
-        old = self.schedule  # `replace` takes longer, and every step needs this
-        return Schedule(old.seed, old.timing, old.now_us, flights, timers, drawn, self.serials, old.latencies)
+        """Return the new schedule. `replace` would take longer, and every step needs this."""
+        return Schedule(
+            seed=self.old.seed,
+            timing=self.old.timing,
+            now_us=self.old.now_us,
+            flights=tuple(self.flights),
+            timers=FrozenMap(self.timers),
+            drawn=FrozenMap(self.drawn),
+            serials=self.serials,
+            latencies=self.latencies,
+        )
 
-    def send(self, messages: tuple[Message, ...] | list[Message], may_fail: bool = True) -> None:
-        timing, now = self.schedule.timing, self.schedule.now_us
+    def change_network(self, action: act.Action) -> None:
+        """Note what an action does to the messages in flight or to a link."""
+        now_us = self.old.now_us
+        match action:
+            case act.Deliver(message) | act.Drop(message):
+                gone = self.old.first_flight(message)
+                self.flights = [flight for flight in self.flights if flight is not gone]
+            case act.Duplicate(message):
+                self._change(self.old.first_flight(message), twin=False)
+                self.send([message], may_fail=False)
+            case act.Hold(message):
+                self._change(self.old.first_flight(message), held=True)
+            case act.Release(message):
+                flight = self._first_held(message)
+                self._change(flight, held=False, due_us=max(flight.due_us, now_us))
+            case act.Delay(message, us):
+                flight = self.old.first_flight(message)
+                self._change(flight, due_us=max(flight.due_us, now_us) + us)
+            case act.SetLatency():
+                latencies = {link: us for link, us in self.latencies.items() if link not in action.links}
+                if action.us:
+                    latencies |= dict.fromkeys(action.links, action.us)
+                self.latencies = FrozenMap(latencies)
+
+    def _change(self, flight: Flight, **changes: Any) -> None:
+        self.flights[self.flights.index(flight)] = replace(flight, **changes)
+
+    def _first_held(self, message: Message) -> Flight:
+        """Return the held copy of a message that is due first, or any first copy if none is held."""
+        held = [flight for flight in self.flights if flight.message == message and flight.held]
+        return min(held, key=_order_of_arrival) if held else self.old.first_flight(message)
+
+    def send(self, messages: Iterable[Message], may_fail: bool = True) -> None:
+        """Put messages in flight, and decide when they arrive and whether they get lost or duplicated."""
+        timing, now_us = self.old.timing, self.old.now_us
         for message in messages:
             link = f"{message.src}>{message.dst}"
-            travels = timing.answer_us if timing.answer_us and isinstance(message, ANSWERS) else timing.latency_us
-            latency = self.schedule.latency_us(message.src, message.dst) or self.between(f"latency {link}", *travels)
+            due_us = now_us + self._travel_time_us(message, link)
             lost = may_fail and self.happens(f"loss {link}", timing.loss)
             twin = may_fail and self.happens(f"duplication {link}", timing.duplication)
             self.serials += 1
-            self.flights.append(Flight(self.serials, message, now, now + latency, lost=lost, twin=twin))
+            self.flights.append(Flight(self.serials, message, now_us, due_us, lost=lost, twin=twin))
 
-    def settle_timers(self, old: World | None, after: World, reset: str | None, fired: tuple[str, str] | None) -> None:
-        """Start the timers that servers need now, reset those that ran out, and stop the others."""
-        for name, state in after.servers.items():
-            same = old is not None and state is old.servers.get(name) and after.crashed is old.crashed
-            if same and fired is None and name != reset:
-                continue
-            wanted = () if name in after.crashed else after.behaviour.timers(state)
-            for kind in _ON_TIMER:
-                key = (name, kind)
-                restarts = key == fired or (name == reset and kind in ("election", "silence", "quorum"))
-                if kind not in wanted:
-                    self.timers.pop(key, None)
-                elif restarts or key not in self.timers:
-                    self.timers[key] = self.timer(name, kind)
+    def _travel_time_us(self, message: Message, link: str) -> int:
+        if fixed_us := self.old.latency_us(message.src, message.dst):
+            return fixed_us
+        timing = self.old.timing
+        if timing.answer_us and isinstance(message, ANSWERS):
+            return self.between(f"latency {link}", *timing.answer_us)
+        return self.between(f"latency {link}", *timing.latency_us)
 
-    def timer(self, name: str, kind: str) -> Timer:
-        timing, now = self.schedule.timing, self.schedule.now_us
+    def update_timers(self, world: World, server: str, restarted: tuple[str, ...]) -> None:
+        """Start the timers that a server needs now, begin the `restarted` ones again, and stop the others."""
+        needed = () if server in world.crashed else world.behaviour.timers(world.servers[server])
+        now_us = self.old.now_us
+        for kind in _ON_TIMER:
+            if kind not in needed:
+                self.timers.pop((server, kind), None)
+            elif kind in restarted or (server, kind) not in self.timers:
+                self.timers[server, kind] = Timer(now_us, now_us + self._duration_us(server, kind))
+
+    def _duration_us(self, server: str, kind: str) -> int:
+        """Return how long a new timer runs. All but the disk depend on the speed of the server's clock."""
+        timing = self.old.timing
         shortest, longest = timing.election_timeout_us
-        if kind == "disk":
-            return Timer(now, now + self.between(f"disk {name}", *timing.disk_us))
-        lasts = {"heartbeat": timing.heartbeat_us, "silence": shortest, "quorum": longest}
-        local = lasts[kind] if kind in lasts else self.between(f"election {name}", shortest, longest)
-        return Timer(now, now + timing.lasts(name, local))
+        match kind:
+            case "disk":
+                return self.between(f"disk {server}", *timing.disk_us)
+            case "heartbeat":
+                local_us = timing.heartbeat_us
+            case "silence":
+                local_us = shortest
+            case "quorum":
+                local_us = longest
+            case _:
+                local_us = self.between(f"election {server}", shortest, longest)
+        return timing.lasts(server, local_us)

@@ -10,8 +10,9 @@ from raft_lab.raft import Command, Configuration, Entry, Log, Machine, Noop, Ser
 from raft_lab.raft.guard.overrides import check_overrides
 from raft_lab.sim.actions.requests import can_be_written
 from raft_lab.sim.errors import UnknownName
+from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.schedule import Schedule
-from raft_lab.sim.world import Ghosts, World
+from raft_lab.sim.world import World
 
 EntryLike = Entry | tuple[int, Any]  # an entry in `Cluster(logs=…)`: an `Entry`, or a term and a command
 

@@ -12,14 +12,19 @@ from raft_lab.base.values import Value
 from raft_lab.raft.switching import modified
 from raft_lab.sim.actions import Action, Instruct, Propose, Read, Swap, Wait
 from raft_lab.sim.schedule import Schedule
-from raft_lab.sim.world import Ghosts, Transition, World
+from raft_lab.sim.world import Transition, World
 
 if TYPE_CHECKING:
     from raft_lab.sim.wording import Sentence
 
 
 class Violation(Value):
-    """A broken invariant: its name, and the reason in words."""
+    """A broken invariant.
+
+    Attributes:
+        invariant: its name, such as "Election Safety".
+        reason: how it is broken, in words.
+    """
 
     invariant: str
     reason: str
@@ -29,15 +34,30 @@ class Violation(Value):
 
 
 class Step(Value):
-    """One node of the tape: an action, and the situation that it led to."""
+    """One step of a run: an action, and the situation that it led to. It prints as a sentence.
 
-    id: int  # the number of the step, in the order in which steps were added; 0 is the beginning
-    parent: "Step | None"  # the step before it, or None
-    action: Action | None  # the action; None at the beginning
-    timed: bool  # whether the action happened because it was due, also for a client, and not because a user chose it
-    transition: Transition  # the effect of the action
-    schedule: Schedule  # the clock, messages and timers after the step
-    violations: tuple[Violation, ...] = ()  # the invariants that this step broke
+    Attributes:
+        id: the number of the step, in the order in which steps were added. 0 is the beginning.
+        parent: the step before it, or None.
+        action: the action, or None at the beginning.
+        timed: whether the action happened because it was due, also for a client, and not because a user chose it.
+        transition: the effect of the action, such as the messages that were sent (`transition.sent`).
+        schedule: the clock, messages and timers after the step.
+        violations: the invariants that this step broke.
+    """
+
+    id: int
+    parent: "Step | None"
+    action: Action | None
+    timed: bool
+    transition: Transition
+    schedule: Schedule
+    violations: tuple[Violation, ...] = ()
+
+    @property
+    def time_ms(self) -> float:
+        """When the step happened, in milliseconds on the cluster's clock."""
+        return self.schedule.now_us / 1000
 
     @property
     def world(self) -> World:
@@ -56,11 +76,14 @@ class Step(Value):
     @property
     def modified(self) -> str:
         """How the servers differed from standard Raft at any time up to here, in words, or ''."""
-        swaps = [step for step in self.path() if step.parent is None or isinstance(step.action, Swap)]
-        *before, now = [modified(step.world.behaviour) for step in swaps]
-        ends = zip(before, swaps[1:], strict=True)
-        until = {words: f"{words} until step {end.id}" for words, end in ends if words not in ("", now)}
-        return "; ".join([*([now] if now else []), *until.values()])
+        at_present = modified(self.world.behaviour)
+        earlier: dict[str, str] = {}
+        for step in self.path():
+            if step.parent is not None and isinstance(step.action, Swap):
+                before = modified(step.parent.world.behaviour)
+                if before not in ("", at_present):
+                    earlier[before] = f"{before} until step {step.id}"
+        return "; ".join(words for words in (at_present, *earlier.values()) if words)
 
     def path(self) -> list["Step"]:
         """Return all steps from the beginning to this one."""
@@ -77,11 +100,19 @@ class Step(Value):
     def moves(self, with_clients: bool = False) -> Iterator["Step | int"]:
         """Yield how to get here from the beginning: each step that a user chose, and numbers of timed steps.
 
-        Without clients, their requests are like those of a user, and what users ask of them is left out.
+        Args:
+            with_clients: whether clients will be there to repeat their part. If not, their requests are like those of
+                a user, and what users asked of them is left out.
         """
-        path = [step for step in self.path()[1:] if with_clients or not isinstance(step.action, Instruct)]
-        for is_due, steps in itertools.groupby(path, key=lambda s: s.timed if with_clients else s.is_by_servers):
-            if is_due:
+
+        def happens_by_itself(step: Step) -> bool:
+            return step.timed if with_clients else step.is_by_servers
+
+        path = self.path()[1:]
+        if not with_clients:
+            path = [step for step in path if not isinstance(step.action, Instruct)]
+        for by_itself, steps in itertools.groupby(path, key=happens_by_itself):
+            if by_itself:
                 yield len(list(steps))
             else:
                 yield from steps
@@ -98,14 +129,20 @@ class Step(Value):
 
 
 class Tape:
-    """A tree of steps."""
+    """A tree of steps.
+
+    Attributes:
+        steps: all steps that were not deleted, in the order in which they were added.
+        first: the number of the first of them.
+        names: the names of branches, by the number of a step that the branch ends with or passes through.
+    """
 
     def __init__(self, world: World, schedule: Schedule) -> None:
-        self.steps = [Step(0, None, None, False, Transition(world), schedule)]  # in the order of adding, unless deleted
-        self.first = 0  # the number of the first step in `steps`
+        self.steps = [Step(0, None, None, False, Transition(world), schedule)]
+        self.first = 0
+        self.names: dict[int, str] = {}
         self._children: dict[int, list[Step]] = {}
-        self._latest: dict[int, Step] = {}
-        self.names: dict[int, str] = {}  # of the branches that end with these steps, or pass through them
+        self._latest: dict[int, Step] = {}  # for each step, the child that was visited last
 
     @property
     def start(self) -> Step:
@@ -139,17 +176,18 @@ class Tape:
         self._latest[parent.id] = step
         return step
 
-    def let_go(self, start: Step, ghosts: Ghosts, now: Step) -> bool:
-        """Delete the steps before `start`, and use `ghosts` from `now` on. Return False if a branch began in them."""
+    def let_go(self, start: Step, now: Step) -> bool:
+        """Delete the steps before `start`, and the old ghosts of `now`. Return False if a branch began in them."""
         kept = self.steps[start.id - self.first :]
         if any(step.parent is None or step.parent.id < start.id for step in kept[1:]):
             return False
-        for known in (self._children, self._latest, self.names):
-            for number in [number for number in known if number < start.id]:
-                del known[number]
-        self.steps, self.first = kept, start.id
+        for by_step in (self._children, self._latest, self.names):
+            for number in range(self.first, start.id):
+                by_step.pop(number, None)
+        self.steps = kept
+        self.first = start.id
         object.__setattr__(start, "parent", None)  # otherwise the deleted steps would stay in memory
-        object.__setattr__(now, "transition", replace(now.transition, world=replace(now.world, ghosts=ghosts)))
+        object.__setattr__(now, "transition", replace(now.transition, world=now.world.without_old_ghosts()))
         return True
 
     def enter(self, step: Step) -> None:

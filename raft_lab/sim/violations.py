@@ -5,7 +5,7 @@ from functools import cache
 
 from raft_lab.raft import State
 from raft_lab.sim.actions import Action
-from raft_lab.sim.invariants import INVARIANTS, Change, Invariant, Scope
+from raft_lab.sim.invariant_registry import INVARIANTS, Change, Invariant, Scope
 from raft_lab.sim.tape import Violation
 from raft_lab.sim.world import Transition, World
 
@@ -36,7 +36,21 @@ def known_names(names: str | Iterable[str], *others: str) -> frozenset[str]:
 
 
 def broken_by(before: World, action: Action, done: Transition) -> list[Violation]:
-    """Return the invariants that `action` broke. Check only those that it can have affected."""
+    """Return the invariants that an action broke. Check only those that it can have affected.
+
+    A cluster does this after every step, and lists the results in `cluster.violations`.
+
+    Args:
+        before: the world before the action.
+        action: the action.
+        done: its effect.
+
+    Example:
+        >>> from raft_lab import Cluster, broken_by
+        >>> step = Cluster(3).timeout("S1")
+        >>> broken_by(step.parent.world, step.action, step.transition)
+        []
+    """
     after = done.world
     if after.servers is before.servers and after.network is before.network and not done.answers:
         return []

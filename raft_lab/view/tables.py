@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+import inspect
+from collections.abc import Iterable, Sequence
+from typing import TYPE_CHECKING, Any, NamedTuple
 
-from raft_lab.raft import Accepted
-from raft_lab.sim import Cluster
-from raft_lab.sim.actions import Propose
+from raft_lab.raft import Accepted, State
+from raft_lab.sim import Cluster, Step
+from raft_lab.sim.actions import Drop, Propose
+from raft_lab.sim.schedule import Flight
 from raft_lab.sim.wording import message_text
 from raft_lab.view.lab.answers import content_by_key
 
@@ -14,97 +17,119 @@ if TYPE_CHECKING:
     import pandas as pd
 
 
-def commit_times(cluster: Cluster) -> list[tuple[int, int, str, int, int | None]]:
-    """Return index, term, text, request time and commit time (or None) of each command accepted on this branch."""
-    found = []
-    path = cluster.history
-    for number, step in enumerate(path):
-        reply = step.transition.reply
-        if not isinstance(step.action, Propose) or not isinstance(reply, Accepted):
-            continue
-        known = (later for later in path[number:] if later.world.ghosts.committed.last_index >= reply.index)
-        done = next((s for s in known if s.world.ghosts.committed.term(reply.index) == reply.term), None)
-        came = step.schedule.now_us
-        found.append((reply.index, reply.term, step.action.op, came, done.schedule.now_us if done else None))
-    return found
-
-
-def _frame(rows: list[Any], columns: list[Any] | None, index: str = "") -> pd.DataFrame:
-    import pandas as pd
-
-    frame = pd.DataFrame(rows, columns=columns)
-    return frame.set_index(index) if index else frame
-
-
 class Tables:
-    """`cluster.tables`: each attribute is a DataFrame of the cluster at its current step."""
+    """`cluster.tables`: each attribute is a DataFrame of the cluster at its current step.
+
+    Args:
+        cluster: the cluster to describe.
+    """
 
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
 
+    def __repr__(self) -> str:
+        lines = ["Choose a table, as in cluster.tables.servers:"]
+        for name, table in vars(Tables).items():
+            if isinstance(table, property) and not name.startswith("_"):
+                summary = (inspect.getdoc(table) or "").partition("\n")[0]
+                lines.append(f"  {name:<13} {summary}")
+        return "\n".join(lines)
+
+    @property
+    def _states(self) -> Iterable[State]:
+        return self._cluster.world.servers.values()
+
     @property
     def servers(self) -> pd.DataFrame:
         """One row per server: role, term, vote, known leader, and log indexes."""
-        world = self._cluster.world
-        numbers = ["last_log_index", "last_log_term", "commit_index", "last_applied"]
         rows = [
-            (s.id, world.role(s.id), s.current_term, s.voted_for or "", s.leader_id or "",
-             s.log.last_index, s.log.last_term, s.commit_index, s.last_applied)
-            for s in world.servers.values()
-        ]  # fmt: skip
-        return _frame(rows, ["server", "role", "current_term", "voted_for", "leader_id", *numbers], "server")
+            (
+                state.id,
+                self._cluster.world.role(state.id),
+                state.current_term,
+                state.voted_for or "",
+                state.leader_id or "",
+                state.log.last_index,
+                state.log.last_term,
+                state.commit_index,
+                state.last_applied,
+            )
+            for state in self._states
+        ]
+        about_the_log = ["last_log_index", "last_log_term", "commit_index", "last_applied"]
+        return _frame(rows, ["server", "role", "current_term", "voted_for", "leader_id", *about_the_log], "server")
 
     @property
     def logs(self) -> pd.DataFrame:
         """One row per log entry: server, index, term, value, and whether the server knows that it is committed."""
         rows = [
-            (s.id, index, entry.term, str(entry.value), index <= s.commit_index)
-            for s in self._cluster.world.servers.values()
-            for index, entry in s.log
+            (state.id, index, entry.term, str(entry.value), index <= state.commit_index)
+            for state in self._states
+            for index, entry in state.log
         ]
         return _frame(rows, ["server", "index", "term", "value", "committed"])
 
     @property
     def ledger(self) -> pd.DataFrame:
         """One row per server and one column per index: the logs side by side. Committed entries have a check mark."""
-        rows = {}
-        for s in self._cluster.world.servers.values():
-            end = s.log.snapshot.last_included_index
-            row = {end: f"snapshot {end} (term {s.log.snapshot.last_included_term})"} if end else {}
-            row |= {index: f"{entry}{' ✓' if index <= s.commit_index else ''}" for index, entry in s.log}
-            rows[s.id] = row
-        columns = sorted({index for row in rows.values() for index in row})
-        return _frame(list(rows.values()), columns or None).set_axis(list(rows)).fillna("")
+        rows = [_ledger_row(state) for state in self._states]
+        indexes = sorted(set[int]().union(*rows))
+        return _frame(rows, indexes or None).set_axis(list(self._cluster.servers)).fillna("")
 
     @property
     def snapshots(self) -> pd.DataFrame:
         """One row per server: the snapshot that replaces the beginning of its log."""
         rows = []
-        for s in self._cluster.world.servers.values():
-            snapshot = s.log.snapshot
+        for state in self._states:
+            snapshot = state.log.snapshot
             content = content_by_key(snapshot.machine.data)
             machine = ", ".join(f"{key} = {value}" for key, value in content.items())
             sessions = ", ".join(sorted(snapshot.machine.sessions))
-            last = (snapshot.last_included_index, snapshot.last_included_term)
-            rows.append((s.id, *last, str(snapshot.configuration), machine, sessions, len(s.log)))
-        last_included = ["last_included_index", "last_included_term"]
-        columns = ["server", *last_included, "configuration", "machine", "sessions", "entries_left"]
-        return _frame(rows, columns, "server")
+            last_included = (snapshot.last_included_index, snapshot.last_included_term)
+            rows.append((state.id, *last_included, str(snapshot.configuration), machine, sessions, len(state.log)))
+        columns = ["last_included_index", "last_included_term", "configuration", "machine", "sessions", "entries_left"]
+        return _frame(rows, ["server", *columns], "server")
 
     @property
     def messages(self) -> pd.DataFrame:
-        """One row per message in flight. Times are in microseconds."""
+        """One row per message that is in flight now, with times in microseconds. See also `all_messages`."""
+        flights = self._cluster.schedule.flights
+        rows = [(*_describe(flight), flight.sent_us, flight.due_us, flight.held) for flight in flights]
+        return _frame(rows, [*_ABOUT_A_MESSAGE, "sent_us", "due_us", "held"])
+
+    @property
+    def all_messages(self) -> pd.DataFrame:
+        """One row per message that was ever sent on the way to the current step, and what became of it.
+
+        The columns are `kind`, `src`, `dst`, `term` and `text`; `fate`, which is "delivered", "lost" or "in flight";
+        `sent_ms`; `ended_ms`, when it arrived or was lost; and `step`, the step that sent it. If the network duplicated
+        a message, each copy has a row.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.timeout("S1")
+            >>> _ = cluster.drop("S1", "S3")
+            >>> _ = cluster.step()
+            >>> cluster.tables.all_messages[["kind", "src", "dst", "fate", "sent_ms", "ended_ms"]]
+                           kind src dst       fate  sent_ms  ended_ms
+            0       RequestVote  S1  S2  delivered    0.000     5.775
+            1       RequestVote  S1  S3       lost    0.000     0.000
+            2  RequestVoteReply  S2  S1  in flight    5.775       NaN
+        """
         rows = [
-            (type(f.message).__name__, f.message.src, f.message.dst, f.message.term, message_text(f.message),
-             f.sent_us, f.due_us, f.held)
-            for f in self._cluster.schedule.flights
-        ]  # fmt: skip
-        return _frame(rows, ["kind", "src", "dst", "term", "text", "sent_us", "due_us", "held"])
+            (*_describe(trip.flight), trip.fate, trip.flight.sent_us / 1000, trip.ended_ms, trip.sent.id)
+            for trip in _trips(self._cluster.history)
+        ]
+        return _frame(rows, [*_ABOUT_A_MESSAGE, "fate", "sent_ms", "ended_ms", "step"])
 
     @property
     def agenda(self) -> pd.DataFrame:
         """One row per action: its code, and whether it is possible now or why not."""
-        rows = [(a.verb, a.actor, str(a), not why, why) for a, why in self._cluster.every_action()]
+        rows = [
+            (action.verb, action.actor, str(action), not refusal, refusal)
+            for action, refusal in self._cluster.every_action()
+        ]
         return _frame(rows, ["action", "server", "code", "possible", "reason"])
 
     @property
@@ -126,15 +151,106 @@ class Tables:
     @property
     def commits(self) -> pd.DataFrame:
         """One row per command accepted on this branch: its index, and when it was proposed and committed."""
-        columns = ["index", "term", "command", "proposed_us", "committed_us"]
-        return _frame(commit_times(self._cluster), columns, "index")
+        return _frame(commit_times(self._cluster), list(CommitTimes._fields), "index")
 
     @property
     def events(self) -> pd.DataFrame:
         """One row per step up to the current one: time, action, server, and explanation."""
-        rows = [
-            (step.id, step.schedule.now_us, step.action.verb if step.action else "start",
-             step.action.actor if step.action else "", step.sentence.text, step.sentence.section)
-            for step in self._cluster.history
-        ]  # fmt: skip
+        rows = []
+        for step in self._cluster.history:
+            verb, server = (step.action.verb, step.action.actor) if step.action else ("start", "")
+            sentence = step.sentence
+            rows.append((step.id, step.schedule.now_us, verb, server, sentence.text, sentence.section))
         return _frame(rows, ["step", "time_us", "action", "server", "sentence", "section"], "step")
+
+
+def _frame(rows: Sequence[Any], columns: list[Any] | None, index: str = "") -> pd.DataFrame:
+    import pandas as pd  # it takes long to load, and a browser tab fetches it later
+
+    frame = pd.DataFrame(list(rows), columns=columns)
+    return frame.set_index(index) if index else frame
+
+
+def _ledger_row(state: State) -> dict[int, str]:
+    """Return the texts for a server's snapshot and entries, by index."""
+    row = {}
+    snapshot = state.log.snapshot
+    if end := snapshot.last_included_index:
+        row[end] = f"snapshot {end} (term {snapshot.last_included_term})"
+    for index, entry in state.log:
+        row[index] = f"{entry} ✓" if index <= state.commit_index else str(entry)
+    return row
+
+
+# --- Messages ---
+_ABOUT_A_MESSAGE = ("kind", "src", "dst", "term", "text")
+
+
+def _describe(flight: Flight) -> tuple[str, str, str, int, str]:
+    """Return the columns `_ABOUT_A_MESSAGE`."""
+    message = flight.message
+    return type(message).__name__, message.src, message.dst, message.term, message_text(message)
+
+
+class _Trip(NamedTuple):
+    """One copy of a message, the step that sent it, and the step at which it arrived or was lost, if there is one."""
+
+    flight: Flight
+    sent: Step
+    ended: Step | None = None
+
+    @property
+    def fate(self) -> str:
+        if self.ended is None:
+            return "in flight"
+        return "lost" if isinstance(self.ended.action, Drop) else "delivered"
+
+    @property
+    def ended_ms(self) -> float:
+        return float("nan") if self.ended is None else self.ended.time_ms
+
+
+def _trips(steps: Iterable[Step]) -> list[_Trip]:
+    """Follow each copy of a message through these steps, by its serial number."""
+    trips: dict[int, _Trip] = {}
+    in_flight_before: set[int] = set()
+    for step in steps:
+        for flight in step.schedule.flights:
+            if flight.serial not in trips:
+                trips[flight.serial] = _Trip(flight, sent=step)
+        in_flight = {flight.serial for flight in step.schedule.flights}
+        for serial in in_flight_before - in_flight:
+            trips[serial] = trips[serial]._replace(ended=step)
+        in_flight_before = in_flight
+    return list(trips.values())
+
+
+# --- Commits ---
+class CommitTimes(NamedTuple):
+    """A command that a leader accepted, when it did so, and when the command was committed (None if it was not)."""
+
+    index: int  # type: ignore[assignment]  # it hides `tuple.index`, which nobody needs here
+    term: int
+    command: Any
+    proposed_us: int
+    committed_us: int | None
+
+
+def commit_times(cluster: Cluster) -> list[CommitTimes]:
+    """Return the times of each command that was accepted on this branch."""
+    commands = []
+    path = cluster.history
+    for position, step in enumerate(path):
+        reply = step.transition.reply
+        if isinstance(step.action, Propose) and isinstance(reply, Accepted):
+            committed_us = _when_committed(reply, path[position:])
+            commands.append(CommitTimes(reply.index, reply.term, step.action.op, step.schedule.now_us, committed_us))
+    return commands
+
+
+def _when_committed(entry: Accepted, steps: Iterable[Step]) -> int | None:
+    for step in steps:
+        committed = step.world.ghosts.committed
+        if committed.last_index >= entry.index and committed.term(entry.index) == entry.term:
+            return step.schedule.now_us
+    return None

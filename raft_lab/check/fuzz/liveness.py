@@ -13,7 +13,8 @@ from raft_lab.raft.messages import AppendEntries, InstallSnapshot
 from raft_lab.sim import Violation, World
 from raft_lab.sim.actions import Action, Crash, Heal, Heartbeat, Partition, Propose, Restart, Stall, Timeout
 from raft_lab.sim.external import is_program
-from raft_lab.sim.schedule import Schedule, Timing, draw
+from raft_lab.sim.schedule import Schedule, draw
+from raft_lab.sim.timing import Timing
 
 # The goals that healed servers must reach, the easiest first. Each is also the name of its violation.
 ELECTION = "A Leader Is Elected"

@@ -14,7 +14,8 @@ from raft_lab.base.values import FrozenMap, Value
 from raft_lab.check.fuzz.liveness import PROGRESS
 from raft_lab.raft.rules import RULES
 from raft_lab.sim.arguments import server_names
-from raft_lab.sim.schedule import Timing, draw
+from raft_lab.sim.schedule import draw
+from raft_lab.sim.timing import Timing
 
 T = TypeVar("T")
 

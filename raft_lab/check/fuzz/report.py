@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import field
-from typing import Any
+from typing import TYPE_CHECKING, Unpack
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
@@ -16,6 +16,10 @@ from raft_lab.check.fuzz.short_search import ShortSearches, search_for_shorter
 from raft_lab.check.fuzz.shrink import REPLAYS, shrink
 from raft_lab.compare.differences import Difference
 from raft_lab.sim import Violation
+
+if TYPE_CHECKING:
+    from raft_lab.view.lab.options import LabOptions
+    from raft_lab.view.lab.widget import Lab
 
 PROGRESS_REPLAYS = 100  # how many candidates to replay for a run without progress: each may take thousands of steps
 PROGRAM_REPLAYS = 400  # the same for programs, whose processes must start again for each
@@ -39,7 +43,7 @@ class Finding(Value):
     code: str
     counterexample: Counterexample | None = field(default=None, compare=False)
 
-    def lab(self, **options: Any) -> Any:
+    def lab(self, **options: "Unpack[LabOptions]") -> "Lab":
         """Show the small run in a lab, ready to play from its beginning.
 
         Args:

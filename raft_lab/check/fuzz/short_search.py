@@ -7,14 +7,15 @@ from typing import Any
 
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
-from raft_lab.check.explore import Bounds, Report, explore
+from raft_lab.check.explore import Report, explore
 from raft_lab.check.fuzz.mixes import SCENARIOS
 from raft_lab.check.fuzz.random_run import scenario
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.compare.differences import OPTIONAL
 from raft_lab.raft import Server, with_rules
+from raft_lab.search.moves import Bounds
 from raft_lab.sim import Action, Cluster, Violation, World, actions as act
-from raft_lab.sim.invariants import INVARIANTS
+from raft_lab.sim.invariant_registry import INVARIANTS
 
 STATES = 1_000  # the limit for each starting point
 SHORTER_STATES = 15_000  # the limit for finding a shorter counterexample

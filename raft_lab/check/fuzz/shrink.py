@@ -14,8 +14,8 @@ from raft_lab.check.fuzz.liveness import GOALS, Recovery
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY, Stepper
 from raft_lab.sim import Violation, World, actions as act
 from raft_lab.sim.actions import Action, OnMessage
-from raft_lab.sim.arguments import first_world
 from raft_lab.sim.external import is_program
+from raft_lab.sim.start import first_world
 
 REPLAYS = 3000  # how many candidates to replay by default
 PLAIN = "x"  # the command that replaces others, where it does not matter what a client asks for

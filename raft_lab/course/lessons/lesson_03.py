@@ -9,7 +9,8 @@ from raft_lab.course.exercises.exercise import SAFETY, Exercise, opened_by_raft
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever
 from raft_lab.course.exercises.topics import Topic
 from raft_lab.course.lessons.declaration import Lesson
-from raft_lab.raft.guard.step import FIELD_TYPES, explained
+from raft_lab.raft.guard.checks import FIELD_TYPES
+from raft_lab.raft.guard.step import explained
 from raft_lab.raft.guard.work_limit import limited
 from raft_lab.sim import scenarios
 from raft_lab.sim.actions import Deliver

@@ -10,8 +10,10 @@ from raft_lab.base.errors import HandlerError
 from raft_lab.course.exercises.function import Case, FunctionExercise
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Lesson
-from raft_lab.kv.clients.clients import Clients, Pause, Program
-from raft_lab.kv.protocol.requests import DeleteRange, KeyValue, Put, Range, RangeResponse, Txn, TxnResponse
+from raft_lab.kv.clients.clients import Clients
+from raft_lab.kv.clients.process import Pause, Program
+from raft_lab.kv.protocol.requests import DeleteRange, Put, Range, Txn
+from raft_lab.kv.protocol.responses import KeyValue, RangeResponse, TxnResponse
 from raft_lab.kv.server import KVServer, apply
 from raft_lab.kv.store.store import Store
 from raft_lab.raft.guard.step import where_it_failed

@@ -4,7 +4,7 @@ The API servers agree on who does it through a key in etcd: the first to write i
 (apiserver/pkg/storage/etcd3/compact.go).
 """
 
-from raft_lab.kv.clients.clients import Program
+from raft_lab.kv.clients.process import Program
 from raft_lab.kv.protocol.requests import Compaction, Compare, CompareResult, CompareTarget, Put, Range, Txn
 
 KEY = b"compact_rev_key"

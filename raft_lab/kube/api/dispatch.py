@@ -7,7 +7,7 @@ from raft_lab.kube.api.requests import ApiResponse, Create, Delete, Get, List, P
 from raft_lab.kube.api.watch import start_watch
 from raft_lab.kube.api.writes import Clock, create, delete, patch, update
 from raft_lab.kv import EtcdError, Unknown
-from raft_lab.kv.clients.clients import Program
+from raft_lab.kv.clients.process import Program
 
 
 def perform(request: Request, clock: Clock) -> Program:

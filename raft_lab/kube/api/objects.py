@@ -8,7 +8,7 @@ from raft_lab.kube.api.errors import ApiError, bad_request, store_failed
 from raft_lab.kube.api.fields import STRUCTS
 from raft_lab.kube.api.kinds import KINDS, Kind
 from raft_lab.kube.api.requests import Object
-from raft_lab.kv.protocol.requests import KeyValue
+from raft_lab.kv.protocol.responses import KeyValue
 
 
 def kind_of(resource: str) -> Kind:

@@ -10,9 +10,11 @@ from raft_lab.kube.api.kinds import Kind
 from raft_lab.kube.api.objects import from_store, kind_of
 from raft_lab.kube.api.requests import Get, List, Object, Watch
 from raft_lab.kube.api.selectors import Selector, selector
-from raft_lab.kv.clients.clients import Pause, Program
+from raft_lab.kv.clients.process import Pause, Program
 from raft_lab.kv.protocol.errors import COMPACTED, FUTURE_REVISION, EtcdError
-from raft_lab.kv.protocol.requests import Range, RangeResponse, prefix_end
+from raft_lab.kv.protocol.keys import prefix_end
+from raft_lab.kv.protocol.requests import Range
+from raft_lab.kv.protocol.responses import RangeResponse
 
 FRESHNESS_TIMEOUT_US = 3_000_000  # how long to wait for a revision that the store has not reached yet
 POLL_US = 250_000  # how often to check for it

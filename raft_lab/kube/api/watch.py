@@ -13,8 +13,9 @@ from raft_lab.kube.api.objects import from_store, kind_of
 from raft_lab.kube.api.reads import key_range, parse_resource_version, read
 from raft_lab.kube.api.requests import Object, Watch
 from raft_lab.kube.api.selectors import Selector, selector
-from raft_lab.kv.clients.clients import Program
-from raft_lab.kv.protocol.requests import Event, Range, WatchCreate, WatchResponse
+from raft_lab.kv.clients.process import Program
+from raft_lab.kv.protocol.requests import Range, WatchCreate
+from raft_lab.kv.protocol.responses import Event, WatchResponse
 
 
 class WatchStart(Value):

@@ -16,7 +16,7 @@ from raft_lab.kube.api.patches import patched
 from raft_lab.kube.api.requests import ApiResponse, Create, Delete, Object, Patch, Update
 from raft_lab.kube.api.times import print_time
 from raft_lab.kube.api.validation import validate, with_defaults
-from raft_lab.kv.clients.clients import Program
+from raft_lab.kv.clients.process import Program
 from raft_lab.kv.protocol import requests as etcd
 
 Clock: TypeAlias = Callable[[], int]  # the API server's clock: microseconds since 1970

@@ -21,7 +21,7 @@ from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.election.context import Clock, Context, NoAnswer, Sleep
 from raft_lab.kube.election.locks import Lock, LockError, reason_of
 from raft_lab.kube.records import BadRecord, LeaderElectionRecord
-from raft_lab.kv.clients.clients import Program
+from raft_lab.kv.clients.process import Program
 
 SECOND = 1_000_000
 JITTER_FACTOR = 1.2

@@ -14,7 +14,7 @@ from raft_lab.kube.api.kinds import KINDS
 from raft_lab.kube.api.requests import Create, Get, Update
 from raft_lab.kube.election.context import Ask, Context
 from raft_lab.kube.records import ANNOTATION, LeaderElectionRecord, annotation_of, of_annotation, of_spec, spec_of
-from raft_lab.kv.clients.clients import Program
+from raft_lab.kv.clients.process import Program
 
 
 class LockError(RaftLabError):

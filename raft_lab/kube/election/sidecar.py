@@ -15,7 +15,7 @@ from raft_lab.kube.api.requests import Create
 from raft_lab.kube.election.context import Ask, Clock, Context, Sleep
 from raft_lab.kube.election.elector import FAILURES, SECOND, LeaderCallbacks, LeaderElectionConfig, LeaderElector
 from raft_lab.kube.election.locks import ObjectLock, reason_of
-from raft_lab.kv.clients.clients import Program
+from raft_lab.kv.clients.process import Program
 
 
 class SidecarElector(LeaderElector):

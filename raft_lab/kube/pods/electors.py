@@ -23,7 +23,7 @@ Pods go back in time with their cluster, and what you do then begins a new branc
 from collections.abc import Callable
 from contextlib import suppress
 from functools import wraps
-from typing import TYPE_CHECKING, Any, Never, TypeVar, Unpack, cast
+from typing import TYPE_CHECKING, Any, TypeVar, Unpack, cast
 
 from raft_lab.base.values import FrozenMap
 from raft_lab.kube.api.dispatch import perform
@@ -38,7 +38,8 @@ from raft_lab.kube.pods.observer import LeaseVersion
 from raft_lab.kube.pods.pod import API, BACK, CRASHED, DELETED, STORE, THERE, Pod, PodView
 from raft_lab.kube.pods.timeline import PAUSED, WORKS, Overlap
 from raft_lab.kube.records import LeaderElectionRecord
-from raft_lab.kv.clients.clients import Clients, Process, clients_of
+from raft_lab.kv.clients.clients import Clients, clients_of
+from raft_lab.kv.clients.process import Process
 from raft_lab.sim import ActionRefused, Cluster, UnknownName
 from raft_lab.sim.actions import Arguments
 from raft_lab.sim.questions import condition_of
@@ -47,7 +48,6 @@ from raft_lab.sim.saved import values
 if TYPE_CHECKING:
     from raft_lab.view.elections.widget import ElectorsLab
 
-Lease = LeaseVersion  # its former name
 
 Method = TypeVar("Method", bound=Callable[..., Any])
 _ACTIONS: dict[str, Callable[..., Any]] = {}  # what users can do to pods. Saved runs and share lines have these names.
@@ -555,14 +555,13 @@ class Electors(PodHistory):
 
     # Pictures
 
-    def lab(self, *, title: str = "", **options: Never) -> "ElectorsLab":
+    def lab(self, *, title: str = "") -> "ElectorsLab":
         """Show the pods, the API server, etcd and Raft on one time axis, in a notebook.
 
         The picture is live: you can act on the pods in it, and it follows what code cells do to them.
 
         Args:
             title: a heading for the picture.
-            **options: there are no others; any other keyword is an error.
 
         Returns:
             The widget. Its `save_html` and `save_svg` write the run to a file.
@@ -576,7 +575,7 @@ class Electors(PodHistory):
         """
         from raft_lab.view.elections.widget import ElectorsLab
 
-        return ElectorsLab(self, title=title, **options)
+        return ElectorsLab(self, title=title)
 
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
         from raft_lab.view.elections.still import mimebundle

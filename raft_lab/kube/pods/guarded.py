@@ -10,8 +10,9 @@ from typing import Any
 from raft_lab.base.values import Value
 from raft_lab.kube.election.context import Ask, Context, NoAnswer, Sleep
 from raft_lab.kv import EtcdError, Unknown
-from raft_lab.kv.clients.clients import Program
-from raft_lab.kv.protocol.requests import Compare, CompareResult, CompareTarget, Put, Range, Txn, TxnResponse
+from raft_lab.kv.clients.process import Program
+from raft_lab.kv.protocol.requests import Compare, CompareResult, CompareTarget, Put, Range, Txn
+from raft_lab.kv.protocol.responses import TxnResponse
 
 NONE = "none"
 RESOURCE_VERSION = "resourceVersion"

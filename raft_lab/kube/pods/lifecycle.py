@@ -11,8 +11,8 @@ from raft_lab.kube.pods.observer import Observer
 from raft_lab.kube.pods.pod import DELETED, ENDED, FOREVER_US, RUNNING, Call, Pod, PodClock, PodView, view
 from raft_lab.kube.pods.timeline import BELIEVES, CUT, DOWN, PAUSED, WORKS, Timeline
 from raft_lab.kv.client import KV
-from raft_lab.kv.clients.clients import Clients, Process, Program
-from raft_lab.kv.clients.process import NOBODY, Until
+from raft_lab.kv.clients.clients import Clients
+from raft_lab.kv.clients.process import NOBODY, Process, Program, Until
 from raft_lab.sim import Cluster
 
 

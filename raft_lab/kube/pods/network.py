@@ -12,8 +12,8 @@ from raft_lab.kube.api.requests import Request
 from raft_lab.kube.election.context import NoAnswer
 from raft_lab.kube.pods.pod import API, BACK, EPOCH_US, FOREVER_US, STORE, THERE, Call, Pod
 from raft_lab.kv.clients.call import Caller, Unknown
-from raft_lab.kv.clients.clients import Clients, Pause, Process, Program
-from raft_lab.kv.clients.process import NOBODY, Until, one_request
+from raft_lab.kv.clients.clients import Clients
+from raft_lab.kv.clients.process import NOBODY, Pause, Process, Program, Until, one_request
 from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.sim.schedule import DRAWS, Draws
 

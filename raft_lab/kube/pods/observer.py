@@ -14,9 +14,11 @@ from raft_lab.kube.pods.guarded import Guarded
 from raft_lab.kube.pods.pod import STORE, Call
 from raft_lab.kube.pods.timeline import MAY, Timeline
 from raft_lab.kube.records import ANNOTATION, BadRecord, LeaderElectionRecord, of_annotation, of_spec
-from raft_lab.kv.clients.clients import Clients, Process, Program
-from raft_lab.kv.clients.process import NOBODY
-from raft_lab.kv.protocol.requests import Event, WatchCreate, as_bytes, only_reads
+from raft_lab.kv.clients.clients import Clients
+from raft_lab.kv.clients.process import NOBODY, Process, Program
+from raft_lab.kv.protocol.keys import as_bytes
+from raft_lab.kv.protocol.requests import WatchCreate, only_reads
+from raft_lab.kv.protocol.responses import Event
 
 LATEST_CALLS = 100  # among how many calls to look for the one that wrote a revision
 _GENERATED_NAME = re.compile(r"^c\d+$")  # the name of a client that the user has not named, such as "c3"

@@ -12,7 +12,7 @@ from raft_lab.kube.election.settings import Settings
 from raft_lab.kube.election.sidecar import Sidecar
 from raft_lab.kube.pods.guarded import Turn
 from raft_lab.kube.pods.timeline import PAUSED
-from raft_lab.kv.clients.clients import Process
+from raft_lab.kv.clients.process import Process
 
 EPOCH_US = 1_551_286_800 * SECOND  # the correct wall-clock time at the cluster's time 0: 27 February 2019, 17:00 UTC
 

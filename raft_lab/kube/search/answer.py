@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 from math import gcd
-from typing import Any, NamedTuple, TypedDict, Unpack
+from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict, Unpack
 
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import in_lines
@@ -24,6 +24,9 @@ from raft_lab.kube.search.replay import PODS, replay
 from raft_lab.kube.search.search import FIRST_TOKEN, Fence, Question, Search, Step
 from raft_lab.kube.search.sentences import describe
 from raft_lab.kube.search.student_functions import checked, takeover_table
+
+if TYPE_CHECKING:
+    from raft_lab.view.elections.widget import ElectorsLab
 
 MOST_UNITS = 1000  # how many units of time a lease lasts at most
 _YES = """\
@@ -58,7 +61,7 @@ class ElectionAnswer(Value):
     situations: int
     electors: Electors | None = None
 
-    def lab(self, *, title: str = "") -> Any:
+    def lab(self, *, title: str = "") -> "ElectorsLab":
         """Show the run in the picture of an election; see `Electors.lab`.
 
         Args:

@@ -6,7 +6,8 @@ from typing import Any, ClassVar
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Configuration, Event, Log, Machine, Server, Snapshot, State, base, state as events
 from raft_lab.sim.actions.action import Action, Braces, OnServer
-from raft_lab.sim.world import Behaviour, Transition, World, behaviour_name
+from raft_lab.sim.behaviour import Behaviour, behaviour_name
+from raft_lab.sim.world import Transition, World
 
 MOST_SERVERS = 25
 LONGEST_NAME = 40  # characters
@@ -77,8 +78,7 @@ class Read(OnServer):
 
     def perform(self, world: World, now: int = 0) -> Transition:
         if self.how != "local":  # note what is committed now, so that the invariant "Fresh Reads" can check the answer
-            reads = world.ghosts.reads.with_item(self.id, world.ghosts.committed.last_index)
-            world = replace(world, ghosts=replace(world.ghosts, reads=reads))
+            world = replace(world, ghosts=world.ghosts.begin_read(self.id))
         return super().perform(world, now)
 
 

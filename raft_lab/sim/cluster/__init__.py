@@ -5,7 +5,7 @@ and each group has a class and a module of its own. All groups build on `Simulat
 
 - `requests`: what clients and administrators ask for. They get the `handles` of their requests.
 - `faults`: messages that arrive, get lost or are late; crashes and broken links.
-- `clock`: timers, and everything that happens when it is due.
+- `clock`: timers, and everything that happens when it is due. `run_until` waits for one of the `goals`.
 - `history`: the steps of a run and its branches.
 - `saving`: runs as files and as lines of text.
 

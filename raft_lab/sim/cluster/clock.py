@@ -2,16 +2,16 @@
 
 import contextlib
 from collections.abc import Callable
-from typing import Any, Self
+from typing import Self
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.raft import AppendEntries, Command, Log
 from raft_lab.sim import actions
-from raft_lab.sim.arguments import microseconds, shown, step_count
+from raft_lab.sim.arguments import microseconds, step_count
+from raft_lab.sim.cluster.goals import goal_of
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused
-from raft_lab.sim.questions import condition_of
-from raft_lab.sim.stuck import why_stuck, why_waiting
+from raft_lab.sim.schedule import Due
+from raft_lab.sim.stuck import why_stuck
 from raft_lab.sim.tape import Step
 
 
@@ -19,27 +19,125 @@ class Clock(Simulation):
     """The first group of methods leaves the clock alone; the second moves it forward."""
 
     def timeout(self, server: str) -> Step:
-        """Let the server's election timer run out."""
+        """Let a server's election timer run out now, so that it starts an election. The clock does not move.
+
+        Args:
+            server: the name of a server.
+
+        Raises:
+            ActionRefused: it leads, has no vote, has crashed or is paused.
+            UnknownName: there is no such server.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> cluster.timeout("S1")
+            step 1: S1's election timer runs out. S1 starts an election for term 1: it votes for itself and asks the
+            others for their votes.
+        """
         return self.perform(actions.Timeout(server))
 
     def heartbeat(self, server: str) -> Step:
-        """Let the leader's heartbeat interval pass."""
+        """Let a leader's heartbeat timer run out now. The clock does not move.
+
+        Args:
+            server: the name of the leader.
+
+        Raises:
+            ActionRefused: it is not a running leader.
+            UnknownName: there is no such server.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.run_until(leader=True)
+            >>> cluster.heartbeat(cluster.leader)
+            step 7: S3 sends heartbeats as leader of term 1.
+        """
         return self.perform(actions.Heartbeat(server))
 
     def silence(self, server: str) -> Step:
-        """Let the minimum election timeout pass since the server last heard from a leader."""
+        """Let a follower notice that it has not heard from its leader for the shortest election timeout.
+
+        With the rule "leader stickiness", it votes for nobody else until then. The clock does not move.
+
+        Args:
+            server: the name of the follower.
+
+        Raises:
+            ActionRefused: the rule is off, or the server is not in touch with a leader.
+            UnknownName: there is no such server.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3, rules=["leader stickiness"])
+            >>> _ = cluster.timeout("S1")
+            >>> _ = cluster.deliver_all()
+            >>> cluster.silence("S2")
+            step 10: S2 has not heard from a leader for the minimum election timeout, so it listens to candidates again.
+        """
         return self.perform(actions.Silence(server))
 
     def check_quorum(self, server: str) -> Step:
-        """Let a whole election timeout pass for a leader."""
+        """Let a whole election timeout pass for a leader. The clock does not move.
+
+        With the rule "check-quorum", it steps down unless a majority has answered in that time.
+
+        Args:
+            server: the name of the leader.
+
+        Raises:
+            ActionRefused: it is not a running leader, or has no such timer.
+            UnknownName: there is no such server.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3, rules=["check-quorum"])
+            >>> _ = cluster.timeout("S1")
+            >>> _ = cluster.deliver_all()
+            >>> cluster.check_quorum("S1")
+            step 10: S1 is still the leader after another election timeout.
+        """
         return self.perform(actions.CheckQuorum(server))
 
     def write_disk(self, server: str) -> Step:
-        """Finish the server's pending write to its disk."""
+        """Finish a server's pending write to its disk. Writes take time only with the rule "slow disk".
+
+        Args:
+            server: the name of a server.
+
+        Raises:
+            ActionRefused: no write is pending.
+            UnknownName: there is no such server.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3, rules=["slow disk"])
+            >>> _ = cluster.timeout("S1")
+            >>> cluster.write_disk("S1")
+            step 2: S1 finishes writing to its disk and sends 2 messages that had to wait for this.
+        """
         return self.perform(actions.WriteDisk(server))
 
     def step(self, count: int = 1) -> Step:
-        """Move the clock to the next thing that is due and let it happen, `count` times, or raise `ActionRefused`."""
+        """Move the clock to the next thing that is due, and let it happen: a message arrives, or a timer runs out.
+
+        Args:
+            count: how many steps to take.
+
+        Returns:
+            The last of these steps.
+
+        Raises:
+            ActionRefused: nothing more will happen by itself. The message says why.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> cluster.step()
+            step 1: S3's election timer runs out. S3 starts an election for term 1: it votes for itself and asks the
+            others for their votes.
+        """
         with self.as_one_change():
             for _ in range(step_count(count)):
                 if not self._go_on():
@@ -55,49 +153,100 @@ class Clock(Simulation):
     def _go_on(self, until_us: int | None = None) -> bool:
         """Do what is due next, in the cluster or for a client. Return False if nothing is due until `until_us`."""
         due = self.next_due()
-        if due is None or (until_us is not None and due[0] > until_us):
+        if due is None or (until_us is not None and due.at_us > until_us):
             return False
-        self._do(due[1], timed=True, now_us=max(due[0], self.schedule.now_us))
+        self._do(due.action, timed=True, now_us=max(due.at_us, self.schedule.now_us))
         return True
 
-    def next_due(self) -> tuple[int, actions.Action] | None:
+    def next_due(self) -> Due | None:
         """Return when something is due next, for a server or a client, and what happens then; None if nothing is."""
-        due = self.schedule.next(self.world)
+        for_servers, for_clients = self.schedule.next(self.world), self._next_for_clients()
+        if for_clients is not None and (for_servers is None or for_clients.at_us <= for_servers.at_us):
+            return for_clients
+        return for_servers
+
+    def _next_for_clients(self) -> Due | None:
         turn = self.clients.next() if self.clients is not None else None
-        return turn if turn is not None and (due is None or turn[0] <= due[0]) else due
+        return None if turn is None else Due(*turn)
 
     def foresee(self, count: int) -> list[Step]:
         """Return the next steps that `step(count)` would add, without adding them to the tape.
 
         The list ends early where steps are on the tape already, where a client moves, or where a handler fails.
         """
-        with self.lock:
-            at, found = self.now, list[Step]()
-            with contextlib.suppress(RaftLabError):
-                turn = self.clients.next() if self.clients is not None else None
-                while len(found) < count and not self.tape.children(at) and (due := at.schedule.next(at.world)):
-                    if turn is not None and turn[0] <= due[0]:
-                        break
-                    clock = max(due[0], at.schedule.now_us)
-                    at = self._after(at, due[1], True, clock, len(self.tape) + len(found))
-                    found.append(at)
-            return found
+        steps: list[Step] = []
+        with self.lock, contextlib.suppress(RaftLabError):
+            for_clients = self._next_for_clients()
+            step = self.now
+            while len(steps) < count and not self.tape.children(step):
+                due = step.schedule.next(step.world)
+                if due is None or (for_clients is not None and for_clients.at_us <= due.at_us):
+                    break
+                now_us = max(due.at_us, step.schedule.now_us)
+                step = self._after(step, due.action, timed=True, now_us=now_us, number=len(self.tape) + len(steps))
+                steps.append(step)
+        return steps
 
     def run(self, ms: float) -> Step:
-        """Let everything happen that is due within the next `ms` milliseconds."""
-        us = microseconds(ms, "run")
+        """Let time pass, and let everything happen that is due meanwhile.
+
+        Args:
+            ms: how many milliseconds.
+
+        Returns:
+            The last step.
+
+        Raises:
+            ActionRefused: `ms` is not a possible duration.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.run(1000)
+            >>> cluster.time_ms, cluster.leader
+            (1000.0, 'S3')
+        """
+        duration_us = microseconds(ms, "run")
         with self.as_one_change():
-            end = self.schedule.now_us + us
-            while self._go_on(end):
+            end_us = self.schedule.now_us + duration_us
+            while self._go_on(end_us):
                 pass
-            return self.wait((end - self.schedule.now_us) / 1000) if self.schedule.now_us < end else self.now
+            if self.schedule.now_us < end_us:
+                self.wait((end_us - self.schedule.now_us) / 1000)
+            return self.now
 
     def wait(self, ms: float) -> Step:
-        """Move the clock forward by `ms` milliseconds, or raise `ActionRefused` if something is due earlier."""
+        """Move the clock forward while nothing is due. Usually you want `run`.
+
+        Args:
+            ms: how many milliseconds.
+
+        Raises:
+            ActionRefused: `ms` is not a possible duration, or something is due earlier.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> cluster.wait(100)
+            step 1: Nothing happens for 100 ms.
+        """
         return self.perform(actions.Wait(microseconds(ms, "wait")))
 
     def stall(self, ms: float) -> Step:
-        """Move the clock forward by `ms` milliseconds in which nothing happens. Everything that was due comes late."""
+        """Move the clock forward, and let nothing happen. Everything that was due comes late.
+
+        Args:
+            ms: how many milliseconds.
+
+        Raises:
+            ActionRefused: `ms` is not a possible duration.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> cluster.stall(500)
+            step 1: Nothing happens for 500 ms. Anything that was due during this time happens late.
+        """
         return self.perform(actions.Stall(microseconds(ms, "stall")))
 
     def run_until(
@@ -115,79 +264,38 @@ class Clock(Simulation):
             leader: True for "a server leads, and a majority knows it", False for "no server leads", or the name of
                 the server that should lead.
             committed: a command that should be committed.
-            max_steps: give up after this number of steps, with `ActionRefused`. The steps taken stay on the tape.
+            max_steps: give up after this number of steps.
+
+        Returns:
+            The step at which the condition is true.
+
+        Raises:
+            ActionRefused: it cannot happen, or has not happened after `max_steps`. The steps taken stay on the tape.
+            ValueError: there is not exactly one condition, or it is of the wrong kind.
+            UnknownName: `leader` names no server.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.run_until(leader=True)
+            >>> _ = cluster.propose("set x 1")
+            >>> cluster.run_until(committed="set x 1")
+            step 12: S1 confirms that it has stored the log up to entry 2. S3 commits entry 2, now stored by a majority
+            (S1 and S3).
+            >>> _ = cluster.run_until(lambda: cluster["S3"].commit_index == 2)
         """
-        if isinstance(leader, str):
-            self.world.server(leader)
         step_count(max_steps)
-        is_so = self._condition(condition, leader, committed)
+        goal = goal_of(self, condition, leader, committed)
         with self.as_one_change():
-            for count in range(max_steps):
-                if is_so():
+            for steps_taken in range(max_steps):
+                if goal.is_reached():
                     return self.now
-                is_certain = committed or (leader and not (self.leader and self._has_quorum_up()))
-                # To ask takes half as long as a step, so do not ask after each message.
-                if is_certain and not isinstance(self.now.action, actions.Deliver) and (why := why_stuck(self.now)):
-                    known = f"{self.leader} leads, but no majority knows it. " if leader and self.leader else ""
-                    raise ActionRefused(f"this will not happen until you change something. {known}{why}")
-                if committed and count % 100 == 0 and not self._may_appear(committed):
-                    raise ActionRefused(f"no server has the command {committed!r}: propose it, or check its spelling")
+                if why := goal.why_hopeless(steps_taken):
+                    raise ActionRefused(why)
                 self.step()
-            if is_so():
+            if goal.is_reached():
                 return self.now
-        leaders = [state for state in self.world.servers.values() if committed and state.is_leader]
-        why = why_stuck(self.now) or max((why_waiting(self.now, state) for state in leaders), default="")
-        if isinstance(leader, str) and self.leader and not why:
-            why = f"{self.leader} leads, and can hand over: cluster.transfer_leadership({leader!r})"
-        why = why or "Raise max_steps, or look for the reason in cluster.lab()"
-        clock = f"the clock shows {self.schedule.now_us / 1000:.1f} ms"
-        raise ActionRefused(f"it has not happened after {max_steps} steps ({clock}). {why}")
-
-    def _may_appear(self, op: str) -> bool:
-        """Return whether a log or a message contains a command, or a client may still propose it."""
-        logs = [entry for state in self.world.servers.values() for _, entry in state.log]
-        sent = [entry for m in self.world.network if isinstance(m, AppendEntries) for entry in m.entries]
-        found = any(isinstance(entry.value, Command) and entry.value.op == op for entry in (*logs, *sent))
-        return found or self.clients is not None or any(s.extra for s in self.world.servers.values())
-
-    def _condition(self, condition: Any, leader: Any, committed: str | None) -> Callable[[], bool]:
-        """Check the conditions that `run_until` was given, and return the one that it waits for."""
-        if sum(given is not None for given in (condition, leader, committed)) != 1:
-            raise ValueError(
-                "run_until waits for one thing: a function of the cluster, leader=… or committed=…. "
-                "For example: run_until(leader=True)"
-            )
-        if condition is not None:
-            return condition_of(condition, self, "cluster", "cluster['S1'].commit_index >= 2")
-        if committed is not None:
-            if not isinstance(committed, getattr(self.world.behaviour, "commands", object)):
-                raise ValueError(
-                    f"committed is the command itself, such as 'set x 1', not {shown(committed)}. "
-                    "To wait for a proposal, use run_until(lambda: proposal.status == 'committed')"
-                )
-            return lambda: any(
-                isinstance(entry.value, Command) and entry.value.op == committed
-                for log in (self.world.ghosts.committed, *self._committed_after_a_loss())
-                for _, entry in log
-            )
-        if not isinstance(leader, bool | str):
-            raise ValueError(f"leader is True, False or a server's name, not {leader!r}"[:200])
-        if leader is False:
-            return lambda: self.leader is None
-        return lambda: leader in (True, self.leader) and self._majority_knows_leader()
-
-    def _committed_after_a_loss(self) -> list[Log]:
-        """Return what each server has committed if disks were lost: perhaps other entries than before."""
-        servers = self.world.servers.values() if self.world.ghosts.wiped else ()
-        return [state.log.truncate(state.commit_index + 1) for state in servers if state.commit_index]
-
-    def _majority_knows_leader(self) -> bool:
-        if self.leader is None:
-            return False
-        term, servers = self[self.leader].current_term, self.world.servers.values()
-        followers = [state.id for state in servers if (state.current_term, state.leader_id) == (term, self.leader)]
-        return self[self.leader].configuration.has_quorum(followers)
-
-    def _has_quorum_up(self) -> bool:
-        up = [name for name in self.servers if not self.world.standstill(name)]
-        return any(self[name].configuration.has_quorum(up) for name in up)
+        why = why_stuck(self.now) or goal.why_late() or "Raise max_steps, or look for the reason in cluster.lab()"
+        raise ActionRefused(
+            f"it has not happened after {max_steps} steps (the clock shows {self.time_ms:.1f} ms). {why}"
+        )

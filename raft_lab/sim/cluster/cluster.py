@@ -1,23 +1,35 @@
 """The class `Cluster`: create a cluster, and look at it."""
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from raft_lab.base.slips import warn
 from raft_lab.raft import Server, switched
-from raft_lab.sim.arguments import (
-    EntryLike,
-    check_timing,
-    first_world,
-    origin_code,
-    plain_number,
-    rule_names,
-    server_names,
-)
+from raft_lab.sim.arguments import check_timing, plain_number, rule_names, server_names
 from raft_lab.sim.cluster.faults import Faults
 from raft_lab.sim.cluster.requests import Requests
 from raft_lab.sim.cluster.saving import Saving
-from raft_lab.sim.schedule import Schedule, Timing
+from raft_lab.sim.schedule import Schedule
+from raft_lab.sim.start import EntryLike, first_world, origin_code
+from raft_lab.sim.timing import Timing
+
+if TYPE_CHECKING:
+    from plotly.graph_objects import Figure
+
+    from raft_lab.histories.history import History
+    from raft_lab.view.lab.widget import Lab
+    from raft_lab.view.questions import Progress, Question
+    from raft_lab.view.tables import Tables
+
+_NOT_OFFERED = frozenset({
+    # For the lab, the clients and the servers of real protocols
+    "as_one_change", "checks_invariants", "clients", "driver", "every_action", "foresee", "let_go", "lock", "next_due",
+    "origin", "schedule", "tape", "tell", "was_live",
+    # For puzzles
+    "follow_way", "share_way",
+    # These return a new cluster, so they are called on the class: `Cluster.load(…)`
+    "at", "from_share", "load", "resume",
+})  # fmt: skip
 
 _INSTEAD_OF_SETTING = {  # what to do instead of assigning to an attribute that a cluster does not have
     "timing": "Create the cluster with it: Cluster(3, timing=Timing(…))",
@@ -32,18 +44,39 @@ _INSTEAD_OF_SETTING = {  # what to do instead of assigning to an attribute that 
 class Cluster(Requests, Faults, Saving):
     """Raft servers that can be stepped, rewound, branched, broken and repaired.
 
-    Every method that changes something adds a step to the tape and returns it. A step prints as one sentence.
+    Look at it with `lab`, `tables` and `timeline`; `cluster["S1"]` is the state of one server. Let time pass with
+    `step`, `run` and `run_until`. Be a client with `propose` and `read`. Break things with `crash`, `partition`
+    and `drop`, and undo anything with `back`.
+
+    Every method that changes something adds a step to the run and returns it. A step prints as one sentence.
     An action that is impossible now raises `ActionRefused` and changes nothing.
 
     Args:
-        servers: the number of servers (named S1, S2, …), or their names.
-        seed: chooses all timeouts and latencies.
-        timing: durations, how often the network loses or duplicates messages, and in which regions the servers are.
+        servers: the number of servers (named S1, S2, …), or their names. There can be up to 25.
+        seed: chooses all timeouts and latencies. The same seed gives the same run.
+        timing: a `Timing`: the timeouts and latencies, how often the network loses or duplicates messages, and in
+            which regions the servers are.
         server: the class with the servers' handlers; a subclass of `Server`.
         rules: names of optional rules to turn on, such as "pre-vote"; `RULES` lists them.
         without: names of rules to turn off, such as "election restriction", to see what they are for.
         logs: for each server, the entries in its log at the start, as (term, command) pairs. All servers then
             start in the highest term of these entries.
+
+    Attributes:
+        now: the present step. For the time, see `time_ms`.
+        differs: how this run differs from the one that was saved or shared, if handlers have changed since; or ''.
+
+    Raises:
+        ValueError: an argument is not of the kind described here.
+        RaftLabError: there is no rule or server with a given name.
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> cluster = Cluster(5, seed=7)
+        >>> cluster.run_until(leader=True)
+        step 11: S4 stores entry 1 from S2.
+        >>> cluster
+        <Cluster of 5 at step 11: S2 leads term 1>
     """
 
     def __init__(
@@ -78,38 +111,123 @@ class Cluster(Requests, Faults, Saving):
                 warn(f"Assigning to cluster.{name} does not change how the cluster runs. {_INSTEAD_OF_SETTING[name]}.")
             object.__setattr__(self, name, value)
 
-    def lab(self, **options: Any) -> Any:
-        """Show this cluster as a live picture with controls."""
+    def __dir__(self) -> list[str]:
+        """Offer only what users need when they press Tab. The other names still work."""
+        return [name for name in super().__dir__() if name not in _NOT_OFFERED]
+
+    # These import what they need when they are called: a cluster runs without Jupyter, pandas and plotly.
+
+    def lab(
+        self,
+        *,
+        title: str = "",
+        speed: float = 1,
+        ask: "str | Question" = "",
+        show: str | Iterable[str] | None = None,
+        play: bool = False,
+        goal: "Callable[[Cluster], Progress] | None" = None,
+    ) -> "Lab":
+        """Show this cluster as a live picture with controls. Make it the last line of a cell.
+
+        Clicks in the lab and calls in other cells drive the same cluster.
+
+        Args:
+            title: a line above the picture.
+            speed: the initial speed of Play, from 0.25 to 8.
+            ask: a question to answer in the lab: "which server wins?", "will this commit?", "which entries are
+                overwritten?", or a `Question`.
+            show: the parts to open with. The button "More" shows the others. Give one name or a list:
+
+                - "logs": the logs of all servers
+                - "space-time": who sent what to whom, over time
+                - "fields": all fields of all servers
+                - "store": the keys and values of an etcd-style store
+                - "commands": the field that sends a command to the leader
+                - "network": partitions, and the menus of messages and links
+                - "members": the button that adds, promotes and removes members
+                - "events": the list of everything that can happen now
+                - "timeline": the run so far, with all its branches
+                - "ring" for none of these, or "everything" for all
+
+                By default, it opens with "logs", "commands", "network" and "timeline".
+            play: whether the run starts when the lab opens, and plays until a server becomes leader, crashes or
+                commits.
+            goal: something to achieve: a function that returns the run's `Progress` towards it.
+
+        Returns:
+            The widget. Its `save_html` writes a web page, and its `save_svg` a picture.
+
+        Raises:
+            ValueError: there is no such part or question, or the speed is out of range.
+            ActionRefused: the question makes no sense at the present step.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> lab = cluster.lab(title="Who wins?", show=["logs", "space-time"])
+        """
         from raft_lab.view.lab.widget import Lab
 
-        return Lab(self, **options)
+        return Lab(self, title=title, speed=speed, ask=ask, show=show, play=play, goal=goal)
 
     @property
-    def tables(self) -> Any:
-        """The cluster as pandas DataFrames: `.servers`, `.logs`, `.messages`, `.events`."""
+    def tables(self) -> "Tables":
+        """The cluster as pandas DataFrames, such as `.servers`, `.logs`, `.events` and `.all_messages`.
+
+        `cluster.tables` alone lists them all.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.run_until(leader=True)
+            >>> cluster.tables.servers[["role", "current_term"]]
+                        role  current_term
+            server
+            S1      follower             1
+            S2      follower             1
+            S3        leader             1
+        """
         from raft_lab.view.tables import Tables
 
         return Tables(self)
 
     @property
-    def operations(self) -> Any:
-        """The requests of clients and the answers to them, up to the present step, as a `History`."""
+    def operations(self) -> "History":
+        """The requests of clients and the answers to them, up to the present step. `check_linearizable` judges them.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.run(1000)
+            >>> _ = cluster.propose("set x 1")
+            >>> _ = cluster.run(100)
+            >>> cluster.operations.operations[0].result
+            '1'
+        """
         from raft_lab.histories.recorder import history_of
 
         return history_of(self)
 
-    def timeline(self) -> Any:
-        """Draw the role and term of each server over time, as a plotly figure."""
+    def timeline(self) -> "Figure":
+        """Draw the role and term of each server over time, as a plotly figure.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.run(1000)
+            >>> figure = cluster.timeline()
+        """
         from raft_lab.view.charts import timeline
 
         return timeline(self)
 
-    def _repr_mimebundle_(self, **_: Any) -> Any:
+    def _repr_mimebundle_(self, **_: Any) -> dict[str, Any]:
         from raft_lab.view.picture import mimebundle
 
         return mimebundle(self)
 
     def __repr__(self) -> str:
-        led = f"{self.leader} leads term {self[self.leader].current_term}" if self.leader else "no leader"
-        differs = f". {self.differs}" if self.differs else ""
-        return f"<Cluster of {len(self.servers)} at step {self.now.id}: {led}{differs}>"
+        situation = f"{self.leader} leads term {self[self.leader].current_term}" if self.leader else "no leader"
+        if self.differs:
+            situation += f". {self.differs}"
+        return f"<Cluster of {len(self.servers)} at step {self.now.id}: {situation}>"

@@ -12,10 +12,16 @@ from raft_lab.sim.tape import Step
 
 @dataclass(eq=False, repr=False)
 class Handle:
-    """What is known about one request, as of the step that the cluster shows now."""
+    """What is known about one request, as of the step that the cluster shows now.
+
+    Attributes:
+        cluster: the cluster that was asked.
+        step: the step at which the request was sent.
+        server: the server that was asked.
+    """
 
     cluster: Simulation
-    step: Step  # the step at which it was sent
+    step: Step
     server: str
 
     @property
@@ -32,11 +38,28 @@ class Handle:
 
 @dataclass(eq=False, repr=False)
 class Proposal(Handle):
-    """What a client knows about its command.
+    """What a client knows about its command. `cluster.propose` and `cluster.reconfigure` return one.
 
-    `status` is one of: `rejected` (the server is not the leader, nothing was appended), `pending` (in the leader's
-    log), `committed`, `lost` (another entry was committed in its place), `unknown` (the server crashed or no longer
-    leads, and the entry may still be committed or lost).
+    `status` is one of:
+
+    - "rejected": the server refused, such as when it is not the leader. Nothing was appended.
+    - "pending": the command is in the leader's log.
+    - "committed": it can no longer be lost.
+    - "lost": another entry was committed in its place.
+    - "unknown": the server crashed or no longer leads. The entry may still be committed or lost.
+
+    Attributes:
+        cluster: the cluster that was asked.
+        step: the step at which the request was sent.
+        server: the server that was asked.
+        op: the command.
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> cluster = Cluster(3)
+        >>> _ = cluster.run_until(leader=True)
+        >>> cluster.propose("set x 1")
+        <'set x 1' at S3: pending, entry 2 of term 1>
     """
 
     op: Any
@@ -45,30 +68,47 @@ class Proposal(Handle):
     def status(self) -> str:
         """What has become of the command; see the class."""
         reply = self.reply
-        if not isinstance(reply, Accepted):
-            return "rejected" if isinstance(reply, Rejected) else "unknown"
-        if self.step not in self.cluster.now.path():
+        if isinstance(reply, Rejected):
+            return "rejected"
+        if reply is None or self.step not in self.cluster.now.path():
             return "unknown"
-        committed = self.cluster.world.ghosts.committed
-        if reply.index <= committed.last_index:
-            # Servers that have lost their disks may commit other entries than those that were committed first.
-            servers = self.cluster.world.servers.values()
-            logs = [s.log for s in servers if s.commit_index >= reply.index >= s.log.first_index]
-            terms = {committed.term(reply.index), *(log.term(reply.index) for log in logs)}
-            return "committed" if reply.term in terms else "lost"
+        if reply.index <= self.cluster.world.ghosts.committed.last_index:
+            return "committed" if reply.term in self._terms_committed_at(reply.index) else "lost"
         return "pending" if self._leads(reply.term) else "unknown"
 
+    def _terms_committed_at(self, index: int) -> set[int]:
+        """Return the term of the committed entry at this index. After servers have lost disks, there can be several."""
+        world = self.cluster.world
+        terms = {world.ghosts.committed.term(index)}
+        for state in world.servers.values():
+            if state.log.first_index <= index <= state.commit_index:
+                terms.add(state.log.term(index))
+        return terms
+
     def __repr__(self) -> str:
-        where = f", entry {self.reply.index} of term {self.reply.term}" if isinstance(self.reply, Accepted) else ""
-        return f"<{self.op!r} at {self.server}: {self.status}{where}>"
+        if isinstance(self.reply, Accepted):
+            return f"<{self.op!r} at {self.server}: {self.status}, entry {self.reply.index} of term {self.reply.term}>"
+        return f"<{self.op!r} at {self.server}: {self.status}>"
 
 
 @dataclass(eq=False, repr=False)
 class Transfer(Handle):
-    """What an administrator knows about a leadership transfer.
+    """What an administrator knows about a leadership transfer. `cluster.transfer_leadership` returns one.
 
-    `status` is one of: `rejected`, `pending`, `done` (the server asked for became the next leader), `given up` (the
-    old leader continues), `overtaken` (another server became the next leader), `unknown` (there is no next leader yet).
+    `status` is one of:
+
+    - "rejected": the server refused, such as when it is not the leader.
+    - "pending": the leader is handing over.
+    - "done": the server that was asked for became the next leader.
+    - "given up": the old leader continues.
+    - "overtaken": another server became the next leader.
+    - "unknown": there is no next leader yet.
+
+    Attributes:
+        cluster: the cluster that was asked.
+        step: the step at which the request was sent.
+        server: the server that was asked.
+        to: the server that should lead.
     """
 
     to: str
@@ -94,15 +134,33 @@ class Transfer(Handle):
 
 @dataclass(eq=False, repr=False)
 class ReadHandle(Handle):
-    """What a client knows about its read: `status` is pending, done, rejected or unknown; `data` is the result."""
+    """What a client knows about its read. `cluster.read` returns one.
+
+    `status` is one of:
+
+    - "rejected": the server refused, such as when it is not the leader.
+    - "pending": the server has not answered yet.
+    - "done": `data` has the result.
+    - "unknown": the server crashed or has forgotten the read, so no answer will come.
+
+    Attributes:
+        cluster: the cluster that was asked.
+        step: the step at which the request was sent.
+        server: the server that was asked.
+        id: the name of the read.
+    """
 
     id: str
 
     def _done(self) -> ReadDone | None:
-        answers = (answer for step in self._heard() for answer in step.transition.answers)
-        return next((one for one in answers if isinstance(one, ReadDone) and one.id == self.id), None)
+        """Return the server's answer to this read, or None if there is none yet."""
+        for step in self._steps_until_crash():
+            for answer in step.transition.answers:
+                if isinstance(answer, ReadDone) and answer.id == self.id:
+                    return answer
+        return None
 
-    def _heard(self) -> list[Step]:
+    def _steps_until_crash(self) -> list[Step]:
         """Return the steps in which the server can answer the client: those until it crashes."""
         path = self.cluster.now.path()
         later = path[path.index(self.step) :] if self.step in path else []
@@ -115,7 +173,7 @@ class ReadHandle(Handle):
             return "rejected"
         if self._done() is not None:
             return "done"
-        waits = self.cluster.now in self._heard() and self.id in self.cluster.world.waiting_reads()
+        waits = self.cluster.now in self._steps_until_crash() and self.id in self.cluster.world.waiting_reads()
         return "pending" if waits else "unknown"
 
     @property
@@ -125,4 +183,6 @@ class ReadHandle(Handle):
         return None if done is None else done.data
 
     def __repr__(self) -> str:
-        return f"<read at {self.server}: {self.status}{f', {dict(self.data)}' if self.data is not None else ''}>"
+        if self.data is None:
+            return f"<read at {self.server}: {self.status}>"
+        return f"<read at {self.server}: {self.status}, {dict(self.data)}>"

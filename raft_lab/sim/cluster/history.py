@@ -1,17 +1,35 @@
 """Moving between the steps of a run, and the run as Python code."""
 
+from raft_lab.raft import Message
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import plain_number, step_count
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused, UnknownName
+from raft_lab.sim.recording import Record
 from raft_lab.sim.tape import Step
 
+_BLOCK = 256  # old steps are deleted in blocks of this size
 
-class History(Simulation):
+
+class TimeTravel(Simulation):
     """Going back deletes nothing. An action in the past begins a new branch."""
 
     def back(self, count: int = 1) -> Step:
-        """Go back `count` steps, at most to the beginning."""
+        """Go back in the run. Nothing is deleted: if you then do something else, it begins a new branch.
+
+        Args:
+            count: how many steps, at most to the beginning.
+
+        Raises:
+            ActionRefused: `count` is not a number of steps, or real programs are using the cluster.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.step(5)
+            >>> cluster.back(2).id
+            3
+        """
         with self.lock:
             step = self.now
             for _ in range(min(step_count(count), len(self.tape))):
@@ -19,7 +37,22 @@ class History(Simulation):
             return self._enter(step)
 
     def forward(self, count: int = 1) -> Step:
-        """Go forward again `count` steps, along the branch that was visited last."""
+        """Go forward again after `back`, along the branch that was visited last. To make new steps, use `step`.
+
+        Args:
+            count: how many steps, at most to the end of the branch.
+
+        Raises:
+            ActionRefused: `count` is not a number of steps.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.step(5)
+            >>> _ = cluster.back(3)
+            >>> cluster.forward().id
+            3
+        """
         with self.lock:
             step = self.now
             for _ in range(min(step_count(count), len(self.tape))):
@@ -27,23 +60,59 @@ class History(Simulation):
             return self._enter(step)
 
     def goto(self, step: int | Step) -> Step:
-        """Go to any step of any branch."""
+        """Go to any step of any branch.
+
+        Args:
+            step: the step, or its number.
+
+        Raises:
+            UnknownName: this cluster has no such step.
+            ActionRefused: real programs are using the cluster.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> crash = cluster.crash("S1")
+            >>> _ = cluster.goto(0)
+            >>> cluster.goto(crash)
+            step 1: S1 crashes. Its term, vote and log are safe on disk. Everything else is lost.
+        """
         with self.lock:
             node = self._step(step)
             self.tape.enter(node)
             return self._enter(node)
 
     def _step(self, step: int | Step) -> Step:
-        first, end = self.tape.first, len(self.tape)
-        if isinstance(step, Step) and first <= step.id and (step.id >= end or self.tape[step.id] is not step):
-            raise UnknownName(f"{step} is a step of another cluster")
+        """Return the step of this tape that a user means."""
+        first, last = self.tape.first, len(self.tape) - 1
         number = step.id if isinstance(step, Step) else plain_number(step)
-        if not isinstance(number, int) or not first <= number < end:
-            raise UnknownName(f"there is no step {number!r}; the tape holds steps {first} to {end - 1}")
+        is_on_tape = isinstance(number, int) and first <= number <= last
+        if isinstance(step, Step):
+            was_deleted = step.id < first
+            is_ours = is_on_tape and self.tape[step.id] is step
+            if not is_ours and not was_deleted:
+                raise UnknownName(f"{step} is a step of another cluster")
+        if not is_on_tape:
+            raise UnknownName(f"there is no step {number!r}; the tape holds steps {first} to {last}")
         return self.tape[number]
 
     def name(self, name: str, step: int | Step | None = None) -> Step:
-        """Name the branch of `step`, or of the present step. An empty name removes the old one."""
+        """Name a branch. The lab's timeline shows the name.
+
+        Args:
+            name: a line of at most 80 characters. An empty name removes the old one.
+            step: a step of the branch, or its number. By default, the present step.
+
+        Raises:
+            ActionRefused: the name is not such a line.
+            UnknownName: this cluster has no such step.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.crash("S1")
+            >>> _ = cluster.name("without S1")
+        """
         if not isinstance(name, str) or len(name) > 80 or not name.isprintable():
             raise ActionRefused(f"a name is a line of at most 80 characters, not {name!r}"[:200])
         with self.lock:
@@ -65,10 +134,27 @@ class History(Simulation):
         return self.now.path()
 
     def code(self) -> str:
-        """Return Python code that creates the cluster and repeats all steps up to the present one."""
-        moves = self.now.moves()
-        lines = [step_code(m) if isinstance(m, Step) else f"cluster.step({m if m > 1 else ''})" for m in moves]
-        return "\n".join([self.origin, *lines])
+        """Return Python code that creates the cluster and repeats all steps up to the present one.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.step(4)
+            >>> _ = cluster.crash("S2")
+            >>> print(cluster.code())
+            cluster = Cluster(3, seed=0)
+            cluster.step(4)
+            cluster.crash('S2')
+        """
+        lines = [self.origin]
+        for move in self.now.moves():
+            if isinstance(move, Step):
+                lines.append(step_code(move))
+            elif move == 1:
+                lines.append("cluster.step()")
+            else:
+                lines.append(f"cluster.step({move})")
+        return "\n".join(lines)
 
     def let_go(self, keep: int) -> bool:
         """Delete the oldest steps of a long run, but keep at least `keep`. Return whether any were deleted.
@@ -76,32 +162,37 @@ class History(Simulation):
         Steps keep their numbers. They are deleted in blocks of 256, and only if no branch that stays began there.
         """
         with self.lock:
-            start = (len(self.tape) - keep) // 256 * 256
-            if start <= self.tape.first:
+            start = (len(self.tape) - keep) // _BLOCK * _BLOCK
+            if start <= self.tape.first or not self.tape.let_go(self.tape[start], self.now):
                 return False
-            gone = self.tape.let_go(self.tape[start], self.world.ghosts.let_go(self.world), self.now)
-            if gone:
-                self.origin = f"cluster = …  # the steps before step {start} were deleted"
-            return gone
+            self.origin = f"cluster = …  # the steps before step {start} were deleted"
+            return True
 
 
 def step_code(step: Step) -> str:
-    """Return the call that performs `step`. It names a message by its two ends where that is enough."""
-    action, parent = step.action, step.parent
-    if action is not None and action.verb == "record":
+    """Return the call that performs `step`, or '' if there is none."""
+    action = step.action
+    if isinstance(action, Record):
         return f"cluster.goto({step.id})"
     if isinstance(action, actions.Instruct):
         return ""  # clients are not part of the code, but their requests are
-    if step.is_by_servers or action is None or parent is None:
-        return "cluster.step()" if step.is_by_servers else ""
+    if step.is_by_servers:
+        return "cluster.step()"
+    if action is None or step.parent is None:
+        return ""
     if isinstance(action, actions.OnMessage):
-        m = action.message
-        here = [other for other in parent.world.network if (other.src, other.dst) == (m.src, m.dst)]
-        alike = [other for other in here if type(other) is type(m)]
-        if len(here) == 1:
-            return action.call(repr(m.src), repr(m.dst))
-        if len(alike) == 1:
-            return action.call(repr(m.src), repr(m.dst), repr(type(m).__name__))
-        flights = [flight.message for flight in parent.schedule.flights]
-        return action.call(f"cluster.messages[{flights.index(m)}]")
+        return action.call(*_arguments_for(action.message, step.parent))
     return str(action)
+
+
+def _arguments_for(message: Message, before: Step) -> list[str]:
+    """Return the simplest arguments that tell a message from all others in flight."""
+    ends = (message.src, message.dst)
+    on_this_link = [other for other in before.world.network if (other.src, other.dst) == ends]
+    if len(on_this_link) == 1:
+        return [repr(message.src), repr(message.dst)]
+    of_this_kind = [other for other in on_this_link if type(other) is type(message)]
+    if len(of_this_kind) == 1:
+        return [repr(message.src), repr(message.dst), repr(type(message).__name__)]
+    in_flight = [flight.message for flight in before.schedule.flights]
+    return [f"cluster.messages[{in_flight.index(message)}]"]

@@ -1,16 +1,16 @@
 """Requests from clients and administrators to a cluster."""
 
 from collections.abc import Iterable
-from functools import partial
 from typing import Any
 
 from raft_lab.raft.server import Server
 from raft_lab.raft.switching import switched, turned
 from raft_lab.sim import actions
-from raft_lab.sim.arguments import check_command, check_handlers, rule_names, server_set
+from raft_lab.sim.arguments import check_command, rule_names, server_set
 from raft_lab.sim.cluster.handles import Proposal, ReadHandle, Transfer
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused, UnknownName
+from raft_lab.sim.start import check_handlers
 from raft_lab.sim.tape import Step
 
 
@@ -18,13 +18,34 @@ class Requests(Simulation):
     """Requests go to the leader, unless they name another server."""
 
     def propose(self, op: Any, server: str | None = None, *, client: str = "", seq: int = 0) -> Proposal:
-        """Send a client's command, such as "set x 1", to the leader or to `server`.
+        """Send a client's command to the leader. Nothing else happens until the cluster runs.
 
         Args:
-            op: the command. State machines of other classes may take values instead of text.
-            server: the server to ask instead of the leader. If there is neither, this raises `ActionRefused`.
+            op: the command. The standard state machine knows "set KEY VALUE", "add KEY VALUE" (which appends) and
+                "get KEY". Any other text is replicated, too, but changes no data. Other state machines have their own.
+            server: the server to ask instead of the leader.
             client: name of the client's session. Within a session, a repeated command is applied only once.
             seq: number of the command in that session, from 1; 0 opens the session.
+
+        Returns:
+            A `Proposal`, whose `status` says what has become of the command.
+
+        Raises:
+            ActionRefused: there is no leader and no server was named, or the server is not running.
+            UnknownName: there is no such server.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.run_until(leader=True)
+            >>> proposal = cluster.propose("set seat14 Ben")
+            >>> proposal.status
+            'pending'
+            >>> _ = cluster.run(100)
+            >>> proposal.status
+            'committed'
+            >>> cluster["S1"].machine.data
+            {'seat14': 'Ben'}
         """
         with self.lock:
             target = server or self._the_leader("propose")
@@ -33,13 +54,32 @@ class Requests(Simulation):
             return Proposal(self, step, target, op)
 
     def read(self, server: str | None = None, *, how: str = "read-index", name: str = "") -> ReadHandle:
-        """Read the state machine of the leader, or of `server`, for a client.
+        """Read the state machine of the leader for a client.
 
         Args:
             server: the server to ask instead of the leader.
             how: "read-index" first asks a quorum whether the leader still leads; "lease" trusts the leader's clock;
                 "local" returns what the server has, even if it is stale (dissertation 6.4).
             name: a new name for this read. By default, the cluster chooses one.
+
+        Returns:
+            A `ReadHandle`, whose `data` is the result once its `status` is "done".
+
+        Raises:
+            ActionRefused: there is no leader and no server was named, the server is not running, or this kind of read
+                is not possible.
+            UnknownName: there is no such server.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.run_until(leader=True)
+            >>> _ = cluster.propose("set x 1")
+            >>> _ = cluster.run(100)
+            >>> read = cluster.read()
+            >>> _ = cluster.run(100)
+            >>> read.status, read.data
+            ('done', {'x': '1'})
         """
         with self.lock:
             target = server or self._the_leader("read")
@@ -66,46 +106,135 @@ class Requests(Simulation):
                 Servers that do not exist yet are started.
             single: change one voter without joint consensus (dissertation 4.1).
             server: the server to ask instead of the leader.
+
+        Returns:
+            A `Proposal`. It is "rejected" if the leader refuses, as it does while another change is under way.
+
+        Raises:
+            ActionRefused: there is no running leader to ask, or nothing would change.
+            UnknownName: a voter or a member to remove does not exist.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.run(1000)
+            >>> _ = cluster.reconfigure(learners={"S4"})
+            >>> _ = cluster.run(500)
+            >>> _ = cluster.reconfigure(add={"S4"})
+            >>> _ = cluster.run(500)
+            >>> sorted(cluster["S1"].configuration.voters)
+            ['S1', 'S2', 'S3', 'S4']
         """
         with self.lock:
             target = server or self._the_leader("reconfigure")
-            now = self[target].configuration
-            named = partial(server_set, existing=self.servers)
-            gone = named(remove)
-            wanted = ((now.voters if voters is None else named(voters)) | named(add)) - gone
-            listening = (now.learners if learners is None else named(learners)) - wanted - gone
-            if unknown := sorted((wanted | gone) - frozenset(self.servers)):
-                raise UnknownName(
-                    f"there is no server {unknown[0]!r}; a new server starts as a learner: "
-                    f"cluster.reconfigure(learners={{{unknown[0]!r}}})"
-                )
-            if (wanted, listening) == (now.voters, now.learners) and not now.is_joint:
-                raise ActionRefused(f"nothing would change: the configuration is {now}")
+            present = self[target].configuration
+            removed = server_set(remove, self.servers)
+            new_voters = present.voters if voters is None else server_set(voters, self.servers)
+            new_voters = (new_voters | server_set(add, self.servers)) - removed
+            new_learners = present.learners if learners is None else server_set(learners, self.servers)
+            new_learners = new_learners - new_voters - removed
+
+            self._refuse_unknown(new_voters | removed)
+            if new_voters == present.voters and new_learners == present.learners and not present.is_joint:
+                raise ActionRefused(f"nothing would change: the configuration is {present}")
             if refusal := actions.Heartbeat(target).refusal(self.world):
                 raise ActionRefused(f"only a running leader can change the configuration: {refusal}")
-            for name in sorted(listening - frozenset(self.servers)):
-                self.perform(actions.Boot(name))
-            action = actions.Reconfigure(target, wanted, listening, single)
-            return Proposal(self, self.perform(action), target, "new configuration")
+
+            for name in sorted(new_learners.difference(self.servers)):
+                self.boot(name)
+            step = self.perform(actions.Reconfigure(target, new_voters, new_learners, single))
+            return Proposal(self, step, target, "new configuration")
+
+    def _refuse_unknown(self, names: frozenset[str]) -> None:
+        if unknown := sorted(names.difference(self.servers)):
+            raise UnknownName(
+                f"there is no server {unknown[0]!r}; a new server starts as a learner: "
+                f"cluster.reconfigure(learners={{{unknown[0]!r}}})"
+            )
 
     def boot(self, server: str) -> Step:
-        """Start a new server with an empty disk. It waits until a leader adds it to the configuration."""
+        """Start a new server with an empty disk. It waits until a leader adds it to the configuration.
+
+        Args:
+            server: a name for it.
+
+        Raises:
+            ActionRefused: the name is taken or not a possible name, or the cluster is full.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> cluster.boot("S4")
+            step 1: S4 starts with an empty disk. It is not a member yet.
+        """
         return self.perform(actions.Boot(server))
 
     def transfer_leadership(self, to: str, server: str | None = None) -> Transfer:
-        """Ask the leader to hand its leadership over to another server (dissertation 3.10)."""
+        """Ask the leader to hand its leadership over to another server (dissertation 3.10).
+
+        Args:
+            to: the server that should lead.
+            server: the server to ask instead of the leader.
+
+        Returns:
+            A `Transfer`, whose `status` says what has become of it.
+
+        Raises:
+            ActionRefused: there is no leader and no server was named, or the server is not running.
+            UnknownName: there is no such server.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.timeout("S1")
+            >>> _ = cluster.deliver_all()
+            >>> transfer = cluster.transfer_leadership("S2")
+            >>> _ = cluster.run(100)
+            >>> transfer
+            <hand over from S1 to S2: done>
+        """
         with self.lock:
             target = server or self._the_leader("transfer_leadership")
             return Transfer(self, self.perform(actions.TransferLeadership(target, to)), target, to)
 
     def compact(self, server: str) -> Step:
-        """Let the server replace the applied part of its log with a snapshot."""
+        """Let a server replace the applied part of its log with a snapshot (section 7).
+
+        Args:
+            server: the name of a server.
+
+        Raises:
+            ActionRefused: it is not running, or has applied nothing since its last snapshot.
+            UnknownName: there is no such server.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.run(1000)
+            >>> cluster.compact("S1")
+            step 86: S1 replaces its log up to entry 1 with a snapshot.
+        """
         return self.perform(actions.Compact(server))
 
     def swap(self, server: type[Server] = Server, *, rules: Iterable[str] = (), without: Iterable[str] = ()) -> Step:
-        """Let the class `server`, such as one that a cell has just defined, handle all events from now on.
+        """Let another class, such as one that a cell has just defined, handle all events from now on.
 
-        The servers keep their state. `rules` names optional rules to turn on, and `without` rules to turn off.
+        The servers keep their state.
+
+        Args:
+            server: a subclass of `Server`.
+            rules: names of optional rules to turn on.
+            without: names of rules to turn off.
+
+        Raises:
+            ActionRefused: `server` is not a subclass of `Server`.
+            RaftLabError: there is no rule with such a name; `RULES` lists them.
+
+        Example:
+            >>> from raft_lab import Cluster, Server
+            >>> cluster = Cluster(3)
+            >>> cluster.swap(Server, rules=["pre-vote"])
+            step 1: The rule “pre-vote” is now on.
         """
         if isinstance(server, type) and issubclass(server, Server):
             server = switched(server, on=rule_names(rules), off=rule_names(without))
@@ -113,7 +242,22 @@ class Requests(Simulation):
         return self.perform(actions.Swap(server))
 
     def switch(self, rule: str, on: bool) -> Step:
-        """Turn one rule of the running servers on or off. All other rules stay as they are."""
+        """Turn one rule of the running servers on or off. All other rules stay as they are.
+
+        Args:
+            rule: the name of the rule; `RULES` lists them.
+            on: True to turn it on, False to turn it off.
+
+        Raises:
+            RaftLabError: there is no such rule.
+            ActionRefused: `on` is neither True nor False, or these servers are not a `Server` class.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> cluster.switch("election restriction", on=False)
+            step 1: The rule “election restriction” is now off. Without it, Leader Completeness is no longer guaranteed.
+        """
         if not isinstance(on, bool):
             raise ActionRefused(f"a rule is switched on=True or on=False, not {on!r}"[:200])
         server = self.world.behaviour
@@ -122,6 +266,7 @@ class Requests(Simulation):
         return self.perform(actions.Swap(turned(server, rule, on)))
 
     def _the_leader(self, method: str) -> str:
+        """Return the leader's name, or explain how to call `method` without one."""
         if self.leader is None:
             raise ActionRefused(
                 "there is no leader to ask now: call cluster.run_until(leader=True) first, "

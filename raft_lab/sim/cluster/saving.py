@@ -9,24 +9,37 @@ from raft_lab.base.file_kinds import SHARE_LINE, kind_of
 from raft_lab.base.files import Unreadable, file_named, read_whole
 from raft_lab.base.slips import warn, warns_on_instances
 from raft_lab.raft import Server, base
-from raft_lab.sim.arguments import servers_by_name
 from raft_lab.sim.cluster.clock import Clock
-from raft_lab.sim.cluster.history import History
+from raft_lab.sim.cluster.history import TimeTravel
 from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.saved import share, trace
 from raft_lab.sim.saved.our_classes import attach_clients
 from raft_lab.sim.saved.recorded import Reader, perform
+from raft_lab.sim.saved.server_classes import servers_by_name
 from raft_lab.sim.saved.values import decode
 from raft_lab.sim.tape import Step
 
 
-class Saving(Clock, History):
+class Saving(Clock, TimeTravel):
     """Methods that save runs and open them again."""
 
     def save(self, path: str | PathLike[str], *, with_clients: bool = False) -> None:
-        """Write the whole tape with all its branches to a JSON file, or raise a `TraceError` that says why not.
+        """Write the whole run with all its branches to a JSON file, for `Cluster.load`.
 
-        `with_clients` also writes what users asked of clients and pods, so that these continue after `load`.
+        Args:
+            path: the file to write. If writing fails, an earlier file stays as it was.
+            with_clients: also write what users asked of clients and pods, so that these continue after `load`.
+
+        Raises:
+            TraceError: the file cannot be written, or the run contains something that cannot be saved.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.run_until(leader=True)
+            >>> cluster.save("run.json")
+            >>> Cluster.load("run.json")
+            <Cluster of 3 at step 6: S3 leads term 1>
         """
         if with_clients and self.tape.first:
             raise TraceError("the beginning of this run was deleted, so clients cannot repeat it: save it without them")
@@ -38,13 +51,21 @@ class Saving(Clock, History):
     @warns_on_instances
     @classmethod
     def load(cls, path: str | PathLike[str], *servers: type[Server]) -> Self:
-        """Return a new cluster with the run in a file: `cluster = Cluster.load("run.json")`.
-
-        The file contains what `save` wrote, or a share line. If the run needs handlers of your own, add their classes
-        after the path.
+        """Return a new cluster with the run in a file.
 
         If a handler has changed since the run was saved, the run still opens, and `differs` says what is different.
-        A `TraceError` means that the file is damaged, was edited, has a newer version, or needs another class.
+
+        Args:
+            path: a file that `save` wrote, or one that contains a share line.
+            *servers: your own classes of servers, if the run needs them.
+
+        Raises:
+            TraceError: the file is missing or damaged, was edited, has a newer version, or needs another class.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> Cluster(3).save("run.json")
+            >>> cluster = Cluster.load("run.json")
         """
         known = servers_by_name(servers)
         path = file_named(path)
@@ -55,22 +76,37 @@ class Saving(Clock, History):
         with trace.explained(path):
             content = trace.content_of(text)
             cluster = cls.resume(*trace.start_of(content, known))
-            read = Reader(content.get("values", []))
-            try:
-                for step in content["steps"]:
-                    cluster._repeat(trace.step_of(step, len(cluster.tape), known), read)
-            except (ActionRefused, HandlerError) as error:
-                cluster.differs = f"Step {len(cluster.tape)} can no longer be repeated: {error}"
-            for number, name in decode(content.get("names", []), tuple[tuple[int, str], ...]):
-                if number < len(cluster.tape) or not cluster.differs:
-                    cluster.name(name, number)
-            cursor = decode(content["cursor"], int)
-            cluster.goto(min(cursor, len(cluster.tape) - 1) if cluster.differs else cursor)
-            cluster.differs = cluster.differs or trace.difference(cluster.world, decode(content["outcome"], str))
-            if content["version"] == trace.WITH_CLIENTS:
-                cluster.was_live = True  # nobody knows
-                attach_clients(cluster)
+            cluster._restore(content, known)
         return cluster
+
+    def _restore(self, content: dict[str, Any], known: dict[str, type[Server]]) -> None:
+        """Add the steps and the names of a file, and go to the step at which it was saved.
+
+        If a step cannot be repeated, the run ends before it, and `differs` says why.
+        """
+        read = Reader(content.get("values", []))
+        is_complete = True
+        try:
+            for step in content["steps"]:
+                self._repeat(trace.step_of(step, len(self.tape), known), read)
+        except (ActionRefused, HandlerError) as error:
+            is_complete = False
+            self.differs = f"Step {len(self.tape)} can no longer be repeated: {error}"
+
+        for number, name in decode(content.get("names", []), tuple[tuple[int, str], ...]):
+            if is_complete or number < len(self.tape):
+                self.name(name, number)
+
+        cursor = decode(content["cursor"], int)
+        if is_complete:
+            self.goto(cursor)
+            self.differs = trace.difference(self.world, decode(content["outcome"], str))
+        else:
+            self.goto(min(cursor, len(self.tape) - 1))
+
+        if content["version"] == trace.WITH_CLIENTS:
+            self.was_live = True  # the file does not say whether it was, so assume it
+            attach_clients(self)
 
     def _repeat(self, recorded: trace.Recorded, read: Reader) -> None:
         """Add a step of a file: as it was recorded, or with today's handlers if the file has only its action."""
@@ -89,31 +125,58 @@ class Saving(Clock, History):
         self.tape.add(Step(number, parent, action, recorded.timed, done, schedule, recorded.violations))
 
     def share(self, *, with_clients: bool = False) -> str:
-        """Return the steps up to the present one as a short line of text for `from_share`.
+        """Return the steps up to the present one as a short line of text, for `Cluster.from_share`.
 
-        `with_clients` is as in `save`. If the run began in a situation that was set up by hand, or clients would not
-        repeat it, this raises a `TraceError`: use `save` for those.
+        Args:
+            with_clients: also write what users asked of clients and pods, so that these continue afterwards.
+
+        Raises:
+            TraceError: the run began in a situation that was set up by hand, or clients would not repeat it. Use
+                `save` for those.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.crash("S1")
+            >>> cluster.share()
+            'raft-lab:2;3;seed=0;crash:S1;end=d17bd1'
         """
         with self.lock:
-            now, text = self.now, share.write(self.now, with_clients)
-        if with_clients and self.was_live:
-            try:
-                differs = type(self).from_share(text, *{base(step.world.behaviour) for step in now.path()}).differs
-            except TraceError as error:
-                differs = str(error)
-            if differs:
-                why = "perhaps because other programs have used the cluster while it was live"
-                raise TraceError(f"clients would not do the same again, {why}: save this run as a file instead")
+            last = self.now
+            text = share.write(last, with_clients)
+        if with_clients and self.was_live and not self._repeats(text, last):
+            raise TraceError(
+                "clients would not do the same again, perhaps because other programs have used the cluster while it "
+                "was live: save this run as a file instead"
+            )
         return text
+
+    def _repeats(self, text: str, last: Step) -> bool:
+        """Return whether a share line leads to the same situation again."""
+        classes = {base(step.world.behaviour) for step in last.path()}
+        try:
+            return not type(self).from_share(text, *classes).differs
+        except TraceError:
+            return False
 
     @warns_on_instances
     @classmethod
     def from_share(cls, text: str, *servers: type[Server]) -> Self:
-        """Return the cluster whose `share()` returned `text`, after repeating all its actions.
+        """Return the cluster whose `share()` returned a line, after repeating all its actions.
 
-        The line may be wrapped, in quotes or backticks, or quoted with `>` as in an e-mail. If the run needs handlers
-        of your own, add their classes after the text. A `TraceError` means that the text was cut short, is damaged, has
-        a newer version, or needs another class.
+        Args:
+            text: the line. It may be wrapped, in quotes or backticks, or quoted with `>` as in an e-mail.
+            *servers: your own classes of servers, if the run needs them.
+
+        Raises:
+            TraceError: the text was cut short, is damaged, has a newer version, or needs another class.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.run_until(leader=True)
+            >>> Cluster.from_share(cluster.share())
+            <Cluster of 3 at step 6: S3 leads term 1>
         """
         start, parts, end = share.read(text, servers)
         with share.explained(text):
@@ -128,9 +191,13 @@ class Saving(Clock, History):
             return share.write_way(self.now)
 
     def follow_way(self, text: str) -> None:
-        """Repeat the steps of another cluster that started in the present situation. `text` is its `share_way()`.
+        """Repeat the steps of another cluster that started in the present situation.
 
-        A `TraceError` means that the text is damaged, has a newer version, or leads to another situation from here.
+        Args:
+            text: what its `share_way()` returned.
+
+        Raises:
+            TraceError: the text is damaged, has a newer version, or leads to another situation from here.
         """
         parts, end = share.read_way(text)
         with share.explained(text):
@@ -139,9 +206,13 @@ class Saving(Clock, History):
                 raise TraceError(difference)
 
     def _do_again(self, parts: Sequence[Any]) -> None:
-        for number, (text, act) in enumerate(parts, start=1):
+        """Perform the parts of a share line. Each is a number of timed steps, or a function that gives an action."""
+        for number, (text, move) in enumerate(parts, start=1):
             try:
-                self.step(act) if isinstance(act, int) else self.perform(act(self.now))
+                if isinstance(move, int):
+                    self.step(move)
+                else:
+                    self.perform(move(self.now))
             except (RaftLabError, Unreadable) as error:
                 shown = text if text.startswith("step:") else repr(text[:60])
                 raise Unreadable(f"its action {number}, {shown}: {error}") from None

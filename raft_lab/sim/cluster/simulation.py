@@ -11,22 +11,33 @@ from raft_lab.sim.actions import Action
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.recording import Arrive, Record
 from raft_lab.sim.saved.our_classes import attach_clients
-from raft_lab.sim.schedule import Schedule, Timing
+from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.tape import Step, Tape, Violation
+from raft_lab.sim.timing import Timing
 from raft_lab.sim.violations import broken_by
 from raft_lab.sim.world import Transition, World
 
 
 class Driver(Protocol):
-    """Moves a cluster's clock along with real time, so that real programs can be its clients."""
+    """Moves a cluster's clock along with real time, so that real programs can be its clients.
+
+    Attributes:
+        speed: how many seconds pass in the cluster in each real second.
+        trouble: why the driver had to stop, or None.
+    """
 
     speed: float
-    trouble: Exception | None  # why the driver had to stop, or None
+    trouble: Exception | None
 
     @property
-    def paused(self) -> bool: ...  # whether the cluster's clock is stopped
-    def pause(self) -> None: ...
-    def resume(self) -> None: ...
+    def paused(self) -> bool:
+        """Whether the cluster's clock is stopped."""
+
+    def pause(self) -> None:
+        """Stop the cluster's clock."""
+
+    def resume(self) -> None:
+        """Let the cluster's clock run again."""
 
 
 class Clients(Protocol):
@@ -37,27 +48,47 @@ class Clients(Protocol):
 
 
 class Simulation:
-    """A tape of steps and the step that is shown now. `perform` adds a step; listeners are called after each change."""
+    """A tape of steps and the step that is shown now. `perform` adds a step; listeners are called after each change.
 
-    checks_invariants: bool = True  # whether every step is checked for broken invariants
-    differs: str = ""  # how this run differs from the one that was saved or shared, if handlers have changed since
+    Attributes:
+        now: the present step.
+        tape: all steps, of all branches.
+        origin: the Python code that creates this cluster.
+        differs: how this run differs from the one that was saved or shared, if handlers have changed since; or ''.
+        checks_invariants: whether every step is checked for broken invariants.
+        lock: held while the cluster changes, because a lab's clicks and a served cluster's clients have own threads.
+        clients: the clients that live in the cluster's time, or None.
+        driver: moves the clock along with real time, or None. While there is one, going back is refused.
+        was_live: whether other programs may have used the cluster. They cannot do the same again.
+    """
+
+    checks_invariants: bool = True
+    differs: str = ""
 
     def __init__(self, world: World, schedule: Schedule, origin: str) -> None:
         self.lock = threading.RLock()
         self.tape = Tape(world, schedule)
         self.now = self.tape.start
         self.clients: Clients | None = None
-        self.driver: Driver | None = None  # moves the clock along with real time; going back is refused then
-        self.was_live = False  # whether other programs may have used the cluster; they cannot do the same again
-        self.origin = origin  # the Python code that creates this cluster
+        self.driver: Driver | None = None
+        self.was_live = False
+        self.origin = origin
         self._listeners: list[Callable[[], object]] = []
-        self._together = 0
+        self._open_changes = 0  # how many `as_one_change` blocks have begun and not yet ended
 
     @classmethod
     def at(
         cls, world: World, *, seed: int = 0, timing: Timing | None = None, origin: str = "", now_us: int = 0
     ) -> Self:
-        """Return a cluster that starts in `world` at the time `now_us`. `origin` is the Python code that creates it."""
+        """Return a cluster that starts in a given situation.
+
+        Args:
+            world: the servers and the network at the start.
+            seed: chooses all timeouts and latencies.
+            timing: durations, and how unreliable the network is.
+            origin: the Python code that creates this cluster, for `code()`.
+            now_us: the clock at the start, in microseconds.
+        """
         return cls.resume(world, Schedule.begin(world, seed, timing or Timing(), now_us), origin)
 
     @classmethod
@@ -65,6 +96,14 @@ class Simulation:
         """Return a cluster whose tape begins in this situation. It will do the same as the one that it comes from.
 
         To let a paused server go on, use `wake` instead.
+
+        Args:
+            world: the servers and the network at the start.
+            schedule: the clock, and when their messages and timers are due.
+            origin: the Python code that creates this cluster, for `code()`.
+
+        Raises:
+            TypeError: there is no schedule.
         """
         if schedule is None:  # pods have a `resume` that ends a pause, so users try it here, too
             raise TypeError("to let a paused server go on, use cluster.wake('S1'); resume needs a world and a schedule")
@@ -83,13 +122,26 @@ class Simulation:
         return self.now.schedule
 
     @property
+    def time_ms(self) -> float:
+        """The time on the cluster's clock, in milliseconds since the start. `step`, `run` and `run_until` move it.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.run_until(leader=True)
+            >>> cluster.time_ms
+            220.29
+        """
+        return self.now.time_ms
+
+    @property
     def seed(self) -> int:
         """The seed that chooses all timeouts and latencies."""
         return self.schedule.seed
 
     @property
     def servers(self) -> tuple[str, ...]:
-        """The names of all servers."""
+        """The names of all servers. `cluster["S1"]` is the state of one of them."""
         return tuple(self.world.servers)
 
     def __getitem__(self, name: str) -> State:
@@ -102,13 +154,19 @@ class Simulation:
 
     @property
     def leader(self) -> str | None:
-        """The running leader with the highest term, or None."""
-        leaders = [s for s in self.world.servers.values() if s.is_leader and not self.world.standstill(s.id)]
-        return max(leaders, key=lambda s: s.current_term).id if leaders else None
+        """The name of the running leader with the highest term, or None.
+
+        After a partition, an older leader may still believe that it leads: `cluster["S1"].is_leader`.
+        """
+        world = self.world
+        leaders = [state for state in world.servers.values() if state.is_leader and not world.standstill(state.id)]
+        if not leaders:
+            return None
+        return max(leaders, key=lambda state: state.current_term).id
 
     @property
     def messages(self) -> list[Message]:
-        """Every copy of a message in flight, in the order of sending."""
+        """Every copy of a message in flight, in the order of sending. `tables.all_messages` also has the past ones."""
         return [flight.message for flight in self.schedule.flights]
 
     @property
@@ -122,7 +180,14 @@ class Simulation:
         return [(step, violation) for step in self.now.path() for violation in step.violations]
 
     def enabled(self) -> list[Action]:
-        """Return every action that is possible now. `cluster.perform(action)` does one of them."""
+        """Return every action that is possible now. `cluster.perform(action)` does one of them.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> cluster.enabled()[0]
+            Timeout(server='S1')
+        """
         return actions.enabled(self.world)
 
     def every_action(self) -> list[tuple[Action, str]]:
@@ -130,10 +195,22 @@ class Simulation:
         return [(action, action.refusal(self.world) or "") for action in actions.every(self.world)]
 
     def perform(self, action: Action) -> Step:
-        """Do `action` now. The clock stays where it is, unless the action is to let time pass.
+        """Do an action now. The clock stays where it is, unless the action is to let time pass.
 
-        An action that is not possible now raises `ActionRefused`, an unknown server `UnknownName`, and a handler that
-        fails `HandlerError`.
+        Args:
+            action: one of `cluster.enabled()`, or another value from `raft_lab.sim.actions`.
+
+        Raises:
+            ActionRefused: it is not possible now.
+            UnknownName: it names a server that does not exist.
+            HandlerError: a handler of your own class failed.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> cluster.perform(cluster.enabled()[0])
+            step 1: S1's election timer runs out. S1 starts an election for term 1: it votes for itself and asks the
+            others for their votes.
         """
         if not isinstance(action, Action):
             raise ActionRefused(f"{action!r} is not an action; cluster.enabled() lists those that are possible now")
@@ -141,13 +218,35 @@ class Simulation:
             now_us = self.schedule.now_us
             if isinstance(action, actions.Wait | actions.Stall) and action.refusal(self.world) is None:
                 now_us += action.us
-            if isinstance(action, actions.Wait) and (due := self.schedule.next(self.world)) and due[0] < now_us:
+            if isinstance(action, actions.Wait) and self._is_anything_due_before(now_us):
                 ms = f"{action.us / 1000:.12g}"
                 raise ActionRefused(f"something is due within {ms} ms: let it happen with cluster.run({ms})")
             return self._do(action, timed=False, now_us=now_us)
 
+    def _is_anything_due_before(self, time_us: int) -> bool:
+        due = self.schedule.next(self.world)
+        return due is not None and due.at_us < time_us
+
     def on_change(self, listener: Callable[[], object]) -> Callable[[], None]:
-        """Call `listener()` whenever the present step changes. Return a function that ends this."""
+        """Call a function whenever the present step changes. A call such as `run` counts as one change.
+
+        Args:
+            listener: a function without arguments.
+
+        Returns:
+            A function that ends this.
+
+        Raises:
+            TypeError: `listener` is not a function.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> stop = cluster.on_change(lambda: print(cluster.time_ms))
+            >>> _ = cluster.run(100)
+            100.0
+            >>> stop()
+        """
         if not callable(listener):
             raise TypeError(f"on_change takes a function, such as lambda: print(cluster), not {listener!r:.100}")
         self._listeners.append(listener)
@@ -163,12 +262,12 @@ class Simulation:
         """Call the listeners once for all steps in the `with` block. With `told=False`, the caller uses `tell`."""
         with self.lock:
             before = self.now
-            self._together += 1
+            self._open_changes += 1
             try:
                 yield
             finally:
-                self._together -= 1
-                if told and self._together == 0 and self.now is not before:
+                self._open_changes -= 1
+                if told and self._open_changes == 0 and self.now is not before:
                     self.tell()
 
     def tell(self) -> None:
@@ -193,23 +292,31 @@ class Simulation:
             return "this run was recorded elsewhere: you can look at every step, but you cannot add new ones"
         if action.verb in self.world.lacks:
             return f"this program does not support {action.verb}; see lessons/write-your-own-raft.md"
-        refusal = action.refusal(self.world)
-        lease, shortest = getattr(self.world.behaviour, "lease_us", 0), self.schedule.timing.election_timeout_us[0]
-        if not refusal and isinstance(action, actions.Read) and action.how == "lease" and lease >= shortest:
-            return (
-                f"a lease of {lease / 1000:g} ms is not safe if an election can begin after "
-                f"{shortest / 1000:g} ms: use a Server with a shorter lease_us, or longer election timeouts"
-            )
-        return refusal
+        if refusal := action.refusal(self.world):
+            return refusal
+        if _is_lease_read(action):
+            return self._why_leases_are_unsafe()
+        return None
+
+    def _why_leases_are_unsafe(self) -> str | None:
+        lease_us = getattr(self.world.behaviour, "lease_us", 0)
+        shortest_timeout_us, _ = self.schedule.timing.election_timeout_us
+        if lease_us < shortest_timeout_us:
+            return None
+        return (
+            f"a lease of {lease_us / 1000:g} ms is not safe if an election can begin after "
+            f"{shortest_timeout_us / 1000:g} ms: use a Server with a shorter lease_us, or longer election timeouts"
+        )
 
     def _after(self, before: Step, action: Action, timed: bool, now_us: int, number: int) -> Step:
         """Compute the step that `action` leads to, without adding it to the tape."""
         done = action.perform(before.world, before.schedule.timing.local(action.actor, now_us))
         schedule = before.schedule.follow(before.world, action, done, now_us)
-        found = broken_after(before, action, done) if self.checks_invariants else ()
-        return Step(number, before, action, timed, done, schedule, found)
+        violations = broken_after(before, action, done) if self.checks_invariants else ()
+        return Step(number, before, action, timed, done, schedule, violations)
 
     def _enter(self, step: Step) -> Step:
+        """Make `step` the present one."""
         if self.driver is not None and step is not self.now and step.parent is not self.now:
             raise ActionRefused(
                 "programs outside the lab use this cluster, and their answers cannot be taken back: look at the past "
@@ -223,10 +330,14 @@ class Simulation:
 
 def broken_after(before: Step, action: Action, done: Transition) -> tuple[Violation, ...]:
     """Return the invariants that `action` broke."""
-    found = broken_by(before.world, action, done)
-    if found and isinstance(action, actions.Read) and action.how == "lease" and any(map(_was_early, before.path())):
+    violations = broken_by(before.world, action, done)
+    if violations and _is_lease_read(action) and any(map(_was_early, before.path())):
         return ()  # a lease is safe only as long as no timer runs out early
-    return tuple(found)
+    return tuple(violations)
+
+
+def _is_lease_read(action: Action) -> bool:
+    return isinstance(action, actions.Read) and action.how == "lease"
 
 
 def _was_early(step: Step) -> bool:

@@ -11,10 +11,11 @@ from typing import Any, get_origin
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import AppendEntries, Command, Entry, Event, Log, Machine, Outcome, State
 from raft_lab.sim.actions import Action, Swap
+from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.saved.outcomes import pack_outcome, unpack_outcome
 from raft_lab.sim.saved.values import decode, encode, encode_any
 from raft_lab.sim.tape import Step
-from raft_lab.sim.world import Behaviour, Transition, World
+from raft_lab.sim.world import Transition, World
 
 _WRITTEN_IN_PLACE = (int, str | None)  # fields of these types contain their value, and not its number
 

@@ -5,8 +5,8 @@ from collections.abc import Sequence
 from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.files import Unreadable
 from raft_lab.raft import Server, base
+from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.saved.our_classes import SERVERS, absent_program, our_server
-from raft_lab.sim.world import Behaviour, behaviour_name
 
 ServerClasses = dict[str, type[Server]]  # the classes that a saved run may use, by name
 

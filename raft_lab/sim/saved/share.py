@@ -20,13 +20,13 @@ from raft_lab.base.errors import RaftLabError, TraceError
 from raft_lab.base.files import Unreadable
 from raft_lab.raft import Server
 from raft_lab.sim.actions import Instruct
+from raft_lab.sim.behaviour import behaviour_name
 from raft_lab.sim.saved.action_text import FindAction, action_text, read_action
 from raft_lab.sim.saved.pasted import line_in
 from raft_lab.sim.saved.server_classes import ServerClasses, servers_by_name
 from raft_lab.sim.saved.share_settings import read_start, write_start
 from raft_lab.sim.saved.values import fingerprint
 from raft_lab.sim.tape import Step
-from raft_lab.sim.world import behaviour_name
 
 VERSION = 2  # the latest version
 LONGEST = 10_000_000  # lines with more characters are neither read nor written

@@ -15,9 +15,9 @@ from raft_lab.base.files import Unreadable
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Server, base, switched
 from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_named
-from raft_lab.sim.schedule import Timing
 from raft_lab.sim.start import first_world, logs_argument, servers_argument
 from raft_lab.sim.tape import Step
+from raft_lab.sim.timing import Timing
 from raft_lab.sim.world import World
 
 Settings = dict[str, str]  # the text of each setting, by its name

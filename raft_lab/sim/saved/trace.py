@@ -20,13 +20,15 @@ from raft_lab.base.files import Unreadable, write_whole
 from raft_lab.base.values import Value
 from raft_lab.raft import Server, switched
 from raft_lab.sim.actions import Instruct, Swap
+from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.saved.action_text import BY_VERB, FindAction, action_text, read_action
 from raft_lab.sim.saved.recorded import Writer, pack
 from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_named
 from raft_lab.sim.saved.values import decode, encode, fingerprint
-from raft_lab.sim.schedule import Schedule, Timing
+from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.tape import Step, Tape, Violation
-from raft_lab.sim.world import Behaviour, World, behaviour_name
+from raft_lab.sim.timing import Timing
+from raft_lab.sim.world import World
 
 FORMAT = "raft_lab trace"
 WITHOUT_CLIENTS = 2  # the two versions that are written
@@ -87,7 +89,7 @@ def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_
         "values": write.values,
         "names": [[numbers[step.id], tape.names[step.id]] for step in tape.steps if step.id in tape.names],
         "cursor": numbers[cursor.id],
-        "outcome": fingerprint(_without_old_history(cursor.world) if tape.first else cursor.world),
+        "outcome": fingerprint(cursor.world.without_old_ghosts() if tape.first else cursor.world),
     }
     text = json.dumps({**content, "checksum": _checksum(content)}, separators=(",", ":"), ensure_ascii=False)
     write_whole(path, text + "\n")
@@ -126,11 +128,6 @@ def _encode_step(step: Step, numbers: dict[int, int], write: Writer, with_client
 def _checksum(content: dict[str, Any]) -> str:
     text = json.dumps(content, sort_keys=True, ensure_ascii=True, separators=(",", ":"))
     return "sha256:" + hashlib.sha256(text.encode()).hexdigest()
-
-
-def _without_old_history(world: World) -> World:
-    """Leave out the history that long runs delete, because a run that starts in the middle lacks it, too."""
-    return replace(world, ghosts=world.ghosts.let_go(world))
 
 
 # Reading
@@ -218,7 +215,7 @@ def _decode_behaviour(data: Any, known: ServerClasses) -> type[Server]:
 
 def difference(world: World, outcome: str) -> str:
     """Say that a loaded run has not led to the world whose fingerprint `outcome` was saved. Return '' if it has."""
-    if outcome in (fingerprint(world), fingerprint(_without_old_history(world))):
+    if outcome in (fingerprint(world), fingerprint(world.without_old_ghosts())):
         return ""
     name = behaviour_name(world.behaviour)
     return f"This run no longer ends as it did when it was saved, so {name} has changed since."

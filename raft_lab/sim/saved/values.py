@@ -11,7 +11,7 @@ import hashlib
 import json
 import types
 import typing
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from raft_lab.base.errors import TraceError
@@ -151,7 +151,7 @@ def decode(data: Any, hint: Any) -> Any:
         return decode(data, _choose(data, arguments))
     if hint is Any or origin is dict:
         return _decode_any(data)
-    if origin in (tuple, frozenset, FrozenMap, Chain):
+    if origin in (tuple, frozenset, FrozenMap, Mapping, Chain):
         return _decode_collection(_as_list(data), origin, arguments)
     if hint is bytes:
         return str.encode(data["bytes"], "latin-1")
@@ -169,7 +169,7 @@ def _decode_scalar(data: object, kind: type) -> object:
 
 
 def _decode_collection(items: list[Any], kind: object, item_hints: tuple[Any, ...]) -> object:
-    if kind is FrozenMap:
+    if kind in (FrozenMap, Mapping):
         key_hint, value_hint = item_hints
         return FrozenMap({decode(key, key_hint): decode(value, value_hint) for key, value in items})
     if kind is tuple and Ellipsis not in item_hints:  # each item has its own type, as in tuple[str, int]

@@ -5,7 +5,7 @@ from raft_lab.raft import Server, with_rules
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, committed, led_by_s1, starting_point
 from raft_lab.sim.scenarios.elections import led
-from raft_lab.sim.schedule import Timing
+from raft_lab.sim.timing import Timing
 
 
 def stale_read(server: type[Server] = Server) -> Cluster:

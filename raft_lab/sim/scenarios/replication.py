@@ -5,7 +5,7 @@ from raft_lab.raft import Server, with_rules
 from raft_lab.raft.messages import RequestVote
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, starting_point
-from raft_lab.sim.schedule import Timing
+from raft_lab.sim.timing import Timing
 
 _OF_THE_TALK = [(1, "Command 1"), (2, "Command 2"), (2, "Command 3")]  # the log of S2 in the figure of the talk
 

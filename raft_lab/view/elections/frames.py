@@ -10,8 +10,9 @@ from itertools import islice
 
 from raft_lab.kube.api.objects import kind_of
 from raft_lab.kube.election.elector import SECOND
-from raft_lab.kube.pods.electors import Electors, Lease
+from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.guarded import NONE
+from raft_lab.kube.pods.observer import LeaseVersion
 from raft_lab.kube.pods.timeline import CUT, DOWN, PAUSED, WORKS, Interval
 from raft_lab.kube.records import LeaderElectionRecord
 from raft_lab.sim.actions import Instruct
@@ -175,7 +176,7 @@ class ElectionRecording:
                 yield mark("raft", "elected", span["from"], f"{server} becomes the Raft leader in term {term}")
 
     # --- The record ---
-    def _encode_version(self, version: Lease) -> Json:
+    def _encode_version(self, version: LeaseVersion) -> Json:
         stored = stored_record(self.electors, version.revision)
         record = version.record or LeaderElectionRecord()
         fields = explained_fields(stored)

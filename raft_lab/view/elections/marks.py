@@ -3,9 +3,10 @@
 from collections.abc import Callable, Iterator, Sequence
 
 from raft_lab.kube import ApiError, Get, List
-from raft_lab.kube.pods.electors import Electors, Lease
+from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.guarded import NONE
 from raft_lab.kube.pods.network import API_FAILED
+from raft_lab.kube.pods.observer import LeaseVersion
 from raft_lab.kube.pods.pod import RUNNING, Call
 from raft_lab.kube.pods.timeline import PodEvent
 from raft_lab.view.elections.servers import ServerHistory
@@ -115,7 +116,7 @@ class Marks:
             yield self._version_mark(versions[number], previous)
         self._handled_leases = len(versions)
 
-    def _version_mark(self, version: Lease, previous: Lease | None) -> Json:
+    def _version_mark(self, version: LeaseVersion, previous: LeaseVersion | None) -> Json:
         writer = writer_of(version)
         what, does = self._describe_change(version, previous)
         shows_writer = previous is None or writer_of(previous) != writer or what == "take"
@@ -123,7 +124,7 @@ class Marks:
         way = [API, *self._servers.stored(version.us)]
         return mark(API, what, version.us, text, pod=writer, short=writer if shows_writer else "", way=way)
 
-    def _describe_change(self, version: Lease, previous: Lease | None) -> tuple[str, str]:
+    def _describe_change(self, version: LeaseVersion, previous: LeaseVersion | None) -> tuple[str, str]:
         """Return the kind of mark for a change of the record, and what its writer does, in words."""
         holder = _holder(version)
         is_same_holder = holder == _holder(previous)
@@ -172,12 +173,12 @@ def is_write_attempt(call: Call) -> bool:
     return call.to == API and not isinstance(call.request, Get | List)
 
 
-def writer_of(version: Lease) -> str:
+def writer_of(version: LeaseVersion) -> str:
     """Return the name of the client that wrote this version of the record."""
     return version.writer or version.client or OTHER_CLIENT
 
 
-def _holder(version: Lease | None) -> str:
+def _holder(version: LeaseVersion | None) -> str:
     if version is None or version.record is None:
         return ""
     return version.record.holder_identity

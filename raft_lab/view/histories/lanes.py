@@ -10,9 +10,11 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from raft_lab.base.values import Value
-from raft_lab.histories.history import History, Mark, Operation, value_text
+from raft_lab.histories.history import History
 from raft_lab.histories.linearizability import Linearizability
+from raft_lab.histories.operation import Mark, Operation
 from raft_lab.histories.recorder import EARLIER
+from raft_lab.histories.texts import value_text
 from raft_lab.view.picture import clip
 
 MOST = 40  # a history with up to this many operations is drawn in full

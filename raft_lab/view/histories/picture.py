@@ -6,9 +6,11 @@ from itertools import chain
 from pathlib import Path
 from zlib import crc32
 
-from raft_lab.histories.history import History, Operation, value_text
+from raft_lab.histories.history import History
 from raft_lab.histories.linearizability import Linearizability
+from raft_lab.histories.operation import Operation
 from raft_lab.histories.recorder import EARLIER
+from raft_lab.histories.texts import value_text
 from raft_lab.view.histories.lanes import AXIS_HEIGHT, BAR_HEIGHT, MARKS_LABEL, Bar, Layout, arrange, label
 from raft_lab.view.picture import escaped
 

@@ -1,0 +1,160 @@
+"""What `run_until` can wait for, and how it notices that waiting is of no use."""
+
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from raft_lab.raft import AppendEntries, Command, Entry, Log
+from raft_lab.sim import actions
+from raft_lab.sim.arguments import shown
+from raft_lab.sim.cluster.simulation import Simulation
+from raft_lab.sim.questions import condition_of
+from raft_lab.sim.stuck import why_stuck, why_waiting
+
+_NEEDS_A_CHANGE = "this will not happen until you change something."
+_SEARCH_LOGS_EVERY = 100  # steps
+
+
+def goal_of(cluster: Simulation, condition: Any, leader: Any, committed: Any) -> "Goal":
+    """Check the arguments of `run_until`, and return what they ask for."""
+    given = [argument for argument in (condition, leader, committed) if argument is not None]
+    if len(given) != 1:
+        raise ValueError(
+            "run_until waits for one thing: a function of the cluster, leader=… or committed=…. "
+            "For example: run_until(leader=True)"
+        )
+    if condition is not None:
+        return _Condition(cluster, condition_of(condition, cluster, "cluster", "cluster['S1'].commit_index >= 2"))
+    if committed is not None:
+        return _Committed(cluster, committed)
+    if leader is False:
+        return _Condition(cluster, lambda: cluster.leader is None)
+    if leader is True:
+        return _Led(cluster, name=None)
+    if isinstance(leader, str):
+        return _Led(cluster, cluster.world.server(leader).id)
+    raise ValueError(f"leader is True, False or a server's name, not {leader!r}"[:200])
+
+
+class Goal:
+    """Something to wait for in a cluster."""
+
+    def __init__(self, cluster: Simulation) -> None:
+        self.cluster = cluster
+
+    def is_reached(self) -> bool:
+        """Return whether the waiting is over."""
+        raise NotImplementedError
+
+    def why_hopeless(self, steps_taken: int) -> str:
+        """Return why no number of further steps will reach the goal, or '' if that is not certain."""
+        return ""
+
+    def why_late(self) -> str:
+        """Return a likely reason why the goal was not reached in time, or ''."""
+        return ""
+
+    def _why_stuck(self) -> str:
+        """Return why the cluster makes no progress, or ''. To ask takes half as long as a step, so skip most steps."""
+        if isinstance(self.cluster.now.action, actions.Deliver):
+            return ""
+        return why_stuck(self.cluster.now)
+
+
+class _Condition(Goal):
+    """A function returns True. We cannot tell whether it ever will."""
+
+    def __init__(self, cluster: Simulation, holds: Callable[[], bool]) -> None:
+        super().__init__(cluster)
+        self.holds = holds
+
+    def is_reached(self) -> bool:
+        return self.holds()
+
+
+class _Led(Goal):
+    """A server leads, and a majority knows it. `name` is the server that should lead, or None for any."""
+
+    def __init__(self, cluster: Simulation, name: str | None) -> None:
+        super().__init__(cluster)
+        self.name = name
+
+    def is_reached(self) -> bool:
+        leader = self.cluster.leader
+        if leader is None or self.name not in (None, leader):
+            return False
+        term = self.cluster[leader].current_term
+        servers = self.cluster.world.servers.values()
+        followers = [state.id for state in servers if state.current_term == term and state.leader_id == leader]
+        return self.cluster[leader].configuration.has_quorum(followers)
+
+    def why_hopeless(self, steps_taken: int) -> str:
+        leader = self.cluster.leader
+        if leader is not None and self._is_a_majority_running():
+            return ""
+        why = self._why_stuck()
+        if not why:
+            return ""
+        if leader is None:
+            return f"{_NEEDS_A_CHANGE} {why}"
+        return f"{_NEEDS_A_CHANGE} {leader} leads, but no majority knows it. {why}"
+
+    def why_late(self) -> str:
+        if self.name is None or self.cluster.leader is None:
+            return ""
+        return f"{self.cluster.leader} leads, and can hand over: cluster.transfer_leadership({self.name!r})"
+
+    def _is_a_majority_running(self) -> bool:
+        world = self.cluster.world
+        running = [name for name in world.servers if not world.standstill(name)]
+        return any(world.servers[name].configuration.has_quorum(running) for name in running)
+
+
+class _Committed(Goal):
+    """An entry with the command `op` is committed."""
+
+    def __init__(self, cluster: Simulation, op: Any) -> None:
+        super().__init__(cluster)
+        if not isinstance(op, getattr(cluster.world.behaviour, "commands", object)):
+            raise ValueError(
+                f"committed is the command itself, such as 'set x 1', not {shown(op)}. "
+                "To wait for a proposal, use run_until(lambda: proposal.status == 'committed')"
+            )
+        self.op = op
+
+    def is_reached(self) -> bool:
+        return any(self._is_in(log) for log in self._committed_logs())
+
+    def why_hopeless(self, steps_taken: int) -> str:
+        if why := self._why_stuck():
+            return f"{_NEEDS_A_CHANGE} {why}"
+        if steps_taken % _SEARCH_LOGS_EVERY == 0 and not self._may_appear():
+            return f"no server has the command {self.op!r}: propose it, or check its spelling"
+        return ""
+
+    def why_late(self) -> str:
+        leaders = [state for state in self.cluster.world.servers.values() if state.is_leader]
+        return max((why_waiting(self.cluster.now, leader) for leader in leaders), default="")
+
+    def _committed_logs(self) -> Iterator[Log]:
+        world = self.cluster.world
+        yield world.ghosts.committed
+        if world.ghosts.wiped:  # after disks were lost, servers may commit other entries than before
+            for state in world.servers.values():
+                if state.commit_index:
+                    yield state.log.truncate(state.commit_index + 1)
+
+    def _may_appear(self) -> bool:
+        """Return whether a log or a message contains the command, or it may be waiting where we cannot see it."""
+        world = self.cluster.world
+        if self.cluster.clients is not None or any(state.extra for state in world.servers.values()):
+            return True
+        if any(self._is_in(state.log) for state in world.servers.values()):
+            return True
+        in_flight = (message for message in world.network if isinstance(message, AppendEntries))
+        return any(self._has_the_command(entry) for message in in_flight for entry in message.entries)
+
+    def _is_in(self, log: Log) -> bool:
+        return any(self._has_the_command(entry) for _, entry in log)
+
+    def _has_the_command(self, entry: Entry) -> bool:
+        return isinstance(entry.value, Command) and entry.value.op == self.op

@@ -1,0 +1,178 @@
+"""What has happened in a run so far, as far as the invariants need to know it.
+
+Servers forget: they crash, overwrite entries and replace them with snapshots. To say "this entry was committed, and now
+it is gone", someone must remember. Proofs call such variables ghosts, because no server can see them.
+"""
+
+from __future__ import annotations
+
+import functools
+from bisect import bisect_right
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import field, replace
+from typing import Any
+
+from raft_lab.base.values import Chain, FrozenMap, T, Value, extend
+from raft_lab.raft import Command, Entry, Log, Machine, Server, Snapshot, State
+from raft_lab.sim.behaviour import Behaviour
+from raft_lab.sim.growing_map import with_new_item
+from raft_lab.sim.saved.values import LATER
+
+MOST_COMMITTED = 20_000
+"""How many committed entries a long run keeps for the invariants when it deletes steps."""
+
+
+class Ghosts(Value):
+    """History that the invariants need, although servers do not have to remember it.
+
+    Attributes:
+        committed: every entry that any server has committed. If they differ, the first one counts.
+        commit_terms: for each of these entries, the term of the server that committed it first.
+        machines: the state machine after each of them, if each command is applied once.
+        leader_of: the first leader of each term.
+        votes: whom each server voted for first, by (server, term).
+        reads: for each read that must not be stale, the last index that any server had committed when it began.
+        wiped: the servers that have ever lost their disks.
+    """
+
+    committed: Log
+    commit_terms: Chain[int] | None = None
+    machines: Chain[Machine] | None = None
+    leader_of: Mapping[int, str] = field(default_factory=FrozenMap)
+    votes: Mapping[tuple[str, int], str] = field(default_factory=FrozenMap)
+    reads: Mapping[str, int] = field(default_factory=FrozenMap)
+    wiped: frozenset[str] = field(default=frozenset(), metadata=LATER)
+
+    # What the invariants ask
+
+    def machine(self, index: int) -> Machine:
+        """Return the state machine after the first `index` committed entries, if each command is applied once."""
+        after_snapshot = index - self.committed.snapshot.last_included_index
+        if self.machines is None or after_snapshot == 0:
+            return self.committed.snapshot.machine
+        return self.machines.prefix(after_snapshot).item
+
+    def reply(self, index: int, behaviour: Behaviour) -> Any:
+        """Return the reply to the command at `index`, if each command is applied once."""
+        value = self.committed.entry(index).value
+        if not isinstance(value, Command):
+            return None
+        return self._server_that_applied(index - 1, behaviour).apply_command(value)
+
+    def committed_by_term(self, term: int) -> int:
+        """Return the last index that was committed in `term` or earlier."""
+        if self.commit_terms is None:
+            return 0
+        count = bisect_right(self.commit_terms.shared, term, hi=self.commit_terms.length)
+        return self.committed.snapshot.last_included_index + count
+
+    def _server_that_applied(self, index: int, behaviour: Behaviour) -> Server:
+        """Return a server that has applied the first `index` committed entries, to apply the next ones."""
+        server: Any = getattr(behaviour, "behaviour", behaviour)  # a search wraps the class, to remember its steps
+        is_class = isinstance(server, type) and issubclass(server, Server)
+        reference = _with_standard_sessions(server) if is_class else Server
+        return reference(State("", 0, None, self.committed, machine=self.machine(index)))
+
+    # What the world reports
+
+    def observe(self, after: State, behaviour: Behaviour, logs: Iterable[Log] = ()) -> Ghosts:
+        """Return the ghosts after one server has reached the state `after`. Before that, the servers had `logs`."""
+        ghosts = self._note_election(after)
+        commit_index = min(after.commit_index, after.log.last_index)
+        if commit_index <= ghosts.committed.last_index:
+            return ghosts
+        snapshot = after.log.snapshot
+        if ghosts.committed.last_index < snapshot.last_included_index <= commit_index:
+            ghosts = ghosts._note_snapshot(snapshot, after.current_term, behaviour, logs)
+        known = ghosts.committed.last_index
+        if snapshot.last_included_index <= known < commit_index:
+            ghosts = ghosts.commit(after.log.after(known, commit_index - known), after.current_term, behaviour)
+        return ghosts
+
+    def _note_election(self, state: State) -> Ghosts:
+        """Remember a server's vote and its leadership, if they are the first in its term."""
+        ghosts, term = self, state.current_term
+        if state.voted_for is not None and (state.id, term) not in self.votes:
+            ghosts = replace(ghosts, votes=with_new_item(self.votes, (state.id, term), state.voted_for))
+        if state.is_leader and term not in self.leader_of:
+            ghosts = replace(ghosts, leader_of=with_new_item(self.leader_of, term, state.id))
+        return ghosts
+
+    def _note_snapshot(self, snapshot: Snapshot, term: int, behaviour: Behaviour, logs: Iterable[Log]) -> Ghosts:
+        """Remember entries that a server has committed and compacted in one step, from a log that still has them."""
+        known, end = self.committed.last_index, snapshot.last_included_index
+        for log in logs:
+            has_the_range = log.first_index <= known + 1 and end <= log.last_index
+            if has_the_range and log.matches(end, snapshot.last_included_term):
+                return self.commit(log.after(known, end - known), term, behaviour)
+        return replace(self, committed=Log(snapshot), commit_terms=None, machines=None)  # only the snapshot is left
+
+    def commit(self, entries: tuple[Entry, ...], term: int, behaviour: Behaviour) -> Ghosts:
+        """Return the ghosts after a server in `term` has committed `entries`."""
+        committed, commit_terms, machines = self.committed, self.commit_terms, self.machines
+        server = self._server_that_applied(committed.last_index, behaviour)
+        for entry in entries:
+            committed = committed.append(entry)
+            commit_terms = Chain(term, commit_terms)
+            if isinstance(entry.value, Command):
+                server.apply_command(entry.value)
+            machines = Chain(server.machine, machines)
+        return replace(self, committed=committed, commit_terms=commit_terms, machines=machines)
+
+    def begin_read(self, name: str) -> Ghosts:
+        """Return the ghosts after a client has begun a read that must see everything that is committed now."""
+        return replace(self, reads=with_new_item(self.reads, name, self.committed.last_index))
+
+    def crash(self, before: State) -> Ghosts:
+        """Return the ghosts after a server has crashed. A vote that had not reached its disk does not count."""
+        disk = before.disk
+        if disk is None:
+            return self
+        first_lost_term = disk.current_term if disk.voted_for is None else disk.current_term + 1
+        lost = {(voter, term) for voter, term in self.votes if voter == before.id and term >= first_lost_term}
+        if not lost:
+            return self
+        return replace(self, votes=FrozenMap({key: vote for key, vote in self.votes.items() if key not in lost}))
+
+    # Runs that last for hours
+
+    def let_go(self, servers: Collection[State], waiting_reads: Collection[str]) -> Ghosts:
+        """Return the ghosts without old terms, finished reads, and entries that all members have in a snapshot."""
+        oldest_term = min(state.current_term for state in servers)
+        votes = {(voter, term): vote for (voter, term), vote in self.votes.items() if term >= oldest_term}
+        leaders = {term: leader for term, leader in self.leader_of.items() if term >= oldest_term}
+        reads = {read: index for read, index in self.reads.items() if read in waiting_reads}
+        ghosts = replace(self, votes=FrozenMap(votes), leader_of=FrozenMap(leaders), reads=FrozenMap(reads))
+
+        members = self.committed.configuration.members
+        snapshot_ends = [state.log.snapshot.last_included_index for state in servers if state.id in members]
+        in_all_snapshots = min(snapshot_ends, default=0)
+        return ghosts._compacted(max(in_all_snapshots, self.committed.last_index - MOST_COMMITTED))
+
+    def _compacted(self, index: int) -> Ghosts:
+        """Return the ghosts with a snapshot in place of the committed entries up to `index`."""
+        committed = self.committed
+        if index <= committed.snapshot.last_included_index:
+            return self
+        snapshot = Snapshot(committed.configuration_at(index), index, committed.term(index), self.machine(index))
+        kept = committed.last_index - index
+        return replace(
+            self,
+            committed=committed.compact(snapshot),
+            commit_terms=_latest(self.commit_terms, kept),
+            machines=_latest(self.machines, kept),
+        )
+
+
+@functools.cache
+def _with_standard_sessions(server: Any) -> type[Server]:
+    """Return `server` with the standard handling of sessions, to compute what a log means."""
+    names = ("apply_command", "apply_in_session", "was_applied", "remember")
+    return type("Reference", (server,), {name: getattr(Server, name) for name in names})
+
+
+def _latest(chain: Chain[T] | None, count: int) -> Chain[T] | None:
+    """Return the last `count` items as a new chain, so that the earlier ones can be freed."""
+    if chain is None:
+        return None
+    return extend(None, chain.shared[max(0, chain.length - count) : chain.length])

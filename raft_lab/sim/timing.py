@@ -1,0 +1,194 @@
+"""The settings of a cluster's time: how long things take, and how unreliable the network is."""
+
+from collections.abc import Callable, Mapping
+from dataclasses import field, fields
+from numbers import Real
+from typing import Any
+
+from raft_lab.base.values import FrozenMap, Value
+from raft_lab.sim.regions import REGIONS
+from raft_lab.sim.saved.values import LATER
+
+_ELECTION_TIMEOUT_US = (150_000, 300_000)
+_HEARTBEAT_US = 50_000
+_LATENCY_US = (5_000, 15_000)
+_DISK_US = (1_000, 5_000)
+_NOBODY: FrozenMap[str, Any] = FrozenMap()
+
+
+class Timing(Value):
+    """How long things take, and how unreliable the network is. Give it to a cluster: `Cluster(5, timing=…)`.
+
+    Give each duration either in milliseconds (`_ms`) or in whole microseconds (`_us`). It is stored in microseconds.
+
+    Args:
+        election_timeout_ms: shortest and longest election timeout; usually (150, 300). Every timer gets a random one
+            (section 5.2). If the range is narrow, votes are often split.
+        heartbeat_ms: how often a leader sends heartbeats; usually 50. Keep it well below the shortest election timeout.
+        latency_ms: shortest and longest time from sending a message to its arrival; usually (5, 15).
+        answer_ms: the same for replies, if it differs. It includes the recipient's disk and processor (section 5.6).
+        disk_ms: shortest and longest time of a write to a disk; usually (1, 5). It counts with the rule "slow disk".
+
+    Attributes:
+        election_timeout_us: the election timeouts, in microseconds.
+        heartbeat_us: the time between heartbeats, in microseconds.
+        latency_us: the travel times of messages, in microseconds.
+        answer_us: those of replies, in microseconds, or None if they are the same.
+        disk_us: the times of a write, in microseconds.
+        loss: probability that the network loses a message.
+        duplication: probability that the network delivers a message twice.
+        speeds: how fast the clocks of some servers run, by name. 1 is correct, 0.5 is half as fast.
+        regions: where servers are: "Frankfurt", "London", "Sydney", "Tokyo" or "Virginia", by name. Between them,
+            messages take as long as between real data centers (`sim/regions.py`) instead of the latency.
+
+    Raises:
+        ValueError: a setting is impossible, or a duration is given in both units.
+
+    Example:
+        >>> from raft_lab import Cluster, Timing
+        >>> slow = Timing(election_timeout_ms=(1000, 2000), heartbeat_ms=100)
+        >>> cluster = Cluster(3, timing=slow)
+        >>> _ = cluster.run_until(leader=True)
+        >>> cluster.time_ms > 1000
+        True
+    """
+
+    election_timeout_us: tuple[int, int] = _ELECTION_TIMEOUT_US
+    heartbeat_us: int = _HEARTBEAT_US
+    latency_us: tuple[int, int] = _LATENCY_US
+    loss: float = 0.0
+    duplication: float = 0.0
+    disk_us: tuple[int, int] = _DISK_US
+    speeds: FrozenMap[str, float] = field(default_factory=FrozenMap)
+    answer_us: tuple[int, int] | None = None
+    regions: FrozenMap[str, str] = field(default_factory=FrozenMap, metadata=LATER)
+
+    def __init__(
+        self,
+        election_timeout_us: tuple[int, int] = _ELECTION_TIMEOUT_US,
+        heartbeat_us: int = _HEARTBEAT_US,
+        latency_us: tuple[int, int] = _LATENCY_US,
+        loss: float = 0.0,
+        duplication: float = 0.0,
+        disk_us: tuple[int, int] = _DISK_US,
+        speeds: Mapping[str, float] = _NOBODY,
+        answer_us: tuple[int, int] | None = None,
+        regions: Mapping[str, str] = _NOBODY,
+        *,
+        election_timeout_ms: tuple[float, float] | None = None,
+        heartbeat_ms: float | None = None,
+        latency_ms: tuple[float, float] | None = None,
+        answer_ms: tuple[float, float] | None = None,
+        disk_ms: tuple[float, float] | None = None,
+    ) -> None:
+        settings = {
+            "election_timeout_us": _range("election_timeout", election_timeout_us, election_timeout_ms),
+            "heartbeat_us": _heartbeat(heartbeat_us, heartbeat_ms),
+            "latency_us": _range("latency", latency_us, latency_ms),
+            "loss": _probability("loss", loss),
+            "duplication": _probability("duplication", duplication),
+            "disk_us": _range("disk", disk_us, disk_ms),
+            "speeds": _by_server("speeds", speeds, _is_speed, "numbers above 0, such as {'S1': 0.5}"),
+            "answer_us": None if answer_us is None and answer_ms is None else _range("answer", answer_us, answer_ms),
+            "regions": _by_server("regions", regions, _is_region, f"{', '.join(REGIONS)}, such as {{'S1': 'Tokyo'}}"),
+        }
+        for name, value in settings.items():
+            object.__setattr__(self, name, value)
+
+    def changes(self) -> dict[str, Any]:
+        """Return the settings that are not the usual ones, by name."""
+        usual = Timing()
+        values = {setting.name: getattr(self, setting.name) for setting in fields(self)}
+        return {name: value for name, value in values.items() if value != getattr(usual, name)}
+
+    def __repr__(self) -> str:
+        arguments = ", ".join(f"{name}={value!r}" for name, value in self.changes().items())
+        return f"Timing({arguments})"
+
+    def local(self, server: str, now_us: int) -> int:
+        """Return what the own clock of `server` shows when the cluster's clock shows `now_us`."""
+        if server not in self.speeds:
+            return now_us
+        return int(now_us * self.speeds[server])
+
+    def lasts(self, server: str, local_us: int) -> int:
+        """Return how much time really passes while the clock of `server` moves by `local_us`."""
+        if server not in self.speeds:
+            return local_us
+        return max(1, int(local_us / self.speeds[server]))
+
+
+_USUAL_US = {
+    "election_timeout": _ELECTION_TIMEOUT_US,
+    "heartbeat": _HEARTBEAT_US,
+    "latency": _LATENCY_US,
+    "disk": _DISK_US,
+    "answer": None,
+}
+_LONGEST_MS = 1e12  # more than thirty years; this also refuses infinity
+
+
+def _range(name: str, in_us: Any, in_ms: Any) -> tuple[int, int]:
+    """Return a shortest and a longest duration in microseconds, from whichever unit was given."""
+    if in_ms is None:
+        if not (_is_pair(in_us, _is_microseconds) and in_us[0] <= in_us[1]):
+            raise ValueError(f"{name}_us must be two whole numbers of microseconds, 0 < shortest <= longest")
+        return in_us[0], in_us[1]
+    _refuse_both_units(name, in_us)
+    if not (_is_pair(in_ms, _is_milliseconds) and in_ms[0] <= in_ms[1]):
+        raise ValueError(f"{name}_ms must be two numbers of milliseconds, (shortest, longest), from 0.001 up")
+    return _to_microseconds(in_ms[0]), _to_microseconds(in_ms[1])
+
+
+def _heartbeat(in_us: int, in_ms: float | None) -> int:
+    """Return the time between heartbeats in microseconds, from whichever unit was given."""
+    if in_ms is None:
+        if not _is_microseconds(in_us):
+            raise ValueError("heartbeat_us must be a whole number of microseconds above 0")
+        return in_us
+    _refuse_both_units("heartbeat", in_us)
+    if not _is_milliseconds(in_ms):
+        raise ValueError("heartbeat_ms must be one number of milliseconds, from 0.001 up")
+    return _to_microseconds(in_ms)
+
+
+def _refuse_both_units(name: str, in_us: object) -> None:
+    if in_us != _USUAL_US[name]:
+        raise ValueError(f"give either {name}_ms or {name}_us, not both")
+
+
+def _to_microseconds(ms: float) -> int:
+    return round(float(ms) * 1000)
+
+
+def _probability(name: str, value: float) -> float:
+    if not (isinstance(value, int | float) and 0 <= value < 1):
+        raise ValueError(f"{name} is a probability: at least 0 and below 1")
+    return value
+
+
+def _by_server(name: str, chosen: object, is_valid: Callable[[Any], bool], wanted: str) -> FrozenMap[str, Any]:
+    """Return a setting that has a value for some servers. `wanted` describes these values."""
+    if isinstance(chosen, Mapping) and all(isinstance(key, str) and is_valid(chosen[key]) for key in chosen):
+        return FrozenMap(chosen)
+    raise ValueError(f"{name} maps servers to {wanted}")
+
+
+def _is_pair(value: object, is_valid: Callable[[Any], bool]) -> bool:
+    return isinstance(value, tuple | list) and len(value) == 2 and all(map(is_valid, value))
+
+
+def _is_microseconds(value: object) -> bool:
+    return isinstance(value, int) and not isinstance(value, bool) and value > 0
+
+
+def _is_milliseconds(value: object) -> bool:
+    return isinstance(value, Real) and not isinstance(value, bool) and 0.001 <= float(value) <= _LONGEST_MS
+
+
+def _is_speed(value: object) -> bool:
+    return isinstance(value, int | float) and not isinstance(value, bool) and 0 < value < 1000
+
+
+def _is_region(value: object) -> bool:
+    return isinstance(value, str) and value in REGIONS

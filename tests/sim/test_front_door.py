@@ -1,0 +1,130 @@
+"""What a student finds on a cluster with only Tab and `?`."""
+
+import inspect
+import math
+import re
+
+import numpy as np
+import pytest
+from IPython.core.completer import IPCompleter, provisionalcompleter
+
+from raft_lab import Cluster, Timing
+from raft_lab.view.lab import Lab
+from raft_lab.view.lab.ask import QUESTIONS
+from raft_lab.view.lab.options import LabOptions
+from raft_lab.view.lab.parts import PARTS, USUAL
+
+PLUMBING = {"as_one_change", "driver", "lock", "tape", "tell", "was_live"}
+
+
+def test_tab_offers_what_users_need_and_no_plumbing():
+    completer = IPCompleter(namespace={"cluster": Cluster(3)})
+    with provisionalcompleter():
+        offered = {completion.text.rpartition(".")[2] for completion in completer.completions("cluster.", 8)}
+
+    assert {"lab", "time_ms", "tables", "partition", "propose", "now"} <= offered
+    assert not offered & PLUMBING
+
+
+def test_what_tab_does_not_offer_still_works():
+    assert all(hasattr(Cluster(3), name) for name in PLUMBING)
+
+
+def test_lab_has_the_arguments_of_the_widget():
+    def defaults(function):
+        parameters = inspect.signature(function).parameters.values()
+        return {one.name: one.default for one in parameters if one.kind is one.KEYWORD_ONLY}
+
+    assert defaults(Cluster.lab) == defaults(Lab.__init__)
+    assert list(LabOptions.__annotations__) == list(defaults(Lab.__init__))
+
+
+def test_the_help_of_lab_names_every_part_and_question():
+    text = " ".join(Cluster.lab.__doc__.split())
+
+    assert re.findall(r'- "([\w-]+)":', text) == list(PARTS)
+    assert all(f'"{question}"' in text for question in QUESTIONS)
+    assert re.findall(r'"(\w+)"', re.search(r"By default, it opens with (.*?)\.", text)[1]) == list(USUAL)
+
+
+def test_the_time_is_in_milliseconds_and_goes_back_with_the_run():
+    cluster = Cluster(3)
+    early = cluster.run(12.5)
+    cluster.run(100)
+    assert (early.time_ms, cluster.time_ms) == (12.5, 112.5)
+
+    cluster.goto(early)
+    assert cluster.time_ms == 12.5
+
+
+@pytest.mark.parametrize(
+    ("in_ms", "in_us"),
+    [
+        ({"election_timeout_ms": (300, 600)}, {"election_timeout_us": (300_000, 600_000)}),
+        ({"election_timeout_ms": [np.int64(300), np.float32(300.5)]}, {"election_timeout_us": (300_000, 300_500)}),
+        ({"heartbeat_ms": 20.25}, {"heartbeat_us": 20_250}),
+        ({"latency_ms": (1, 2), "answer_ms": (3, 4)}, {"latency_us": (1000, 2000), "answer_us": (3000, 4000)}),
+        ({"disk_ms": (4, 4)}, {"disk_us": (4000, 4000)}),
+    ],
+)
+def test_timeouts_in_milliseconds_are_the_same_setting_and_can_be_shared(in_ms, in_us):
+    assert Timing(**in_ms) == Timing(**in_us)
+    assert Cluster.from_share(Cluster(3, timing=Timing(**in_ms)).share()).schedule.timing == Timing(**in_us)
+
+
+@pytest.mark.parametrize(
+    ("settings", "message"),
+    [
+        ({"election_timeout_ms": 300}, "two numbers of milliseconds"),
+        ({"election_timeout_ms": (600, 300)}, "shortest, longest"),
+        ({"latency_ms": (0, 5)}, "from 0.001 up"),
+        ({"latency_ms": (1, math.inf)}, "two numbers of milliseconds"),
+        ({"heartbeat_ms": math.nan}, "one number of milliseconds"),
+        ({"heartbeat_ms": True}, "one number of milliseconds"),
+        ({"heartbeat_ms": 10, "heartbeat_us": 20_000}, "either heartbeat_ms or heartbeat_us"),
+        ({"answer_ms": (1, 2), "answer_us": (1, 2)}, "either answer_ms or answer_us"),
+    ],
+)
+def test_an_impossible_duration_is_refused_by_its_name(settings, message):
+    with pytest.raises(ValueError, match=message):
+        Timing(**settings)
+
+
+def test_all_messages_has_a_row_for_each_copy_and_says_what_became_of_it():
+    cluster = Cluster(3)
+    cluster.timeout("S1")
+    cluster.duplicate("S1", "S2")
+    cluster.drop("S1", "S3")
+    arrival = cluster.step()
+
+    table = cluster.tables.all_messages
+
+    assert sorted(table[["kind", "src", "dst", "fate", "step"]].itertuples(index=False, name=None)) == [
+        ("RequestVote", "S1", "S2", "delivered", 1),
+        ("RequestVote", "S1", "S2", "in flight", 2),
+        ("RequestVote", "S1", "S3", "lost", 1),
+        ("RequestVoteReply", "S2", "S1", "in flight", 4),
+    ]
+    assert list(table[table.fate == "delivered"].ended_ms) == [arrival.time_ms]
+    assert table[table.fate == "in flight"].ended_ms.isna().all()
+
+
+def test_all_messages_agrees_with_the_steps_of_an_unreliable_run_on_the_present_branch():
+    cluster = Cluster(5, timing=Timing(loss=0.2, duplication=0.2))
+    cluster.run(2000)
+    cluster.back(100)
+    cluster.crash("S1")
+    cluster.run(500)
+
+    fates = cluster.tables.all_messages.fate.value_counts()
+    actions = cluster.tables.events.action.value_counts()
+
+    assert fates["delivered"] == actions["deliver"]
+    assert fates["lost"] == actions["drop"]
+    assert fates.get("in flight", 0) == len(cluster.messages)
+
+
+def test_the_tables_list_themselves():
+    listed = re.findall(r"^  (\w+) ", repr(Cluster(3).tables), flags=re.MULTILINE)
+
+    assert sorted(listed) == [name for name in dir(Cluster(3).tables) if not name.startswith("_")]
