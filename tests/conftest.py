@@ -16,6 +16,18 @@ import pytest
 from browser.chromium import ARGUMENTS, HOW_TO_GET_ONE, find_chromium
 
 
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--repetitions", action="store_true", help="also run the long repetitions of other tests")
+
+
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Leave out long repetitions, unless `--repetitions` or `-m repetition` asks for them."""
+    if config.getoption("--repetitions") or "repetition" in config.getoption("-m"):
+        return
+    config.hook.pytest_deselected(items=[item for item in items if item.get_closest_marker("repetition")])
+    items[:] = [item for item in items if not item.get_closest_marker("repetition")]
+
+
 def pytest_configure() -> None:
     """Obey Ctrl-C, also where a shell has started the tests in the background: some tests interrupt what they run."""
     signal.signal(signal.SIGINT, signal.default_int_handler)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 import subprocess
 import sys
 import tomllib
@@ -10,6 +11,7 @@ import urllib.request
 import zipfile
 from pathlib import Path
 
+import lazy_loader
 import pytest
 from packaging.requirements import Requirement
 
@@ -34,11 +36,13 @@ def wheel(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(scope="module")
 def fresh_venv(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The folder of programs of an environment that holds the wheel and nothing else."""
+    """The folder of programs of an environment that holds the wheel, `lazy_loader`, and nothing else."""
     place = tmp_path_factory.mktemp("fresh") / "venv"
     run(sys.executable, "-m", "venv", str(place))
     programs = place / ("Scripts" if os.name == "nt" else "bin")
     run(str(programs / "python"), "-m", "pip", "install", "-q", "--no-deps", "--no-index", str(wheel))
+    packages = run(str(programs / "python"), "-c", "import sysconfig; print(sysconfig.get_path('purelib'))").strip()
+    shutil.copytree(Path(lazy_loader.__file__).parent, Path(packages, "lazy_loader"))
     return programs
 
 
@@ -59,7 +63,7 @@ def test_no_wheel_contains_the_exam_questions(wheel: Path, tmp_path: Path) -> No
         assert not [name for name in zipfile.ZipFile(built).namelist() if "exam-questions" in name]
 
 
-def test_a_fresh_installation_runs_a_cluster_without_any_other_package(fresh_venv: Path, tmp_path: Path) -> None:
+def test_a_fresh_installation_runs_a_cluster_without_jupyter_and_pandas(fresh_venv: Path, tmp_path: Path) -> None:
     code = "from raft_lab import Cluster; c = Cluster(3, seed=1); c.run_until(leader=True); print(c.leader)"
     assert run(str(fresh_venv / "python"), "-c", code, cwd=tmp_path).strip() in {"S1", "S2", "S3"}
 
@@ -92,14 +96,11 @@ with serve.etcd(cluster) as etcd, serve.kubernetes(cluster) as k8s:
 
 
 @pytest.mark.skipif(sys.version_info[:2] != (3, 11), reason="the lowest versions are made for the lowest Python, 3.11")
-@pytest.mark.nightly
 def test_clusters_are_served_with_the_lowest_versions_that_the_project_allows(fresh_venv: Path, tmp_path: Path) -> None:
     asked = map(Requirement, PROJECT["optional-dependencies"]["serve"] + PROJECT["dependencies"])
     lowest = {one.name: f"{one.name}=={next(iter(one.specifier)).version}" for one in asked}
-    needed = [
-        lowest[name]
-        for name in ("aiohttp", "grpcio", "jsonpatch", "prometheus-client", "protobuf", "pyyaml", "rpds-py", "tqdm")
-    ]
+    of_serve = ("aiohttp", "grpcio", "jsonpatch", "prometheus-client", "protobuf", "pyyaml")
+    needed = [lowest[name] for name in (*of_serve, "lazy-loader", "rpds-py", "tqdm")]
     install = [str(fresh_venv / "python"), "-m", "pip", "install", "-q", "--only-binary=:all:", *needed]
     done = subprocess.run(install, capture_output=True, text=True, check=False)
     if "(from versions: none)" in done.stderr:

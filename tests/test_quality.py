@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
+
+pytestmark = pytest.mark.xdist_group("quality")  # the two runs of mypy share its cache
 
 ROOT = Path(__file__).parents[1]
 LESSONS = sorted(str(path.relative_to(ROOT)) for path in (ROOT / "lessons").glob("*.ipynb"))
@@ -26,3 +29,29 @@ TOOLS = {
 def test_no_tool_has_a_complaint(tool: str) -> None:
     done = subprocess.run([sys.executable, "-m", *TOOLS[tool]], cwd=ROOT, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
+
+
+USERS_SCRIPT = """\
+from raft_lab import Cluster, Timing
+from raft_lab.course import TALLY
+
+cluster = Cluster(3, timing=Timing(election_timeout_ms=(300, 600)))
+cluster.lab(show="ring").save_html("run.html")
+cluster.tables.all_messages.groupby("kind").size()
+cluster.timeline().show()
+print(cluster.time_ms + 1, TALLY.points)
+cluster.lab(shwo="ring")
+cluster.tables.mesages
+cluster.timeline().shwo()
+cluster.operations.operatons
+TALLY.chekc
+"""
+
+
+def test_the_type_checker_finds_the_typing_errors_in_a_users_script_and_nothing_else(tmp_path: Path) -> None:
+    script = tmp_path / "script.py"
+    script.write_text(USERS_SCRIPT, encoding="utf-8")
+
+    done = subprocess.run([sys.executable, "-m", "mypy", script], cwd=ROOT, capture_output=True, text=True, check=False)
+
+    assert re.findall(r"script\.py:(\d+): error", done.stdout) == ["9", "10", "11", "12", "13"], done.stdout

@@ -1,39 +1,21 @@
 """The rooms of the house: each imports only from rooms below it, and nothing heavy comes in before it is used."""
 
 import ast
+import graphlib
 import subprocess
 import sys
+from functools import cache
 from pathlib import Path
 
 import pytest
 
 HOUSE = Path(__file__).parents[1] / "raft_lab"
-FLOORS = {
-    room: floor
-    for floor, room in enumerate(
-        [
-            "_moved",
-            "base",
-            "raft",
-            "sim",
-            "histories",
-            "search",
-            "compare",
-            "check",
-            "kv",
-            "kube",
-            "recordings",
-            "programs",
-            "view",
-            "course",
-            "grading",
-            "website",
-            "serve",
-            "cli",
-            "__main__",
-        ]
-    )
-}
+ROOMS = (
+    "_moved", "base", "raft", "sim", "histories", "search", "compare", "check", "kv", "kube", "recordings", "programs",
+    "view", "course", "grading", "website", "serve", "cli", "__main__",
+)  # fmt: skip
+"""From the ground floor up."""
+
 UPWARDS = {
     # Things that can show themselves
     "raft_lab.sim.cluster.cluster": {"view", "histories"},
@@ -48,83 +30,86 @@ UPWARDS = {
     "raft_lab.course.exercises.puzzle": {"grading"},
 }
 """The only modules that call rooms above their own. They import them inside the function that needs them."""
-MODULES = sorted(HOUSE.rglob("*.py"))
+
+LATE_LIBRARIES = {"tqdm", "pyodide_js", "IPython"}
+"""What the lower rooms may import when they show a progress bar, or run in a browser tab."""
+
+AT_ONCE, IN_A_FUNCTION, FOR_TYPES = "at once", "in a function", "for types"
 
 
 def name_of(path: Path) -> str:
     parts = path.relative_to(HOUSE.parent).with_suffix("").parts
-    return ".".join(parts[:-1] if parts[-1] == "__init__" else parts)
+    return ".".join(parts).removesuffix(".__init__")
+
+
+MODULES = {name_of(path): path for path in sorted(HOUSE.rglob("*.py"))}
 
 
 def room_of(module: str) -> str:
-    """'raft_lab.sim.world' is in the room 'sim'; the package itself is in none."""
-    return module.split(".")[1] if module.count(".") else ""
+    """'raft_lab.sim.world' is in the room 'sim'. The package itself, and other packages, are in none."""
+    return module.split(".")[1] if module.startswith("raft_lab.") else ""
 
 
-def imports(path: Path, only_at_import_time: bool = False) -> set[str]:
-    """Everything that a module imports, as full names."""
-    tree = ast.parse(path.read_text(encoding="utf-8"))
-    late = [f for f in ast.walk(tree) if isinstance(f, (ast.FunctionDef, ast.AsyncFunctionDef))]
-    late += [i for i in ast.walk(tree) if isinstance(i, ast.If) and "TYPE_CHECKING" in ast.unparse(i.test)]
-    lazy = {id(node) for part in late for node in ast.walk(part)}
-    found = set()
-    for node in ast.walk(tree):
-        if only_at_import_time and id(node) in lazy:
-            continue
-        if isinstance(node, ast.Import):
-            found |= {alias.name for alias in node.names}
-        elif isinstance(node, ast.ImportFrom):
-            assert node.level == 0, f"{path}: imports are absolute"
-            names = {f"{node.module}.{alias.name}" for alias in node.names}
-            found |= names & NAMES
-            if names - NAMES:
-                found.add(node.module)
-    return found
+@cache
+def syntax_of(module: str) -> ast.Module:
+    return ast.parse(MODULES[module].read_text(encoding="utf-8"))
 
 
-NAMES = {name_of(path) for path in MODULES}
-BY_NAME = {name_of(path): path for path in MODULES}
+def imports_in(node: ast.AST, when: str = AT_ONCE):
+    """Yield the full name of each module that is imported, and when that happens."""
+    if isinstance(node, ast.Import):
+        yield from ((alias.name, when) for alias in node.names)
+    elif isinstance(node, ast.ImportFrom):
+        assert node.level == 0, "imports are absolute"
+        for alias in node.names:
+            submodule = f"{node.module}.{alias.name}"
+            yield submodule if submodule in MODULES else node.module, when
+    elif isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
+        when = IN_A_FUNCTION
+    elif isinstance(node, ast.If) and ast.unparse(node.test) == "TYPE_CHECKING":
+        when = FOR_TYPES
+    for child in ast.iter_child_nodes(node):
+        yield from imports_in(child, when)
 
 
-@pytest.mark.parametrize("path", MODULES, ids=name_of)
-def test_a_room_imports_only_from_rooms_below_it(path):
-    mine = room_of(name_of(path))
-    at_once = imports(path, only_at_import_time=True)
-    for imported in imports(path):
-        if imported.split(".")[0] != "raft_lab" or not mine or imported == "raft_lab":
-            continue
-        theirs = room_of(imported)
-        is_excused = imported not in at_once and theirs in UPWARDS.get(name_of(path), ())
-        assert FLOORS[theirs] <= FLOORS[mine] or is_excused, f"{name_of(path)} imports {imported}"
+@cache
+def imports(module: str) -> set[tuple[str, str]]:
+    return set(imports_in(syntax_of(module)))
 
 
-@pytest.mark.parametrize(
-    "path", [p for p in MODULES if FLOORS.get(room_of(name_of(p)), 0) <= FLOORS["check"]], ids=name_of
-)
-def test_the_lower_rooms_need_nothing_but_the_standard_library_and_a_progress_bar_when_it_is_shown(path):
-    for imported in imports(path):
-        first = imported.split(".")[0]
-        progress_bar = first == "tqdm" and imported not in imports(path, only_at_import_time=True)
-        in_a_browser_tab = path.name == "browser.py" and first in ("pyodide_js", "IPython")
-        assert (
-            first in ("raft_lab", "lazy_loader") or in_a_browser_tab or first in sys.stdlib_module_names or progress_bar
-        ), f"{name_of(path)} imports {imported}"
+def in_rooms(*rooms: str) -> list[str]:
+    return [module for module in MODULES if room_of(module) in rooms]
 
 
-@pytest.mark.parametrize("path", [p for p in MODULES if p.parent == HOUSE / "raft"], ids=name_of)
-def test_the_engine_has_no_clock_no_chance_and_no_outside(path):
-    assert not imports(path) & {
-        "time",
-        "datetime",
-        "random",
-        "secrets",
-        "os",
-        "io",
-        "socket",
-        "threading",
-        "asyncio",
-        "pathlib",
-    }
+def test_a_room_imports_only_from_rooms_below_it():
+    upwards = {}
+    for module in in_rooms(*ROOMS):
+        above = ROOMS[ROOMS.index(room_of(module)) + 1 :]
+        for imported, when in imports(module):
+            names_a_picture = when == FOR_TYPES and room_of(imported) == "view"  # the type that a `lab()` returns
+            if room_of(imported) in above and not names_a_picture:
+                assert when != AT_ONCE, f"{module} imports {imported}"
+                upwards.setdefault(module, set()).add(room_of(imported))
+
+    assert upwards == UPWARDS
+    assert {room_of(module) for module in MODULES} == {"", *ROOMS}
+
+
+@pytest.mark.parametrize("room", ROOMS[: ROOMS.index("kv")])
+def test_a_lower_room_needs_nothing_but_the_standard_library(room):
+    for module in in_rooms(room):
+        for imported, when in imports(module):
+            package = imported.partition(".")[0]
+            is_always_there = package in ("raft_lab", "lazy_loader", *sys.stdlib_module_names)
+            is_late = when == FOR_TYPES or (when == IN_A_FUNCTION and package in LATE_LIBRARIES)
+            assert is_always_there or is_late, f"{module} imports {imported}"
+
+
+def test_the_engine_has_no_clock_no_chance_and_no_outside():
+    outside = {"time", "datetime", "random", "secrets", "os", "io", "socket", "threading", "asyncio", "pathlib"}
+    engine = [module for module in in_rooms("raft") if not module.startswith("raft_lab.raft.guard")]
+
+    assert [(module, imported) for module in engine for imported, _ in imports(module) if imported in outside] == []
 
 
 def with_parents(module: str, needed: str) -> set[str]:
@@ -135,20 +120,44 @@ def with_parents(module: str, needed: str) -> set[str]:
 
 
 def test_no_module_imports_itself_by_way_of_others():
-    needs = {name: {i for i in imports(path, True) if i in NAMES} for name, path in BY_NAME.items()}
-    needs = {name: {p for i in needed for p in with_parents(name, i)} for name, needed in needs.items()}
-    needs = {name: needed - {"raft_lab", name} for name, needed in needs.items()}
-    done: set[str] = set()
+    """An import inside a function would hide a circle, so these count, too, except where a room calls upwards."""
+    needs = {}
+    for module in in_rooms(*ROOMS):
+        counted = (AT_ONCE,) if module in UPWARDS else (AT_ONCE, IN_A_FUNCTION)
+        needed = [imported for imported, when in imports(module) if when in counted and room_of(imported)]
+        needs[module] = set().union(*(with_parents(module, imported) for imported in needed)) - {module}
 
-    def visit(name: str, way: tuple[str, ...]) -> None:
-        assert name not in way, " -> ".join((*way, name))
-        if name not in done:
-            for needed in sorted(needs[name]):
-                visit(needed, (*way, name))
-            done.add(name)
+    in_order = graphlib.TopologicalSorter(needs).static_order()  # a circle raises an error that names its modules
 
-    for name in sorted(needs):
-        visit(name, ())
+    assert set(in_order) == set(needs)
+
+
+def test_an_init_has_a_docstring_and_names():
+    definitions = ast.FunctionDef | ast.ClassDef | ast.Lambda | ast.comprehension | ast.For
+    packages = [module for module, path in MODULES.items() if path.name == "__init__.py"]
+
+    assert [package for package in packages if not ast.get_docstring(syntax_of(package))] == []
+    assert [
+        package for package in packages if any(isinstance(n, definitions) for n in ast.walk(syntax_of(package)))
+    ] == []
+
+
+def test_modules_are_imported_by_text_only_where_their_names_are_data():
+    """Editors and the type checker cannot follow such an import."""
+    by_text = {module for module, path in MODULES.items() if "import_module(" in path.read_text(encoding="utf-8")}
+
+    assert by_text == {
+        "raft_lab._moved",
+        "raft_lab.cli.fuzz",  # the module that a user names
+        "raft_lab.course.lessons.catalog",  # every lesson in the folder
+        "raft_lab.grading.register",  # the same
+        "raft_lab.grading.sandbox.worker",  # everything that an answer might import
+    }
+
+
+@pytest.mark.parametrize("room", [room for room in ROOMS if not room.startswith("_")])
+def test_the_tests_mirror_the_rooms(room):
+    assert list(Path(__file__).with_name(room).glob("test_*.py"))
 
 
 def test_a_cluster_runs_without_loading_anything_heavy():

@@ -1,4 +1,4 @@
-# Runs every test once a day. On each push, `.ci/run` leaves out those that repeat others in a slower way.
+# Runs every test once a day. On each push, `.ci/run` leaves out the long repetitions.
 name: All tests
 
 on:
@@ -17,7 +17,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.13"
+          python-version: "3.11" # the lowest versions of our dependencies have no packages for newer ones
       - uses: mamba-org/setup-micromamba@v2 # for Binder's Python and kubectl
       - run: sudo apt-get update
       - run: sudo -E env "PATH=$PATH" bash .ci/run all

@@ -33,7 +33,7 @@ jobs:
       - name: Commands, runs, lessons, labs and served clusters
         run: >-
           python -m pytest -n 2 tests/cli/test_cli.py tests/base tests/test_packaging.py tests/sim tests/lessons tests/view/test_lab.py
-          tests/browser/test_lab.py tests/serve/test_command.py
+          tests/browser/test_lab.py tests/cli/test_command.py
       - name: Grading
         if: runner.os == 'macOS'
         run: python -m pytest -n 2 tests/grading/test_sandbox.py tests/grading/test_grade.py

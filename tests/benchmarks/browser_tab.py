@@ -18,7 +18,8 @@ from pathlib import Path
 from playwright.sync_api import sync_playwright
 
 from browser.chromium import ARGUMENTS, find_chromium
-from raft_lab.website.publishing import build_lite, publish
+from raft_lab.website.jupyterlite import build_lite
+from raft_lab.website.publishing import publish
 
 ROUNDS = 5
 EMPTY = {

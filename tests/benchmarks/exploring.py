@@ -33,7 +33,8 @@ def warmed(engine: RaftSystem, search: Search | None = None) -> Search:
     """A search that knows the engine's steps already, and what becomes of vectors and bags too if `search` knew."""
     warm = Search(engine)
     if search is not None:
-        for known in ("bags", "_with", "_events", "_tables", "_least", "_sound", "_doubts", "_asked"):
+        of_bags = ("bags", "_groups_of_message", "_groups_of_bag", "_bag_tables")
+        for known in (*of_bags, "_representatives", "_sound_vectors", "_doubt_lists", "_cleared_doubts"):
             setattr(warm, known, getattr(search, known))
     return warm
 

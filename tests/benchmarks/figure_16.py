@@ -20,7 +20,8 @@ import plotly.graph_objects as go
 from raft_lab.raft.messages import AppendEntries
 from raft_lab.raft.state import Leader
 from raft_lab.sim.cluster.cluster import Cluster
-from raft_lab.sim.schedule import Schedule, Timing, draw
+from raft_lab.sim.schedule import Schedule, draw
+from raft_lab.sim.timing import Timing
 from raft_lab.sim.world import World
 from raft_lab.view.charts import on_any_page
 

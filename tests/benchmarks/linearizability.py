@@ -3,8 +3,7 @@
     python -m benchmarks.linearizability [--histories 100] [--operations 1000]
 
 Histories are made by chance (histories/concurrent_clients.py): 8, 12 and 16 clients, half of the operations reads,
-one
-in a hundred without an answer. Every tenth has a lie planted in it, which has to be found. The plain searches are
+one in a hundred without an answer. Every tenth has a lie planted in it, which has to be found. The plain searches are
 the same idea without judging keys apart, with 100,000 steps a history, and Wing and Gong's without memory besides,
 with 20,000 (its steps are slow). Porcupine, which is written in Go, is not run here.
 """

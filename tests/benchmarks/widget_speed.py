@@ -51,7 +51,7 @@ MADE = """() => { let made = 0; const root = document.querySelector(".raft-lab")
 
 def crowded(steps: int = 400) -> Cluster:
     """Five servers and a slow network: about forty messages are in flight all the time."""
-    from raft_lab.sim.schedule import Timing
+    from raft_lab.sim.timing import Timing
 
     cluster = Cluster(5, seed=3, timing=Timing(latency_us=(60_000, 120_000), heartbeat_us=20_000,
                                                election_timeout_us=(900_000, 1_200_000)))  # fmt: skip

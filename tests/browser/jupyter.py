@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from raft_lab.cli.dispatch import jupyterlab_environment
+from raft_lab.cli.lessons import jupyterlab_environment
 
 LESSONS = Path(__file__).parents[2] / "lessons"
 _SETTINGS = {

@@ -32,7 +32,6 @@ JSON.parse = (text, ...more) => {
 """JupyterLab finds no extensions, as if neither anywidget nor ipywidgets were installed in its environment."""
 
 
-@pytest.mark.nightly
 def test_without_anywidget_each_widget_says_what_to_install(browser: Browser, jupyter: Jupyter) -> None:
     page = browser.new_page()
     page.add_init_script(WITHOUT_EXTENSIONS)
@@ -63,7 +62,6 @@ def notebook_7(tmp_path: Path) -> Iterator[Jupyter]:
         yield running
 
 
-@pytest.mark.nightly
 def test_notebook_7_answers_clicks_while_a_cell_runs_and_keeps_the_lab(browser: Browser, notebook_7: Jupyter) -> None:
     page = browser.new_page(reduced_motion="reduce")
     path = write_notebook(notebook_7.root / "notebook-7.ipynb", CELLS[0])

@@ -30,7 +30,6 @@ SOLUTION = """\
 COMMIT_DRAFT = "        committed = n > self.commit_index\n"
 
 
-@pytest.mark.nightly
 def test_a_student_replicates_predicts_and_writes_the_handler(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "02-log-replication")
 

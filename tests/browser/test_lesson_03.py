@@ -24,7 +24,6 @@ SOLUTION = """\
 """
 
 
-@pytest.mark.nightly
 def test_a_student_compacts_predicts_and_writes_the_handler(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "03-log-compaction")
 

@@ -20,7 +20,6 @@ SOLUTION = """\
 """
 
 
-@pytest.mark.nightly
 def test_a_student_changes_the_members_and_says_what_a_quorum_is(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "04-membership-changes")
 

@@ -17,7 +17,6 @@ SOLUTION = """\
 """
 
 
-@pytest.mark.nightly
 def test_a_student_reads_predicts_and_writes_the_rule(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "05-client-access")
 

@@ -26,7 +26,6 @@ SOLUTION = """\
 """
 
 
-@pytest.mark.nightly
 def test_a_student_paints_a_page_kills_the_leader_and_counts_without_loss(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "06-etcd")
 

@@ -20,7 +20,6 @@ SOLUTION = """\
 """
 
 
-@pytest.mark.nightly
 def test_a_student_breaks_a_rule_finds_the_step_and_hides_a_bug(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "08-break-it")
 

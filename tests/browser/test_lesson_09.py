@@ -11,7 +11,6 @@ from browser.walking import Lesson
 pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 
-@pytest.mark.nightly
 def test_a_student_refutes_one_claim_by_clicks_and_signs_another(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "09-sounds-right")
 

@@ -11,7 +11,6 @@ from browser.walking import Lesson
 pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 
-@pytest.mark.nightly
 def test_a_student_reads_the_logs_and_restores_the_cluster(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "10-read-an-incident")
 

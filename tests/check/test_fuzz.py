@@ -14,7 +14,7 @@ from raft_lab.check.fuzz.liveness import PROGRESS, can_make_progress
 from raft_lab.check.fuzz.mixes import MIXES, Mix, RunSettings
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY, NO_HANDLER_FAILS, Stepper
 from raft_lab.sim.actions import Propose, Silence, Stall, Timeout
-from raft_lab.sim.schedule import Timing
+from raft_lab.sim.timing import Timing
 
 # --- The same everywhere -----------------------------------------------------------------------------------------
 

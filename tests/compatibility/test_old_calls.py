@@ -43,7 +43,6 @@ def test_a_report_with_a_finding_tells_the_shortest_run() -> None:
     assert play(Plan(VotesTwice, 400, None, None), finding.seed).violation == finding.violation
 
 
-@pytest.mark.nightly  # `test_cli_fuzz.py` checks the same paragraph in the output of the command
 def test_a_wrong_single_step_is_a_mistake_even_if_it_does_no_harm() -> None:
     report = fuzz(Restless, 1, actions=20, progress=False)
     (paragraph,) = report.mistake()

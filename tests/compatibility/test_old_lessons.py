@@ -24,7 +24,7 @@ def test_an_old_lesson_runs_and_its_answers_earn_their_points(path: Path, tmp_pa
     run_and_count_points(book, tmp_path)
 
 
-@pytest.mark.nightly
+@pytest.mark.repetition
 @pytest.mark.parametrize("path", sorted(LESSONS.glob("*/*.ipynb")), ids=lambda path: f"{path.parent.name}-{path.stem}")
 def test_a_later_lesson_runs_and_its_solutions_earn_their_points(path: Path, tmp_path: Path) -> None:
     run_and_count_points(nbformat.read(path, as_version=4), tmp_path)

@@ -24,6 +24,8 @@ INTERNAL = (
     *("raft_lab.view.demo.PAGE", "raft_lab.view.site.PAGE"),
     # Its first argument has had two names. Both work, by position and as keywords; see course/test_grade.py
     "raft_lab.course.grading.grade takes folder at another place",
+    # They passed all options on to their widgets, whose arguments are listed, and now name these arguments
+    *(f"raft_lab.{name}.lab takes no **options" for name in ("Cluster", "kube.Electors")),
     # How parts of the package found each other, and a helper of `State`
     *("raft_lab.Cluster.faces", "raft_lab.History.faces", "raft_lab.raft.state.stored_up_to"),
 )

@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import Cluster, Server, explore
+from raft_lab.compare.differences import departure
 from raft_lab.course.lessons.lesson_08 import FIND_THE_STEP, HIDE_A_BUG, SUSPECTS
-from raft_lab.course.lessons.lesson_08.hidden_bugs import departure
 from raft_lab.sim import scenarios
 
 SCENES = [

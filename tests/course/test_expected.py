@@ -10,7 +10,8 @@ import pytest
 from grading.handed_in import RIGHT, submission
 from raft_lab import Server
 from raft_lab.course import REQUEST_VOTE
-from raft_lab.grading.marking import grade_answer, mark_of
+from raft_lab.grading.checking import mark_of
+from raft_lab.grading.marking import grade_answer
 from raft_lab.grading.register import GRADED
 from raft_lab.grading.sandbox.answer import _is_plain
 from raft_lab.grading.sandbox.proxy import expected_steps

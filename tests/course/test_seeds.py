@@ -1,6 +1,6 @@
 """A right answer passes under every seed, because a check asks only about what its lesson has taught.
 
-Each answer is tried with one seed besides the notebook's. With thirty: `RAFT_LAB_SEEDS=30 pytest
+Each answer is tried with one seed besides the notebook's. With thirty: `RAFT_LAB_SEEDS=30 pytest --repetitions
 tests/course/test_seeds.py -n 2`.
 """
 
@@ -31,10 +31,10 @@ def right_answers():
     """Yield each exercise with each right answer that we have. CI takes one careful answer to each, in turns."""
     for number, (name, task) in enumerate(GRADED.items()):
         for kind, answer in enumerate(CAREFUL.get(called(name), ())):
-            marks = () if kind == (number + 2) % 3 else pytest.mark.nightly
+            marks = () if kind == (number + 2) % 3 else pytest.mark.repetition
             yield pytest.param(task, answer, id=f"{name}: {answer.__name__}", marks=marks)
         for title, written in {"the solution": task.solution, **RIGHT.get(name, {})}.items():
-            yield pytest.param(task, written, id=f"{name}: {title}", marks=pytest.mark.nightly)
+            yield pytest.param(task, written, id=f"{name}: {title}", marks=pytest.mark.repetition)
 
 
 @pytest.mark.parametrize(("task", "answer"), list(right_answers()))

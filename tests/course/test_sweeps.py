@@ -10,7 +10,7 @@ from raft_lab import Cluster, UnknownName
 from raft_lab.course import elections_by_spread, reads_compared, sweep, until_committed, until_led_again
 from raft_lab.kv import KV, KVServer
 from raft_lab.sim import scenarios
-from raft_lab.sim.schedule import Timing
+from raft_lab.sim.timing import Timing
 from raft_lab.view.charts import commit_latency
 
 

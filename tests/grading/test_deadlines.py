@@ -9,7 +9,7 @@ import pytest
 from grading.handed_in import cell, notebook
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
-from raft_lab.cli.grade import summary
+from raft_lab.cli.grade_summary import summary
 from raft_lab.grading.deadlines import extensions, in_time, local_time, missing_from_download, unchecked
 from raft_lab.grading.marking import IN_FILES, THE_LATEST, grade_answer
 from raft_lab.grading.results import Mark, Result, Results

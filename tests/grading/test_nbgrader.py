@@ -81,14 +81,13 @@ def test_what_students_get_has_neither_solutions_nor_seeds(course: Path, lesson:
         assert not all(line.strip() in cell for line in graded.solution.splitlines())
 
 
-@pytest.mark.nightly
+@pytest.mark.repetition
 def test_a_source_passes_validation(course: Path) -> None:
     """One lesson, because this runs all of it. Other tests run every lesson and check every solution."""
     said = nbgrader(course, "validate", "source/04-membership-changes/04-membership-changes.ipynb")
     assert "Success! Your notebook passes all the tests." in said
 
 
-@pytest.mark.nightly
 def test_a_class_is_graded_from_its_release_to_the_feedback(course: Path) -> None:
     lesson = "04-membership-changes"
     release = course / "release" / lesson / f"{lesson}.ipynb"

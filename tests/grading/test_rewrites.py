@@ -158,7 +158,7 @@ def test_raft_itself_may_fail_in_a_state_that_an_answer_has_damaged() -> None:
     assert not difference(written(GRADED["install-snapshot"], forgetful), is_right=False)
 
 
-@pytest.mark.nightly
+@pytest.mark.repetition
 @pytest.mark.parametrize("number", range(len([*collection()])))
 def test_every_answer_of_the_collection_gets_the_same_verdict(number: int) -> None:
     name, answer, is_right = [*collection()][number]

@@ -12,7 +12,7 @@ from raft_lab.kube.election.context import Ask, Context, Sleep
 from raft_lab.kube.election.elector import LeaderCallbacks, LeaderElectionConfig, LeaderElector
 from raft_lab.kube.election.locks import new_lock
 from raft_lab.kube.records import ANNOTATION, LeaderElectionRecord, annotation_of, spec_of
-from raft_lab.kv.clients.clients import Program
+from raft_lab.kv.clients.process import Program
 
 SECOND = 1_000_000
 BEGIN = 1_700_000_000 * SECOND

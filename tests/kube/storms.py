@@ -20,7 +20,7 @@ from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.network import FAILURES, Chance, Faults
 from raft_lab.kube.pods.timeline import BELIEVES, WORKS, Overlap, Timeline
 from raft_lab.kv import KVServer
-from raft_lab.sim.schedule import Timing
+from raft_lab.sim.timing import Timing
 
 SECOND = 1_000_000
 ALONE = Timing(election_timeout_us=(20 * SECOND, 40 * SECOND), heartbeat_us=10 * SECOND)

@@ -7,7 +7,7 @@ from typing import Any
 from raft_lab import Cluster
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kv import KVServer
-from raft_lab.sim.schedule import Timing
+from raft_lab.sim.timing import Timing
 
 SECOND = 1_000_000
 QUIET = Timing(election_timeout_us=(20 * SECOND, 40 * SECOND), heartbeat_us=10 * SECOND)

@@ -39,7 +39,7 @@ def test_a_lesson_runs_without_errors(path: Path, tmp_path: Path) -> None:
     run(nbformat.read(path, as_version=4), tmp_path, as_on_windows=True)
 
 
-@pytest.mark.nightly
+@pytest.mark.repetition
 @pytest.mark.parametrize("path", LESSONS, ids=lambda path: path.stem)
 def test_nor_does_it_fail_if_each_cell_runs_twice(path: Path, tmp_path: Path) -> None:
     book = nbformat.read(path, as_version=4)

@@ -1,6 +1,6 @@
 """The levels find the mistakes of the collection, and raise no alarm about correct programs.
 
-With the Raft in Python, and with more runs: `pytest tests/programs -m nightly`.
+With the Raft in Python, and with more runs: `pytest tests/programs -m repetition`.
 """
 
 import shutil
@@ -12,16 +12,19 @@ import pytest
 from programs.mistakes import MISTAKES
 from raft_lab import fuzz, program
 from raft_lab.cli.dispatch import main
-from raft_lab.programs.levels import LEVELS, RUNS, attempt
+from raft_lab.programs.level_mixes import LEVELS
+from raft_lab.programs.levels import RUNS, attempt
 
 SKELETONS = Path(__file__).parents[2] / "lessons" / "skeletons"
 QUICK = ("votes-twice", "no-timer-reset", "candidate-gives-up", "always-truncates", "commits-old-terms", "forgets-vote")
 QUICK += ("never-backs-up", "leader-reads-locally", "snapshot-has-own-term", "removed-leader-stays")
-NIGHTLY = pytest.mark.nightly
+REPETITION = pytest.mark.repetition
 
 
-@pytest.mark.parametrize("language", ["go", pytest.param("python", marks=NIGHTLY)])
-@pytest.mark.parametrize("mistake", [name if name in QUICK else pytest.param(name, marks=NIGHTLY) for name in MISTAKES])
+@pytest.mark.parametrize("language", ["go", pytest.param("python", marks=REPETITION)])
+@pytest.mark.parametrize(
+    "mistake", [name if name in QUICK else pytest.param(name, marks=REPETITION) for name in MISTAKES]
+)
 def test_its_level_finds_a_mistake(mistake, language, request):
     server = program(*request.getfixturevalue(language), mistake)
     runs = 300 if (mistake, language) == ("confirms-own-tail", "python") else RUNS  # a level alone misses this one
@@ -31,7 +34,7 @@ def test_its_level_finds_a_mistake(mistake, language, request):
     assert mistake not in QUICK or language != "go" or len(done.counterexample.actions) < 20
 
 
-@pytest.mark.parametrize("runs", [5, pytest.param(200, marks=NIGHTLY)])
+@pytest.mark.parametrize("runs", [5, pytest.param(200, marks=REPETITION)])
 @pytest.mark.parametrize("language", ["go", "python"])
 @pytest.mark.parametrize("level", LEVELS, ids=str)
 def test_a_correct_program_passes(level, language, runs, request):
@@ -114,7 +117,6 @@ def test_a_restart_is_described_by_what_the_program_has_kept(python):
     assert "safe on disk" not in told
 
 
-@NIGHTLY
 def test_a_server_crashes_right_after_it_has_replaced_entries(changed):
     lazy = (
         "if (text := json.dumps([term, vote, log, self.snapshot])) and (mark := (term, vote, len(log))) != self.saved:"

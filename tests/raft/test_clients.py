@@ -26,10 +26,9 @@ from raft_lab import (
     State,
     with_rules,
 )
-from raft_lab.base.values import FrozenMap
+from raft_lab.base.values import NEVER, FrozenMap
 from raft_lab.raft.clients import ANSWERED
 from raft_lab.raft.state import (
-    NEVER,
     Accepted,
     Applied,
     ClientRequest,

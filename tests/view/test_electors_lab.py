@@ -11,7 +11,7 @@ from raft_lab import Cluster
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kv import KVServer
 from raft_lab.serve.live import Live
-from raft_lab.sim.schedule import Timing
+from raft_lab.sim.timing import Timing
 from raft_lab.view.elections import ElectorsLab
 from raft_lab.view.elections.frames import ElectionRecording
 

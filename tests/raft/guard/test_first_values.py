@@ -8,8 +8,9 @@ import random
 import pytest
 
 from raft_lab import History, HistoryError, Operation, check_linearizable
+from raft_lab.histories.first_values import starting_anyhow
 from raft_lab.histories.models import key_value
-from raft_lab.histories.readings import judge, starting_anyhow
+from raft_lab.histories.readings import judge
 
 
 def history(*operations: tuple[str, int, int | None, object], **more: object) -> History:

@@ -1,0 +1,59 @@
+"""Modules that have moved can still be imported under their old paths, in every way."""
+
+import importlib
+import pickle
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from raft_lab import Cluster
+from raft_lab._moved import MOVED
+from raft_lab.sim import scenarios
+
+PACKAGE = Path(__file__).parents[2] / "raft_lab"
+
+
+@pytest.mark.parametrize("old", MOVED)
+def test_an_old_path_offers_the_very_things_of_the_new_one(old):
+    names = {}
+    exec(f"from {old} import *", names)
+    del names["__builtins__"]
+    new = importlib.import_module(MOVED[old])
+
+    assert names
+    assert all(value is getattr(new, name) or name + "_start" in vars(new) for name, value in names.items())
+
+
+def test_an_old_path_can_be_the_first_thing_that_a_program_imports():
+    program = (
+        "import raft_lab.check.linearizability.models\n"
+        "from raft_lab.sim import stages\n"
+        "print(raft_lab.check.linearizability.models.Model.__name__, stages.led.__name__)"
+    )
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, cwd=PACKAGE.parent)
+
+    assert done.stdout == "Model led\n", done.stderr
+
+
+def test_the_stages_still_begin_at_step_0():
+    from raft_lab.sim import stages
+
+    assert stages.figure_8 is scenarios.figure_8_start
+    assert isinstance(stages.figure_8(), Cluster)
+
+
+def test_a_value_that_an_earlier_version_pickled_still_loads():
+    assert pickle.loads(b"craft_lab.raft.values\nFrozenMap\n((dVx\nI1\nstR.") == {"x": 1}
+
+
+def test_a_name_that_never_was_there_is_an_import_error():
+    with pytest.raises(ImportError, match="NOTHING"):
+        from raft_lab.course.tasks import NOTHING  # noqa: F401
+
+
+def test_the_package_itself_uses_no_old_path():
+    sources = {path: path.read_text(encoding="utf-8") for path in PACKAGE.rglob("*.py") if path.name != "_moved.py"}
+
+    assert [(path.name, old) for path, text in sources.items() for old in MOVED if f"from {old} " in text] == []
