@@ -166,7 +166,14 @@ def _graded(
     if executor is None:
         for submission, name in tasks:
             yield submission, grade_answer(submission, name, seed, silence_s)
-        return
+    else:
+        yield from _graded_by(executor, tasks, seed, silence_s)
+
+
+def _graded_by(
+    executor: Executor, tasks: Iterator[tuple[Submission, str]], seed: int, silence_s: float
+) -> Iterator[tuple[Submission, Mark]]:
+    """Keep `AHEAD` tasks in the executor, and yield the results of those that finish."""
     running: dict[Future[Mark], Submission] = {}
     try:
         while True:

@@ -24,7 +24,8 @@ _CANVAS_NUMBERS = r"(?=_LATE_|_(?!20\d\d_\d\d_\d\d(?!\d))[1-9]\d+_(?:[1-9]\d+_|t
 _CANVAS_WORDS = r"(?-i:[^\W_A-Z]+(?:_(?!\d+_)[^\W_A-Z]+)+)"
 _CANVAS_GROUP = r"\w*?(?:group|team|gruppe)_\d{1,2}"
 # Blackboard begins with the assignment's title. A username has no spaces, and does not begin with a short number.
-_BLACKBOARD = r"(?:[^_]*_(?:(?:[^_]* [^_]*|\d{1,2})_)*)?(?P<name>.+)_attempt_(?P<time>%s).*(?P<id>)"
+_BLACKBOARD_TITLE = r"(?:[^_]*_(?:(?:[^_]* [^_]*|\d{1,2})_)*)?"
+_BLACKBOARD = _BLACKBOARD_TITLE + r"(?P<name>.+)_attempt_(?P<time>%s).*(?P<id>)"  # %s stands for the form of the time
 _BRIGHTSPACE_TIME = r".*?\d{4}\b(?:,?\s\d[\d:._]{2,7}(?:\s?[AP]\.?M\b\.?|(?=$| - )))?"
 _PLATFORMS = (  # the most distinctive ones first, because each name ends with one that the student chose
     r"(?:(?:default )?(?:group|team|gruppe)\b[^_]*?-)?(?P<name>.+)_(?P<id>\d+)_assignsubmission_.*",  # Moodle
@@ -33,7 +34,7 @@ _PLATFORMS = (  # the most distinctive ones first, because each name ends with o
     rf"(?P<name>[^_\s]+){_CANVAS_REST}",  # turingalan_LATE_12_56_07-kubernetes
     r"(?P<late>LATE_)?(?P<name>anon)_(?P<id>\w{5})_(?:\d+_.+|text|link)",  # Canvas, if it hides the names
     rf"(?P<name>{_CANVAS_WORDS}){_CANVAS_NUMBERS}{_CANVAS_REST}",  # group_a_LATE_12_56_07-kubernetes
-    _BLACKBOARD % r"\d{4}-[\d-]+",
+    _BLACKBOARD % r"\d{4}-[\d-]+",  # the same with a time in another form
     rf"(?P<id>\d+)-\d+ - (?P<name>.+?) ?- (?P<time>{_BRIGHTSPACE_TIME}).*",  # 12-5 - Ada - Oct 5, 2026 930 AM
     r"(?P<name>.+)_gradescope_(?P<time>.*)(?P<id>)",  # what `listing.py` makes of Gradescope's list
 )
@@ -48,11 +49,17 @@ PREFIX = (
 COPY = re.compile(r"(-\d{1,3}| ?\(\d{1,3}\))(?=(\.\w+)?$)")
 
 _NAME_AFTER_LESSON = r"_((?!copy|final|solution)[^\W\d_]{2}.*)"  # 07-kubernetes_bob, but not 07-kubernetes_v2
-_WORK = re.compile(  # a word that names work, not a student
-    r"\w|(my|the|of|new|old|late|final|submitted|(home|course|class)?work|hw|v|(lesson|week|lab|exercise|assignment|project|task"
-    r"|class|course|section|tutorial|notebook|file|folder|submission|solution|answer|version|attempt|draft|part|copy"
-    r"|backup|code|raft|src|test|build|target|dist|cmd|abgabe|aufgabe)(s|n)?)?(\d{0,3}|20\d\d)"
+
+# A word that names work, not a student: a single letter, or one of these words or a number or both, such as hw2
+_DESCRIBING_WORK = "my|the|of|new|old|late|final|submitted|(home|course|class)?work|hw|v"
+_KINDS_OF_WORK = (
+    "lesson|week|lab|exercise|assignment|project|task|class|course|section|tutorial|notebook|file|folder|submission"
+    "|solution|answer|version|attempt|draft|part|copy|backup|code|raft|src|test|build|target|dist|cmd|abgabe|aufgabe"
 )
+_PLURAL = "(s|n)?"  # in English or German
+_NUMBER_OR_YEAR = r"(\d{0,3}|20\d\d)"
+_WORK = re.compile(rf"\w|({_DESCRIBING_WORK}|({_KINDS_OF_WORK}){_PLURAL})?{_NUMBER_OR_YEAR}")
+
 _LOST_LETTER = re.compile("[?\ufffd]")  # what a spreadsheet writes for a letter that it cannot save
 _LAST_ACCENT = "\u036f"  # the combining marks after this one are parts of letters, such as the vowel signs of Hindi
 
