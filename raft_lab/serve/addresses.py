@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 from raft_lab.base.errors import RaftLabError
 
 HERE = "127.0.0.1"
-_EVERYWHERE = {"0.0.0.0": HERE, "::": "::1"}  # noqa: S104  nothing listens there because of this
+_LOOPBACK_FOR_WILDCARD = {"0.0.0.0": HERE, "::": "::1"}  # noqa: S104  this table opens no port
 
 
 def is_loopback(host: str) -> bool:
@@ -26,7 +26,7 @@ def names_of(host: str) -> frozenset[str] | None:
 
 def reached_at(host: str) -> str:
     """Return the address at which this machine reaches a server that listens on `host`."""
-    return _EVERYWHERE.get(host, host)
+    return _LOOPBACK_FOR_WILDCARD.get(host, host)
 
 
 def written(host: str, port: int) -> str:
@@ -35,27 +35,37 @@ def written(host: str, port: int) -> str:
 
 
 def listen(host: str, port: int) -> socket.socket:
-    """Return a socket that listens at an address of this machine; port 0 is any. A taken port raises `OSError`."""
+    """Return a socket that listens at an address of this machine. The port 0 means any free port.
+
+    Raises:
+        OSError: the port is taken, or this user may not use it.
+        RaftLabError: the host is not an address of this machine.
+    """
     if not host:  # Python would listen on all addresses
         raise RaftLabError("cannot listen on '': name an address of this machine")
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
-    both = family == socket.AF_INET6 and socket.has_dualstack_ipv6()
+    also_ipv4 = family == socket.AF_INET6 and socket.has_dualstack_ipv6()
     try:
-        return socket.create_server((host, port), family=family, backlog=1024, dualstack_ipv6=both)
+        return socket.create_server((host, port), family=family, backlog=1024, dualstack_ipv6=also_ipv4)
     except (OSError, TypeError) as error:  # TypeError: no host can have this name
-        if not isinstance(error, OSError) or error.errno not in (errno.EADDRINUSE, errno.EACCES):
-            raise RaftLabError(f"cannot listen on {host}: {error}. Is it an address of this machine?") from None
-        why = str(error.strerror).partition(" (while")[0]  # Python has added the address
-        raise OSError(f"port {port} on {host} is not available: {why}; is it in use? Try port=0") from None
+        if isinstance(error, OSError) and error.errno in (errno.EADDRINUSE, errno.EACCES):
+            reason = str(error.strerror).partition(" (while")[0]  # without the address that Python has added
+            raise OSError(f"port {port} on {host} is not available: {reason}; is it in use? Try port=0") from None
+        raise RaftLabError(f"cannot listen on {host}: {error}. Is it an address of this machine?") from None
 
 
 def is_from_other_site(host: str, origin: str | None, allowed: frozenset[str] | None) -> bool:
-    """Return whether a page of another site sent a request. If `allowed` is None, no site is another one.
+    """Return whether a page of another website made the user's browser send a request.
 
-    Browsers send an Origin, and the host name that led them to this server.
+    Args:
+        host: the request's Host header, which has the name that led the browser to this server.
+        origin: its Origin header, which names the page. Only browsers send one.
+        allowed: the names of this server. None accepts every request.
     """
+    if allowed is None:
+        return False
+    urls = [f"//{host}", origin] if origin else [f"//{host}"]
     try:
-        names = {urlsplit(url).hostname for url in (f"//{host}", origin) if url}
+        return any(urlsplit(url).hostname not in allowed for url in urls)
     except ValueError:  # not a host name at all
-        names = {None}
-    return allowed is not None and not names <= allowed
+        return True

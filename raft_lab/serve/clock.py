@@ -4,61 +4,102 @@ import time
 from collections.abc import Callable
 
 from raft_lab.kv.clients.clients import Clients
-from raft_lab.sim import Cluster
+from raft_lab.sim import Action, Cluster
 
-MOST_AT_ONCE_US = 50_000  # the longest step. If the thread has to wait longer, time slows down instead of jumping.
-BUDGET_SECONDS = 0.008  # how long the engine works before it lets other tasks run
-EXACT_US = 1_000  # before a new request starts, the cluster's time is moved forward if it lags by at least this much
+LONGEST_JUMP_US = 50_000  # if the thread has to wait longer than this, the cluster's time slows down instead of jumping
+WORK_SECONDS = 0.008  # how long the simulation may work before it lets other tasks run
+TOLERATED_LAG_US = 1_000  # if the cluster's time lags this much, it is moved forward before a new request starts
 IDLE_SECONDS = 0.25  # how long to sleep while time is stopped or nothing is due
+SHORTEST_SLEEP_SECONDS = 0.0005
+LONGEST_SLEEP_SECONDS = LONGEST_JUMP_US / 1e6 / 2  # so that waking a little late does not slow the cluster's time
 
 
 class Clock:
-    """Runs a cluster and its clients in real time."""
+    """Runs a cluster and its clients in real time.
+
+    A cluster's own time moves only when something happens. This clock knows what time it should be, and performs all
+    actions that are due by then.
+
+    Attributes:
+        speed: seconds of the cluster's time per second of real time.
+        paused: whether the cluster's time is stopped.
+    """
 
     def __init__(self, cluster: Cluster, clients: Clients) -> None:
         self.cluster = cluster
         self.clients = clients
-        self.speed = 1.0  # seconds of the cluster's time per second of real time
+        self.speed = 1.0
         self.paused = False
-        self._clock = float(cluster.schedule.now_us)
-        self._real = time.monotonic()  # of the last call of `advance`
+        self._target_us = float(cluster.schedule.now_us)  # what the cluster's time should be by now
+        self._last_real_s = time.monotonic()
+        self._next_due_us: int | None = None  # when the first action is due that has not been performed yet
 
-    def advance(self, newcomers: Callable[[], None] | None) -> float:
+    def advance(self, start_new_programs: Callable[[], None] | None) -> float:
         """Perform everything that is due by now. Return how many seconds to sleep; 0 means that more is due already.
 
-        `newcomers` starts the programs that were submitted since the last call.
+        Args:
+            start_new_programs: starts the programs that were submitted since the last call. None if there are none.
         """
-        real = time.monotonic()
-        until = real + BUDGET_SECONDS
-        if not self.paused:
-            self._clock += min((real - self._real) * 1e6 * self.speed, MOST_AT_ONCE_US * max(1.0, self.speed))
-        self._real = real
-        self._clock = max(self._clock, self.cluster.schedule.now_us)
+        real_s = time.monotonic()
+        deadline_s = real_s + WORK_SECONDS
+        self._move_target(real_s)
         self.clients.catch_up()
-        more, due = self._let_happen(until)
-        if newcomers is not None:
-            ahead_us = int(self._clock) - self.cluster.schedule.now_us
-            if not more and not self.paused and ahead_us >= EXACT_US:
-                self.cluster.wait(ahead_us / 1000)
-            newcomers()
-            more, due = self._let_happen(max(until, time.monotonic() + BUDGET_SECONDS / 2))
-        if more:
-            self._clock = min(self._clock, self.cluster.schedule.now_us + MOST_AT_ONCE_US * max(1.0, self.speed))
-            return 0
-        if self.paused or due is None:
-            return IDLE_SECONDS
-        return min(max((due - self._clock) / 1e6 / self.speed, 0.0005), MOST_AT_ONCE_US / 2e6)
+        has_caught_up = self._perform_due(deadline_s)
 
-    def _let_happen(self, until: float) -> tuple[bool, int | None]:
-        """Perform what is due, until `until`. Return whether more is due, and otherwise when the next thing is."""
+        if start_new_programs is not None:
+            lag_us = int(self._target_us) - self.cluster.schedule.now_us
+            if has_caught_up and not self.paused and lag_us >= TOLERATED_LAG_US:
+                self.cluster.wait(lag_us / 1000)
+            start_new_programs()
+            has_caught_up = self._perform_due(max(deadline_s, time.monotonic() + WORK_SECONDS / 2))
+
+        if has_caught_up:
+            return self._seconds_to_sleep()
+        # The machine is too slow. Let the cluster's time slow down, so that the backlog does not grow without end.
+        self._target_us = min(self._target_us, self.cluster.schedule.now_us + self._longest_jump_us())
+        return 0
+
+    def _longest_jump_us(self) -> float:
+        return LONGEST_JUMP_US * max(1.0, self.speed)
+
+    def _move_target(self, real_s: float) -> None:
+        if not self.paused:
+            passed_us = (real_s - self._last_real_s) * 1e6 * self.speed
+            self._target_us += min(passed_us, self._longest_jump_us())
+        self._last_real_s = real_s
+        self._target_us = max(self._target_us, self.cluster.schedule.now_us)  # a user may have skipped ahead
+
+    def _perform_due(self, deadline_s: float) -> bool:
+        """Perform the actions that are due. Return False if the deadline, in real time, has interrupted that."""
         cluster = self.cluster
-        while True:
+        while (upcoming := self._next_action()) is not None:
+            due_us, action = upcoming
             now_us = cluster.schedule.now_us
-            turn, due = self.clients.next(), cluster.schedule.next(cluster.world)
-            if turn is not None and (due is None or turn[0] <= max(due[0], now_us)):
-                due = turn
-            if due is None or due[0] > (now_us if self.paused else self._clock) or (self.paused and due is not turn):
-                return False, due[0] if due else None
-            cluster._do(due[1], timed=True, now_us=max(due[0], now_us))
-            if time.monotonic() > until:
-                return True, None
+            if due_us > (now_us if self.paused else self._target_us):
+                self._next_due_us = due_us
+                return True
+            cluster._do(action, timed=True, now_us=max(due_us, now_us))
+            if time.monotonic() > deadline_s:
+                return False
+        self._next_due_us = None
+        return True
+
+    def _next_action(self) -> tuple[int, Action] | None:
+        """Return the next action and when it is due. Clients win a tie, and only they act while time is stopped."""
+        schedule = self.cluster.schedule
+        of_clients = self.clients.next()
+        of_servers = schedule.next(self.cluster.world)
+        if of_servers is None:
+            return of_clients
+        servers_due_us, _ = of_servers
+        if of_clients is not None:
+            clients_due_us, _ = of_clients
+            if clients_due_us <= max(servers_due_us, schedule.now_us):
+                return of_clients
+        return None if self.paused else of_servers
+
+    def _seconds_to_sleep(self) -> float:
+        if self.paused or self._next_due_us is None:
+            return IDLE_SECONDS
+        until_due_s = (self._next_due_us - self._target_us) / 1e6 / self.speed
+        return min(max(until_due_s, SHORTEST_SLEEP_SECONDS), LONGEST_SLEEP_SECONDS)

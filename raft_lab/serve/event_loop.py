@@ -15,7 +15,8 @@ class LoopThread(threading.Thread):
     def __init__(self, name: str) -> None:
         super().__init__(name=name, daemon=True)
         self._runner = asyncio.Runner(loop_factory=asyncio.new_event_loop)
-        with ThreadPoolExecutor(1) as another_thread:  # made on the main one, Windows' loop would take over Ctrl-C
+        # On Windows, a loop that is created on the main thread takes over Ctrl-C.
+        with ThreadPoolExecutor(1) as another_thread:
             self.loop = another_thread.submit(self._runner.get_loop).result()
 
     def stop(self) -> None:
@@ -30,7 +31,7 @@ class LoopThread(threading.Thread):
     def run(self) -> None:
         asyncio.set_event_loop(self.loop)
         self.loop.set_exception_handler(_report_unless_spurious)
-        with self._runner:  # it cancels the remaining tasks
+        with self._runner:  # at the end, this cancels the remaining tasks
             self.loop.run_forever()
 
 

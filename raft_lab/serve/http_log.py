@@ -6,5 +6,14 @@ from aiohttp import web
 from aiohttp.http_exceptions import HttpProcessingError
 
 MISTAKES_OF_CLIENTS = (HttpProcessingError, web.RequestPayloadError, ConnectionError)
+
+
+def _is_worth_logging(record: logging.LogRecord) -> bool:
+    if not record.exc_info:
+        return True
+    _, error, _ = record.exc_info
+    return not isinstance(error, MISTAKES_OF_CLIENTS)
+
+
 LOG = logging.getLogger(__name__)
-LOG.addFilter(lambda record: not (record.exc_info and isinstance(record.exc_info[1], MISTAKES_OF_CLIENTS)))
+LOG.addFilter(_is_worth_logging)

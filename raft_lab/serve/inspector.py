@@ -1,5 +1,6 @@
-"""Checks the invariants of a live cluster after clients have received their answers."""
+"""Check the invariants of a live cluster after clients have received their answers, so that they need not wait."""
 
+import math
 import time
 from collections import deque
 
@@ -7,34 +8,48 @@ from raft_lab import Cluster
 from raft_lab.sim import Step
 from raft_lab.sim.cluster.simulation import broken_after
 
-AT_ONCE_SECONDS = 0.004  # how long requests may have to wait for checks
-SHARE = 0.02
-"""The share of the time that checks take at most. Under more load, the latest steps are checked first: each check looks
-at whole servers, so it also finds any lasting damage of an earlier step."""
+LONGEST_CHECK_SECONDS = 0.004  # new requests may have to wait this long
+SHARE_OF_TIME = 0.02  # checks take at most this share of the real time
 
 
 class Inspector:
-    """Checks every step, or some of the latest `keep` steps while the cluster is very busy."""
+    """Checks every step, or some of the latest `keep` steps while the cluster is very busy.
+
+    The latest steps are checked first. A check looks at whole servers, so it also finds older damage that lasts.
+    """
 
     def __init__(self, cluster: Cluster, keep: int) -> None:
         self._cluster = cluster
-        self._seen = cluster.now
+        self._last_known_step = cluster.now
         self._unchecked: deque[Step] = deque(maxlen=keep)
-        self._rests_until = 0.0
+        self._rests_until_s = 0.0
 
-    def look(self, finish: bool = False) -> None:
-        """Check steps for a moment; with `finish`, all that are left."""
-        begun = time.monotonic()
-        if begun < self._rests_until and not finish:
+    def check_some(self) -> None:
+        """Check steps for a moment, unless the checks have used up their share of the time."""
+        start_s = time.monotonic()
+        if start_s < self._rests_until_s:
             return
-        new, step = [], self._cluster.now
-        while step is not self._seen and step.parent is not None:
-            new.append(step)
-            step = step.parent
-        self._seen = self._cluster.now
-        self._unchecked.extend(reversed(new))
-        while self._unchecked and (finish or time.monotonic() < begun + AT_ONCE_SECONDS):
+        self._check_until(start_s + LONGEST_CHECK_SECONDS)
+        worked_s = time.monotonic() - start_s
+        self._rests_until_s = start_s + worked_s / SHARE_OF_TIME
+
+    def check_all(self) -> None:
+        """Check all steps that are left."""
+        self._check_until(math.inf)
+
+    def _check_until(self, deadline_s: float) -> None:
+        self._collect_new_steps()
+        while self._unchecked and time.monotonic() < deadline_s:
             step = self._unchecked.pop()
             if step.parent is not None and step.action is not None:
-                object.__setattr__(step, "violations", broken_after(step.parent, step.action, step.transition))
-        self._rests_until = begun + (time.monotonic() - begun) / SHARE
+                violations = broken_after(step.parent, step.action, step.transition)
+                object.__setattr__(step, "violations", violations)  # the step is frozen, and was made without them
+
+    def _collect_new_steps(self) -> None:
+        newest_first = []
+        step = self._cluster.now
+        while step is not self._last_known_step and step.parent is not None:
+            newest_first.append(step)
+            step = step.parent
+        self._last_known_step = self._cluster.now
+        self._unchecked.extend(reversed(newest_first))

@@ -1,4 +1,4 @@
-"""Keeps a cluster on a disk: each server's term, vote, log and snapshot, in one SQLite file.
+"""Keep a cluster on a disk: each server's term, vote, log and snapshot, in one SQLite file.
 
 All servers run in one process and crash together, so one transaction can save them all. It is written before any client
 hears about the changes. Entries with the same index and term are identical (Log Matching, section 5.3), so each is
@@ -11,6 +11,7 @@ import json
 import sqlite3
 from collections.abc import Iterator, Mapping
 from pathlib import Path
+from typing import NamedTuple
 
 from raft_lab import Cluster, Entry, Log, RaftLabError, Snapshot
 from raft_lab.base.values import FrozenMap
@@ -22,6 +23,11 @@ FILE = "raft-lab.sqlite3"
 VERSION = 1
 SNAPSHOT_EVERY = 10_000  # log entries between snapshots. A snapshot contains the whole store, so it should be rare.
 
+# about      the version of this format, and the cluster's time
+# servers    `place` is the server's place in the order of all servers. `snapshot` is the last index in its snapshot, or
+#            NULL if the server was removed.
+# logs       which entries each server has after its snapshot. In all tables, `position` is an index in the log.
+# peers      the peer URLs that clients have set, as JSON
 _TABLES = """
 CREATE TABLE IF NOT EXISTS about (name TEXT PRIMARY KEY, value);
 CREATE TABLE IF NOT EXISTS servers (name TEXT PRIMARY KEY, place INTEGER, term INTEGER, vote TEXT, snapshot INTEGER);
@@ -36,32 +42,61 @@ class JournalError(RaftLabError):
     """The file is damaged, missing, in use by another process or from another version, or cannot be written."""
 
 
+class _ServerRow(NamedTuple):
+    """A row of the table `servers`."""
+
+    name: str
+    place: int
+    term: int
+    vote: str | None
+    snapshot_index: int | None  # None if the server was removed
+
+
 class Journal(contextlib.AbstractContextManager["Journal"]):
-    """The journal in a folder, which is created if necessary. Use it in a `with`. Failures raise `JournalError`."""
+    """The file in which a cluster is saved. Use it in a `with`; no other process can open it meanwhile.
+
+    Args:
+        folder: the folder for the file. It is created if necessary.
+
+    Attributes:
+        path: the file.
+        peers: the members' peer URLs that clients have set.
+
+    Raises:
+        JournalError: the file cannot be opened, or another process is using it.
+    """
 
     def __init__(self, folder: Path) -> None:
         self.path = Path(folder) / FILE
-        self.peers: dict[str, tuple[str, ...]] = {}  # the members' peer URLs that clients have set
-        self._written: dict[str, Disk | None] = {}  # what each server has in the file
+        self.peers: dict[str, tuple[str, ...]] = {}
+        self._saved: dict[str, Disk | None] = {}  # what the file has for each server; None if the server was removed
         try:
             self.path.parent.mkdir(parents=True, exist_ok=True)
             self._db = sqlite3.connect(self.path, isolation_level=None, check_same_thread=False, timeout=0.2)
         except (OSError, sqlite3.Error) as error:
             raise JournalError(f"{self.path} cannot be opened: {error}") from None
-        with self._explained():
+        with self._as_journal_errors():
             self._db.execute("PRAGMA locking_mode = EXCLUSIVE")
             self._db.execute("PRAGMA journal_mode = WAL")
             self._db.execute("PRAGMA synchronous = FULL")
             self._db.execute("PRAGMA fullfsync = ON")  # otherwise macOS may leave data in the disk's cache
             self._db.executescript(f"BEGIN IMMEDIATE;{_TABLES}COMMIT;")
-        self._files = {str(path): _identity(path) for path in (self.path, Path(f"{self.path}-wal"))}
+        self._identities = {path: _identity(path) for path in (self.path, Path(f"{self.path}-wal"))}
 
     def __exit__(self, *_: object) -> None:
         self._db.close()
 
     def open(self, fresh: Cluster) -> Cluster:
-        """Return the saved cluster, with all servers just restarted. If nothing was saved, return `fresh`."""
-        with self._explained():
+        """Return the saved cluster, with all servers just restarted.
+
+        Args:
+            fresh: a new cluster, which is saved and returned if the file is empty. Otherwise it only provides the class
+                of the servers, the seed and the timing.
+
+        Raises:
+            JournalError: the file is damaged, or from another version of raft_lab.
+        """
+        with self._as_journal_errors():
             about = dict(self._db.execute("SELECT name, value FROM about"))
             if not about:
                 self.write(fresh.world, 0)
@@ -69,137 +104,183 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
             if about.get("version") != VERSION:
                 raise JournalError(f"{self.path} comes from another version of raft_lab ({about.get('version')!r})")
             try:
-                world = self._world(fresh)
+                world = self._load(fresh)
             except (KeyError, TypeError, ValueError) as error:
                 raise JournalError(f"{self.path} is damaged: {error}") from None
         origin = f"cluster = …  # as saved in {self.path.parent}"
         schedule = fresh.schedule
         return Cluster.at(world, seed=schedule.seed, timing=schedule.timing, origin=origin, now_us=about["now_us"])
 
+    # --- Writing ---
+
     def write(self, world: World, now_us: int, peers: Mapping[str, tuple[str, ...]] | None = None) -> None:
         """Save what has changed since the last call, and return when it is on the disk.
 
-        After a `JournalError`, earlier changes are still saved. Clients must not hear about this one or later ones.
-        """
-        if not self._written:
-            self._refuse_another()
-        changed = {name: disk for name, disk in _on_disk(world) if self._written.get(name, "") != disk}
-        moved = {name: urls for name, urls in (peers or {}).items() if urls != self.peers.get(name)}
-        if not changed and not moved:
-            return
-        with self._explained(), self._db:  # which commits, or rolls back after an error
-            self._db.execute("BEGIN IMMEDIATE")
-            places = list(world.servers)
-            for name, disk in changed.items():
-                if disk is None:
-                    self._write_removed(name, places.index(name), world.servers[name])
-                else:
-                    self._write_server(name, places.index(name), disk)
-            self._forget()
-            peer_rows = [(name, json.dumps(urls)) for name, urls in moved.items()]
-            self._db.executemany("INSERT OR REPLACE INTO peers VALUES (?, ?)", peer_rows)
-            about = [("version", VERSION), ("now_us", now_us)]
-            self._db.executemany("INSERT OR REPLACE INTO about VALUES (?, ?)", about)
-        self._refuse_lost()
-        self._written.update(changed)
-        self.peers.update(moved)
+        Args:
+            world: the state of the cluster.
+            now_us: the cluster's time.
+            peers: the members' peer URLs that clients have set.
 
-    def _refuse_another(self) -> None:
+        Raises:
+            JournalError: this change could not be saved. Earlier ones still are, but clients must not hear about this
+                one or later ones.
+        """
+        if not self._saved:
+            self._check_is_empty()
+        new_disks = {
+            name: disk for name, disk in _disks_in(world) if name not in self._saved or self._saved[name] != disk
+        }
+        new_peers = {name: urls for name, urls in (peers or {}).items() if urls != self.peers.get(name)}
+        if not new_disks and not new_peers:
+            return
+
+        with self._as_journal_errors(), self._db:  # the connection commits at the end, or rolls back after an error
+            self._db.execute("BEGIN IMMEDIATE")
+            self._write_servers(new_disks, world)
+            peer_rows = [(name, json.dumps(urls)) for name, urls in new_peers.items()]
+            self._db.executemany("INSERT OR REPLACE INTO peers VALUES (?, ?)", peer_rows)
+            about_rows = [("version", VERSION), ("now_us", now_us)]
+            self._db.executemany("INSERT OR REPLACE INTO about VALUES (?, ?)", about_rows)
+        self._check_files_exist()
+        self._saved.update(new_disks)
+        self.peers.update(new_peers)
+
+    def _check_is_empty(self) -> None:
         """Refuse to write to a file with a saved cluster that was not opened, since this would mix two clusters."""
-        with self._explained():
-            kept = self._db.execute("SELECT COUNT(*) FROM about").fetchone()[0]
-        if kept:
+        with self._as_journal_errors():
+            (rows,) = self._db.execute("SELECT COUNT(*) FROM about").fetchone()
+        if rows:
             raise JournalError(
                 f"{self.path} already contains a cluster: load it with journal.open(fresh), or choose another folder"
             )
 
-    def _refuse_lost(self) -> None:
-        """Check that the files still exist, since the operating system lets a program write to deleted files."""
-        for path, identity in self._files.items():
-            if _identity(Path(path)) != identity:
+    def _check_files_exist(self) -> None:
+        """Check that the files are still there, since the operating system lets a program write to deleted files."""
+        for path, identity in self._identities.items():
+            if _identity(path) != identity:
                 raise JournalError(f"{path} was deleted or replaced: the latest changes are lost")
 
-    def _write_removed(self, name: str, place: int, state: State) -> None:
-        row = (name, place, state.current_term, state.voted_for, None)
-        self._db.execute("INSERT OR REPLACE INTO servers VALUES (?, ?, ?, ?, ?)", row)
-        self._db.execute("DELETE FROM logs WHERE server = ?", (name,))
+    def _write_servers(self, disks: dict[str, Disk | None], world: World) -> None:
+        names = list(world.servers)
+        for name, disk in disks.items():
+            place = names.index(name)
+            if disk is None:
+                state = world.servers[name]
+                row = _ServerRow(name, place, state.current_term, state.voted_for, snapshot_index=None)
+                self._db.execute("DELETE FROM logs WHERE server = ?", (name,))
+            else:
+                row = _ServerRow(name, place, disk.current_term, disk.voted_for, disk.log.snapshot.last_included_index)
+                self._write_log(name, disk.log)
+            self._db.execute("INSERT OR REPLACE INTO servers VALUES (?, ?, ?, ?, ?)", row)
+        self._delete_unused()
 
-    def _write_server(self, name: str, place: int, disk: Disk) -> None:
-        known, log = self._written.get(name), disk.log
-        base = log.snapshot.last_included_index
-        same = base if known is None else max(base, log.common_with(known.log))
-        if known is None or known.log.snapshot is not log.snapshot:
+    def _write_log(self, name: str, log: Log) -> None:
+        """Write the parts of a server's log that differ from the saved one."""
+        saved = self._saved.get(name)
+        snapshot_index = log.snapshot.last_included_index
+        if saved is None or saved.log.snapshot is not log.snapshot:
             text = json.dumps(encode(log.snapshot))
-            self._db.execute("INSERT OR IGNORE INTO snapshots VALUES (?, ?)", (base, text))
-        row = (name, place, disk.current_term, disk.voted_for, base)
-        self._db.execute("INSERT OR REPLACE INTO servers VALUES (?, ?, ?, ?, ?)", row)
-        self._db.execute("DELETE FROM logs WHERE server = ? AND (position > ? OR position <= ?)", (name, same, base))
-        new = list(enumerate(log.after(same), start=same + 1))
-        self._db.executemany("INSERT INTO logs VALUES (?, ?, ?)", [(name, at, entry.term) for at, entry in new])
-        texts = [(at, entry.term, _text(entry)) for at, entry in new]
-        self._db.executemany("INSERT OR IGNORE INTO entries VALUES (?, ?, ?)", texts)
+            self._db.execute("INSERT OR IGNORE INTO snapshots VALUES (?, ?)", (snapshot_index, text))
 
-    def _forget(self) -> None:
-        """Delete entries and snapshots that no server needs."""
+        last_unchanged = snapshot_index if saved is None else max(snapshot_index, log.common_with(saved.log))
+        self._db.execute(
+            "DELETE FROM logs WHERE server = ? AND (position <= ? OR position > ?)",
+            (name, snapshot_index, last_unchanged),
+        )
+        new_entries = list(enumerate(log.after(last_unchanged), start=last_unchanged + 1))
+        log_rows = [(name, index, entry.term) for index, entry in new_entries]
+        self._db.executemany("INSERT INTO logs VALUES (?, ?, ?)", log_rows)
+        entry_rows = [(index, entry.term, _as_text(entry)) for index, entry in new_entries]
+        self._db.executemany("INSERT OR IGNORE INTO entries VALUES (?, ?, ?)", entry_rows)
+
+    def _delete_unused(self) -> None:
+        """Delete the entries and snapshots that no server needs."""
         self._db.execute("DELETE FROM entries WHERE position <= (SELECT MIN(snapshot) FROM servers)")
         self._db.execute(
             "DELETE FROM snapshots WHERE position NOT IN (SELECT snapshot FROM servers WHERE snapshot IS NOT NULL)"
         )
 
-    def _world(self, fresh: Cluster) -> World:
+    # --- Reading ---
+
+    def _load(self, fresh: Cluster) -> World:
+        """Return the saved world, and remember what the file contains."""
         behaviour = fresh.world.behaviour
-        states: dict[str, State] = {}
-        snapshots = {
-            position: decode(json.loads(text), Snapshot)
-            for position, text in self._db.execute("SELECT position, value FROM snapshots")
-        }
-        entries = {
-            (position, term): decode(json.loads(text), Entry)
-            for position, term, text in self._db.execute("SELECT position, term, value FROM entries")
-        }
-        base = snapshots[max(snapshots)]
-        servers = self._db.execute("SELECT name, term, vote, snapshot FROM servers ORDER BY place").fetchall()
-        for name, term, vote, snapshot in servers:
-            places = self._db.execute("SELECT position, term FROM logs WHERE server = ? ORDER BY position", (name,))
-            log = Log(base if snapshot is None else snapshots[snapshot], (entries[place] for place in places))
-            states[name] = behaviour.initial(name, log, term, vote)
-        removed = {name for name, _, _, snapshot in servers if snapshot is None}
-        latest = max(states.values(), key=lambda state: (state.log.last_term, state.log.last_index))
-        votes = {(name, s.current_term): s.voted_for for name, s in states.items() if s.voted_for is not None}
-        gone = frozenset(name for name in states if name not in latest.configuration.members)
-        ghosts = Ghosts(Log(base), votes=FrozenMap(votes))
-        self._written = {
-            name: None if name in removed else Disk(s.current_term, s.voted_for, s.log) for name, s in states.items()
-        }
-        peers = self._db.execute("SELECT server, urls FROM peers")
-        self.peers = {name: tuple(json.loads(urls)) for name, urls in peers}
-        return World(FrozenMap(states), ghosts, crashed=gone, behaviour=behaviour)
+        snapshots = self._read_snapshots()
+        latest_snapshot = snapshots[max(snapshots)]
+        entries = self._read_entries()
+        states = {}
+        saved: dict[str, Disk | None] = {}
+        for row in self._read_servers():
+            if row.snapshot_index is None:  # a removed server has no log of its own
+                state = behaviour.initial(row.name, Log(latest_snapshot), row.term, row.vote)
+                saved[row.name] = None
+            else:
+                log = Log(snapshots[row.snapshot_index], (entries[key] for key in self._read_log_keys(row.name)))
+                state = behaviour.initial(row.name, log, row.term, row.vote)
+                saved[row.name] = _disk_of(state)
+            states[row.name] = state
+
+        most_up_to_date = max(states.values(), key=lambda state: (state.log.last_term, state.log.last_index))
+        not_members = frozenset(name for name in states if name not in most_up_to_date.configuration.members)
+        votes = {(state.id, state.current_term): state.voted_for for state in states.values() if state.voted_for}
+        ghosts = Ghosts(Log(latest_snapshot), votes=FrozenMap(votes))
+        self._saved = saved
+        self.peers = self._read_peers()
+        return World(FrozenMap(states), ghosts, crashed=not_members, behaviour=behaviour)
+
+    def _read_servers(self) -> list[_ServerRow]:
+        rows = self._db.execute("SELECT name, place, term, vote, snapshot FROM servers ORDER BY place")
+        return [_ServerRow(*row) for row in rows]
+
+    def _read_snapshots(self) -> dict[int, Snapshot]:
+        rows = self._db.execute("SELECT position, value FROM snapshots")
+        return {index: decode(json.loads(text), Snapshot) for index, text in rows}
+
+    def _read_entries(self) -> dict[tuple[int, int], Entry]:
+        """Return the entries of all logs, by index and term."""
+        rows = self._db.execute("SELECT position, term, value FROM entries")
+        return {(index, term): decode(json.loads(text), Entry) for index, term, text in rows}
+
+    def _read_log_keys(self, name: str) -> list[tuple[int, int]]:
+        """Return the index and the term of each entry in a server's log."""
+        return list(self._db.execute("SELECT position, term FROM logs WHERE server = ? ORDER BY position", (name,)))
+
+    def _read_peers(self) -> dict[str, tuple[str, ...]]:
+        rows = self._db.execute("SELECT server, urls FROM peers")
+        return {name: tuple(json.loads(urls)) for name, urls in rows}
 
     @contextlib.contextmanager
-    def _explained(self) -> Iterator[None]:
+    def _as_journal_errors(self) -> Iterator[None]:
         try:
             yield
         except sqlite3.Error as error:
-            why = "another process is using it" if "locked" in str(error) else str(error)
-            raise JournalError(f"{self.path}: {why}") from None
+            reason = "another process is using it" if "locked" in str(error) else str(error)
+            raise JournalError(f"{self.path}: {reason}") from None
 
 
-def _on_disk(world: World) -> Iterator[tuple[str, Disk | None]]:
+def _disks_in(world: World) -> Iterator[tuple[str, Disk | None]]:
     """Yield what each server must find after a restart, or None for servers that were removed and have stopped."""
     members = world.ghosts.committed.configuration.members
     for name, state in world.servers.items():
-        gone = name in world.crashed and name not in members
-        yield name, None if gone else state.disk or Disk(state.current_term, state.voted_for, state.log)
+        is_removed = name in world.crashed and name not in members
+        yield name, None if is_removed else _disk_of(state)
+
+
+def _disk_of(state: State) -> Disk:
+    """Return what is on a server's simulated disk. `state.disk` is set only while the disk lags behind the state."""
+    return state.disk or Disk(state.current_term, state.voted_for, state.log)
 
 
 def _identity(path: Path) -> tuple[int, int] | None:
-    with contextlib.suppress(OSError):
-        found = path.stat()
-        return found.st_dev, found.st_ino
-    return None
+    """Return the numbers by which the operating system identifies a file, or None if there is no such file."""
+    try:
+        status = path.stat()
+    except OSError:
+        return None
+    return status.st_dev, status.st_ino
 
 
 @functools.lru_cache(maxsize=64)
-def _text(entry: Entry) -> str:
-    """Return an entry as text. Several servers write the same entries, one after the other."""
+def _as_text(entry: Entry) -> str:
+    """Return an entry as JSON. It is cached because several servers write the same entries, one after the other."""
     return json.dumps(encode(entry))

@@ -5,8 +5,8 @@
         live.watch(WatchCreate("x"), print)      # call `print` on the live thread with each new response
 
 The thread runs an asyncio loop, `live.loop`. The servers of real protocols (gRPC, HTTP) run in the same loop, so a
-request reaches the engine without changing threads. Everything happens under `cluster.lock`. Pausing, slowing or
-breaking the cluster in the lab affects all clients.
+request reaches the simulation without changing threads. The cluster changes only under `cluster.lock`. Pausing, slowing
+or breaking the cluster in the lab affects all clients.
 """
 
 import asyncio
@@ -17,26 +17,32 @@ from collections.abc import Callable, Coroutine, Iterator
 from concurrent.futures import Future
 from typing import Any, TypeVar
 
-from raft_lab import Cluster, Leader, RaftLabError
+from raft_lab import Cluster, RaftLabError
 from raft_lab.kv import KVServer, Watch
 from raft_lab.kv.clients.clients import clients_of
 from raft_lab.kv.clients.forwarding import ForwardingCaller
 from raft_lab.kv.clients.process import Process, Program
-from raft_lab.kv.protocol.requests import LeaseExtend, WatchCreate, WatchResponse
+from raft_lab.kv.protocol.requests import WatchCreate, WatchResponse
 from raft_lab.raft import base, switched
 from raft_lab.serve.clock import Clock
 from raft_lab.serve.event_loop import LoopThread
 from raft_lab.serve.inspector import Inspector
-from raft_lab.sim import Step, World
-from raft_lab.sim.actions import Compact, Propose, Swap
+from raft_lab.serve.running_programs import Callback, RunningPrograms
+from raft_lab.serve.upkeep import LeaseExtender, compact_long_logs, delete_old_steps
+from raft_lab.sim import World
+from raft_lab.sim.actions import Swap
 
 T = TypeVar("T")
-Tell = Callable[[tuple[WatchResponse, ...]], None]  # called with new responses
-Callback = Callable[[Process], None]  # called with a process when its program has ended or was refused
+Tell = Callable[[tuple[WatchResponse, ...]], None]
+"""Called with the new responses of a watch."""
+Observer = Callable[[World], None]
+"""Called with the world after its servers have changed."""
+Persist = Callable[[World, int], None]
+"""Saves a world and its time in microseconds."""
 
-TELL_EVERY_SECONDS = 0.25  # how often labs are told what has happened
+REFRESH_LABS_SECONDS = 0.25
 RULES_OF_ETCD = ("pre-vote", "check-quorum", "commit notice")
-"""The optional rules of Raft that are turned on when a cluster starts to live. The lab can turn them off again."""
+"""The optional rules of Raft that are turned on when a cluster goes live. The lab can turn them off again."""
 
 
 class Stopped(RaftLabError):
@@ -47,74 +53,113 @@ class Stopped(RaftLabError):
 
 
 class Live:
-    """A cluster that runs in real time. Use it in a `with`, or call `start` and `close`. `living` shares one.
+    """A cluster that runs in real time, on a thread of its own.
+
+    Use it in a `with`, or call `start` and `close`. To share one among several users, see `living`. Starting turns on
+    the optional rules that etcd uses: pre-vote, check-quorum and commit notice.
 
     Args:
         cluster: a cluster of `KVServer`s that is not live yet. While it is live, it cannot go back in its history.
-        speed: seconds of the cluster's time per second of real time.
-        keep: about how many steps stay on the tape. Older steps are deleted.
-        compact_above: a server with more applied entries than this in its log replaces them with a snapshot.
+        speed: seconds of the cluster's time per second of real time, above 0 and at most 1000.
+        keep: about how many steps stay in the cluster's history. Older steps are deleted.
+        compact_above: a server with more entries than this in its log replaces the applied ones with a snapshot.
+
+    Attributes:
+        cluster: the cluster. You can crash its servers, cut its network, or show it in a lab.
+        world: the state of the cluster that clients may know about. With `persist`, it is the state on the disk.
+        persist: if set, it is called with each new world and its time in microseconds, before clients hear of it.
+        trouble: the error that has paused the cluster, such as one in a student's handler. Otherwise None.
+        lost: whether `persist` has failed. The cluster then cannot continue.
+        clients: the simulated clients that run the programs.
+        clock: what turns real time into the cluster's time.
+        loop: the asyncio loop of the live thread.
+        users: how many `living` blocks share it.
+
+    Raises:
+        TypeError: `cluster` is not a cluster of `KVServer`s.
+        ValueError: `speed` is out of range.
+
+    Example:
+        >>> from raft_lab import Cluster, serve
+        >>> from raft_lab.kv import KVServer, Put, Range
+        >>> def write_and_read():
+        ...     yield Put("greeting", "hello")
+        ...     response = yield Range("greeting")
+        ...     return response.kvs[0].value
+        >>> with serve.Live(Cluster(3, server=KVServer), speed=10) as live:
+        ...     live.run(write_and_read())
+        b'hello'
     """
 
     def __init__(self, cluster: Cluster, *, speed: float = 1.0, keep: int = 2048, compact_above: int = 1000) -> None:
         if not isinstance(cluster, Cluster) or not issubclass(base(cluster.world.behaviour), KVServer):
-            wanted = "only a cluster of KVServers can be live, Cluster(3, server=KVServer)"
-            raise TypeError(f"{wanted}, not {cluster!r}"[:200])
+            message = f"only a cluster of KVServers can be live, Cluster(3, server=KVServer), not {cluster!r}"
+            raise TypeError(message[:200])
         self.cluster = cluster
         self.keep = keep
         self.compact_above = compact_above
         self.clients = clients_of(cluster)
         self.clock = Clock(cluster, self.clients)
         self.speed = speed
-        self.world = cluster.world  # the world that clients may know about: with `persist`, the one that is on the disk
-        self.persist: Callable[[World, int], None] | None = None  # saves a world and its time before clients hear of it
-        self.trouble: Exception | None = None  # why the cluster has stopped, such as an error in a student's handler
-        self.lost = False  # whether `persist` has failed. The cluster then cannot continue.
-        self.users = 1  # `living` counts them
+        self.world = cluster.world
+        self.persist: Persist | None = None
+        self.trouble: Exception | None = None
+        self.lost = False
+        self.users = 1
+
         self._thread = LoopThread("raft-lab-live")
         self.loop = self._thread.loop
-        self._running = False
-        self._next: asyncio.TimerHandle | asyncio.Handle | None = None
-        self._new: list[Process] = []  # programs that wait to be started
-        self._callbacks: dict[Process, Callback] = {}  # of all programs whose result was not reported yet
-        self._count = 0  # how many programs there were
-        self._followers: dict[Callable[[World], None], None] = {}  # in order
-        self._seen: World | None = None  # the world that the followers know
-        self._led_term = cluster[cluster.leader].current_term if cluster.leader else 0
-        self._told_at = 0.0
-        self._told: tuple[Step, Exception | None] = (cluster.now, None)
+        self._is_running = False
+        self._next_tick: asyncio.Handle | None = None
+        self._inspector: Inspector | None = None
+        self._leases = LeaseExtender(cluster)
+        self._programs = RunningPrograms(cluster, self.clients)
+        self._programs_so_far = 0
+        self._observers: dict[Observer, None] = {}  # an ordered set
+        self._observed_world: World | None = None  # None makes the next tick call the observers in any case
+        # What the labs show, and when they were last refreshed
+        self._shown_step = cluster.now
+        self._shown_trouble: Exception | None = None
+        self._shown_at_s = 0.0
 
-    # Start and end
+    # --- Start and end ---
 
     def start(self) -> "Live":
-        """Start the thread; the cluster's time runs from now on."""
-        with self.cluster.lock:
-            if self.cluster.driver is not None:
+        """Start the thread, and return this object. The cluster's time runs from now on.
+
+        Raises:
+            RaftLabError: the cluster is already live.
+        """
+        cluster = self.cluster
+        with cluster.lock:
+            if cluster.driver is not None:
                 raise RaftLabError("this cluster is already live; `living(cluster)` shares it")
-            server: Any = self.cluster.world.behaviour
-            if not set(RULES_OF_ETCD) <= {*server.rules_on}:
-                self.cluster.perform(Swap(switched(server, on=RULES_OF_ETCD)))
-            self.cluster.driver, self.cluster.was_live = self, True
-            self.world = self.cluster.world
-            self._inspector = Inspector(self.cluster, self.keep) if self.cluster.checks_invariants else None
-            self.cluster.checks_invariants = False  # the inspector does it when clients have their answers
-        self._running = True
-        self._stop_listening = self.cluster.on_change(self._wake)
-        self._soon()
+            server: Any = cluster.world.behaviour
+            if any(rule not in server.rules_on for rule in RULES_OF_ETCD):
+                cluster.perform(Swap(switched(server, on=RULES_OF_ETCD)))
+            cluster.driver = self
+            cluster.was_live = True
+            self.world = cluster.world
+            if cluster.checks_invariants:
+                cluster.checks_invariants = False  # the inspector checks them later, when clients have their answers
+                self._inspector = Inspector(cluster, self.keep)
+        self._is_running = True
+        self._stop_listening = cluster.on_change(self._wake)
+        self._tick_soon()
         self._thread.start()
         return self
 
     def close(self) -> None:
-        """Stop the thread. Programs that are still running end with `Stopped`."""
-        if not self._running:
+        """Stop the thread. Programs that are still running end with `Stopped`. A second call does nothing."""
+        if not self._is_running:
             return
-        self._running = False
+        self._is_running = False
         self._stop_listening()
         self.call(self._stop_programs())
         self._thread.stop()
         with self.cluster.lock:
             if self._inspector is not None:
-                self._inspector.look(finish=True)
+                self._inspector.check_all()
                 self.cluster.checks_invariants = True
             self.cluster.driver = None
             self.cluster.tell()
@@ -126,33 +171,20 @@ class Live:
         self.close()
 
     async def _stop_programs(self) -> None:
-        for process in list(self._callbacks):
-            self._refuse(process, process.error or Stopped())
+        for process in self._programs.all():
+            self._programs.refuse(process, process.error or Stopped())
 
-    @property
-    def before_answers(self) -> Callable[[World, int], None] | None:
-        """An older name of `persist`."""
-        return self.persist
-
-    @before_answers.setter
-    def before_answers(self, persist: Callable[[World, int], None] | None) -> None:
-        self.persist = persist
-
-    # Time
-
-    @property
-    def pace(self) -> Clock:
-        """An older name of `clock`."""
-        return self.clock
+    # --- Time ---
 
     @property
     def speed(self) -> float:
-        """Seconds of the cluster's time per second of real time."""
+        """Seconds of the cluster's time per second of real time. You can set it to more than 0, and at most 1000."""
         return self.clock.speed
 
     @speed.setter
     def speed(self, speed: float) -> None:
-        if not (isinstance(speed, int | float) and not isinstance(speed, bool) and 0 < speed <= 1000):
+        is_number = isinstance(speed, int | float) and not isinstance(speed, bool)
+        if not is_number or not 0 < speed <= 1000:
             raise ValueError(f"speed must be above 0 and at most 1000, not {speed!r}")
         self.clock.speed = float(speed)
 
@@ -166,83 +198,123 @@ class Live:
         self.clock.paused = True
 
     def resume(self) -> None:
-        """Let the cluster's time continue. Raise a `RaftLabError` if something could not be written to the disk."""
+        """Let the cluster's time continue, also after an error has paused it.
+
+        Raises:
+            RaftLabError: something could not be written to the disk, so the cluster cannot continue.
+        """
         if self.lost:
             raise RaftLabError(f"this cluster cannot continue: {self.trouble}. Fix the cause, and start it again")
         self.trouble = None
         self.clock.paused = False
         self._wake()
 
-    # For any thread
+    # --- For any thread ---
 
     def run(self, program: Program, timeout: float | None = None, *, member: str | None = None) -> Any:
         """Run a program to its end, and return its result.
 
         Args:
-            program: see `raft_lab.kv.clients.process`.
-            timeout: how long to wait, in seconds of real time.
-            member: the server that receives the requests; by default the current leader.
+            program: a generator that yields requests and receives the responses; see `raft_lab.kv.clients.process`.
+            timeout: how long to wait, in seconds of real time. By default, there is no limit.
+            member: the server that receives the requests. By default, the current leader.
 
         Raises:
-            EtcdError, Unknown: the program did not catch it.
-            TimeoutError: the program has not ended. Its last request may still be carried out.
+            EtcdError: a request was refused, and the program did not catch the error.
+            Unknown: a request got no answer, and the program did not catch the error.
+            TimeoutError: the program has not ended in time. Its last request may still be carried out.
             Stopped: the cluster is no longer live.
         """
-        submitted = self.submit(program, member)
+        future = self.submit(program, member)
         try:
-            return submitted.result(timeout)
+            return future.result(timeout)
         except TimeoutError:
-            submitted.cancel()
+            future.cancel()
             raise
 
     def submit(self, program: Program, member: str | None = None) -> Future[Any]:
-        """Start a program. `asyncio.wrap_future` can await the result; canceling the future stops the program."""
-        if not self._running:
+        """Start a program, and return a future for its result. Canceling the future stops the program.
+
+        To await the future, use `asyncio.wrap_future`.
+
+        Args:
+            program: a generator that yields requests, as for `run`.
+            member: the server that receives the requests. By default, the current leader.
+
+        Raises:
+            Stopped: the cluster is no longer live.
+        """
+        if not self._is_running:
             raise Stopped
         return asyncio.run_coroutine_threadsafe(self.ask(program, member), self.loop)
 
     def watch(self, request: WatchCreate, tell: Tell, member: str | None = None) -> Watch:
-        """Start a watch. When its server fails, the watch continues at another one without missing a change.
+        """Start a watch, and return it. When its server fails, it continues at another one without missing a change.
 
-        `tell` is called on the live thread with new responses: changes, or a cancellation. It must return quickly.
-        `member` is the server to connect to first.
+        Args:
+            request: which keys to watch, and from which revision on.
+            tell: called on the live thread with new responses: changes, or a cancellation. It must return quickly.
+            member: the server to connect to first.
+
+        Raises:
+            Stopped: the cluster is no longer live.
         """
-        if not self._running:
+        if not self._is_running:
             raise Stopped
         watch = Watch(request, tuple(self.world.servers), self.world, member)
 
-        def look(world: World) -> None:
+        def observe(world: World) -> None:
             if self.lost:
                 watch.take([WatchResponse(canceled=True, cancel_reason=str(self.trouble))])
             watch.servers = tuple(world.servers)
             watch.look(world)
-            told, watch.responses = tuple(watch.responses), []
-            if told:
-                tell(told)
+            responses = tuple(watch.responses)
+            watch.responses = []
+            if responses:
+                tell(responses)
             if watch.ended:
-                self._followers.pop(look, None)
+                self._observers.pop(observe, None)
 
         def begin() -> None:
-            self._followers[look] = None
-            look(self.world)
+            self._observers[observe] = None
+            observe(self.world)
 
         self.loop.call_soon_threadsafe(begin)
         return watch
 
     def call(self, coroutine: Coroutine[Any, Any, T]) -> T:
-        """Run a coroutine in the live loop from another thread, and return its result."""
+        """Run a coroutine in the live loop, wait for it, and return its result. Do not call this on the live thread.
+
+        Args:
+            coroutine: what to run. It may use the methods that are only for the live loop, such as `follow`.
+        """
         return self._thread.call(coroutine)
 
-    def forget(self, look: Callable[[World], None]) -> None:
-        """Stop calling a function that was given to `follow`. You may do this more than once, or after `close`."""
-        with contextlib.suppress(RuntimeError):  # the loop is closed already
-            self.loop.call_soon_threadsafe(self._followers.pop, look, None)
+    def forget(self, look: Observer) -> None:
+        """Stop calling a function after changes. You may do this more than once, or after `close`.
 
-    # In the live loop
+        Args:
+            look: a function that was given to `follow`.
+        """
+        with contextlib.suppress(RuntimeError):  # the loop is closed already
+            self.loop.call_soon_threadsafe(self._observers.pop, look, None)
+
+    # --- Only for the live loop ---
 
     async def ask(self, program: Program, member: str | None = None, client: str = "") -> Any:
-        """Run a program for a client of this name; see `run`. Canceling this coroutine stops the program."""
-        if not self._running:  # it was stopped before this coroutine began
+        """Run a program from within the live loop, and return its result. Canceling this stops the program.
+
+        Args:
+            program: a generator that yields requests, as for `run`.
+            member: the server that receives the requests. By default, the current leader.
+            client: the beginning of the client's name, which the lab shows.
+
+        Raises:
+            EtcdError: a request was refused, and the program did not catch the error.
+            Unknown: a request got no answer, and the program did not catch the error.
+            Stopped: the cluster is no longer live.
+        """
+        if not self._is_running:  # it was stopped before this coroutine began
             raise Stopped
         ended = asyncio.Event()
         process = self.begin(program, member, lambda _: ended.set(), client)
@@ -256,151 +328,159 @@ class Live:
         return process.result
 
     def begin(self, program: Program, member: str | None, then: Callback, client: str = "", **how: bool) -> Process:
-        """Start a program, and return its process.
+        """Start a program from within the live loop, and return its process.
 
         Args:
-            program: see `raft_lab.kv.clients.process`.
+            program: a generator that yields requests, as for `run`.
             member: the server that receives the requests, or None for the current leader.
             then: called with the process when it has ended or was refused.
-            client: the beginning of the client's name.
+            client: the beginning of the client's name, which the lab shows.
             **how: with `served=False`, a write waits for the next leader instead of being lost with a crashed one.
         """
-        self._count += 1
-        name = f"{client} {self._count}" if client else f"c{self._count}"
+        self._programs_so_far += 1
+        name = f"{client} {self._programs_so_far}" if client else f"c{self._programs_so_far}"
         process = Process(ForwardingCaller(name, member, **how), program)
-        self._new.append(process)
-        self._callbacks[process] = then
+        self._programs.add(process, then)
         if self.trouble is not None:
-            self._refuse(process, self.trouble)
+            self._programs.refuse(process, self.trouble)
         else:
-            self._soon()
+            self._tick_soon()
         return process
 
     def stop(self, process: Process) -> None:
-        """Stop a program without a result."""
-        with self.cluster.lock:
-            self._new = [new for new in self._new if new is not process]
-            self._callbacks.pop(process, None)
-            self.clients.stop(process)
+        """Stop a program from within the live loop. It gets no result, and its callback is not called.
 
-    def _refuse(self, process: Process, error: Exception) -> None:
-        then = self._callbacks[process]
-        self.stop(process)
-        process.error, process.done = error, True
-        then(process)
+        Args:
+            process: what `begin` has returned.
+        """
+        self._programs.stop(process)
 
-    def _start_new(self) -> None:
-        new, self._new = self._new, []
-        self.clients.catch_up()
-        for process in new:
-            self.clients.begin(process)
+    def follow(self, look: Observer) -> Callable[[], None]:
+        """Observe the servers from within the live loop. Return a function that ends this.
 
-    def follow(self, look: Callable[[World], None]) -> Callable[[], None]:
-        """Call `look(world)` in the live loop after every change; return a function that ends this."""
-        self._followers[look] = None
-        self._seen = None
-        self._soon()
-        return lambda: self._followers.pop(look, None)
+        Args:
+            look: called with the world soon, and then whenever its servers have changed.
+        """
+        self._observers[look] = None
+        self._observed_world = None
+        self._tick_soon()
+        return lambda: self._observers.pop(look, None)
 
-    # Scheduling on the live thread
+    # --- The work of the live thread ---
 
     def _wake(self) -> None:
-        """React to a change, on any thread."""
+        """Ask for a tick, from any thread."""
         with contextlib.suppress(RuntimeError):  # the loop is closed already
-            self.loop.call_soon_threadsafe(self._soon)
+            self.loop.call_soon_threadsafe(self._tick_soon)
 
-    def _soon(self) -> None:
-        if isinstance(self._next, asyncio.TimerHandle):
-            self._next.cancel()
-            self._next = None
-        if self._next is None:
-            self._next = self.loop.call_soon(self._tick)
+    def _tick_soon(self) -> None:
+        is_sleeping = isinstance(self._next_tick, asyncio.TimerHandle)
+        if self._next_tick is not None and is_sleeping:
+            self._next_tick.cancel()
+        if self._next_tick is None or is_sleeping:
+            self._next_tick = self.loop.call_soon(self._tick)
 
     def _tick(self) -> None:
-        """Perform what is due, write it to the disk, tell everyone, and schedule the next tick."""
-        self._next, wait = None, TELL_EVERY_SECONDS
-        try:
-            if not self.lost:
-                wait = self._advance()
-        except Exception as error:  # an exception in a student's handler, or a full disk: tell clients and the lab
-            self._halt(error)
-        self._tell_labs()
-        if self._next is None:
-            self._next = self.loop.call_later(wait, self._tick) if wait > 0 else self.loop.call_soon(self._tick)
+        """Perform what is due, report it, and schedule the next tick."""
+        self._next_tick = None
+        sleep_s = REFRESH_LABS_SECONDS
+        if not self.lost:
+            try:
+                sleep_s = self._advance()
+            except Exception as error:  # such as an exception in a student's handler, or a full disk
+                self._halt(error)
+        self._refresh_labs()
+
+        if self._next_tick is not None:
+            return  # a callback has already asked for the next tick
+        if sleep_s > 0:
+            self._next_tick = self.loop.call_later(sleep_s, self._tick)
+        else:
+            self._next_tick = self.loop.call_soon(self._tick)
 
     def _advance(self) -> float:
-        with self.cluster.lock, self.cluster.as_one_change(told=False):
-            wait = self.clock.advance(self._start_new if self._new else None)
-            self._extend_leases()
-            self._discard_old()
-            world, now_us = self.cluster.world, self.cluster.schedule.now_us
-            ended = [process for process in self._callbacks if process.done]
-        if self.persist is not None:  # without the lock: what others do meanwhile is written and reported next time
-            try:
-                self.persist(world, now_us)
-            except Exception:
-                self.lost = True
-                raise
+        """Perform what is due, save it, and only then tell the clients. Return how many seconds to sleep."""
+        cluster = self.cluster
+        with cluster.lock, cluster.as_one_change(told=False):
+            sleep_s = self.clock.advance(self._programs.start_new if self._programs.has_new else None)
+            self._leases.extend_if_leader_changed()
+            compact_long_logs(cluster, self.compact_above)
+            delete_old_steps(cluster, self.clients, self.keep)
+            world = cluster.world
+            now_us = cluster.schedule.now_us
+            ended = self._programs.ended()
+
+        # Saving is slow, so it does not hold the lock. What others do meanwhile is saved and reported in the next tick.
+        self._save(world, now_us)
         self.world = world
-        for process in ended:
-            if process in self._callbacks:
-                self._callbacks.pop(process)(process)
-        self._tell_followers()
+        self._programs.report(ended)
+        self._call_observers()
         if self._inspector is not None:
-            with self.cluster.lock:
-                self._inspector.look()
-        return wait
+            with cluster.lock:
+                self._inspector.check_some()
+        return sleep_s
 
-    def _extend_leases(self) -> None:
-        """Give leases their full duration when another leader takes over, as etcd does."""
-        leader, before = self.cluster.leader, self._led_term
-        if leader is not None:
-            self._led_term = self.cluster[leader].current_term
-            if self._led_term != before and self.cluster[leader].machine.data.leases:
-                self.cluster.perform(Propose(leader, LeaseExtend()))
+    def _save(self, world: World, now_us: int) -> None:
+        if self.persist is None:
+            return
+        try:
+            self.persist(world, now_us)
+        except Exception:
+            self.lost = True
+            raise
 
-    def _discard_old(self) -> None:
-        """Compact long logs, and delete old steps from the tape."""
-        world = self.cluster.world
-        for name, state in world.servers.items():
-            if len(state.log) <= self.compact_above or name in world.crashed:
-                continue
-            role, index = state.role, state.last_applied
-            behind = isinstance(role, Leader) and any(p.match_index < index for p in role.progress.values())
-            action = Compact(name)
-            if (not behind or len(state.log) > 2 * self.compact_above) and action.refusal(world) is None:
-                self.cluster.perform(action)  # a leader waits a little, or slow followers would need its snapshot
-        self.clients.catch_up()
-        if self.cluster.let_go(self.keep):
-            self.clients.let_go(self.cluster.tape.start)
+    def _call_observers(self) -> None:
+        """Show the world to the observers, unless its servers are still the same."""
+        old, new = self._observed_world, self.world
+        self._observed_world = new
+        if old is None or new.servers is not old.servers or new.crashed != old.crashed:
+            for observe in list(self._observers):
+                observe(new)
 
-    def _tell_followers(self) -> None:
-        """Tell everyone about the world, unless its servers are still the same."""
-        world, seen, self._seen = self.world, self._seen, self.world
-        if seen is None or world.servers is not seen.servers or world.crashed != seen.crashed:
-            for look in list(self._followers):
-                look(world)
-
-    def _tell_labs(self) -> None:
-        real = time.monotonic()
-        is_new = self.cluster.now is not self._told[0] or self.trouble is not self._told[1]
-        if is_new and real - self._told_at >= TELL_EVERY_SECONDS:
-            self._told, self._told_at = (self.cluster.now, self.trouble), real
-            with self.cluster.lock:
-                self.cluster.tell()
+    def _refresh_labs(self) -> None:
+        now_s = time.monotonic()
+        has_news = self.cluster.now is not self._shown_step or self.trouble is not self._shown_trouble
+        if not has_news or now_s - self._shown_at_s < REFRESH_LABS_SECONDS:
+            return
+        self._shown_step = self.cluster.now
+        self._shown_trouble = self.trouble
+        self._shown_at_s = now_s
+        with self.cluster.lock:
+            self.cluster.tell()
 
     def _halt(self, error: Exception) -> None:
         """Pause the cluster, and end all running programs with the error. If the disk has failed, end all watches."""
-        self.trouble, self.clock.paused, self._told_at = error, True, 0.0
-        for process in list(self._callbacks):
-            self._refuse(process, error)
+        self.trouble = error
+        self.clock.paused = True
+        self._shown_at_s = 0.0  # so that the labs show the error at once
+        for process in self._programs.all():
+            self._programs.refuse(process, error)
         if self.lost:
-            self._seen = None
-            self._tell_followers()
+            self._observed_world = None
+            self._call_observers()
 
     def __repr__(self) -> str:
-        state = "stopped" if not self._running else "paused" if self.paused else f"at {self.speed:g} times real time"
-        return f"<Live, {state}: {self.cluster!r}>"
+        if not self._is_running:
+            return f"<Live, stopped: {self.cluster!r}>"
+        if self.paused:
+            return f"<Live, paused: {self.cluster!r}>"
+        return f"<Live, at {self.speed:g} times real time: {self.cluster!r}>"
+
+    # --- Older names ---
+
+    @property
+    def pace(self) -> Clock:
+        """An older name of `clock`."""
+        return self.clock
+
+    @property
+    def before_answers(self) -> Persist | None:
+        """An older name of `persist`."""
+        return self.persist
+
+    @before_answers.setter
+    def before_answers(self, persist: Persist | None) -> None:
+        self.persist = persist
 
 
 _SHARING = threading.Lock()
@@ -408,7 +488,30 @@ _SHARING = threading.Lock()
 
 @contextlib.contextmanager
 def living(cluster: Cluster | Live, **options: Any) -> Iterator[Live]:
-    """Keep a cluster live while anyone uses it. Several servers can share it; the first one's options count."""
+    """Keep a cluster live for the duration of a `with`, and share it with others who do the same.
+
+    The first user starts the cluster, and the last one stops it. This lets etcd's API and the Kubernetes API serve the
+    same cluster.
+
+    Args:
+        cluster: a cluster of `KVServer`s. If you pass a `Live`, it is used as it is, and neither started nor stopped.
+        **options: `speed`, `keep` and `compact_above`, as for `Live`. They are ignored if the cluster is already live.
+
+    Yields:
+        The `Live` that runs the cluster.
+
+    Raises:
+        TypeError: `cluster` is not a cluster of `KVServer`s.
+        ValueError: `speed` is out of range.
+
+    Example:
+        >>> from raft_lab import Cluster, serve
+        >>> from raft_lab.kv import KVServer
+        >>> cluster = Cluster(3, server=KVServer)
+        >>> with serve.living(cluster) as first, serve.living(cluster) as second:
+        ...     first is second
+        True
+    """
     if isinstance(cluster, Live):
         yield cluster
         return
@@ -423,5 +526,5 @@ def living(cluster: Cluster | Live, **options: Any) -> Iterator[Live]:
     finally:
         with _SHARING:
             live.users -= 1
-            if not live.users:
+            if live.users == 0:
                 live.close()

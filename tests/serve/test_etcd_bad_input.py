@@ -126,15 +126,15 @@ def watch(channel, wait, key=b"w"):
 
 
 def test_a_client_that_vanishes_in_mid_stream_is_forgotten(ours):
-    followers = ours.served.live._followers
-    before = list(followers)
+    observers = ours.served.live._observers
+    before = list(observers)
     wait = threading.Event()
     with grpc.insecure_channel(ours.endpoints[0]) as channel:
         streams = [watch(channel, wait) for _ in range(20)]
-        [service] = {look.__self__ for look in list(followers) if look not in before}
+        [service] = {look.__self__ for look in list(observers) if look not in before}
         assert len(service._streams) == len(streams)
     wait.set()
-    wait_until(lambda: list(followers) == before and not service._streams, "forgetting")
+    wait_until(lambda: list(observers) == before and not service._streams, "forgetting")
 
 
 def test_a_watch_outlives_a_compaction_of_changes_that_did_not_concern_it(ours):

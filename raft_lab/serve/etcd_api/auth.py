@@ -4,7 +4,7 @@ from typing import Any
 
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import EtcdError, server_error
-from raft_lab.serve.etcd_api.member import Service
+from raft_lab.serve.etcd_api.service import Service
 
 NO_USER = server_error("FAILED_PRECONDITION", "user name not found")
 NO_ROLE = server_error("FAILED_PRECONDITION", "role name not found")
@@ -13,16 +13,18 @@ NO_USERS_HERE = EtcdError(
 )
 
 
-class Auth(Service):
-    """The service Auth. Its answers do not depend on the requests."""
+class AuthService(Service):
+    """Answers all calls about users and roles. The answers do not depend on the requests."""
+
+    name = "Auth"
 
     async def call(self, method: wire.Method, request: Any, context: Any) -> Any:
-        """Return the answer in `_ANSWERS`, or raise it if it is an error."""
-        with self._admitted(method, context):
+        """Return a response with the fields in `_ANSWERS`, or raise the error in it."""
+        with self._serving(method, context):
             answer = _ANSWERS[method.name]
             if isinstance(answer, EtcdError):
                 raise answer
-            return self._sent(self.response(method.response, **answer))
+            return self._as_message(self.response(method.response, **answer))
 
 
 _ANSWERS: dict[str, EtcdError | dict[str, int]] = {
@@ -34,6 +36,13 @@ _ANSWERS: dict[str, EtcdError | dict[str, int]] = {
     "Authenticate": server_error("FAILED_PRECONDITION", "authentication is not enabled"),
     "UserAdd": NO_USERS_HERE,
     "RoleAdd": NO_USERS_HERE,
-    **dict.fromkeys(("UserGet", "UserDelete", "UserChangePassword", "UserGrantRole", "UserRevokeRole"), NO_USER),
-    **dict.fromkeys(("RoleGet", "RoleDelete", "RoleGrantPermission", "RoleRevokePermission"), NO_ROLE),
+    "UserGet": NO_USER,
+    "UserDelete": NO_USER,
+    "UserChangePassword": NO_USER,
+    "UserGrantRole": NO_USER,
+    "UserRevokeRole": NO_USER,
+    "RoleGet": NO_ROLE,
+    "RoleDelete": NO_ROLE,
+    "RoleGrantPermission": NO_ROLE,
+    "RoleRevokePermission": NO_ROLE,
 }

@@ -1,4 +1,4 @@
-"""etcd's services for a gRPC server."""
+"""Connect etcd's services to a gRPC server."""
 
 from collections.abc import AsyncIterator, Callable, Mapping
 from typing import Any
@@ -8,68 +8,90 @@ from google.protobuf.message import DecodeError
 
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import EtcdError
-from raft_lab.serve.etcd_api.member import Service
+from raft_lab.serve.etcd_api.service import Service, service_name
 
-IN_STREAM = "failed to unmarshal the received message"
+# What a server in Go says about a message that it cannot parse (grpc-go, server.go and rpc_util.go)
+_BAD_REQUEST = "error unmarshalling request"
+_BAD_MESSAGE_IN_STREAM = "failed to unmarshal the received message"
 
 
 class Methods(grpc.GenericRpcHandler):  # type: ignore[misc]  # grpc has no types
-    """The methods of the services, by name. Unknown methods are refused with the message of a server in Go."""
+    """Tells a gRPC server which function answers each method."""
 
     def __init__(self, services: Mapping[str, Service]) -> None:
-        self._known = {}
-        for name, method in wire.METHOD.items():
-            self._known[method.path] = getattr(grpc, f"{method.kind}_rpc_method_handler")(
-                _handler(services[name.partition("/")[0]], method),
-                response_serializer=wire.message_class(method.response).SerializeToString,
-            )
+        self._handlers = {
+            method.path: _handler(services[service_name(method)], method) for method in wire.METHOD.values()
+        }
 
     def service(self, details: Any) -> Any:
-        if details.method in self._known:
-            return self._known[details.method]
-        _, service, method = f"{details.method}//".split("/")[:3]
-        is_known = any(path.startswith(f"/{service}/") for path in self._known)
-        why = f"unknown method {method} for service {service}" if is_known else f"unknown service {service}"
+        """Return the handler for a call. gRPC calls this."""
+        if details.method in self._handlers:
+            return self._handlers[details.method]
+        error = self._unknown(details.method)
 
-        async def handle(_: bytes, context: Any) -> Any:
-            await refuse(context, EtcdError("UNIMPLEMENTED", why))
+        async def refuse_call(_: bytes, context: Any) -> None:
+            await _abort(context, error)
 
-        return grpc.unary_unary_rpc_method_handler(handle)
+        return grpc.unary_unary_rpc_method_handler(refuse_call)
+
+    def _unknown(self, path: str) -> EtcdError:
+        """Return the error that a server in Go has for a path of the form /SERVICE/METHOD that it does not know."""
+        service, _, method = path.removeprefix("/").partition("/")
+        if any(known.startswith(f"/{service}/") for known in self._handlers):
+            return EtcdError("UNIMPLEMENTED", f"unknown method {method} for service {service}")
+        return EtcdError("UNIMPLEMENTED", f"unknown service {service}")
 
 
-def _handler(service: Service, method: wire.Method) -> Callable[..., Any]:
-    """Return the function that answers the calls of a method."""
-    parse = wire.message_class(method.request).FromString
+def _handler(service: Service, method: wire.Method) -> Any:
+    """Return gRPC's handler for a method. It gets the requests as bytes, so that we can word the errors in parsing."""
+    serialize = wire.message_class(method.response).SerializeToString
+    if method.stream_in:  # all such methods of etcd also answer with a stream
+        return grpc.stream_stream_rpc_method_handler(_streaming(service, method), response_serializer=serialize)
+    if method.stream_out:
+        return grpc.unary_stream_rpc_method_handler(_streaming(service, method), response_serializer=serialize)
+    return grpc.unary_unary_rpc_method_handler(_unary(service, method), response_serializer=serialize)
 
-    async def unary(data: bytes, context: Any) -> Any:
+
+def _unary(service: Service, method: wire.Method) -> Callable[..., Any]:
+    request_class = wire.message_class(method.request)
+
+    async def answer(data: bytes, context: Any) -> Any:
         try:
-            return await service.call(method, _parsed(parse, data, "error unmarshalling request"), context)
+            return await service.call(method, _parse(data, request_class, _BAD_REQUEST), context)
         except EtcdError as error:
-            await refuse(context, error)
+            await _abort(context, error)
 
-    async def each(stream: AsyncIterator[bytes]) -> AsyncIterator[Any]:
-        async for data in stream:
-            yield _parsed(parse, data, IN_STREAM)
+    return answer
 
-    async def stream(came: Any, context: Any) -> AsyncIterator[Any]:
+
+def _streaming(service: Service, method: wire.Method) -> Callable[..., Any]:
+    request_class = wire.message_class(method.request)
+
+    async def answer(received: Any, context: Any) -> AsyncIterator[Any]:
         try:
-            requests = each(came) if method.stream_in else _parsed(parse, came, IN_STREAM)
+            if method.stream_in:
+                requests = _parse_each(received, request_class)
+            else:
+                requests = _parse(received, request_class, _BAD_MESSAGE_IN_STREAM)
             async for message in service.stream(method, requests, context):
                 yield message
         except EtcdError as error:
-            await refuse(context, error)
+            await _abort(context, error)
 
-    return stream if method.stream_in or method.stream_out else unary
+    return answer
 
 
-def _parsed(parse: Callable[[bytes], Any], data: bytes, failure: str) -> Any:
-    """Parse a message, or raise the error that a server in Go returns (grpc-go, server.go and rpc_util.go)."""
+def _parse(data: bytes, message_class: Any, if_invalid: str) -> Any:
     try:
-        return parse(data)
+        return message_class.FromString(data)
     except DecodeError as error:
-        raise EtcdError("INTERNAL", f"grpc: {failure}: {error}") from None
+        raise EtcdError("INTERNAL", f"grpc: {if_invalid}: {error}") from None
 
 
-async def refuse(context: Any, error: EtcdError) -> None:
-    """End a call with an error."""
+async def _parse_each(stream: AsyncIterator[bytes], message_class: Any) -> AsyncIterator[Any]:
+    async for data in stream:
+        yield _parse(data, message_class, _BAD_MESSAGE_IN_STREAM)
+
+
+async def _abort(context: Any, error: EtcdError) -> None:
     await context.abort(grpc.StatusCode[error.code], error.text)

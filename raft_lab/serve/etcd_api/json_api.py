@@ -3,24 +3,24 @@
 Bytes are in base64, and 64-bit numbers are strings. A stream is one JSON object per line.
 """
 
-import base64
 import json
-from collections.abc import AsyncIterator, Iterable, Iterator, Mapping
+from collections.abc import AsyncIterator, Iterable, Mapping
 from http import HTTPStatus
-from types import SimpleNamespace
 from typing import Any
 
 import grpc
 from aiohttp import web
-from google.protobuf.json_format import MessageToDict, ParseDict, ParseError
+from google.protobuf.json_format import MessageToDict
 
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.serve.addresses import is_from_other_site
-from raft_lab.serve.etcd_api.member import CLUSTER_VERSION, VERSION, Service
+from raft_lab.serve.etcd_api.json_requests import parse_requests
+from raft_lab.serve.etcd_api.member import CLUSTER_VERSION, VERSION
 from raft_lab.serve.etcd_api.metrics import Metrics
+from raft_lab.serve.etcd_api.service import Service, service_name
 
-METHODS = {method.json_path: (name, method) for name, method in wire.METHOD.items() if method.json_path}
+METHODS = {method.json_path: method for method in wire.METHOD.values() if method.json_path}
 HTTP_STATUS = {
     "INVALID_ARGUMENT": 400,
     "OUT_OF_RANGE": 400,
@@ -37,119 +37,146 @@ HTTP_STATUS = {
 
 
 class JsonApi:
-    """Answers HTTP requests for one member. Unless `hosts` is None, pages of other sites are refused."""
+    """Answers HTTP requests for one member.
+
+    Args:
+        metrics: the member's metrics.
+        services: its services, by name.
+        hosts: the names of this machine; requests from pages of other sites are refused. None accepts all requests.
+    """
 
     def __init__(self, metrics: Metrics, services: Mapping[str, Service], hosts: frozenset[str] | None) -> None:
-        self.metrics, self.member = metrics, metrics.member
-        self.services = services
-        self.hosts = hosts
+        self._metrics = metrics
+        self._member = metrics.member
+        self._services = services
+        self._hosts = hosts
 
     async def answer(self, http: web.Request) -> web.StreamResponse:
-        if is_from_other_site(http.host, http.headers.get("Origin"), self.hosts):
+        """Answer any request."""
+        if is_from_other_site(http.host, http.headers.get("Origin"), self._hosts):
             return web.Response(status=403, text="this API accepts requests only from programs on its own machine\n")
-        if http.path == "/metrics":
-            return web.Response(body=self.metrics.text(), headers={"Content-Type": "text/plain; version=0.0.4"})
-        if http.path in ("/health", "/version") and http.method != "GET":
-            return _refused(405, "GET")
-        if http.path == "/health":
-            return await self._health()
-        if http.path == "/version":
-            return _json({"etcdserver": VERSION, "etcdcluster": CLUSTER_VERSION})
-        version, _, path = http.path[1:].partition("/")
-        found = METHODS.get(path.replace("kv/lease/", "lease/"))
-        if version not in ("v3", "v3beta") or found is None:
-            return _refused(404)
+        match http.path:
+            case "/metrics":
+                return web.Response(body=self._metrics.text(), headers={"Content-Type": "text/plain; version=0.0.4"})
+            case "/health" | "/version" if http.method != "GET":
+                return _method_not_allowed(allowed="GET")
+            case "/health":
+                return await self._health()
+            case "/version":
+                return _json_response({"etcdserver": VERSION, "etcdcluster": CLUSTER_VERSION})
+
+        method = _method_at(http.path)
+        if method is None:
+            return web.Response(status=404, text="404 page not found\n")
         if http.method != "POST":
-            return _refused(405, "POST")
-        return await self._call(http, *found)
+            return _method_not_allowed(allowed="POST")
+        service = self._services[service_name(method)]
+        if method.stream_in or method.stream_out:
+            return await _answer_with_stream(http, service, method)
+        return await _answer_with_message(http, service, method)
 
     async def _health(self) -> web.Response:
+        if await self._is_healthy():
+            return _json_response({"health": "true"})
+        return _json_response({"health": "false"}, HTTPStatus.SERVICE_UNAVAILABLE)
+
+    async def _is_healthy(self) -> bool:
+        if self._member.state.leader_id is None:
+            return False
         try:
-            is_healthy = self.member.state.leader_id is not None
-            if is_healthy:
-                await self.member.hear_a_quorum()
+            await self._member.confirm_with_majority()
         except EtcdError:
-            is_healthy = False
-        return _json({"health": "true" if is_healthy else "false"}, 200 if is_healthy else 503)
-
-    async def _call(self, http: web.Request, name: str, method: wire.Method) -> web.StreamResponse:
-        service = self.services[name.partition("/")[0]]
-        metadata = [(key.lower().removeprefix("grpc-metadata-"), value) for key, value in http.headers.items()]
-        context = SimpleNamespace(invocation_metadata=lambda: metadata)
-        is_stream = method.stream_in or method.stream_out
-        response = web.StreamResponse(headers={"Content-Type": "application/json"})
-        try:
-            text = (await http.read()).decode(errors="replace")  # whatever charset the client claims, as in Go
-            requests = list(_messages(text, wire.message_class(method.request)))
-            if not is_stream:
-                return _json(_plain(await service.call(method, requests[0], context)))
-            async for message in service.stream(method, _each(requests) if method.stream_in else requests[0], context):
-                if not response.prepared:
-                    await response.prepare(http)
-                await response.write(_line({"result": _plain(message)}))
-        except EtcdError as error:
-            code, status = grpc.StatusCode[error.code].value[0], HTTPStatus(HTTP_STATUS.get(error.code, 500))
-            described: dict[str, Any] = {"error": error.text, "message": error.text, "code": code}
-            if is_stream:  # whose status is 200 if anything came before the error
-                why = {"grpc_code": code, "http_code": status, "message": error.text, "http_status": status.phrase}
-                described = {"error": why}
-            if not response.prepared:
-                return _json(described, status)
-            await response.write(_line(described))
-        return response
+            return False
+        return True
 
 
-def _refused(status: int, allowed: str = "") -> web.Response:
-    text = "404 page not found\n" if status == 404 else "Method Not Allowed\n"
-    return web.Response(status=status, text=text, headers={"Allow": allowed} if allowed else {})
+def _method_at(path: str) -> wire.Method | None:
+    version, _, rest = path.removeprefix("/").partition("/")
+    if version not in ("v3", "v3beta"):
+        return None
+    return METHODS.get(rest.replace("kv/lease/", "lease/"))  # etcd offers some calls about leases at both paths
 
 
-def _line(content: Any) -> bytes:
-    return json.dumps(content, separators=(",", ":"), ensure_ascii=False).encode() + b"\n"
+class _Context:
+    """Takes the place of gRPC's context of a call. The services only ask it for the metadata."""
+
+    def __init__(self, http: web.Request) -> None:
+        self._headers = http.headers
+
+    def invocation_metadata(self) -> list[tuple[str, str]]:
+        return [(name.lower().removeprefix("grpc-metadata-"), value) for name, value in self._headers.items()]
 
 
-def _json(content: Any, status: int = 200) -> web.Response:
-    return web.Response(body=_line(content).rstrip(), status=status, content_type="application/json")
+async def _read_requests(http: web.Request, method: wire.Method) -> list[Any]:
+    """Return the messages in the body. There is at least one."""
+    body = await http.read()
+    text = body.decode(errors="replace")  # like Go, ignore the charset that the client names
+    return parse_requests(text, wire.message_class(method.request))
 
 
-def _plain(message: Any) -> Any:
+async def _answer_with_message(http: web.Request, service: Service, method: wire.Method) -> web.Response:
+    try:
+        request, *_ = await _read_requests(http, method)
+        response = await service.call(method, request, _Context(http))
+    except EtcdError as error:
+        content = {"error": error.text, "message": error.text, "code": _grpc_number(error)}
+        return _json_response(content, _http_status(error))
+    return _json_response(_as_dict(response))
+
+
+async def _answer_with_stream(http: web.Request, service: Service, method: wire.Method) -> web.StreamResponse:
+    stream = web.StreamResponse(headers={"Content-Type": "application/json"})
+    try:
+        requests = await _read_requests(http, method)
+        request_or_stream = _as_stream(requests) if method.stream_in else requests[0]
+        async for response in service.stream(method, request_or_stream, _Context(http)):
+            if not stream.prepared:
+                await stream.prepare(http)
+            await stream.write(_json_line({"result": _as_dict(response)}))
+    except EtcdError as error:
+        if not stream.prepared:
+            return _json_response(_error_in_stream(error), _http_status(error))
+        await stream.write(_json_line(_error_in_stream(error)))  # the status 200 has already been sent
+    return stream
+
+
+async def _as_stream(messages: Iterable[Any]) -> AsyncIterator[Any]:
+    for message in messages:
+        yield message
+
+
+def _error_in_stream(error: EtcdError) -> dict[str, object]:
+    status = _http_status(error)
+    return {
+        "error": {
+            "grpc_code": _grpc_number(error),
+            "http_code": status,
+            "message": error.text,
+            "http_status": status.phrase,
+        }
+    }
+
+
+def _grpc_number(error: EtcdError) -> int:
+    number, _ = grpc.StatusCode[error.code].value
+    return int(number)
+
+
+def _http_status(error: EtcdError) -> HTTPStatus:
+    return HTTPStatus(HTTP_STATUS.get(error.code, 500))
+
+
+def _method_not_allowed(allowed: str) -> web.Response:
+    return web.Response(status=405, text="Method Not Allowed\n", headers={"Allow": allowed})
+
+
+def _as_dict(message: Any) -> Any:
     return MessageToDict(message, preserving_proto_field_name=True)
 
 
-def _messages(text: str, kind: Any) -> Iterator[Any]:
-    """Parse a body: one JSON object after another, or nothing for an empty message."""
-    rest = text.strip() or "{}"
-    while rest:
-        try:
-            content, end = json.JSONDecoder().raw_decode(rest)
-            content = {} if content is None else content
-            message = ParseDict(content, kind(), ignore_unknown_fields=True)
-            _refuse_what_is_skipped(content, kind.DESCRIPTOR)
-            yield message
-        except (ParseError, ValueError, AttributeError, TypeError, RecursionError) as error:
-            why = "a value has the wrong type" if isinstance(error, AttributeError | TypeError) else error
-            raise EtcdError("INVALID_ARGUMENT", f"{kind.DESCRIPTOR.name} is not valid JSON: {why}") from None
-        rest = rest[end:].lstrip()
+def _json_line(content: object) -> bytes:
+    return json.dumps(content, separators=(",", ":"), ensure_ascii=False).encode() + b"\n"
 
 
-def _refuse_what_is_skipped(content: Any, described: Any) -> None:
-    """Check names of enums and base64, since protobuf's parser skips names and characters that it does not know."""
-    for field in described.fields:
-        given = content.get(field.name, content.get(field.json_name))
-        for one in given if isinstance(given, list) else [given]:
-            if isinstance(one, dict):
-                _refuse_what_is_skipped(one, field.message_type)
-            elif one is None:
-                continue
-            elif field.type == field.TYPE_ENUM and type(one) is not int and one not in field.enum_type.values_by_name:
-                raise ValueError(f"{field.name}: {one!r:.50} is none of {', '.join(field.enum_type.values_by_name)}")
-            elif field.type == field.TYPE_BYTES:
-                try:
-                    base64.b64decode(one.replace("\n", ""), validate=True)
-                except ValueError as error:
-                    raise ValueError(f"{field.name}: {one[:50]!r} is not valid base64: {error}") from None
-
-
-async def _each(messages: Iterable[Any]) -> AsyncIterator[Any]:
-    for message in messages:
-        yield message
+def _json_response(content: object, status: int = 200) -> web.Response:
+    return web.Response(body=_json_line(content).rstrip(), status=status, content_type="application/json")

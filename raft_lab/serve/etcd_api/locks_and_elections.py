@@ -3,9 +3,9 @@
 The etcdctl commands `lock` and `elect` do not use these services. They run the same algorithm themselves.
 """
 
+# ruff: noqa: N802 - the methods have their names in etcd's protocol
+
 import asyncio
-import functools
-import secrets
 from collections.abc import AsyncIterator
 from typing import Any
 
@@ -14,101 +14,126 @@ from raft_lab.kv.clients.concurrency import Turn
 from raft_lab.kv.clients.process import Program, one_request
 from raft_lab.kv.protocol import errors, requests as etcd, wire
 from raft_lab.kv.protocol.errors import NO_LEADER, EtcdError
-from raft_lab.serve.etcd_api.member import Service
+from raft_lab.serve.etcd_api.member import random_lease_id
+from raft_lab.serve.etcd_api.service import Service
 
 SESSION_SECONDS = 60  # The duration of the lease if the request names none. Nobody renews it.
 
-_unknown = functools.partial(EtcdError, "UNKNOWN")  # these two services name no specific code
+
+def _error(text: str) -> EtcdError:
+    """Return an error as these two services report it: without a specific code."""
+    return EtcdError("UNKNOWN", text)
 
 
-class _Queue(Service):
-    """What both services share: waiting for a turn."""
+class _QueueService(Service):
+    """What locks and elections share: clients put a key into a queue, and wait until theirs is the oldest."""
 
     async def _run(self, program: Program) -> Any:
         try:
             return await self.member.run(program)
         except concurrency.SessionExpired:
-            raise _unknown("session expired") from None
+            raise _error("session expired") from None
         except EtcdError as error:
-            raise (error if error == NO_LEADER else _unknown(error.text)) from None
+            if error == NO_LEADER:
+                raise
+            raise _error(error.text) from None
 
-    async def _turn(self, name: bytes, lease: int, value: bytes = b"") -> tuple[Turn, int]:
-        """Wait for a turn. If the client cancels the call, delete its key from the queue."""
-        lease = lease or (await self._run(one_request(etcd.LeaseGrant(SESSION_SECONDS, secrets.randbits(63) or 1)))).id
+    async def _new_lease(self) -> int:
+        granted: etcd.LeaseGrantResponse = await self._run(
+            one_request(etcd.LeaseGrant(SESSION_SECONDS, random_lease_id()))
+        )
+        return granted.id
+
+    async def _wait_for_turn(self, queue: bytes, lease: int, value: bytes = b"") -> Turn:
+        """Join a queue, and wait. If the client cancels the call, delete its key from the queue."""
         try:
-            return await self._run(concurrency.acquire(name, lease, value)), lease
+            turn: Turn = await self._run(concurrency.acquire(queue, lease, value))
         except asyncio.CancelledError:
-            leave = one_request(etcd.DeleteRange(concurrency.key_of(name, lease)))
-            self.member.live.begin(leave, self.member.name, lambda _: None)
+            leave = one_request(etcd.DeleteRange(concurrency.key_of(queue, lease)))
+            self.live.begin(leave, self.member.name, then=lambda _: None)
             raise
+        return turn
 
 
-class Lock(_Queue):
-    """The service Lock."""
+class LockService(_QueueService):
+    """Lets one client at a time hold a lock."""
 
-    async def Lock(self, message: Any) -> Any:  # noqa: N802 - its name on the wire, here and below
+    name = "Lock"
+
+    async def Lock(self, message: Any) -> Any:
         """Wait until the client holds the lock. A second call with the same lease returns at once."""
-        if message.lease and (await self._run(one_request(etcd.LeaseTimeToLive(message.lease)))).ttl < 0:
-            raise _unknown(errors.LEASE_NOT_FOUND.text)
-        turn, _ = await self._turn(message.name, message.lease)
+        if message.lease:
+            await self._check_lease_exists(message.lease)
+        lease = message.lease or await self._new_lease()
+        turn = await self._wait_for_turn(message.name, lease)
         return self.response("LockResponse", key=turn.key)
 
-    async def Unlock(self, message: Any) -> Any:  # noqa: N802
+    async def Unlock(self, message: Any) -> Any:
         """Release the lock."""
-        response = await self._run(one_request(etcd.DeleteRange(message.key)))
-        return self.response("UnlockResponse", response.revision)
+        deleted = await self._run(one_request(etcd.DeleteRange(message.key)))
+        return self.response("UnlockResponse", deleted.revision)
+
+    async def _check_lease_exists(self, lease: int) -> None:
+        response = await self._run(one_request(etcd.LeaseTimeToLive(lease)))
+        if response.ttl < 0:
+            raise _error(errors.LEASE_NOT_FOUND.text)
 
 
-class Election(_Queue):
-    """The service Election."""
+class ElectionService(_QueueService):
+    """Elects a leader among clients. This has nothing to do with the leader of the Raft cluster."""
 
-    async def Campaign(self, message: Any) -> Any:  # noqa: N802
+    name = "Election"
+
+    async def Campaign(self, message: Any) -> Any:
         """Wait until the client is elected."""
-        turn, lease = await self._turn(message.name, message.lease, message.value)
+        lease = message.lease or await self._new_lease()
+        turn = await self._wait_for_turn(message.name, lease, message.value)
         key = wire.message_class("LeaderKey")(name=message.name, key=turn.key, rev=turn.revision, lease=lease)
         return self.response("CampaignResponse", leader=key)
 
-    async def Proclaim(self, message: Any) -> Any:  # noqa: N802
+    async def Proclaim(self, message: Any) -> Any:
         """Change the leader's value."""
-        if not await self._run(concurrency.proclaim(_turn_of(message), message.value)):
-            raise _unknown("election: not leader")
+        is_leader = await self._run(concurrency.proclaim(_turn_of(message), message.value))
+        if not is_leader:
+            raise _error("election: not leader")
         return self.response("ProclaimResponse")
 
-    async def Leader(self, message: Any) -> Any:  # noqa: N802
+    async def Leader(self, message: Any) -> Any:
         """Return the leader's key and value."""
-        kv = await self._run(concurrency.leader(message.name))
-        if kv is None:
-            raise _unknown("election: no leader")
-        return self._leader(kv, self.member.store.revision)
+        leader = await self._run(concurrency.leader(message.name))
+        if leader is None:
+            raise _error("election: no leader")
+        return self._leader_response(leader, self.member.store.revision)
 
-    async def Observe(self, message: Any, _: Any) -> AsyncIterator[Any]:  # noqa: N802
+    async def Observe(self, message: Any, context: Any) -> AsyncIterator[Any]:
         """Send the leader's key and value, now and after every change."""
-        news = asyncio.Event()
-        queue = bytes(message.name) + b"/"
-        request = etcd.WatchCreate(queue, etcd.prefix_end(queue))
-        watching = self.member.live.watch(request, lambda _: news.set(), self.member.name)
-        said: etcd.KeyValue | None = None
+        election = bytes(message.name)
+        prefix = election + b"/"
+        queue_has_changed = asyncio.Event()
+        request = etcd.WatchCreate(prefix, etcd.prefix_end(prefix))
+        watch = self.live.watch(request, lambda _: queue_has_changed.set(), self.member.name)
+        last_sent: etcd.KeyValue | None = None
         try:
             while True:
-                news.clear()
-                kv = await self._run(concurrency.leader(bytes(message.name)))
-                if kv is not None and kv != said:
-                    said = kv
-                    yield self._leader(kv, kv.mod_revision)
-                await news.wait()
+                queue_has_changed.clear()
+                leader = await self._run(concurrency.leader(election))
+                if leader is not None and leader != last_sent:
+                    last_sent = leader
+                    yield self._leader_response(leader, leader.mod_revision)
+                await queue_has_changed.wait()
         finally:
-            watching.cancel()
+            watch.cancel()
 
-    async def Resign(self, message: Any) -> Any:  # noqa: N802
+    async def Resign(self, message: Any) -> Any:
         """Give up leadership."""
         await self._run(concurrency.release(_turn_of(message)))
         return self.response("ResignResponse")
 
-    def _leader(self, kv: etcd.KeyValue, revision: int) -> Any:
-        return self.response("LeaderResponse", revision, kv=wire.to_message(kv))
+    def _leader_response(self, leader: etcd.KeyValue, revision: int) -> Any:
+        return self.response("LeaderResponse", revision, kv=wire.to_message(leader))
 
 
 def _turn_of(message: Any) -> Turn:
     if not message.HasField("leader"):
-        raise _unknown('"leader" field must be provided')
+        raise _error('"leader" field must be provided')
     return Turn(message.leader.key, message.leader.rev)

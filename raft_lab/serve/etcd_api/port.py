@@ -1,7 +1,7 @@
 """The client port of a member. As in etcd, it answers gRPC and HTTP/1.1.
 
-The first bytes of a connection tell which of the two it is. gRPC's library only serves ports of its own, so its bytes
-are passed on to one on loopback.
+The first bytes of a connection tell which of the two it is. gRPC's library cannot take over a connection, so it
+listens at a private port on loopback, and we relay the bytes in both directions.
 """
 
 import asyncio
@@ -14,25 +14,37 @@ from aiohttp import web
 from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.store.watch_stream import LARGEST_MESSAGE
 from raft_lab.serve.addresses import HERE, listen, names_of, written
-from raft_lab.serve.etcd_api.auth import Auth
+from raft_lab.serve.etcd_api.auth import AuthService
 from raft_lab.serve.etcd_api.grpc_api import Methods
 from raft_lab.serve.etcd_api.json_api import JsonApi
-from raft_lab.serve.etcd_api.keys import KV, Lease
-from raft_lab.serve.etcd_api.locks_and_elections import Election, Lock
-from raft_lab.serve.etcd_api.maintenance import Health, Maintenance
-from raft_lab.serve.etcd_api.member import Member, Service
-from raft_lab.serve.etcd_api.membership import Cluster
+from raft_lab.serve.etcd_api.keys import KVService, LeaseService
+from raft_lab.serve.etcd_api.locks_and_elections import ElectionService, LockService
+from raft_lab.serve.etcd_api.maintenance import HealthService, MaintenanceService
+from raft_lab.serve.etcd_api.member import Member
+from raft_lab.serve.etcd_api.membership import ClusterService
 from raft_lab.serve.etcd_api.metrics import Metrics
-from raft_lab.serve.etcd_api.watch_service import Watch
+from raft_lab.serve.etcd_api.service import Service
+from raft_lab.serve.etcd_api.watches import WatchService
 from raft_lab.serve.http_log import LOG
 
-OPTIONS = (
+GRPC_OPTIONS = (
     ("grpc.max_receive_message_length", LARGEST_MESSAGE),
     ("grpc.max_send_message_length", -1),
     ("grpc.http2.max_ping_strikes", 0),  # etcd's clients ping every ten seconds even when they are idle
     ("grpc.keepalive_permit_without_calls", 1),
 )
-SERVICES: tuple[type[Service], ...] = (KV, Watch, Lease, Cluster, Maintenance, Auth, Lock, Election, Health)
+SERVICES: tuple[type[Service], ...] = (
+    KVService,
+    WatchService,
+    LeaseService,
+    ClusterService,
+    MaintenanceService,
+    AuthService,
+    LockService,
+    ElectionService,
+    HealthService,
+)
+_HTTP_2_BEGINS = b"PRI"  # gRPC uses HTTP/2, and every such connection begins with "PRI * HTTP/2.0"
 
 
 class PortTaken(RaftLabError):
@@ -40,7 +52,14 @@ class PortTaken(RaftLabError):
 
 
 class ClientPort:
-    """The port of one server. It can be opened again after it was closed."""
+    """The port of one server. It can be opened again after it was closed.
+
+    Attributes:
+        port: its number, once it has been opened.
+        connections: the connections of clients, which end when the port is closed.
+        grpc_port: the private port of the gRPC server, while this port is open.
+        http: the HTTP server, while this port is open.
+    """
 
     def __init__(self, member: Member, host: str) -> None:
         self.member = member
@@ -59,20 +78,27 @@ class ClientPort:
                 f"{written(self.host, port)} is in use by another program, perhaps a real etcd. "
                 "Stop it, or choose another port"
             ) from None
-        services = {service.__name__: service(self.member) for service in SERVICES}
-        self._grpc = grpc.aio.server(options=OPTIONS)
+        services = {service.name: service(self.member) for service in SERVICES}
+        await self._start_grpc(services)
+        await self._start_http(services)
+        self._server = await asyncio.get_running_loop().create_server(lambda: _NewConnection(self), sock=listening)
+        self.port = port
+        self.is_open = True
+
+    async def _start_grpc(self, services: dict[str, Service]) -> None:
+        self._grpc = grpc.aio.server(options=GRPC_OPTIONS)
         self._grpc.add_generic_rpc_handlers([Methods(services)])
         self.grpc_port = self._grpc.add_insecure_port(f"{HERE}:0")
-        app = web.Application(client_max_size=2 * LARGEST_MESSAGE)
+        await self._grpc.start()
+
+    async def _start_http(self, services: dict[str, Service]) -> None:
         json_api = JsonApi(self.metrics, services, names_of(self.host))
+        app = web.Application(client_max_size=2 * LARGEST_MESSAGE)  # base64 makes messages longer
         app.router.add_route("*", "/{path:.*}", json_api.answer)
         self.http = web.AppRunner(
             app, handler_cancellation=True, access_log=None, logger=LOG, auto_decompress=False, shutdown_timeout=0
         )
-        await self._grpc.start()
         await self.http.setup()
-        self._server = await asyncio.get_running_loop().create_server(lambda: _Newcomer(self), sock=listening)
-        self.port, self.is_open = port, True
 
     async def close(self) -> None:
         """Close the port and all connections."""
@@ -86,46 +112,52 @@ class ClientPort:
         await self._grpc.stop(None)
 
 
-class _Newcomer(asyncio.Protocol):
+class _NewConnection(asyncio.Protocol):
     """A connection whose protocol is not known yet."""
 
     def __init__(self, port: ClientPort) -> None:
         self._port = port
-        self._begin = b""
+        self._first_bytes = b""
 
     def connection_made(self, transport: Any) -> None:
-        self._transport = transport
+        self._client = transport
         self._port.connections.add(transport)
 
     def data_received(self, data: bytes) -> None:
-        self._begin += data
-        if self._begin.startswith(b"PRI") or not self._begin[:1].isalpha():  # HTTP/2, or TLS by mistake
-            self._transport.pause_reading()
-            self._passing = asyncio.get_running_loop().create_task(self._pass_on())
-        elif len(self._begin) >= len(b"PRI"):
-            assert self._port.http.server is not None
-            handler = self._port.http.server()
-            self._transport.set_protocol(handler)
-            handler.connection_made(self._transport)
-            handler.data_received(self._begin)
+        self._first_bytes += data
+        could_be_http_1 = self._first_bytes[:1].isalpha()  # gRPC gets the rest, such as TLS, and refuses it
+        if self._first_bytes.startswith(_HTTP_2_BEGINS) or not could_be_http_1:
+            self._client.pause_reading()
+            # The loop keeps only a weak reference to a task, so we must keep one.
+            self._connecting = asyncio.get_running_loop().create_task(self._relay_to_grpc())
+        elif len(self._first_bytes) >= len(_HTTP_2_BEGINS):
+            self._hand_over_to_http()
 
-    async def _pass_on(self) -> None:
-        client, loop = self._transport, asyncio.get_running_loop()
+    def _hand_over_to_http(self) -> None:
+        assert self._port.http.server is not None
+        handler = self._port.http.server()
+        self._client.set_protocol(handler)
+        handler.connection_made(self._client)
+        handler.data_received(self._first_bytes)
+
+    async def _relay_to_grpc(self) -> None:
+        client = self._client
+        loop = asyncio.get_running_loop()
         try:
-            server, _ = await loop.create_connection(lambda: _Half(client), HERE, self._port.grpc_port)
+            server, _ = await loop.create_connection(lambda: _Relay(client), HERE, self._port.grpc_port)
         except OSError:  # the port is closing
             client.abort()
             return
         if client.is_closing():
             server.abort()
             return
-        server.write(self._begin)
-        client.set_protocol(_Half(server))
+        server.write(self._first_bytes)
+        client.set_protocol(_Relay(server))
         client.resume_reading()
 
 
-class _Half(asyncio.Protocol):
-    """One half of a connection that is passed on. What arrives here is sent through the other half."""
+class _Relay(asyncio.Protocol):
+    """Sends what arrives on one connection through another one. If this one cannot keep up, the other one waits."""
 
     def __init__(self, other: Any) -> None:
         self._other = other
