@@ -20,6 +20,7 @@ from raft_lab.cli.grade_arguments import DEFAULT_LEVELS
 from raft_lab.cli.grade_summary import summary
 from raft_lab.cli.output import say
 from raft_lab.grading.assign import chosen
+from raft_lab.grading.corrections import corrected
 from raft_lab.grading.deadlines import extensions, in_time, local_time, missing_from_download, unchecked
 from raft_lab.grading.folders import Folders
 from raft_lab.grading.grader import grade, known_names
@@ -27,7 +28,7 @@ from raft_lab.grading.programs import unprotected_programs
 from raft_lab.grading.register import GRADED, LEVEL_OF
 from raft_lab.grading.reports import student_page, write_gradescope, write_reports
 from raft_lab.grading.results import Results
-from raft_lab.grading.roster import Roster, corrected
+from raft_lab.grading.roster import Roster
 from raft_lab.grading.sandbox.fork_server import NOT_HERE
 from raft_lab.grading.sandbox.sandbox import unprotected
 from raft_lab.grading.submission import Submission, one, refuse_packed_class, submissions
