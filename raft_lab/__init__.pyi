@@ -42,7 +42,7 @@ from .search.moves import Bounds as Bounds
 from .sim.cluster.cluster import Cluster as Cluster
 from .sim.cluster.handles import Proposal as Proposal, ReadHandle as ReadHandle, Transfer as Transfer
 from .sim.errors import ActionRefused as ActionRefused, UnknownName as UnknownName
-from .sim.invariant_registry import INVARIANTS as INVARIANTS, invariant as invariant
+from .sim.invariants.registry import INVARIANTS as INVARIANTS, invariant as invariant
 from .sim.timing import Timing as Timing
 from .sim.violations import broken_by as broken_by
 

@@ -20,7 +20,7 @@ from raft_lab.search.renaming import symmetries
 from raft_lab.search.search import NOWHERE, Search, Stop
 from raft_lab.sim import Action, Cluster, Violation
 from raft_lab.sim.behaviour import behaviour_name
-from raft_lab.sim.invariant_registry import INVARIANTS, Invariant
+from raft_lab.sim.invariants.registry import INVARIANTS, Invariant
 from raft_lab.sim.questions import why_no_answer
 from raft_lab.sim.violations import broken_by, broken_in, known_names
 from raft_lab.sim.world import World

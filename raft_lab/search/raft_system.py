@@ -26,7 +26,7 @@ from raft_lab.search.renaming import permuter
 from raft_lab.search.system import Bag, Interned, Move, Part, Renaming, Vector
 from raft_lab.sim.actions import Action, Deliver, Drop, Duplicate
 from raft_lab.sim.ghosts import Ghosts
-from raft_lab.sim.invariant_registry import INVARIANTS, Change, Invariant
+from raft_lab.sim.invariants.registry import INVARIANTS, Change, Invariant
 from raft_lab.sim.violations import by_scope
 from raft_lab.sim.world import Transition, World
 

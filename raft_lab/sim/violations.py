@@ -5,7 +5,7 @@ from functools import cache
 
 from raft_lab.raft import State
 from raft_lab.sim.actions import Action
-from raft_lab.sim.invariant_registry import INVARIANTS, Change, Invariant, Scope
+from raft_lab.sim.invariants.registry import INVARIANTS, Change, Invariant, Scope
 from raft_lab.sim.tape import Violation
 from raft_lab.sim.world import Transition, World
 

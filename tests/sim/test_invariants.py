@@ -2,6 +2,8 @@
 
 import ast
 import inspect
+import subprocess
+import sys
 from dataclasses import replace
 
 import pytest
@@ -352,3 +354,12 @@ def test_a_follower_that_deletes_a_committed_entry_is_caught_at_that_step():
     assert not cluster.violations
     cluster.deliver(late)
     assert "Committed Stays" in [violation.invariant for _, violation in cluster.violations]
+
+
+@pytest.mark.parametrize("module", ["raft_lab", "raft_lab.sim.invariants.registry", "raft_lab.sim.violations"])
+def test_the_list_is_complete_in_a_new_process_however_it_is_imported(module):
+    """With an empty list, every run would look correct."""
+    program = f"from {module} import INVARIANTS; print(len(INVARIANTS))"
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=True)
+
+    assert int(done.stdout) == len(INVARIANTS) > 30

@@ -9,7 +9,7 @@ from raft_lab.check.fuzz.mixes import MIXES, Mix
 from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY, NO_HANDLER_FAILS
 from raft_lab.raft import Server
-from raft_lab.sim.invariant_registry import INVARIANTS
+from raft_lab.sim.invariants.registry import INVARIANTS
 from raft_lab.sim.violations import known_names
 
 

@@ -8,7 +8,7 @@ from raft_lab.check.fuzz.mixes import LEASES, LEASES_AND_CHANGES, SWARM, Mix
 from raft_lab.raft import Server, base
 from raft_lab.sim import Violation
 from raft_lab.sim.external import is_program
-from raft_lab.sim.invariant_registry import Invariant
+from raft_lab.sim.invariants.registry import Invariant
 from raft_lab.sim.schedule import draw
 
 _DEFAULT_MIXES = (LEASES, LEASES_AND_CHANGES, *[SWARM] * 6)  # a seed draws one of these eight

@@ -10,7 +10,7 @@ from raft_lab.check.fuzz.liveness import ANSWERS, Recovery, healing
 from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.random_run import RandomRun
 from raft_lab.sim import Action, Violation
-from raft_lab.sim.invariant_registry import INVARIANTS, Invariant
+from raft_lab.sim.invariants.registry import INVARIANTS, Invariant
 
 
 class RunResult(Value):

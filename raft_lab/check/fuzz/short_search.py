@@ -15,7 +15,7 @@ from raft_lab.compare.differences import OPTIONAL
 from raft_lab.raft import Server, with_rules
 from raft_lab.search.moves import Bounds
 from raft_lab.sim import Action, Cluster, Violation, World, actions as act
-from raft_lab.sim.invariant_registry import INVARIANTS
+from raft_lab.sim.invariants.registry import INVARIANTS
 
 STATES = 1_000  # the limit for each starting point
 SHORTER_STATES = 15_000  # the limit for finding a shorter counterexample

@@ -15,7 +15,7 @@ from raft_lab.raft.rules import RULES
 from raft_lab.sim import World, actions
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.cluster.history import step_code
-from raft_lab.sim.invariant_registry import INVARIANTS
+from raft_lab.sim.invariants.registry import INVARIANTS
 from raft_lab.sim.saved import share
 from raft_lab.sim.tape import Step, Tape
 from raft_lab.view.lab.answers import encode_client_traffic

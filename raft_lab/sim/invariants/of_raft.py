@@ -5,7 +5,7 @@ functions yield how the invariant is broken, in words, and nothing if it holds. 
 the code after a `yield` runs only if that check has passed.
 
 Each invariant has a `Scope`, which says what its function looks at. All arguments are values, so a search can remember
-the results. invariant_registry.py has the machinery, and violations.py does the checking.
+the results. registry.py has the machinery, and violations.py does the checking.
 """
 
 from collections.abc import Collection, Iterator
@@ -16,19 +16,8 @@ from raft_lab.raft.messages import PreVote, PreVoteReply
 from raft_lab.raft.state import Applied, Candidate, Disk, Follower, Leader, PreCandidate, ReadDone, State
 from raft_lab.sim.actions import Crash, Read, Restart
 from raft_lab.sim.ghosts import Ghosts
-from raft_lab.sim.invariant_registry import (
-    INVARIANTS,
-    Change,
-    Invariant,
-    Invariants,
-    Reasons,
-    Scope,
-    invariant,
-    raft_invariant,
-)
+from raft_lab.sim.invariants.registry import Change, Reasons, Scope, raft_invariant
 from raft_lab.sim.world import World
-
-__all__ = ["INVARIANTS", "Change", "Invariant", "Invariants", "Scope", "invariant"]
 
 _RECENT_ENTRIES = 2 * Server.max_entries_per_message  # a step appends fewer; earlier entries were checked already
 _LONGEST_LOG_TO_SCAN = 128  # reading a longer log after every step would take too much time
