@@ -1,243 +1,556 @@
-/** Types that several scripts use. */
+/**
+ * Types that several scripts use. Fields in snake_case, and all fields of what Python sends, are named on the Python
+ * side.
+ */
 
-/** A log entry. */
-interface Entry { term: number; text: string; kind: string }
-/** What a leader knows about another server. */
-interface Progress { next_index: number; match_index: number; acked_round?: number }
+// Templates: see `markup` in common/dom.js
 
-/** A text, an existing element, or a description of an element. */
+/** The description of an element. */
+interface Part {
+  tag: string;
+  key?: string;
+  attributes: Record<string, string | number | null>;
+  /** By the name of the event. */
+  listeners: Record<string, (event: any) => void>;
+  content: Content[];
+}
+
+/** A text, a description of an element, or an existing element. */
 type Content = string | Part | ChildNode;
+
 /** What templates accept. */
 type Value = Content | number | boolean | null | undefined | ((event: any) => void) | readonly Value[];
-interface Part {
-  tag: string; key?: string; attributes: Record<string, string | number | null>; content: Content[];
-  listeners: Record<string, (event: any) => void>; // by event
+
+type Point = { x: number; y: number };
+
+/** A rectangle by its edges. */
+type Box = { left: number; top: number; right: number; bottom: number };
+
+// Widgets
+
+/** anywidget's model of a view. */
+interface Model {
+  get: (name: string) => any;
+  set: (name: string, value: any) => void;
+  send: (content: any) => void;
+  on: (event: string, listener: (...args: any[]) => void) => void;
+  off: (event: string, listener: (...args: any[]) => void) => void;
+  /** In JupyterLab and Notebook, its context is the notebook. */
+  widget_manager?: any;
+  /** Whether a kernel is connected. It is missing if the host does not say. */
+  comm_live?: boolean;
+}
+
+/** The functions that listen to a model, by event. */
+type ModelListeners = Record<string, (...args: any[]) => void>;
+
+// The state of a cluster, as view/lab/frames.py sends it
+
+/** The whole state after a step. */
+interface Frame {
+  time_us: number;
+  servers: Record<string, Server>;
+  /** The messages in flight, by id. */
+  messages: Record<string, Message>;
+  /** The one-way links that are cut, by `linkKey`. */
+  cuts: Record<string, boolean>;
+  /** The members of the cluster. */
+  quorum: Configuration;
+  /** For each invariant, why it is broken, or "". */
+  invariants: Record<string, string>;
+  /** The event that is due next, in words, or "". */
+  next: string;
+  /** The milliseconds of the links that are slow or whose latency was set, by `linkKey`. */
+  latencies?: Record<string, number>;
+  /** The key-value store, if the cluster has one. */
+  store?: Store;
+  /** How the run differs from plain Raft. */
+  modified?: string;
+  /** For each rule, whether it is on. */
+  rules?: Record<string, boolean>;
+  /** If the servers are programs of their own, what they do not support: verbs, and "learners". */
+  lacks?: string[];
 }
 
 interface Server {
-  role: string; crashed: boolean; term: number; voted_for: string; leader_id: string; votes: Record<string, boolean>;
-  log: Record<string, Entry>; first_index: number; last_index: number; commit_index: number; last_applied: number;
-  progress: Record<string, Progress>; timer: { kind: string; from_us: number; due_us: number };
-  can: Record<string, string>; // for each action, why it is impossible now, or ""
+  role: string;
+  crashed: boolean;
+  term: number;
+  voted_for: string;
+  leader_id: string;
+  /** For a candidate, the servers that voted for it. */
+  votes: Record<string, boolean>;
+  /** The entries by index. */
+  log: Record<string, Entry>;
+  first_index: number;
+  last_index: number;
+  commit_index: number;
+  last_applied: number;
+  /** The last entry that is on disk. If it is missing, all are. */
   durable_index?: number;
-  waiting?: number; // messages that wait for the disk
-  snapshot?: { index: number; term: number; configuration: string }; // what replaces the beginning of its log
-  reads?: Record<string, number>; // a leader's open reads, with the round of heartbeats that each waits for
-  round?: number; // the latest round that a read asked for
-  machine?: Record<string, string>; configuration?: string; sessions?: Record<string, string>; extra?: Record<string, string>;
-  due: Record<string, number>; // when each of its timers runs out, by the action that follows
+  /** How many messages wait for the disk. */
+  waiting?: number;
+  snapshot?: Snapshot;
+  /** The latest configuration in its log, as Python prints it. */
+  configuration?: string;
+  /** For a leader, what it knows about each other server. */
+  progress: Record<string, Progress>;
+  /** A leader's open reads, with the round of heartbeats that each waits for. */
+  reads?: Record<string, number>;
+  /** The latest round that a read asked for. */
+  round?: number;
+  /** The timer that the ring shows. Its kind is "" if none runs. */
+  timer: { kind: string; from_us: number; due_us: number };
+  /** When each of its timers runs out, in microseconds, by the verb of the action that follows. */
+  due: Record<string, number>;
+  /** For the verb of each action, why it is impossible now, or "". */
+  can: Record<string, string>;
+  /** The content of its state machine. */
+  machine?: Record<string, string>;
+  /** What it remembers about each client. */
+  sessions?: Record<string, string>;
+  /** The fields that a subclass declares. */
+  extra?: Record<string, string>;
 }
 
+/** A log entry. */
+type Entry = { term: number; text: string; kind: string };
+
+/** What replaces the beginning of a log. */
+type Snapshot = { index: number; term: number; configuration: string };
+
+/** What a leader knows about another server. */
+type Progress = { next_index: number; match_index: number; acked_round?: number };
+
+/** The members of a cluster. `old` is empty unless the configuration is joint. */
+type Configuration = { voters: string[]; old: string[]; learners: string[] };
+
 interface Message {
-  kind: string; src: string; dst: string; term: number; reply: boolean; ok: boolean; heartbeat: boolean; label: string;
-  text: string; fields: Record<string, string>; sent_us: number; due_us: number; held: boolean; can: Record<string, string>;
+  kind: string;
+  src: string;
+  dst: string;
+  term: number;
+  reply: boolean;
+  /** For a reply, whether it says yes. */
+  ok: boolean;
+  heartbeat: boolean;
+  /** A few words for pictures. */
+  label: string;
+  text: string;
+  fields: Record<string, string>;
+  sent_us: number;
+  due_us: number;
+  held: boolean;
+  /** For the verb of each action, why it is impossible now, or "". */
+  can: Record<string, string>;
 }
 
 /** What the picture of a message depends on. */
 type MessageLook = Pick<Message, "kind" | "reply" | "ok" | "heartbeat">;
 
-/** The whole state after a step. */
-interface Frame {
-  time_us: number; servers: Record<string, Server>; messages: Record<string, Message>; cuts: Record<string, boolean>;
-  quorum: { voters: string[]; old: string[]; learners: string[] }; invariants: Record<string, string>; next: string;
-  latencies?: Record<string, number>; // in milliseconds, of links that are slow or whose latency was set
-  store?: Store; // the key-value store, if the cluster has one
-  modified?: string; // how the run differs from plain Raft
-  rules?: Record<string, boolean>; // which are on
-  lacks?: string[]; // what a program does not support: verbs, and "learners"
+/** The key-value store, as one member has it. */
+interface Store {
+  member: string;
+  revision: number;
+  compacted: number;
+  /** The revision of each member. */
+  revisions: Record<string, number>;
+  keys: Record<string, StoredKey>;
+  /** How many more keys there are. */
+  hidden: number;
+  leases: Record<string, { ttl: number; deadline_us: number; keys: string }>;
+  watches: Record<string, { what: string; member: string; revision: number; events: string[] }>;
+  /** The request that was applied last. */
+  last: { text: string; outcome: string };
 }
+
+type StoredKey = { value: string; create_revision: number; mod_revision: number; version: number; lease: string };
+
+/** A rule of Raft. `protects` names an invariant, or is "". */
+type Rule = { name: string; section: string; statement: string; protects: string; optional: boolean };
+
+// The tape
 
 interface Step {
-  id: number; parent: number; frame?: Frame; patch?: unknown; verb: string; actor: string; message: string; sentence: string;
-  rule: string; section: string; code: string; marks: string[];
-  ask?: { kind: "propose" | "read"; what: string; id?: string }; // what a client asked for at this step
-  answers?: { kind: "accepted" | "rejected" | "applied" | "read"; index?: number; term?: number; what?: string; id?: string }[];
-  share?: string; // its part of the line of text that describes the run
-  shareEnd?: string; // the last part of that line, if it ends at this step
+  id: number;
+  /** The id of the step before it, or NO_STEP. */
+  parent: number;
+  /** The state after the step. Most steps have a patch instead. */
+  frame?: Frame;
+  /** How the state differs from that of the parent, as a JSON merge patch. */
+  patch?: { servers?: Record<string, Partial<Server>> };
+  verb: string;
+  /** The server that acts, or "". */
+  actor: string;
+  /** The id of the message that the step is about, or "". */
+  message: string;
+  sentence: string;
+  rule: string;
+  section: string;
+  /** The Python code that does the same. */
+  code: string;
+  /** The kinds of marks that it has on the timeline; see view/lab/marks.py. */
+  marks: string[];
+  ask?: ClientRequest;
+  answers?: ClientAnswer[];
+  /** Its piece of the line of text that describes the run: "" for a timed step, and null if the line leaves it out. */
+  share?: string | null;
+  /** The last piece of that line, if it ends at this step. */
+  shareEnd?: string;
+  /** Whether it happened because it was due. */
   timed?: boolean;
-  chosen?: string; // what the user chose to do at this step; "" if it happened because it was due
+  /** What the user chose to do at this step, or "" if it happened because it was due. */
+  chosen?: string;
 }
 
-type Act = (...acts: [verb: string, args: unknown[]][]) => void;
+/** What a client asked for at a step. Only reads have an id. */
+type ClientRequest = { kind: "propose" | "read"; what: string; id?: string };
 
-interface Action {
-  verb: string; name: string;
-  reason: string; // why it is impossible now, or ""
-  acts: [verb: string, args: unknown[]][]; // what the kernel is asked to do
+/** What a server told a client at a step. */
+interface ClientAnswer {
+  kind: "accepted" | "rejected" | "applied" | "read";
+  index?: number;
+  term?: number;
+  what?: string;
+  id?: string;
 }
 
-/** a message; `to` is -1 while it is in flight */
-type Arrow = {id: string, message: Message, from: number, to: number, lost: boolean, beat: boolean};
+/** The tape in a widget's model. Its steps are either plain, or `packed` into compressed chunks. */
+type TapeState = { steps?: Step[]; packed?: string[]; cursor: number; title?: string; names?: Record<string, string> };
 
+// The session and its kernel
+
+type KernelRequest =
+  | { do: "act"; verb: string; args: unknown[] }
+  | { do: "step"; count: number }
+  | { do: "run"; until: string }
+  | { do: "answer"; number: number }
+  | { do: "name"; step: number; name: string }
+  | { do: "live"; paused?: boolean; speed?: number };
+
+/** What the kernel tells us about its tape. */
+interface KernelUpdate {
+  /** The steps that we may not have yet. */
+  steps: Step[];
+  /** The kernel's current step. */
+  cursor: number;
+  /** How many steps there have been. */
+  total: number;
+  /** The number of our latest message that the kernel had read. */
+  heard: number;
+  /** The oldest step that the kernel still has. */
+  first?: number;
+  /** The steps that the kernel expects next. */
+  likely?: Step[];
+  names?: Record<string, string>;
+  live?: LiveClock | null;
+}
+
+/** How time passes in a live cluster. */
+type LiveClock = { paused: boolean; speed: number };
+
+/** What the lab tells the user about the kernel. The kind is "" if there is nothing to tell. */
+type Notice = { kind: "" | "refused" | "silent" | "gone"; text: string };
+
+/** What a session tells its views. */
+type News =
+  | "cursor" // another step is on screen
+  | "steps" // the tape has changed
+  | "play" // playing has started or stopped
+  | "glide" // time has passed between two steps
+  | "notice" // the notice has changed
+  | "requests" // we have begun or stopped waiting for the kernel
+  | "repaint"; // the same step looks different now
+
+/** Why a run plays. This decides where it stops. */
+type PlayMode =
+  | "normal" // the user pressed Play; it stops at the first broken invariant
+  | "introduction" // it started by itself; it leaves time to read, and stops at the first important event
+  | "answer"; // it shows what an answer to a question leads to, up to its end
+
+// What the scripts work out from frames
+
+/** Something that a step changed. The style sheets underline by `field`. */
+type Change = { field: string; words: string };
+
+/** The changes by server. Those of the network are under "". */
+type Changes = Record<string, Change[]>;
+
+/** For each server, the fields that a step changed, separated by spaces. */
+type ChangedFields = Record<string, string>;
+
+/** How far a candidate has got with one voter. */
 type Ballot = "granted" | "refused" | "reply" | "asked" | "nothing";
 
-type Chord = {from: Point, bend: Point, to: Point, start: number, end: number, length: number, side: Point};
+/** The ballots by candidate, and then by voter. */
+type Ballots = Record<string, Record<string, Ballot>>;
 
-/** one majority: its members, those that count first, and how many are needed */
-type Count = {name: string, members: {id: string, counts: boolean}[], have: number, need: number};
-
-/** the positions in the diagram */
-interface Ground {
-  x: (depth: number) => number; // of a step
-  lanes: Map<string, number>; // the y of each server's lane
-  bottom: number;
-  cursor: number; // the depth of the step on screen
-  last: number; // the depth of the last step
-  left: number; // how far it is scrolled
-  chosen: Set<number> | null; // the depths to highlight, or null for all
+/** The majorities that one decision needs: one, or two in a joint configuration. */
+interface Tally {
+  about: string;
+  unit: "vote" | "pre-vote" | "answer" | "copy";
+  counts: Count[];
+  /** Whether we know only how many members count, and not which. */
+  anonymous?: boolean;
 }
 
-type Happening = {depth: number, id: number, lane: string, verb: string, sent: string[], got: string, marks: string[], commits: string[], quiet: boolean};
+/** One majority. */
+interface Count {
+  /** "old" or "new" in a joint configuration, and otherwise "". */
+  name: string;
+  /** The voters. Those that count come first. */
+  members: { id: string; counts: boolean }[];
+  have: number;
+  need: number;
+}
 
-/** from one station to the next; `stops` if the request gets lost on it */
-type Leg = {moves: [from: string, to: string][], label: string, words: string, stops: boolean};
+/** A message that will arrive, or a timer that will run out. */
+interface DueEvent {
+  key: string;
+  subject: Subject & { id: string };
+  /** Infinity for a message that is held. */
+  dueUs: number;
+  message?: Message;
+  /** For a timer, the action that follows. */
+  verb?: string;
+}
+
+// The lab
+
+/** What users can click on to get a menu. */
+type Subject =
+  | { kind: "server"; id: string }
+  | { kind: "message"; id: string }
+  | { kind: "link"; a: string; b: string };
+
+/** A call of a method of `Cluster` in the kernel. */
+type Call = { verb: string; args: unknown[] };
+
+/** Something that users can do to a server, message or link. */
+interface Action {
+  verb: string;
+  name: string;
+  /** Why it is impossible now, or "". */
+  refusal: string;
+  calls: Call[];
+}
+
+type Membership = "voter" | "learner" | "out";
+
+/** A form for which users choose servers by clicking on them. */
+interface ServerForm {
+  label: string;
+  className: string;
+  /** Take a click on a server. */
+  choose(id: string, frame: Frame): void;
+  /** Return the servers to mark on the ring. */
+  markedServers(frame: Frame): Set<string>;
+  describe(frame: Frame, host: FormHost): Content[];
+}
+
+/** What the buttons of such a form can do. */
+type FormHost = { perform: (...calls: Call[]) => void; repaint: () => void; close: () => void };
+
+/** A line in the details of a menu. */
+type Fact = { label: string; text: string };
 
 type LegendItem = [picture: Content[], words: string];
 
-/** `way` lists the places that a write to the record reached, or is null; see marks.py */
-type Mark = {lane: string, what: string, at: number, pod: string, short: string, text: string, way: string[] | null};
-
-/** anywidget's model of a view */
-interface Model {
-  get: (name: string) => any; set: (name: string, value: any) => void; send: (content: any) => void;
-  on: (event: string, call: (...args: any[]) => void) => void; off: (event: string, call: (...args: any[]) => void) => void;
-  widget_manager?: any; // in JupyterLab and Notebook, its context is the notebook
-  comm_live?: boolean; // whether a kernel is connected; missing if the host does not say
-}
-
-type News = "cursor" | "steps" | "notice" | "play" | "glide" | "kernel" | "asked";
-
-/** a client's request; `to` and `point` are -1 while unknown */
-type Operation = {from: number, to: number, point: number, words: string, outcome: string, row: number, index: number, term: number, key: string, server: string};
-
-type Overlap = {from: number, to: number, lanes: string[], what: string};
-
-interface Picture {
-  now_us: number;
-  live?: {paused: boolean} | null; // whether the cluster's time passes by itself
-  title: string; object: string; key: string; pods: string[]; clocks: Record<string, string>;
-  spans: Span[]; open: Span[]; marks: Mark[]; versions: Version[]; servers: string[];
-  code?: string; // the line of Python that does the same as the last click
-  script: string; // and the lines for all clicks
-  step: number; // the cluster's present one
-  runs: {tip: number, title: string}[]; run: number; // all branches by their last steps, and the present one
-  result?: string; // what came out of a trial
-  replaces?: boolean; // whether the run before was another one, or was changed in its past
-}
-
-type Point = {x: number, y: number};
-
-/** what the ring shows besides the frame: the message that a step lost, the ballots, and each server's changed fields */
-type RingNews = {lost?: Message, ballots: Record<string, Record<string, Ballot>>, changed: Record<string, string>};
-
-type Row = {y: number, height: number};
-
-type Rule = {name: string, section: string, statement: string, protects: string, optional: boolean};
-
-/** a `to` of null means that it has not ended */
-type Span = {lane: string, what: string, from: number, to: number | null, text: string, term: number};
-
-/** a period with one role and term; it lasts until the next one begins */
-type Stretch = {from: number, role: string, term: number};
-
-type Subject = {kind: "server", id: string} | {kind: "message", id: string} | {kind: "link", a: string, b: string};
-
-/** the majorities that one decision needs: one, or two in a joint configuration */
-type Tally = {about: string, unit: "vote" | "pre-vote" | "answer" | "copy", counts: Count[], anonymous?: boolean};
-
-type TapeState = {steps?: Step[], packed?: string[], cursor: number, title?: string, names?: Record<string, string>};
-
-/** `changes` is the number of legs after which the record changes, or the request is refused */
-type Way = {at: number, legs: Leg[], changes: number};
-
-type Version = {at: number, by: string, revision: number, holder: string, until: number, stored: string, fields: [name: string, value: string, means: string][]};
-
-/** asks the kernel of an election */
-type Ask = (wish: Record<string, unknown>) => void;
-
-type Asked = {kind: "winner" | "commit" | "overwritten", at: number, text: string, index?: number, term?: number};
-
-type Box = {left: number, top: number, right: number, bottom: number};
-
-/** by server; changes outside of servers are under "" */
-type Changes = Record<string, Change[]>;
-
-type Change = {field: string, words: string};
-
-/** a change that may have happened */
-type Possible = [field: string, happened: boolean, words: string];
-
-/** old is empty unless the configuration is joint */
-type Configuration = {voters: string[], old: string[], learners: string[]};
-
-interface DemoState {
-  time_us: number;
-  pods: Pod[]; answers: {pod: string, name: string | null, leader: boolean, us: number, text: string}[]; kind: string; name: string; record: [name: string, value: string][];
-  servers: {name: string, leads: boolean, down: boolean}[]; said: string;
-}
-
-/** a message that arrives, or a timer that runs out */
-type Due = {key: string, subject: Subject & {id: string}, due: number, message?: Message, verb?: string};
-
-type Field = [label: string, hint: string, text: (server: Server, frame: Frame, id: string) => string | number];
-
-type KernelRequest =
-  | {do: "act", verb: string, args: unknown[]} | {do: "step", count: number} | {do: "run", until: string}
-  | {do: "answer", number: number} | {do: "name", step: number, name: string} | {do: "live", paused?: boolean, speed?: number};
-
-type Key = {value: string, create_revision: number, mod_revision: number, version: number, lease: string};
-
-type Mode = "focus" | "context" | "all";
-
-/** a time and, during the slow motion, the request's leg and how much of it is done */
-type Moment = {t: number, leg?: Leg | undefined, part: number, over: boolean};
-
-type NoticeKind = "" | "refused" | "silent" | "dead";
-
-/** the right answers, and what happened in words */
-type Outcome = {right: string[], words: string};
-
-/** what a `KernelLink` needs from its session */
-interface Owner {
-  tell: (news: "notice" | "play" | "kernel" | "asked") => void;
-  hello: () => void; // asks for the steps that we missed
-}
-
-type Pod = {name: string, state: string, answer: string, leads: boolean, cut: boolean};
-
-type SiteState = {key: string, colour: string, changes: {revision: number, type: string, value: string, before: string | null}[], member: string};
-
-/** what to paint, in this order */
-type Stages = {change: (repliesWait: number) => void, explain: () => void};
-
-type Standing = "voter" | "learner" | "out";
-
-interface Store {
-  member: string; revision: number; compacted: number; hidden: number; revisions: Record<string, number>;
-  keys: Record<string, Key>; leases: Record<string, {ttl: number, deadline_us: number, keys: string}>;
-  last: {text: string, outcome: string}; watches: Record<string, Watcher>;
-}
-
-/** `heard` is the number of our latest message that the kernel had read */
-type Told = {steps: Step[], cursor: number, total: number, heard: number, first?: number, likely?: Step[], names?: Record<string, string>, live?: {paused: boolean, speed: number} | null};
-
-/** a branch: its last step, the step where it left another (-1: none), and its own steps by depth */
-type Track = {tip: number, from: number, row: number, steps: number[]};
-
-/** what a tab shows */
+/** What a tab shows. */
 interface View {
   element: HTMLElement;
-  tools?: HTMLElement; // controls at the right end of the row of tabs
-  update: (frame: Frame, before: Frame | undefined, changed: Record<string, string>) => void; // shows a step: its frame, the frame before it, and for each server the fields that the step changed
-  fits?: (frame: Frame) => boolean; // whether there is anything to show; the tab is hidden if not
-  width?: number; // the width of the tab in pixels, which is kept up to date
+  /** Controls at the right end of the row of tabs. */
+  tools?: HTMLElement;
+  /** The width of the tab in pixels, which is kept up to date. */
+  width?: number;
+  /** Show a step: its frame, the frame before it, and for each server the fields that the step changed. */
+  update(frame: Frame, before: Frame | undefined, changed: ChangedFields): void;
+  /** Is there anything to show? If not, the tab is hidden. */
+  fits?(frame: Frame): boolean;
 }
 
-type Watcher = {what: string, member: string, revision: number, events: string[]};
+/** What the ring shows besides the frame. `lost` is the message that the step dropped. */
+type RingNews = { lost?: Message; ballots: Ballots; changed: ChangedFields };
+
+// Questions
+
+interface PredictionQuestion {
+  kind: "winner" | "commit" | "overwritten";
+  /** The step at which it is asked. */
+  at: number;
+  text: string;
+  /** For "commit", the index and the term of the entry. */
+  index?: number;
+  term?: number;
+}
+
+/** How a prediction turned out: the keys of the right answers, and what happened in words. */
+type Outcome = { rightKeys: string[]; words: string };
+
+/** An answer to choose from. If `runs` is true, a run can show what it leads to. */
+type QuizAnswer = { text: string; right: boolean; because: string; runs?: boolean };
+
+// The space-time diagram. Its times are depths on the branch on screen, or NOT_YET.
+
+/** A step in the diagram. */
+interface DiagramEvent {
+  depth: number;
+  id: number;
+  /** The server in whose lane it is drawn, or "". */
+  server: string;
+  verb: string;
+  marks: string[];
+  sent: Arrow[];
+  /** The message that it delivered or dropped. */
+  received: Arrow | undefined;
+  /** The servers whose commit index it raised. */
+  committers: string[];
+  /** Whether it is only about heartbeats, and changes nothing of interest. */
+  isRoutine: boolean;
+}
+
+/** A message in the diagram. `isHeartbeat` is also true for the reply to a heartbeat. */
+type Arrow = { id: string; message: Message; from: number; to: number; isLost: boolean; isHeartbeat: boolean };
+
+/** A period in which a server has one role and term. It lasts until the next one begins. */
+type RolePeriod = { from: number; role: string; term: number };
+
+/** A client's request in the diagram. */
+interface Operation {
+  from: number;
+  to: number;
+  /** Where it takes effect. */
+  effectAt: number;
+  server: string;
+  words: string;
+  /** Its result, "rejected", "lost", or "" while there is no answer. */
+  outcome: string;
+  row: number;
+  /** The index and the term of a command's entry. They are 0 if there is no entry. */
+  index: number;
+  term: number;
+  /** The id of a read, or "". */
+  readId: string;
+}
+
+/** The positions in the diagram, and what is highlighted. */
+interface DiagramLayout {
+  x: (depth: number) => number;
+  /** The y of each server's lane. */
+  lanes: Map<string, number>;
+  bottom: number;
+  scrollLeft: number;
+  cursorDepth: number;
+  lastDepth: number;
+  /** The depths to highlight, or null if all steps look the same. */
+  highlighted: Set<number> | null;
+}
+
+// Elections in Kubernetes, as view/elections/frames.py sends them. Their times are in microseconds.
+
+/** Everything about an election or, as news, what has happened since the last message. */
+interface Picture {
+  now_us: number;
+  /** Present if the cluster's time passes by itself. */
+  live?: { paused: boolean } | null;
+  title: string;
+  /** The Kubernetes object that contains the record, and its key in etcd. */
+  object: string;
+  key: string;
+  pods: string[];
+  servers: string[];
+  /** The speed of each pod's clock. */
+  clocks: Record<string, string>;
+  /** The spans that have ended, and those that have not. */
+  spans: Span[];
+  open: Span[];
+  marks: Mark[];
+  versions: Version[];
+  /** The line of Python that does the same as the last click, and the lines for all clicks. */
+  code?: string;
+  script: string;
+  /** The cluster's current step. */
+  step: number;
+  /** All runs by their last steps, and the last step of the current one. */
+  runs: { tip: number; title: string }[];
+  run: number;
+  /** What came out of a trial. */
+  result?: string;
+  /** Whether the run before was another one, or was changed in its past. */
+  replaces?: boolean;
+}
+
+/** A time in which a pod or a server is in some state. `to` is null if it has not ended. */
+type Span = { lane: string; what: string; from: number; to: number | null; text: string; term: number };
+
+/** A single event on the timeline; see view/elections/marks.py. */
+interface Mark {
+  lane: string;
+  what: string;
+  at: number;
+  pod: string;
+  /** The label in the timeline, or "". */
+  short: string;
+  text: string;
+  /** For an attempt to write the record, the places that it reached. It is null for other marks. */
+  way: string[] | null;
+}
+
+/** A version of the election record. */
+interface Version {
+  at: number;
+  /** The client that wrote it. */
+  by: string;
+  revision: number;
+  holder: string;
+  /** When its lease runs out. */
+  until: number;
+  /** Its value in etcd. */
+  stored: string;
+  fields: [name: string, value: string, meaning: string][];
+}
+
+// What the scripts work out about an election
+
+/** A request to the kernel of an election. `do` says which one, and the other fields are its arguments. */
+type ElectionRequest = { do: string; [argument: string]: unknown };
+
+type SendRequest = (request: ElectionRequest) => void;
+
+/** A time in which several pods work at once, or believe that they lead. */
+type Overlap = { from: number; to: number; lanes: string[]; what: string };
+
+/** The state of a server of etcd at a time. The term is 0 for a follower. */
+type EtcdServer = { id: string; what: string; term: number };
+
+/** A horizontal strip of the timeline. */
+type Row = { y: number; height: number };
+
+/** The way of a request through the stations, and back. */
+interface Route {
+  /** When it changed the record, or failed. */
+  atUs: number;
+  legs: Leg[];
+  /** After how many legs that happens. */
+  legsUntilEffect: number;
+}
+
+/** A part of a route, in which one or several messages move at the same time. */
+type Leg = { moves: Move[]; label: string; words: string; isLost?: boolean };
+
+/** A message from one station to another. */
+type Move = { from: string; to: string };
+
+/** Where a request is: its leg, and how much of that is done. */
+type Travel = { leg: Leg; fraction: number };
 
 // Each of these is declared in the script that it comes from.
+
+type CardControls = import("./elections/cards.js").CardControls;
+type Chord = import("./ring/circle.js").Chord;
+type ClusterControls = import("./lab/cluster_controls.js").ClusterControls;
 type ElectionHistory = import("./elections/history.js").ElectionHistory;
-type Faults = import("./lab/faults.js").Faults;
+type ElectionSession = import("./elections/election_session.js").ElectionSession;
 type Links = import("./ring/links.js").Links;
 type Nodes = import("./ring/nodes.js").Nodes;
 type Parts = import("./lab/parts.js").Parts;

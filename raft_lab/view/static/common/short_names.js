@@ -1,44 +1,97 @@
 /** Shorten long server names by leaving out what they all have in common. */
 
-const ROOM = 7;
-const LETTER = /[\p{L}\p{N}]/u;
+const MAX_LENGTH = 7;
+const LETTER_OR_DIGIT = /[\p{L}\p{N}]/u;
+const ETCD_MEMBER_ID = /^[0-9a-f]{12,16}$/;
+const ETCD_PREFIX_LENGTH = 4;
 
-/** The names that people gave to servers whose ids are hard to read. @type {Map<string, string>} */
-const GIVEN = new Map();
+/**
+ * The names that people gave to servers whose ids are hard to read, by id.
+ * @type {Map<string, string>}
+ */
+const givenNames = new Map();
 
-/** Call servers by these names from now on. @param {Record<string, string>} names by id */
-export function callServers(names) {
-  for (const [id, name] of Object.entries(names)) GIVEN.set(id, name);
+/**
+ * Call servers by these names from now on.
+ * @param {Record<string, string>} names by id
+ */
+export function nameServers(names) {
+  for (const [id, name] of Object.entries(names)) givenNames.set(id, name);
 }
 
-/** Replace the ids in a text by the given names. @param {string} text */
+/**
+ * Replace the ids in a text by the given names.
+ * @param {string} text
+ */
 export function withNames(text) {
-  return [...GIVEN].reduce((said, [id, name]) => said.replaceAll(id, name), text);
+  let result = text;
+  for (const [id, name] of givenNames) result = result.replaceAll(id, name);
+  return result;
 }
 
-/** Return "…etcd-0" for "eu-west-1a-etcd-0" if the other names are similar. A name that is short enough stays as it is.
- * @param {Record<string, unknown>} servers by name @param {string} id */
+/**
+ * Return "…etcd-0" for "eu-west-1a-etcd-0" if the other names are similar. A name that is short enough stays as it is.
+ * @param {Record<string, unknown>} servers all servers, by id
+ * @param {string} id
+ */
 export function shortName(servers, id) {
-  id = GIVEN.get(id) ?? id;
-  const all = Object.keys(servers).map((one) => GIVEN.get(one) ?? one);
-  if (id.length <= ROOM || !all.includes(id)) return id;
-  if (/^[0-9a-f]{12,16}$/.test(id) && new Set(all.map((one) => one.slice(0, 4))).size === all.length) {
-    return id.slice(0, 4); // etcd's members
-  }
-  const low = Math.min(id.length - 1, alike(all));
-  const end = Math.max(low + 1, id.length - alike(all.map((one) => [...one].reverse().join(""))));
-  if (end - low > ROOM - 2) return `${id.slice(low, low + 3)}…${id.slice(end - 3, end)}`;
-  const after = end < id.length ? "…" : "";
-  const from = end - ROOM + after.length + 1; // one letter less, because of the "…" in front
-  if (from <= 1) return `${id.slice(0, ROOM - 1)}…`;
-  let word = from;
-  while (word < low && LETTER.test(id[word - 1] ?? "")) word += 1;
-  return `…${id.slice(LETTER.test(id[word - 1] ?? "") ? from : word, end)}${after}`; // begin with a whole word if possible
+  const name = fullName(id);
+  const allNames = Object.keys(servers).map(fullName);
+  if (name.length <= MAX_LENGTH || !allNames.includes(name)) return name;
+
+  const prefixes = new Set(allNames.map((other) => other.slice(0, ETCD_PREFIX_LENGTH)));
+  if (ETCD_MEMBER_ID.test(name) && prefixes.size === allNames.length) return name.slice(0, ETCD_PREFIX_LENGTH);
+
+  const commonStart = commonPrefixLength(allNames);
+  const commonEnd = commonPrefixLength(allNames.map(reversed));
+  const start = Math.min(name.length - 1, commonStart);
+  const end = Math.max(start + 1, name.length - commonEnd);
+  return abbreviated(name, start, end);
 }
 
-/** Return the length of the common beginning. @param {string[]} all */
-function alike([first = "", ...others]) {
-  let count = 0;
-  while (count < first.length && others.every((other) => other[count] === first[count])) count += 1;
-  return count;
+/** @param {string} id */
+function fullName(id) {
+  return givenNames.get(id) ?? id;
+}
+
+/**
+ * Shorten a name around the part that tells it apart from the others.
+ * @param {string} name
+ * @param {number} start where that part begins
+ * @param {number} end where it ends
+ */
+function abbreviated(name, start, end) {
+  const fitsBetweenEllipses = end - start <= MAX_LENGTH - 2;
+  if (!fitsBetweenEllipses) return `${name.slice(start, start + 3)}…${name.slice(end - 3, end)}`;
+
+  const suffix = end < name.length ? "…" : "";
+  const room = MAX_LENGTH - "…".length - suffix.length;
+  const earliest = end - room;
+  if (earliest <= 1) return `${name.slice(0, MAX_LENGTH - 1)}…`;
+  return `…${name.slice(firstWordStart(name, earliest, start), end)}${suffix}`;
+}
+
+/**
+ * Return the first position from `earliest` to `latest` at which a word begins, or `earliest` if there is none.
+ * @param {string} name
+ * @param {number} earliest
+ * @param {number} latest
+ */
+function firstWordStart(name, earliest, latest) {
+  for (let position = earliest; position <= latest; position += 1) {
+    if (!LETTER_OR_DIGIT.test(name[position - 1])) return position;
+  }
+  return earliest;
+}
+
+/** @param {string[]} names */
+function commonPrefixLength([first = "", ...others]) {
+  let length = 0;
+  while (length < first.length && others.every((other) => other[length] === first[length])) length += 1;
+  return length;
+}
+
+/** @param {string} text */
+function reversed(text) {
+  return [...text].reverse().join("");
 }

@@ -1,73 +1,150 @@
-/** Read templates such as `<b title=${title}>${text}</b>`. Each is parsed only once. `markup` in `dom.js` describes the notation. */
+/**
+ * Read templates such as `<b title=${title}>${text}</b>`. `markup` in `dom.js` describes the notation.
+ *
+ * Each template is parsed only once, into a tree with placeholders. Each use then puts its values into a copy of that
+ * tree.
+ */
 
-/** Stands for a value in the text of a template. */
-const VALUE = "\0";
-/** A start tag with its attributes, an end tag, or text. */
+/** Marks the position of a value in the text of a template. The patterns below write it as \0. */
+const PLACEHOLDER = "\0";
+/** A start tag (with groups for its name, its attributes and the "/" of an empty element), an end tag, or text. */
 const TOKEN = /<([\w-]+)((?:\s+[\w-]+(?:=\0|="[^"]*")?)*)\s*(\/?)>|<\/[\w-]+>|[^<]+/g;
+/** An attribute, with groups for its name, and for either a placeholder or a text in quotes. */
 const ATTRIBUTE = /([\w-]+)(?:=(\0)|="([^"]*)")?/g;
+const LINE_BREAK = /\s*\n\s*/g;
+/** A line break next to a placeholder, or at either end of a text. */
+const LINE_BREAK_AT_EDGE = /\s*\n\s*(?=\0|$)|(?<=^|\0)\s*\n\s*/g;
 
-/** A parsed element. The text of an attribute is null if the attribute is a single value.
- * @typedef {{tag: string, attributes: [name: string, text: string | null][], content: (string | Template)[]}} Template */
+/**
+ * @typedef {object} ParsedAttribute
+ * @property {string} name
+ * @property {string | null} text the text in quotes, which may contain placeholders; null in `name=${value}`
+ */
 
-/** @type {WeakMap<TemplateStringsArray, Template>} */
-const templates = new WeakMap();
+/**
+ * @typedef {object} ParsedElement
+ * @property {string} tag
+ * @property {ParsedAttribute[]} attributes
+ * @property {(string | ParsedElement)[]} children texts, placeholders and elements
+ */
 
-/** @param {TemplateStringsArray} strings @returns {Template} an element without a name around the template */
-function parse(strings) {
-  const whole = /** @type {Template} */ ({ tag: "", attributes: [], content: [] });
-  const open = [whole];
-  for (const [token, tag, attributes = "", isEmpty] of strings.join(VALUE).matchAll(TOKEN)) {
-    const content = open.at(-1)?.content ?? [];
-    if (tag) {
-      /** @type {Template["attributes"]} */
-      const texts = [];
-      for (const [, name = "", value, text = ""] of attributes.matchAll(ATTRIBUTE)) {
-        texts.push([name, value ? null : text]);
-      }
-      const element = /** @type {Template} */ ({ tag, attributes: texts, content: [] });
-      content.push(element);
-      if (!isEmpty) open.push(element);
-    } else if (token.startsWith("</")) open.pop();
-    else {
-      const text = token.replace(/\s*\n\s*(?=\0|$)|(?<=^|\0)\s*\n\s*/g, "").replace(/\s*\n\s*/g, " ");
-      content.push(...text.split(/(\0)/).filter(Boolean));
-    }
+/**
+ * JavaScript passes the same array of strings whenever the same template is used.
+ * @type {WeakMap<TemplateStringsArray, ParsedElement>}
+ */
+const parsedTemplates = new WeakMap();
+
+/**
+ * Return what a template describes.
+ * @param {TemplateStringsArray} strings
+ * @param {Value[]} values
+ * @returns {Content[]}
+ */
+export function contentOf(strings, values) {
+  let root = parsedTemplates.get(strings);
+  if (!root) {
+    root = parse(strings.join(PLACEHOLDER));
+    parsedTemplates.set(strings, root);
   }
-  templates.set(strings, whole);
-  return whole;
+  let position = 0;
+  const nextValue = () => values[position++];
+  return withValues(root, nextValue).content;
 }
 
-/** @param {Template} template @param {() => any} next returns the next value @returns {Part} */
-function withValues({ tag, attributes, content }, next) {
-  const part = /** @type {Part} */ ({ tag, attributes: {}, listeners: {}, content: [] });
-  for (const [name, text] of attributes) {
-    const value = text === null ? next() : text.includes(VALUE) ? text.replaceAll(VALUE, next) : text;
+/**
+ * @param {string} source
+ * @returns {ParsedElement} an element without a tag that contains the whole template
+ */
+function parse(source) {
+  /** @type {ParsedElement} */
+  const root = { tag: "", attributes: [], children: [] };
+  const openElements = [root];
+  for (const [token, tag, attributes, closingSlash] of source.matchAll(TOKEN)) {
+    const siblings = openElements.at(-1)?.children ?? [];
+    if (tag) {
+      const element = { tag, attributes: parseAttributes(attributes), children: [] };
+      siblings.push(element);
+      if (!closingSlash) openElements.push(element);
+    } else if (token.startsWith("</")) {
+      openElements.pop();
+    } else {
+      siblings.push(...parseText(token));
+    }
+  }
+  return root;
+}
+
+/**
+ * @param {string} source
+ * @returns {ParsedAttribute[]}
+ */
+function parseAttributes(source) {
+  const matches = [...source.matchAll(ATTRIBUTE)];
+  return matches.map(([, name, placeholder, text = ""]) => ({ name, text: placeholder ? null : text }));
+}
+
+/**
+ * Split the text between two tags into plain texts and placeholders.
+ * @param {string} source
+ */
+function parseText(source) {
+  const text = source.replace(LINE_BREAK_AT_EDGE, "").replace(LINE_BREAK, " ");
+  return text.split(/(\0)/).filter(Boolean);
+}
+
+/**
+ * Replace the placeholders of an element by values, from left to right.
+ * @param {ParsedElement} element
+ * @param {() => any} nextValue
+ * @returns {Part}
+ */
+function withValues({ tag, attributes, children }, nextValue) {
+  /** @type {Part} */
+  const part = { tag, attributes: {}, listeners: {}, content: [] };
+  for (const { name, text } of attributes) {
+    const value = valueOfAttribute(text, nextValue);
     if (name === "key") part.key = value;
     else if (typeof value === "function") part.listeners[name] = value;
-    else part.attributes[name] = attributeOf(value);
+    else part.attributes[name] = attributeText(value);
   }
-  for (const piece of content) {
-    if (typeof piece !== "string") part.content.push(withValues(piece, next));
-    else if (piece !== VALUE) part.content.push(piece);
-    else addTo(part.content, next());
+  for (const child of children) {
+    if (child === PLACEHOLDER) appendValue(part.content, nextValue());
+    else if (typeof child === "string") part.content.push(child);
+    else part.content.push(withValues(child, nextValue));
   }
   return part;
 }
 
-/** @param {any} value @returns {string | number | null} */
-function attributeOf(value) {
+/**
+ * @param {ParsedAttribute["text"]} text
+ * @param {() => any} nextValue
+ */
+function valueOfAttribute(text, nextValue) {
+  if (text === null) return nextValue();
+  return text.includes(PLACEHOLDER) ? text.replaceAll(PLACEHOLDER, nextValue) : text;
+}
+
+/**
+ * Return what to write into an attribute, or null to leave it out.
+ * @param {any} value
+ * @returns {string | number | null}
+ */
+function attributeText(value) {
   if (Array.isArray(value)) return value.filter(Boolean).join(" ");
-  return value === true ? "true" : value === false ? null : (value ?? null);
+  if (value === true) return "true";
+  if (value === false) return null;
+  return value ?? null;
 }
 
-/** @param {Content[]} content @param {any} value what to show after it */
-function addTo(content, value) {
-  if (Array.isArray(value)) { for (const one of value) addTo(content, one); }
-  else if (value || value === 0) content.push(typeof value === "number" ? String(value) : value);
-}
-
-/** Return what a template describes. @param {TemplateStringsArray} strings @param {any[]} values @returns {Content[]} */
-export function contentOf(strings, values) {
-  let place = 0;
-  return withValues(templates.get(strings) ?? parse(strings), () => values[place++]).content;
+/**
+ * Append a value to the content of an element. Lists are flattened, and empty values are left out.
+ * @param {Content[]} content
+ * @param {any} value
+ */
+function appendValue(content, value) {
+  if (Array.isArray(value)) {
+    for (const item of value) appendValue(content, item);
+  } else if (value || value === 0) {
+    content.push(typeof value === "number" ? String(value) : value);
+  }
 }

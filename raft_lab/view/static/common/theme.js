@@ -1,20 +1,47 @@
-import { followWidth, put } from "./dom.js";
+/** Colours and motion: the light or dark theme, the colours of terms, and whether the user wants animations. */
 
-/** Find out whether the theme is light or dark. Notebooks tell us only by their colours, so we read those. */
+import { followWidth, setAttribute } from "./dom.js";
 
-/** @param {string} colour as computed: rgb(…) or color(srgb …) */
-function lightness(colour) {
-  const parts = colour.match(/[\d.]+/g)?.map(Number) ?? [];
-  const [r = 1, g = 1, b = 1] = colour.startsWith("color(") ? parts : parts.map((part) => part / 255);
-  return 0.21 * r + 0.72 * g + 0.07 * b;
+const HUE_COUNT = 8; // the Okabe-Ito colours, which colour-blind people can tell apart
+const DARK_BELOW_LIGHTNESS = 0.5;
+
+/**
+ * Return the hue of a term, as the style sheet names it. Hues repeat, so always show the term's number beside it.
+ * @param {number} term
+ */
+export function hueOf(term) {
+  return term > 0 ? String((term - 1) % HUE_COUNT) : "none";
 }
 
-/** Set `data-theme` of an element to match its background, now and whenever the theme changes: its style sheet makes every change
- * of this colour a transition. @param {HTMLElement} element @returns {() => void} stops it */
+export function prefersReducedMotion() {
+  return matchMedia("(prefers-reduced-motion: reduce)").matches;
+}
+
+/**
+ * Set `data-theme` of an element to "light" or "dark", now and whenever the theme changes.
+ *
+ * Notebooks reveal their theme only through their colours, so we read the element's background. The style sheet makes
+ * every change of that colour a transition, which gives us an event.
+ * @param {HTMLElement} element
+ * @returns {() => void} a function that stops this
+ */
 export function followTheme(element) {
-  const look = () =>
-    put(element, "data-theme", lightness(getComputedStyle(element).backgroundColor) < 0.5 ? "dark" : "light");
-  element.addEventListener("transitionend", look);
-  look();
-  return followWidth(element, look); // the element may not be on the page yet
+  const update = () => {
+    const isDark = lightness(getComputedStyle(element).backgroundColor) < DARK_BELOW_LIGHTNESS;
+    setAttribute(element, "data-theme", isDark ? "dark" : "light");
+  };
+  element.addEventListener("transitionend", update);
+  update();
+  return followWidth(element, update); // the element may not be on the page yet
+}
+
+/**
+ * Return how light a colour looks, from 0 to 1.
+ * @param {string} colour "rgb(…)" with channels up to 255, or "color(srgb …)" with channels up to 1
+ */
+function lightness(colour) {
+  const channels = colour.match(/[\d.]+/g)?.map(Number) ?? [];
+  const maximum = colour.startsWith("color(") ? 1 : 255;
+  const [red = 1, green = 1, blue = 1] = channels.map((channel) => channel / maximum);
+  return 0.21 * red + 0.72 * green + 0.07 * blue;
 }

@@ -1,50 +1,195 @@
+/**
+ * A demo application, in a notebook or as a web page. Its pods elect a leader with a sidecar; the page says which pod
+ * answered, and shows the pods.
+ */
+
 import { fill, make, markup } from "../common/dom.js";
+import { keepFromNotebook } from "../common/keyboard.js";
 import { listenTo } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
+import { secondsText } from "../common/words.js";
 
-/** The demo application of the talk, in a notebook or as a web page: it says which pod answered, and shows the pods. */
-
+const RELOAD_EVERY_MS = 1000;
+const PAUSE_SECONDS = 20;
 const ABOUT_CUTS = "Cut this pod off from the API server, or connect it again.";
+/** The sign after the name of a pod in the strip of earlier answers, by what it said about the leader. */
+const ANSWER_SIGNS = { leader: "★", nobody: "–", other: "" };
 
-/** @param {DemoState["answers"][number]} answer */
-function whoIs({ leader, name }) {
-  return leader ? "leader" : name === null ? "nobody" : "other";
+/**
+ * @typedef {object} DemoState
+ * @property {number} time_us
+ * @property {DemoPod[]} pods
+ * @property {DemoAnswer[]} answers oldest first
+ * @property {string} kind of the object that contains the election record
+ * @property {string} name of that object
+ * @property {[name: string, value: string][]} record
+ * @property {{name: string, leads: boolean, down: boolean}[]} servers
+ * @property {string} said what happened last
+ */
+
+/**
+ * @typedef {object} DemoPod
+ * @property {string} name
+ * @property {string} state "running", "paused", or a way of being down
+ * @property {string} answer what its sidecar says
+ * @property {boolean} leads
+ * @property {boolean} cut
+ */
+
+/**
+ * The answer to one reload of the page.
+ * @typedef {object} DemoAnswer
+ * @property {string} pod the pod that answered, or ""
+ * @property {string | null} name the leader that its sidecar named, or null if there was no answer
+ * @property {boolean} leader whether the pod itself leads
+ * @property {string} text
+ */
+
+class Demo {
+  element = make("div", { class: "raft-demo" });
+  #autoReload = make("input", { type: "checkbox" });
+  #timer = 0;
+
+  /**
+   * @param {() => void} reload
+   * @param {SendRequest | null} send null on a web page, which has no buttons for faults
+   */
+  constructor(reload, send) {
+    this.reload = reload;
+    this.send = send;
+    this.#autoReload.addEventListener("change", () => {
+      if (this.#autoReload.checked) this.#startReloading();
+      else this.stopReloading();
+    });
+  }
+
+  /** @param {DemoState} state */
+  update(state) {
+    const { answers, pods, time_us, said } = state;
+    const latest = answers.at(-1);
+    fill(this.element)`
+      <div class="demo-browser">
+        <div class="demo-bar">
+          <span class="demo-address">http://demo/</span>
+          <button class="demo-button" click=${() => this.reload()}>Reload</button>
+          <label>${this.#autoReload} every second</label><span class="demo-clock">${secondsText(time_us)}</span>
+        </div>
+        <div class="demo-page" data-who=${latest ? kindOf(latest) : "none"}>${pagePart(latest)}</div>
+        <ol class="demo-strip" aria-label="Earlier answers, oldest first">${answers.map(stripItem)}</ol>
+      </div>
+      <p class="demo-said" role="status">${said}</p>
+      <div class="demo-pods">${pods.map((pod) => podSection(pod, this.send))}</div>
+      <div class="demo-below">${recordSection(state)}${serversSection(state, this.send)}</div>`;
+  }
+
+  stopReloading() {
+    clearInterval(this.#timer);
+    this.#autoReload.checked = false;
+  }
+
+  #startReloading() {
+    this.#timer = setInterval(() => this.reload(), RELOAD_EVERY_MS);
+    this.reload();
+  }
 }
 
-/** Return a pod with its sidecar's answer. @param {Pod} pod @param {Ask | null} ask */
-function podCard({ name, state, answer, leads, cut }, ask) {
-  const alive = state === "running" || state === "paused";
-  const running = leads ? (cut ? "★ thinks it leads · cut off" : "★ leads") : cut ? "cut off" : "";
-  const words = state === "running" ? running : state === "paused" ? "❚❚ paused" : "✗ down";
-  /** @type {(label: string, wish: Record<string, unknown>, more?: {title?: string, spoken?: string, isOff?: boolean}) => Content[]} */
-  const button = (label, wish, { title, spoken, isOff } = {}) =>
-    markup`
-    <button class="demo-button" disabled=${isOff} title=${title} aria-label=${spoken}
-      click=${() => ask?.({ ...wish, pod: name })}>${label}</button>`;
-  const [fate, act] = alive ? ["Kill", "crash"] : ["Restart", "restart"];
-  const kill = button(fate, { do: act }, { spoken: `${fate} ${name}` });
-  const pause = state === "paused"
-    ? button("Resume", { do: "resume" })
-    : button("Pause 20 s", { do: "pause", seconds: 20 }, { isOff: !alive });
-  const connect = button(cut ? "Mend" : "Cut off", { do: cut ? "mend" : "cut" }, { title: ABOUT_CUTS });
+// The page in the browser
+
+/**
+ * Did the leader answer, another pod, or nobody?
+ * @param {DemoAnswer} answer
+ */
+function kindOf({ leader, name }) {
+  if (leader) return "leader";
+  return name === null ? "nobody" : "other";
+}
+
+/**
+ * Describe what the page says about its latest answer.
+ * @param {DemoAnswer | undefined} answer
+ */
+function pagePart(answer) {
+  if (!answer) return markup`<p class="demo-says" role="status">Press Reload, and one of the pods will answer.</p>`;
+  const { pod, name, text, leader } = answer;
+  if (name === null) return markup`<p class="demo-says" role="status">${text}.</p><p class="demo-how" />`;
   return markup`
-    <section class="demo-pod" aria-label=${name} data-leads=${leads} data-state=${state}>
-      <h4>${name}<span class="demo-state">${words}</span></h4>
+    <p class="demo-says" role="status">${leader && "★ "}Hello from ${text}.</p>
+    <p class="demo-how">${pod} asked its sidecar for the leader. The answer was {"name":"${name}"}.</p>`;
+}
+
+/**
+ * Describe an earlier answer briefly: "b★" if pod-b answered as the leader.
+ * @param {DemoAnswer} answer
+ */
+function stripItem(answer) {
+  const kind = kindOf(answer);
+  const label = answer.pod ? `${answer.pod.split("-").at(-1)}${ANSWER_SIGNS[kind]}` : "–";
+  return markup`<li data-who=${kind} title=${answer.text}>${label}</li>`;
+}
+
+// The pods
+
+/**
+ * Describe a pod with its sidecar's answer.
+ * @param {DemoPod} pod
+ * @param {SendRequest | null} send
+ */
+function podSection(pod, send) {
+  const placeholder = isUp(pod) ? "(nothing)" : "–";
+  return markup`
+    <section class="demo-pod" aria-label=${pod.name} data-leads=${pod.leads} data-state=${pod.state}>
+      <h4>${pod.name}<span class="demo-state">${podStateWords(pod)}</span></h4>
       <p class="demo-small">its sidecar says</p>
-      <code class="demo-answer">${answer || (alive ? "(nothing)" : "–")}</code>
-      ${ask && markup`<div class="demo-acts">${[kill, pause, connect]}</div>`}
+      <code class="demo-answer">${pod.answer || placeholder}</code>
+      ${send && podButtons(pod, send)}
     </section>`;
 }
 
-/** Return the election record and the servers that store it. @param {DemoState} state @param {Ask | null} ask */
-function recordAndServers({ kind, name, record, servers }, ask) {
-  const down = servers.filter((server) => server.down).map((server) => server.name);
-  const [label, wish] = down.length
-    ? [`Restart ${down.join(", ")}`, "restart_servers"]
-    : ["Kill the Raft leader", "crash_server"];
-  const words = servers.map((server) =>
-    `${server.name}${server.leads ? " ★ leads" : ""}${server.down ? " ✗ down" : ""}`
-  );
+/** @param {DemoPod} pod */
+function isUp({ state }) {
+  return state === "running" || state === "paused";
+}
+
+/** @param {DemoPod} pod */
+function podStateWords({ state, leads, cut }) {
+  if (state === "paused") return "❚❚ paused";
+  if (state !== "running") return "✗ down";
+  if (leads) return cut ? "★ thinks it leads · cut off" : "★ leads";
+  return cut ? "cut off" : "";
+}
+
+/**
+ * @param {DemoPod} pod
+ * @param {SendRequest} send
+ */
+function podButtons(pod, send) {
+  const { name } = pod;
+  /**
+   * @param {string} label
+   * @param {ElectionRequest} request
+   * @param {{title?: string, ariaLabel?: string, disabled?: boolean}} [details]
+   */
+  const button = (label, request, { title, ariaLabel, disabled } = {}) =>
+    markup`
+      <button class="demo-button" disabled=${disabled} title=${title} aria-label=${ariaLabel}
+        click=${() => send({ ...request, pod: name })}>${label}</button>`;
+
+  const killOrRestart = isUp(pod)
+    ? button("Kill", { do: "crash" }, { ariaLabel: `Kill ${name}` })
+    : button("Restart", { do: "restart" }, { ariaLabel: `Restart ${name}` });
+  const pauseOrResume = pod.state === "paused"
+    ? button("Resume", { do: "resume" })
+    : button(`Pause ${PAUSE_SECONDS} s`, { do: "pause", seconds: PAUSE_SECONDS }, { disabled: !isUp(pod) });
+  const cutOrMend = pod.cut
+    ? button("Mend", { do: "mend" }, { title: ABOUT_CUTS })
+    : button("Cut off", { do: "cut" }, { title: ABOUT_CUTS });
+  return markup`<div class="demo-acts">${killOrRestart}${pauseOrResume}${cutOrMend}</div>`;
+}
+
+// The record and the servers that store it
+
+/** @param {DemoState} state */
+function recordSection({ kind, name, record }) {
   const rows = record.map(([field, value]) => markup`<tr><th scope="row">${field}</th><td>${value}</td></tr>`);
   return markup`
     <section>
@@ -53,96 +198,84 @@ function recordAndServers({ kind, name, record, servers }, ask) {
         <caption class="demo-hidden">The record of the election</caption>
         <tbody>${rows}</tbody>
       </table>
-    </section>
-    <section>
-      <h4>etcd, on Raft</h4>
-      <p class="demo-servers">${words.join("   ")}</p>
-      ${ask && markup`<button class="demo-button" click=${() => ask({ do: wish })}>${label}</button>`}
     </section>`;
 }
 
-/** Describe what the page says about its latest answer. @param {DemoState["answers"][number] | undefined} answer */
-function pagePart(answer) {
-  if (!answer) return markup`<p class="demo-says" role="status">Press Reload, and one of the pods will answer.</p>`;
-  const { pod, name, text, leader } = answer;
-  const isThere = name !== null;
-  return markup`
-    <p class="demo-says" role="status">${isThere ? `${leader ? "★ " : ""}Hello from ${text}.` : `${text}.`}</p>
-    <p class="demo-how">
-      ${isThere && `${pod} asked its sidecar for the leader. The answer was {"name":"${name}"}.`}
-    </p>`;
-}
-
-/** Build the demo. The returned function `update` shows a state. @param {HTMLElement} el @param {() => void} reload @param {Ask | null} ask */
-function buildDemo(el, reload, ask) {
-  const root = make("div", { class: "raft-demo" });
-  el.append(root);
-  const every = make("input", { type: "checkbox" });
-  /** @type {ReturnType<typeof setInterval> | undefined} */
-  let timer;
-  const stop = () => {
-    clearInterval(timer);
-    every.checked = false;
-  };
-  every.addEventListener("change", () => {
-    if (!every.checked) return stop();
-    timer = setInterval(reload, 1000);
-    reload();
+/**
+ * @param {DemoState} state
+ * @param {SendRequest | null} send
+ */
+function serversSection({ servers }, send) {
+  const descriptions = servers.map(({ name, leads, down }) => {
+    const words = [name];
+    if (leads) words.push("★ leads");
+    if (down) words.push("✗ down");
+    return words.join(" ");
   });
-  const update = (/** @type {DemoState} */ state) => {
-    const { answers } = state;
-    const last = answers.at(-1);
-    const strip = answers.map((answer) => {
-      const sign = { leader: "★", nobody: "–", other: "" }[whoIs(answer)];
-      const name = answer.pod ? `${answer.pod.split("-").at(-1)}${sign}` : "–";
-      return markup`<li data-who=${whoIs(answer)} title=${answer.text}>${name}</li>`;
-    });
-    fill(root)`
-      <div class="demo-browser">
-        <div class="demo-bar">
-          <span class="demo-address">http://demo/</span>
-          <button class="demo-button" click=${reload}>Reload</button>
-          <label>${every} every second</label><span class="demo-clock">${(state.time_us / 1e6).toFixed(1)} s</span>
-        </div>
-        <div class="demo-page" data-who=${last ? whoIs(last) : "none"}>${pagePart(last)}</div>
-        <ol class="demo-strip" aria-label="Earlier answers, oldest first">${strip}</ol>
-      </div>
-      <p class="demo-said" role="status">${state.said}</p>
-      <div class="demo-pods">${state.pods.map((pod) => podCard(pod, ask))}</div>
-      <div class="demo-below">${recordAndServers(state, ask)}</div>`;
-  };
-  return { update, stop };
+  return markup`
+    <section>
+      <h4>etcd, on Raft</h4>
+      <p class="demo-servers">${descriptions.join("   ")}</p>
+      ${send && serversButton(servers, send)}
+    </section>`;
 }
 
-/** @param {{model: any, el: HTMLElement}} context */
+/**
+ * Describe a button that restarts the servers that are down or, if all are up, kills their leader.
+ * @param {DemoState["servers"]} servers
+ * @param {SendRequest} send
+ */
+function serversButton(servers, send) {
+  const down = servers.filter((server) => server.down).map((server) => server.name);
+  const label = down.length ? `Restart ${down.join(", ")}` : "Kill the Raft leader";
+  const request = down.length ? { do: "restart_servers" } : { do: "crash_server" };
+  return markup`<button class="demo-button" click=${() => send(request)}>${label}</button>`;
+}
+
+// The two hosts
+
+/**
+ * Show the demo in a notebook.
+ * @param {{model: Model, el: HTMLElement}} context
+ */
 function render({ model, el }) {
-  let waits = false;
-  const ask = (/** @type {Record<string, unknown>} */ wish) => {
-    if (waits && wish.do === "reload") return;
+  let isReloading = false; // reloads must not pile up while the kernel is busy
+
+  /** @param {ElectionRequest} request */
+  function send(request) {
+    if (isReloading && request.do === "reload") return;
     try {
-      model.send(wish);
-      waits = wish.do === "reload";
+      model.send(request);
+      isReloading = request.do === "reload";
     } catch {
-      demo.stop();
+      demo.stopReloading(); // there is no kernel
     }
-  };
-  const demo = buildDemo(el, () => ask({ do: "reload" }), ask);
-  const look = () => demo.update(model.get("seen"));
-  const hear = (/** @type {any} */ content) => {
-    if (content.type === "done") waits = false;
-  };
-  el.addEventListener("keydown", (event) => event.key !== "Tab" && event.key !== "Escape" && event.stopPropagation());
-  const leave = listenTo(model, { "change:seen": look, "msg:custom": hear });
-  look();
+  }
+
+  const demo = new Demo(() => send({ do: "reload" }), send);
+  const update = () => demo.update(model.get("seen"));
+  el.append(demo.element);
+  el.addEventListener("keydown", keepFromNotebook);
+  const stopListening = listenTo(model, {
+    "change:seen": update,
+    "msg:custom": (content) => {
+      if (content.type === "done") isReloading = false;
+    },
+  });
+  update();
   return () => {
-    demo.stop();
-    leave();
+    demo.stopReloading();
+    stopListening();
   };
 }
 
-/** Fill a web page with the demo, which follows its server's events. @param {HTMLElement} el */
-export function followServer(el) {
-  const demo = buildDemo(el, () => void fetch("/answer"), null);
+/**
+ * Show the demo on a web page, which follows its server's events.
+ * @param {HTMLElement} container
+ */
+export function followServer(container) {
+  const demo = new Demo(() => fetch("/answer"), null);
+  container.append(demo.element);
   new EventSource("/events").onmessage = (event) => demo.update(JSON.parse(event.data));
 }
 

@@ -1,52 +1,94 @@
+/** The configuration demo, in a notebook or as a web page: its background colour is the value of a key. */
+
 import { fill, make, markup } from "../common/dom.js";
 import { listenTo } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
 
-/** The configuration demo, in a notebook or as a web page: its background colour is the value of a key. */
+/**
+ * @typedef {object} SiteState
+ * @property {string} key
+ * @property {string} colour the key's value, or ""
+ * @property {KeyChange[]} changes oldest first
+ * @property {string} member the member that serves the watch, or ""
+ */
 
-/** Show a colour with its name, or only the text if it is not a colour. @param {string | null} value */
-function patchPart(value) {
-  const dot = value && CSS.supports("color", value) && markup`<span class="site-dot" style="background: ${value}" />`;
-  return markup`<span class="site-patch">${dot}<code>${value === null ? "nothing" : value || "''"}</code></span>`;
+/** @typedef {{revision: number, type: string, value: string, before: string | null}} KeyChange */
+
+/** @param {HTMLElement} container */
+function createSite(container) {
+  const site = make("section", { class: "raft-site", "aria-label": "A web page that follows a key" });
+  container.append(site);
+  return site;
 }
 
-/** Build the page, and return a function that shows a state. @param {HTMLElement} el */
-function buildSite(el) {
-  const root = make("section", { class: "raft-site", "aria-label": "A web page that follows a key" });
-  el.append(root);
-
-  return (/** @type {SiteState} */ { key, colour, changes, member }) => {
-    const isColour = CSS.supports("color", colour);
-    if (isColour || !colour) root.style.backgroundColor = colour;
-    root.dataset.colour = colour;
-    const odd = colour ? `“${colour}” is not a colour, so I will stay as I am.` : "I have not been given a colour yet.";
-    const lines = changes.map(({ revision, type, before, value }) => {
-      const [old, now] = [patchPart(before), patchPart(type === "DELETE" ? null : value)];
-      return markup`<li><span class="site-revision">revision ${revision}</span><b>${type}</b>${old} → ${now}</li>`;
-    });
-    const where = member ? `on ${member}.` : "but no member that has a leader answers. I will try again.";
-    fill(root)`
-      <div class="site-card">
-        <strong class="site-title">Hello! I am a web page.</strong>
-        <div class="site-says" role="status">${isColour ? markup`My background is ${patchPart(colour)}` : odd}</div>
-        <div class="site-where">I am watching ${key}${member ? " " : ", "}${where}</div>
-        <ol class="site-changes">${lines.reverse()}</ol>
-      </div>`;
-  };
+/**
+ * @param {HTMLElement} site
+ * @param {SiteState} state
+ */
+function paintSite(site, { key, colour, changes, member }) {
+  if (colour === "" || isColour(colour)) site.style.backgroundColor = colour;
+  site.dataset.colour = colour;
+  const watching = member
+    ? `I am watching ${key} on ${member}.`
+    : `I am watching ${key}, but no member that has a leader answers. I will try again.`;
+  fill(site)`
+    <div class="site-card">
+      <strong class="site-title">Hello! I am a web page.</strong>
+      <div class="site-says" role="status">${backgroundSentence(colour)}</div>
+      <div class="site-where">${watching}</div>
+      <ol class="site-changes">${changes.toReversed().map(changeItem)}</ol>
+    </div>`;
 }
 
-/** @param {{model: any, el: HTMLElement}} context */
+/** @param {string} value */
+function isColour(value) {
+  return CSS.supports("color", value);
+}
+
+/** @param {string} colour */
+function backgroundSentence(colour) {
+  if (!colour) return "I have not been given a colour yet.";
+  if (!isColour(colour)) return `“${colour}” is not a colour, so I will stay as I am.`;
+  return markup`My background is ${valuePart(colour)}`;
+}
+
+/** @param {KeyChange} change */
+function changeItem({ revision, type, before, value }) {
+  const after = type === "DELETE" ? null : value;
+  return markup`
+    <li>
+      <span class="site-revision">revision ${revision}</span><b>${type}</b>${valuePart(before)} → ${valuePart(after)}
+    </li>`;
+}
+
+/**
+ * Describe a value of the key, with a dot in its colour if it is one.
+ * @param {string | null} value null if the key does not exist
+ */
+function valuePart(value) {
+  if (value === null) return markup`<span class="site-patch"><code>nothing</code></span>`;
+  const dot = isColour(value) && markup`<span class="site-dot" style="background: ${value}" />`;
+  return markup`<span class="site-patch">${dot}<code>${value || "''"}</code></span>`;
+}
+
+/**
+ * Show the demo in a notebook.
+ * @param {{model: Model, el: HTMLElement}} context
+ */
 function render({ model, el }) {
-  const show = buildSite(el);
-  const look = () => show(model.get("seen"));
-  look();
-  return listenTo(model, { "change:seen": look });
+  const site = createSite(el);
+  const update = () => paintSite(site, model.get("seen"));
+  update();
+  return listenTo(model, { "change:seen": update });
 }
 
-/** Fill a web page that follows its server's events. @param {HTMLElement} el */
-export function followServer(el) {
-  const show = buildSite(el);
-  new EventSource("/events").onmessage = (event) => show(JSON.parse(event.data));
+/**
+ * Show the demo on a web page, which follows its server's events.
+ * @param {HTMLElement} container
+ */
+export function followServer(container) {
+  const site = createSite(container);
+  new EventSource("/events").onmessage = (event) => paintSite(site, JSON.parse(event.data));
 }
 
 export default { initialize, render };

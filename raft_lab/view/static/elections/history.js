@@ -1,41 +1,30 @@
-/** The history of an election: spans of time and marks in lanes, and the versions of the election record.
- * The picture of any time is computed from it, so that looking back needs no kernel. */
+/**
+ * The history of an election: spans of time and marks in lanes, and the versions of the election record. The picture of
+ * any time is computed from it, so that looking back needs no kernel.
+ */
 
-export const REQUEST_US = 15_000; // about how long a request takes, in microseconds
-const EVERYDAY = new Set(["get", "update", "accepted", "revision", "saw"]); // marks that are too frequent to mention
+import { secondsText } from "../common/words.js";
 
-/** @param {string[]} names */
-export function listed(names) {
-  return names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
-}
-
-/** @param {number} us */
-export function seconds(us) {
-  return `${(us / 1e6).toFixed(1)} s`;
-}
-
-/** @param {Overlap} clash */
-export function inWords({ lanes, what, from, to }) {
-  const did = what === "works" ? "worked" : "believed that they led";
-  return `${listed([...lanes].sort())} ${did} at the same time, from ${seconds(from)} to ${seconds(to)}`;
-}
-
-/** @param {Span} span @param {number} t */
-function covers(span, t) {
-  return span.from <= t && (span.to === null || t < span.to);
-}
+/** About how long a request takes. */
+export const REQUEST_US = 15_000;
+/** The marks that are too frequent to mention. */
+const ROUTINE_MARKS = new Set(["get", "update", "accepted", "revision", "saw"]);
 
 export class ElectionHistory {
   /** @param {Picture} picture */
   constructor(picture) {
     this.picture = picture;
-    this.now = picture.now_us;
+    this.nowUs = picture.now_us;
     this.spans = [...picture.spans, ...picture.open];
     /** When several pods worked at once, and after that, when several believed that they led. */
-    this.overlaps = [...this.#overlaps("works"), ...this.#overlaps("believes")];
+    this.overlaps = [...this.#overlapsOf("works"), ...this.#overlapsOf("believes")];
   }
 
-  /** Return the history with news. Its lists become longer, unless the cluster has gone back: then the news are all there is. @param {Picture} news */
+  /**
+   * Return the history with news. Its lists become longer, unless the cluster has gone back: then the news replace
+   * everything.
+   * @param {Picture} news
+   */
   with(news) {
     if (news.replaces) return new ElectionHistory(news);
     const { spans, marks, versions } = this.picture;
@@ -48,148 +37,214 @@ export class ElectionHistory {
     });
   }
 
-  /** Return the span of a kind in a lane at a time. @param {string} lane @param {string} what @param {number} t */
-  span(lane, what, t) {
-    return this.spans.find((span) => span.lane === lane && span.what === what && covers(span, t));
+  // Pods
+
+  /**
+   * Return a pod's span of a kind at a time, if it has one.
+   * @param {string} pod
+   * @param {string} what
+   * @param {number} timeUs
+   */
+  span(pod, what, timeUs) {
+    return this.spans.find((span) => span.lane === pod && span.what === what && covers(span, timeUs));
   }
 
-  /** Return the pods that have a span of this kind at a time. @param {string} what @param {number} t */
-  who(what, t) {
-    return this.picture.pods.filter((pod) => this.span(pod, what, t));
+  /**
+   * Does a pod have a span of this kind at a time?
+   * @param {string} pod
+   * @param {string} what
+   * @param {number} timeUs
+   */
+  has(pod, what, timeUs) {
+    return this.span(pod, what, timeUs) !== undefined;
   }
 
-  /** Return when the next pod starts to work that was not the last one to do so. @param {number} t */
-  nextLeader(t) {
+  /**
+   * Return the pods that have a span of this kind at a time.
+   * @param {string} what
+   * @param {number} timeUs
+   */
+  podsWith(what, timeUs) {
+    return this.picture.pods.filter((pod) => this.has(pod, what, timeUs));
+  }
+
+  /**
+   * @param {string} pod
+   * @param {number} timeUs
+   */
+  hasStarted(pod, timeUs) {
+    return this.picture.marks.some((mark) => mark.pod === pod && mark.what === "event" && mark.at <= timeUs);
+  }
+
+  /**
+   * Return when another pod than the latest worker starts to work, or undefined if none does.
+   * @param {number} timeUs
+   */
+  nextLeaderUs(timeUs) {
     const turns = this.spans.filter(({ what }) => what === "works").sort((a, b) => a.from - b.from);
-    const last = turns.findLast(({ from }) => from <= t);
-    return turns.find(({ from, lane }) => from > t && lane !== last?.lane)?.from;
+    const latestWorker = turns.findLast(({ from }) => from <= timeUs)?.lane;
+    return turns.find(({ from, lane }) => from > timeUs && lane !== latestWorker)?.from;
   }
 
-  /** Return the version of the election record at a time. @param {number} t */
-  version(t) {
-    return this.picture.versions.findLast(({ at }) => at <= t);
+  /**
+   * Return how much longer a pod waits before it may try to lead: one lease duration after it last saw the record
+   * change, by its own clock. Return undefined if the clock has had another speed since.
+   * @param {string} pod
+   * @param {number} timeUs
+   */
+  waitLeftUs(pod, timeUs) {
+    const { marks, clocks } = this.picture;
+    const sighting = marks.findLast(({ at, lane, what }) => at <= timeUs && lane === pod && what === "saw");
+    const version = sighting && this.version(sighting.at);
+    if (!sighting || !version) return 0;
+    const hasClockChanged = marks.some((mark) => mark.what === "clock" && mark.pod === pod && mark.at > sighting.at);
+    if (hasClockChanged) return undefined;
+    const waitUs = (version.until - version.at) / Number(clocks[pod] ?? 1);
+    return Math.max(0, sighting.at + waitUs - timeUs);
   }
 
-  /** Return when the record's renewTime was written. @param {number} t */
-  renewed(t) {
-    const value = (/** @type {Version | undefined} */ version) =>
-      version?.fields.find(([name]) => name === "renewTime")?.[1];
-    const written = this.picture.versions.filter(({ at }) => at <= t);
-    return written[written.findLastIndex((version) => value(version) !== value(written.at(-1))) + 1]?.at;
+  // The record
+
+  /**
+   * Return the version of the election record at a time, if there is one yet.
+   * @param {number} timeUs
+   */
+  version(timeUs) {
+    return this.picture.versions.findLast(({ at }) => at <= timeUs);
   }
 
-  /** Return the states of etcd's servers at a time. A server without a span is a follower. @param {number} t @returns {Map<string, Span | undefined>} */
-  servers(t) {
-    return new Map(
-      this.picture.servers.map((id) => [id, this.spans.find((span) => span.lane === id && covers(span, t))]),
-    );
+  /**
+   * Return all versions of the record up to a time.
+   * @param {number} timeUs
+   */
+  versionsUpTo(timeUs) {
+    return this.picture.versions.filter(({ at }) => at <= timeUs);
   }
 
-  /** Return whether etcd can store anything. That takes a leader and a majority of its servers. @param {number} t */
-  canStore(t) {
-    const states = [...this.servers(t).values()].map((span) => span?.what);
-    return states.includes("leads") && 2 * states.filter((what) => what === "crashed").length < states.length;
+  /**
+   * Return how much longer the lease in the record is valid, or 0 if nobody holds it.
+   * @param {number} timeUs
+   */
+  leaseLeftUs(timeUs) {
+    const version = this.version(timeUs);
+    return version?.holder ? Math.max(0, version.until - timeUs) : 0;
   }
 
-  /** @param {string} pod @param {number} t */
-  hasStarted(pod, t) {
-    return this.picture.marks.some((mark) => mark.pod === pod && mark.what === "event" && mark.at <= t);
+  /**
+   * Return when the record's renewTime got its present value.
+   * @param {number} timeUs
+   * @returns {number | undefined}
+   */
+  renewedAtUs(timeUs) {
+    const versions = this.versionsUpTo(timeUs);
+    const present = renewTimeOf(versions.at(-1));
+    const lastWithOtherValue = versions.findLastIndex((version) => renewTimeOf(version) !== present);
+    return versions[lastWithOtherValue + 1]?.at;
   }
 
-  /** Return the last client other than the pods that has written the record, or is about to, or "". @param {number} t */
-  client(t) {
-    return this.picture.marks.findLast(({ at, what }) => at <= t + REQUEST_US && what === "other")?.pod ?? "";
+  /**
+   * Return the last client other than the pods that has written the record, or is about to, or "".
+   * @param {number} timeUs
+   */
+  otherClient(timeUs) {
+    return this.picture.marks.findLast(({ at, what }) => at <= timeUs + REQUEST_US && what === "other")?.pod ?? "";
   }
 
-  /** Return the attempts to write the record in a stretch of time. @param {number} from @param {number} to */
-  attempts(from, to) {
-    return this.picture.marks.filter(({ at, way }) => way && at > from && at <= to);
+  /**
+   * Return the attempts to write the record in a stretch of time.
+   * @param {number} afterUs
+   * @param {number} untilUs
+   */
+  attempts(afterUs, untilUs) {
+    return this.picture.marks.filter(({ at, way }) => way && at > afterUs && at <= untilUs);
   }
 
-  /** Return how much longer a pod waits before it may try to lead: one lease duration after it last saw the record change,
-   * by its own clock. Return undefined if the clock has had another speed since. @param {string} pod @param {number} t */
-  waits(pod, t) {
-    const saw = this.picture.marks.findLast(({ at, lane, what }) => at <= t && lane === pod && what === "saw");
-    const version = saw && this.version(saw.at);
-    if (!saw || !version) return 0;
-    if (this.picture.marks.some((mark) => mark.what === "clock" && mark.pod === pod && mark.at > saw.at)) return;
-    return Math.max(0, saw.at + (version.until - version.at) / Number(this.picture.clocks[pod] ?? 1) - t);
-  }
+  // The servers of etcd
 
-  /** Return the times at which several pods have a span of this kind at once. @param {string} what @returns {Overlap[]} */
-  #overlaps(what) {
-    const spans = this.spans.filter((span) => span.what === what);
-    const edges = [...new Set(spans.flatMap(({ from, to }) => [from, Math.min(to ?? this.now, this.now)]))];
-    edges.sort((a, b) => a - b);
-    /** @type {Overlap[]} */
-    const found = [];
-    for (const [index, to] of edges.slice(1).entries()) {
-      const from = edges[index] ?? 0;
-      const lanes = spans.filter((span) => covers(span, from)).map(({ lane }) => lane);
-      const last = found.at(-1);
-      if (last?.to === from && last.lanes.join() === lanes.join()) last.to = to;
-      else if (lanes.length > 1) found.push({ from, to, lanes, what });
-    }
-    return found;
-  }
-
-  /** Return the time of the previous or next mark. @param {number} t @param {number} way */
-  neighbour(t, way) {
-    const times = this.picture.marks.map(({ at }) => at).concat(this.now);
-    return way < 0 ? times.findLast((at) => at < t) ?? 0 : times.find((at) => at > t) ?? this.now;
-  }
-
-  /** Return the latest important mark at a time, as text. @param {number} t */
-  lately(t) {
-    const mark = this.picture.marks.findLast(({ at, what }) => at <= t && !EVERYDAY.has(what));
-    return mark ? `${seconds(mark.at)}: ${mark.text}` : "";
-  }
-
-  /** Say what has happened to the latest writes of several workers. @param {string[]} workers @param {number} t */
-  #guards(workers, t) {
-    const latest = workers.map((worker) => {
-      const begun = this.span(worker, "works", t)?.from ?? 0;
-      return this.picture.marks.findLast(({ at, lane, what }) =>
-        at <= t && at >= begun && lane === worker && (what === "accepted" || what === "rejected")
-      )?.what;
+  /**
+   * Return the states of the servers at a time. A server without a span is a follower.
+   * @param {number} timeUs
+   * @returns {EtcdServer[]}
+   */
+  servers(timeUs) {
+    return this.picture.servers.map((id) => {
+      const span = this.spans.find((span) => span.lane === id && covers(span, timeUs));
+      return { id, what: span?.what ?? "follower", term: span?.term ?? 0 };
     });
-    const refused = workers.filter((_, number) => latest[number] === "rejected");
-    if (refused.length) return ` The resource refuses the writes of ${listed(refused)}.`;
-    const all = workers.length === 2 ? "both" : "all of them";
-    return latest.every((what) => what === "accepted") ? ` The resource accepts the writes of ${all}.` : "";
   }
 
-  /** Describe a time in a sentence, and say whether it is alarming. @param {number} t @returns {{text: string, alarm: boolean}} */
-  sentence(t) {
-    const [workers, believers, version] = [this.who("works", t), this.who("believes", t), this.version(t)];
-    if (workers.length > 1) {
-      return { text: `${listed(workers)} work at the same time.${this.#guards(workers, t)}`, alarm: true };
-    }
-    if (believers.length > 1) {
-      const all = believers.length === 2 ? "both" : "all";
-      return { text: `${listed(believers)} ${all} believe that they lead.`, alarm: true };
-    }
-    const [pod = believers[0]] = workers;
-    const holder = version?.holder;
-    const left = version && holder ? Math.max(0, version.until - t) : 0;
-    const valid = `is valid for another ${seconds(left)}.`;
-    const but = this.canStore(t) ? "" : ", but no pod can take it while etcd cannot store anything";
-    if (!pod) {
-      const free = version ? `Nobody leads, and the lease is free${but}.` : "Nobody leads yet: there is no record.";
-      return { text: left ? `Nobody works. The lease of ${holder} ${valid}` : free, alarm: false };
-    }
-    const isPaused = this.span(pod, "paused", t);
-    const does = isPaused
-      ? "is paused, and will believe that it leads when it wakes up"
-      : !workers.length
-      ? "believes that it leads"
-      : believers.includes(pod)
-      ? "leads, and works"
-      : "no longer believes that it leads, but still works";
-    if (holder !== pod) return { text: `${pod} ${does}; the record names ${holder || "nobody"}.`, alarm: true };
-    const isCut = workers.length && !isPaused && this.span(pod, "cut", t);
-    const cut = isCut ? " It is cut off from the API server, but can still reach the resource." : "";
-    const lease = left ? `Its lease ${valid}` : `Its lease has run out${but || ", so another pod may take it"}.`;
-    return { text: `${pod} ${does}.${cut} ${lease}`, alarm: !left };
+  /**
+   * Can etcd store anything? That takes a leader and a majority of its servers.
+   * @param {number} timeUs
+   */
+  canStore(timeUs) {
+    const servers = this.servers(timeUs);
+    const running = servers.filter(({ what }) => what !== "crashed");
+    return running.some(({ what }) => what === "leads") && running.length > servers.length / 2;
   }
+
+  // Marks
+
+  /**
+   * Return the time of the last mark before a time, or 0.
+   * @param {number} timeUs
+   */
+  previousMarkUs(timeUs) {
+    return this.picture.marks.findLast(({ at }) => at < timeUs)?.at ?? 0;
+  }
+
+  /**
+   * Return the time of the first mark after a time, or the end of the history.
+   * @param {number} timeUs
+   */
+  nextMarkUs(timeUs) {
+    return this.picture.marks.find(({ at }) => at > timeUs)?.at ?? this.nowUs;
+  }
+
+  /**
+   * Describe the latest important mark at a time, or return "".
+   * @param {number} timeUs
+   */
+  latestEventText(timeUs) {
+    const mark = this.picture.marks.findLast(({ at, what }) => at <= timeUs && !ROUTINE_MARKS.has(what));
+    return mark ? `${secondsText(mark.at)}: ${mark.text}` : "";
+  }
+
+  /**
+   * Return the times at which several pods have a span of this kind at once. Cut the time into pieces wherever a span
+   * begins or ends, and join neighbouring pieces that have the same pods.
+   * @param {string} what
+   * @returns {Overlap[]}
+   */
+  #overlapsOf(what) {
+    const spans = this.spans.filter((span) => span.what === what);
+    const edges = spans.flatMap(({ from, to }) => [from, Math.min(to ?? this.nowUs, this.nowUs)]);
+    const cuts = [...new Set(edges)].sort((a, b) => a - b);
+    /** @type {Overlap[]} */
+    const overlaps = [];
+    for (let index = 1; index < cuts.length; index += 1) {
+      const from = cuts[index - 1];
+      const to = cuts[index];
+      const lanes = spans.filter((span) => covers(span, from)).map(({ lane }) => lane);
+      if (lanes.length < 2) continue;
+      const previous = overlaps.at(-1);
+      if (previous?.to === from && previous.lanes.join() === lanes.join()) previous.to = to;
+      else overlaps.push({ from, to, lanes, what });
+    }
+    return overlaps;
+  }
+}
+
+/**
+ * @param {Span} span
+ * @param {number} timeUs
+ */
+function covers({ from, to }, timeUs) {
+  return from <= timeUs && (to === null || timeUs < to);
+}
+
+/** @param {Version | undefined} version */
+function renewTimeOf(version) {
+  const [, value] = version?.fields.find(([name]) => name === "renewTime") ?? [];
+  return value;
 }

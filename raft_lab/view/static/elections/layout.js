@@ -1,55 +1,127 @@
-/** The layout of the timeline: a row per pod and, below them, one for the API server and one for the servers of etcd. */
+/**
+ * The layout of the timeline: a row per pod and, below them, one for the API server and one for the servers of etcd.
+ * All lengths are in pixels.
+ */
 
-const POD_ROW = 56;
-/** The heights of the rows that are not pods. @type {Record<string, number>} */
-const LAYERS = { api: 42, raft: 26 };
-const TOP = 35; // the height of the time axis with the alarm flags below it
-/** The place of each kind of span in its row. Any other kind covers the whole row. @type {Record<string, Row>} */
-const BARS = {
+const AXIS_AND_FLAGS_HEIGHT = 35;
+const POD_ROW_HEIGHT = 56;
+/** The rows below those of the pods. */
+const OTHER_ROW_HEIGHTS = { api: 42, raft: 26 };
+/**
+ * The place of each kind of span in its row. Any other kind covers the whole row.
+ * @type {Record<string, Row>}
+ */
+const BAR_PLACES = {
   may: { y: 4, height: 10 },
   believes: { y: 17, height: 10 },
   works: { y: 30, height: 11 },
   leads: { y: 4, height: 18 },
 };
+/** A bar that began earlier starts just outside of the picture, so that its round corners are not seen. */
+const LEFTMOST_X = -3;
+const NARROWEST_BAR = 1.5;
+
+/** About how wide a letter in a bar or a flag is. */
+export const BAR_LETTER_WIDTH = 6.9;
 
 /** Converts times and lanes to pixels. */
 export class Scale {
-  /** The row of each lane. @type {Map<string, Row>} */
+  /**
+   * The row of each lane.
+   * @type {Map<string, Row>}
+   */
   rows = new Map();
-  height = TOP; // the height of the timeline
+  /** The height of the whole timeline. */
+  height = AXIS_AND_FLAGS_HEIGHT;
 
-  /** @param {string[]} pods @param {number} from the first visible time @param {number} window how much time is visible @param {number} width */
-  constructor(pods, from, window, width) {
-    this.from = from;
-    this.window = window;
+  /**
+   * @param {string[]} pods
+   * @param {number} fromUs the first visible time
+   * @param {number} windowUs how much time is visible
+   * @param {number} width
+   */
+  constructor(pods, fromUs, windowUs, width) {
+    this.fromUs = fromUs;
+    this.windowUs = windowUs;
     this.width = width;
-    for (const lane of [...pods, "api", "raft"]) {
-      const height = LAYERS[lane] ?? POD_ROW;
-      this.rows.set(lane, { y: this.height, height });
-      this.height += height;
-    }
+    for (const pod of pods) this.#addRow(pod, POD_ROW_HEIGHT);
+    for (const [lane, height] of Object.entries(OTHER_ROW_HEIGHTS)) this.#addRow(lane, height);
   }
 
-  /** @param {number} us */
-  x(us) {
-    return ((us - this.from) / this.window) * this.width;
+  /** @param {number} timeUs */
+  x(timeUs) {
+    return ((timeUs - this.fromUs) / this.windowUs) * this.width;
   }
 
-  /** Return the row of a lane. All leaders of etcd's servers share a row. @param {string} lane @param {string} [what] */
-  row(lane, what) {
-    return this.rows.get(what === "leads" ? "raft" : lane) ?? { y: 0, height: 0 };
+  /**
+   * Return the time at an x, in microseconds.
+   * @param {number} x
+   */
+  timeAt(x) {
+    return this.fromUs + (x / this.width) * this.windowUs;
   }
 
-  /** Return where to draw a span, or a part of it. @param {string} lane @param {string} what @param {number} from @param {number} to */
-  bar(lane, what, from, to) {
-    const row = this.row(lane, what);
-    const { y, height } = BARS[what] ?? { y: 1, height: row.height - 2 };
-    const [left, right] = [Math.max(-3, this.x(from)), this.x(to)];
-    return { left, right, width: Math.max(1.5, right - left), y: row.y + y, height };
+  /**
+   * @param {string} lane
+   * @returns {Row}
+   */
+  row(lane) {
+    return this.rows.get(lane) ?? { y: 0, height: 0 };
+  }
+
+  /**
+   * Return where a stretch of time begins and ends.
+   * @param {number} fromUs
+   * @param {number} toUs
+   */
+  extent(fromUs, toUs) {
+    return { left: Math.max(LEFTMOST_X, this.x(fromUs)), right: this.x(toUs) };
+  }
+
+  /**
+   * Return where to draw a span, or a part of it.
+   * @param {{lane: string, what: string, from: number, to: number}} span
+   */
+  bar(span) {
+    const row = this.row(rowNameOf(span));
+    const place = BAR_PLACES[span.what] ?? { y: 1, height: row.height - 2 };
+    const { left, right } = this.extent(span.from, span.to);
+    return { left, right, width: Math.max(NARROWEST_BAR, right - left), y: row.y + place.y, height: place.height };
+  }
+
+  /**
+   * @param {string} lane
+   * @param {number} height
+   */
+  #addRow(lane, height) {
+    this.rows.set(lane, { y: this.height, height });
+    this.height += height;
   }
 }
 
-/** Return whether a text of this length fits between two places in a bar. @param {string} text @param {number} left @param {number} right */
-export function fits(text, left, right) {
-  return right - left > text.length * 6.9 + 8;
+/**
+ * Return the row in which a span is drawn. All leaders of etcd's servers share one.
+ * @param {{lane: string, what: string}} span
+ */
+export function rowNameOf({ lane, what }) {
+  return what === "leads" ? "raft" : lane;
+}
+
+/**
+ * Return a text if it fits between two places in a bar, and otherwise "".
+ * @param {string} text
+ * @param {number} left
+ * @param {number} right
+ */
+export function textThatFits(text, left, right) {
+  const padding = 8;
+  return right - left > text.length * BAR_LETTER_WIDTH + padding ? text : "";
+}
+
+/**
+ * Return the y of a text in the middle of a bar.
+ * @param {Row} bar
+ */
+export function centredBaseline({ y, height }) {
+  return y + height / 2 + 3.6;
 }

@@ -1,23 +1,32 @@
-import { markup } from "../common/dom.js";
-import { seconds } from "./history.js";
+/**
+ * The election record: its main fields at the API server and, after a click, all fields and the same record in etcd.
+ */
 
-/** The election record: its main fields at the API server and, after a click, all fields and the same record in etcd. */
+import { markup } from "../common/dom.js";
+import { counted, secondsText } from "../common/words.js";
 
 /** The main fields. In the records of 2016, the number of transitions has another name. */
 const MAIN_FIELDS = ["holderIdentity", "renewTime", "leaseDurationSeconds", "leaseTransitions", "leaderTransitions"];
 
-/** Describe the record at a time. @param {ElectionHistory} history @param {number} t */
-export function recordCard(history, t) {
-  const version = history.version(t);
+/**
+ * Describe the record at a time.
+ * @param {ElectionHistory} history
+ * @param {number} timeUs
+ */
+export function recordCard(history, timeUs) {
+  const version = history.version(timeUs);
   const fields = (version?.fields ?? []).filter(([name]) => MAIN_FIELDS.includes(name));
-  const rows = fields.map(([name, value, means]) => {
-    const ago = name === "renewTime" && `${seconds(t - (history.renewed(t) ?? t))} ago`;
-    const unit = name === "leaseDurationSeconds" ? " s" : "";
-    const text = ago || value.replaceAll('"', "") + unit || "nobody";
-    return markup`<tr title=${means}><th scope="row">${name}</th><td><span class="rl-field-text">${text}</span></td></tr>`;
-  });
-  const left = version?.holder ? Math.max(0, version.until - t) / (version.until - version.at || 1) : 0;
-  const style = `--left:${(100 * left).toFixed(1)}%`;
+  const rows = fields.map(([name, value, meaning]) =>
+    markup`
+      <tr title=${meaning}>
+        <th scope="row">${name}</th>
+        <td><span class="rl-field-text">${readableValue(name, value, history, timeUs)}</span></td>
+      </tr>`
+  );
+  const leftUs = history.leaseLeftUs(timeUs);
+  const fractionLeft = version && leftUs ? leftUs / (version.until - version.at) : 0;
+  // Each revision has another key and thus a new element, whose animation starts again.
+  const flash = markup`<span class="el-flash" key=${version?.revision ?? 0} />`;
   return markup`
     <section class="el-card el-record" data-at="api" aria-label="API server">
       <h4 role="none">API server <span class="el-object">${history.picture.object}</span></h4>
@@ -25,23 +34,35 @@ export function recordCard(history, t) {
         <caption class="rl-sr">The record</caption><tbody>${rows}</tbody>
       </table>
       <p class="rl-quiet" hidden=${fields.length > 0}>There is no record yet.</p>
-      <div class="el-left" title="How much of the lease is left" style=${style}><span /></div>
-      <div>${markup`<span class="el-flash" key=${version?.revision ?? 0} />`}</div>
+      <div class="el-left" title="How much of the lease is left" style="--left:${(100 * fractionLeft).toFixed(1)}%">
+        <span />
+      </div>
+      <div>${flash}</div>
     </section>`;
 }
 
-/** Describe all fields of the record at a time, and its value in etcd. @param {ElectionHistory} history @param {number} t */
-export function fullRecord(history, t) {
-  const { object, key, versions } = history.picture;
-  const written = versions.filter(({ at }) => at <= t);
-  const [before, version] = [written.at(-2), written.at(-1)];
-  const old = new Map(before?.fields.map(([name, value]) => [name, value]));
-  const rows = (version?.fields ?? []).map(([name, value, means]) => {
-    const text = markup`<span class="rl-field-text">${value}</span><small>${means}</small>`;
-    return markup`<tr><th scope="row">${name}</th><td data-changed=${old.get(name) !== value}>${text}</td></tr>`;
-  });
-  const times = `${written.length} ${written.length === 1 ? "time" : "times"}`;
-  const facts = version && `mod_revision ${version.revision} · written ${times} · last written by ${version.by}`;
+/**
+ * Describe all fields of the record at a time, and its value in etcd.
+ * @param {ElectionHistory} history
+ * @param {number} timeUs
+ */
+export function fullRecordPart(history, timeUs) {
+  const { object, key } = history.picture;
+  const versions = history.versionsUpTo(timeUs);
+  const version = versions.at(-1);
+  const oldValues = new Map(versions.at(-2)?.fields.map(([name, value]) => [name, value]));
+  const rows = (version?.fields ?? []).map(([name, value, meaning]) =>
+    markup`
+      <tr>
+        <th scope="row">${name}</th>
+        <td data-changed=${oldValues.get(name) !== value}>
+          <span class="rl-field-text">${value}</span><small>${meaning}</small>
+        </td>
+      </tr>`
+  );
+  const facts = version
+    ? `mod_revision ${version.revision} · written ${counted(versions.length, "time")} · last written by ${version.by}`
+    : "There is no such key yet.";
   return markup`
     <div class="el-full">
       <section data-card="record">
@@ -53,14 +74,34 @@ export function fullRecord(history, t) {
       <section>
         <h4>The same record in etcd</h4>
         <code class="el-key">${key}</code>
-        <p class="rl-quiet">${facts ?? "There is no such key yet."}</p>
-        <pre class="el-value" tabindex="0" aria-label="The value in etcd">${version && laidOut(version.stored)}</pre>
+        <p class="rl-quiet">${facts}</p>
+        <pre class="el-value" tabindex="0" aria-label="The value in etcd">${version && indented(version.stored)}</pre>
       </section>
     </div>`;
 }
 
-/** Format JSON with one field per line. @param {string} text */
-function laidOut(text) {
+/**
+ * Return a field's value as people would say it: a time as "2.0 s ago", and a name without quotes.
+ * @param {string} name
+ * @param {string} value as JSON
+ * @param {ElectionHistory} history
+ * @param {number} timeUs
+ */
+function readableValue(name, value, history, timeUs) {
+  if (name === "renewTime") {
+    const renewedAtUs = history.renewedAtUs(timeUs) ?? timeUs;
+    return `${secondsText(timeUs - renewedAtUs)} ago`;
+  }
+  const unquoted = value.replaceAll('"', "");
+  if (name === "leaseDurationSeconds") return `${unquoted} s`;
+  return unquoted || "nobody";
+}
+
+/**
+ * Format JSON with one field per line. Any other text stays as it is.
+ * @param {string} text
+ */
+function indented(text) {
   try {
     return JSON.stringify(JSON.parse(text), null, 1);
   } catch {

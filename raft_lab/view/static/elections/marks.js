@@ -1,10 +1,15 @@
+/** The marks on the timeline for single events, their labels, and their legend. */
+
 import { markup } from "../common/dom.js";
-import { seconds } from "./history.js";
+import { clamp, US_PER_SECOND } from "../common/numbers.js";
+import { secondsText } from "../common/words.js";
 
-/** The marks on the timeline for single events, their texts, and their legend. */
-
-/** The shapes: a tick for a request that changed nothing, a bar for a renewal, a diamond for a new holder, a cross for a refusal. @type {Record<string, string>} */
-const OUTLINES = {
+/**
+ * The shapes: a tick for a request that changed nothing, a bar for a renewal, a diamond for a new holder, a cross for a
+ * refusal.
+ * @type {Record<string, string>}
+ */
+const SHAPES = {
   get: "M0 -3V3",
   saw: "M0 -4 4 3 -4 3z",
   update: "M0 -7V7",
@@ -16,116 +21,197 @@ const OUTLINES = {
   rejected: "M-5 -5 5 5M5 -5 -5 5",
   crash: "M-5 -5 5 5M5 -5 -5 5",
 };
-/** The y of two kinds of marks in a pod's row: a waiting pod saw the record change, and the pod wrote. */
-const [SAW_LINE, WRITES_LINE] = [9, 48];
-const WORDS_LINE = 11; // the y of the texts at the API server, which have a line of their own above the marks
-const MARK_LETTER = 7.2;
+/** The requests that leave the record as it is. They have a line of their own at the API server. */
+const WITHOUT_EFFECT = ["get", "refused", "lost"];
+
+// Lengths in pixels
+/** From the top of a pod's row: where it saw the record change, and where it wrote. */
+const POD_LINE_Y = { saw: 9, writes: 48 };
+/** From the top of the API server's row: the names of the writers, the changes, and the other requests. */
+const API_LINE_Y = { names: 11, changes: 22, withoutEffect: 36 };
+const LETTER_WIDTH = 7.2;
+const GAP_BETWEEN_NAMES = 5;
+const GAP_TO_REFUSALS = 10;
+/** A leader writes once a second. If a second is narrower than this, the marks shrink so that they do not merge. */
+const SECOND_FOR_FULL_SIZE = 10;
+
+const SMALLEST_SIZE = 0.4;
+
+/** What the bars mean, by kind. */
+const BAR_MEANINGS = {
+  may: "The record names the pod, and the lease is valid.",
+  believes: "The pod believes that it leads.",
+  works: "The pod works.",
+};
+/** What the marks mean, by kind. */
+const MARK_MEANINGS = {
+  accepted: {
+    name: "a write by the leader",
+    meaning: "the leader works: it writes to a resource that no other pod should write to",
+  },
+  rejected: {
+    name: "refused by the fence",
+    meaning: "the resource refuses the write: its token is older than the newest one so far",
+  },
+  saw: { name: "sees a change", meaning: "a waiting pod sees that the record has changed, and waits again" },
+  get: { name: "reads", meaning: "a request that only reads the record" },
+  update: { name: "renews", meaning: "the leader writes a new renewTime, so the record changes" },
+  take: { name: "takes the lease", meaning: "the record now names another holder" },
+  other: {
+    name: "another client writes",
+    meaning: "a client that is not one of the pods, such as kubectl, writes to the record",
+  },
+  refused: {
+    name: "refused",
+    meaning: "the API server refuses a request, with 409 if the record has changed since the pod read it",
+  },
+  lost: { name: "lost", meaning: "a request that does not get through, or gets no answer" },
+};
 
 export class Marks {
-  /** The descriptions of all marks that were visible, which change only with the scale. @type {Map<Mark, Content[]>} */
-  #drawn = new Map();
-  #density = 0;
+  /**
+   * The descriptions of all marks that have been visible. Each is placed relative to time 0, so it stays valid while
+   * the timeline scrolls.
+   * @type {Map<Mark, Content[]>}
+   */
+  #described = new Map();
+  /** The zoom for which those descriptions were made. */
+  #pixelsPerUs = 0;
 
-  /** @param {(mark: Mark) => void} follow called with a mark that was clicked, if it has a way */
-  constructor(follow) {
-    this.follow = follow;
+  /** @param {(mark: Mark) => void} onRequestClicked called for a click on an attempt to write the record */
+  constructor(onRequestClicked) {
+    this.onRequestClicked = onRequestClicked;
   }
 
-  /** Describe the marks and their texts. @param {ElectionHistory} history @param {number} t the time up to which to draw @param {Scale} scale */
-  draw({ picture }, t, scale) {
-    const density = scale.width / scale.window;
-    if (density !== this.#density) this.#drawn.clear();
-    this.#density = density;
-    const seen = picture.marks.filter(({ at, lane }) => at <= t && at >= scale.from && scale.rows.has(lane));
-    for (const mark of seen) if (!this.#drawn.has(mark)) this.#drawn.set(mark, this.#mark(mark, scale));
-    const refusals = picture.pods.map((pod) => refusal(seen.filter((mark) => mark.pod === pod), scale));
+  /**
+   * Describe the marks and their labels.
+   * @param {ElectionHistory} history
+   * @param {number} untilUs
+   * @param {Scale} scale
+   */
+  describe({ picture }, untilUs, scale) {
+    const pixelsPerUs = scale.width / scale.windowUs;
+    if (pixelsPerUs !== this.#pixelsPerUs) this.#described.clear();
+    this.#pixelsPerUs = pixelsPerUs;
+
+    const visible = picture.marks.filter(({ at, lane }) => scale.fromUs <= at && at <= untilUs && scale.rows.has(lane));
+    for (const mark of visible) {
+      if (!this.#described.has(mark)) this.#described.set(mark, this.#markPart(mark, scale));
+    }
+    const refusals = picture.pods.map((pod) => refusalLabel(visible.filter((mark) => mark.pod === pod), scale));
     return markup`
-      <g transform="translate(${scale.x(0)} 0)">${seen.map((mark) => this.#drawn.get(mark))}</g>
-      <g>${writers(seen, scale)}${refusals}</g>`;
+      <g transform="translate(${scale.x(0)} 0)">${visible.map((mark) => this.#described.get(mark))}</g>
+      <g>${writerLabels(visible, scale)}${refusals}</g>`;
   }
 
-  /** Describe a mark at its distance from the beginning. @param {Mark} mark @param {Scale} scale */
-  #mark(mark, scale) {
-    const { at, lane, what, pod, text, way } = mark;
-    const size = lane === "api" ? 1 : Math.min(1, Math.max(0.4, this.#density * 1e5)); // a leader writes once a second
-    const press = (/** @type {Event} */ event) => {
-      event.stopPropagation();
-      this.follow(mark);
+  /**
+   * @param {Mark} mark
+   * @param {Scale} scale
+   */
+  #markPart(mark, scale) {
+    const { at, lane, what, pod, text } = mark;
+    const key = this.#described.size; // no other mark has this number
+    const isAttempt = mark.way !== null;
+    const fittingSize = clamp(this.#pixelsPerUs * (US_PER_SECOND / SECOND_FOR_FULL_SIZE), SMALLEST_SIZE, 1);
+    const size = lane === "api" ? 1 : fittingSize;
+    /** @param {Event} event */
+    const follow = (event) => {
+      event.stopPropagation(); // the timeline would go to this time
+      this.onRequestClicked(mark);
     };
-    const place = `translate(${at * this.#density} ${markHeight(mark, scale)}) scale(${size})`;
     return markup`
-      <g class="el-mark" key=${this.#drawn.size} data-what=${what} data-pod=${pod} data-way=${way !== null}
-        transform=${place} pointerdown=${way && press}>
-        <title>${seconds(at)}: ${text}</title><path d=${OUTLINES[what] ?? OUTLINES.update} />
+      <g class="el-mark" key=${key} data-what=${what} data-pod=${pod} data-way=${isAttempt}
+        transform="translate(${at * this.#pixelsPerUs} ${markY(mark, scale)}) scale(${size})"
+        pointerdown=${isAttempt && follow}>
+        <title>${secondsText(at)}: ${text}</title><path d=${SHAPES[what] ?? SHAPES.update} />
       </g>`;
   }
 }
 
-/** @param {number} x @param {number} y @param {string} anchor @param {Mark} mark */
-function words(x, y, anchor, { what, short }) {
+/**
+ * @param {Mark} mark
+ * @param {Scale} scale
+ */
+function markY({ lane, what }, scale) {
+  const { y, height } = scale.row(lane);
+  if (lane === "raft") return y + height / 2;
+  if (lane === "api") return y + (WITHOUT_EFFECT.includes(what) ? API_LINE_Y.withoutEffect : API_LINE_Y.changes);
+  return y + (what === "saw" ? POD_LINE_Y.saw : POD_LINE_Y.writes);
+}
+
+/**
+ * @param {Mark} mark
+ * @param {Point} position
+ * @param {"start" | "middle" | "end"} anchor
+ */
+function labelPart({ what, short }, { x, y }, anchor) {
   return markup`<text class="el-mark-text" x=${x} y=${y} text-anchor=${anchor} data-what=${what}>${short}</text>`;
 }
 
-/** Name the writers of the record, as far as there is room. @param {Mark[]} seen @param {Scale} scale */
-function writers(seen, scale) {
-  let end = -99;
-  return seen.filter(({ short, lane }) => short && lane === "api").map((mark) => {
-    const half = (mark.short.length * MARK_LETTER) / 2;
-    const x = Math.max(half, Math.min(scale.width - half, scale.x(mark.at)));
-    if (x - half < end) return "";
-    end = x + half + 5;
-    return words(x, scale.row("api").y + WORDS_LINE, "middle", mark);
-  });
+/**
+ * Name the writers of the record, from left to right. Leave out a name that would cover the one before it.
+ * @param {Mark[]} marks
+ * @param {Scale} scale
+ */
+function writerLabels(marks, scale) {
+  const y = scale.row("api").y + API_LINE_Y.names;
+  const labels = [];
+  let firstFreeX = -Infinity;
+  for (const mark of marks.filter(({ short, lane }) => short && lane === "api")) {
+    const halfWidth = (mark.short.length * LETTER_WIDTH) / 2;
+    const x = clamp(scale.x(mark.at), halfWidth, scale.width - halfWidth);
+    if (x - halfWidth < firstFreeX) continue;
+    labels.push(labelPart(mark, { x, y }, "middle"));
+    firstFreeX = x + halfWidth + GAP_BETWEEN_NAMES;
+  }
+  return labels;
 }
 
-/** Say beside a pod's refused writes why they were refused, if there is room. @param {Mark[]} marks those of the pod @param {Scale} scale */
-function refusal(marks, scale) {
-  const refused = marks.filter(({ what }) => what === "rejected");
-  const [first, last] = [refused[0], refused.at(-1)];
-  if (!first || !last) return "";
-  const [left, right, needs] = [scale.x(first.at) - 10, scale.x(last.at) + 10, last.short.length * MARK_LETTER];
-  const y = markHeight(last, scale) + 4;
-  if (right + needs < scale.width) return words(right, y, "start", last);
-  const isTaken = marks.some(({ at, what }) => what === "accepted" && at < first.at && scale.x(at) > left - needs);
-  return left > needs && !isTaken && words(left, y, "end", last);
-}
+/**
+ * Say why a pod's writes were refused: to the right of them if there is room, or else to the left, or else not at all.
+ * @param {Mark[]} marks those of the pod
+ * @param {Scale} scale
+ */
+function refusalLabel(marks, scale) {
+  const first = marks.find(({ what }) => what === "rejected");
+  const last = marks.findLast(({ what }) => what === "rejected");
+  if (!first || !last) return null;
+  const width = last.short.length * LETTER_WIDTH;
+  const y = markY(last, scale) + 4;
 
-/** Return the y of a mark. @param {Mark} mark @param {Scale} scale */
-function markHeight({ lane, what }, scale) {
-  const { y, height } = scale.row(lane);
-  if (lane === "raft") return y + height / 2;
-  if (lane !== "api") return y + (what === "saw" ? SAW_LINE : WRITES_LINE);
-  return y + height - (["get", "refused", "lost"].includes(what) ? 6 : 20);
-}
+  const right = scale.x(last.at) + GAP_TO_REFUSALS;
+  if (right + width < scale.width) return labelPart(last, { x: right, y }, "start");
 
-/** @type {[what: string, words: string, sentence: string][]} */
-const MEANINGS = [
-  ["may", "", "The record names the pod, and the lease is valid."],
-  ["believes", "", "The pod believes that it leads."],
-  ["works", "", "The pod works."],
-  ["accepted", "a write by the leader", "the leader works: it writes to a resource that no other pod should write to"],
-  ["rejected", "refused by the fence", "the resource refuses the write: its token is older than the newest one so far"],
-  ["saw", "sees a change", "a waiting pod sees that the record has changed, and waits again"],
-  ["get", "reads", "a request that only reads the record"],
-  ["update", "renews", "the leader writes a new renewTime, so the record changes"],
-  ["take", "takes the lease", "the record now names another holder"],
-  ["other", "another client writes", "a client that is not one of the pods, such as kubectl, writes to the record"],
-  ["refused", "refused", "the API server refuses a request, with 409 if the record has changed since the pod read it"],
-  ["lost", "lost", "a request that does not get through, or gets no answer"],
-];
+  const left = scale.x(first.at) - GAP_TO_REFUSALS;
+  const wouldCoverWrites = marks.some(({ at, what }) =>
+    what === "accepted" && at < first.at && scale.x(at) > left - width
+  );
+  if (left > width && !wouldCoverWrites) return labelPart(last, { x: left, y }, "end");
+  return null;
+}
 
 /** Explain the bars and the marks. */
 export function marksLegend() {
-  const items = MEANINGS.map(([what, name, sentence]) => {
-    const bar = markup`<g class="el-bar" data-what=${what}><rect x="-10" y="-5" width="20" height="10" rx="2" /></g>`;
-    const mark = markup`<g class="el-mark" data-what=${what}><path d=${OUTLINES[what]} /></g>`;
-    return markup`
-      <li>
-        <svg viewBox="-11 -11 22 22" width="18" height="18" class="el-legend-mark" aria-hidden="true">
-          ${name ? mark : bar}
-        </svg>
-        <span>${name && markup`<b>${name}</b>: `}${sentence}</span>
-      </li>`;
+  const bars = Object.entries(BAR_MEANINGS).map(([what, meaning]) => {
+    const picture =
+      markup`<g class="el-bar" data-what=${what}><rect x="-10" y="-5" width="20" height="10" rx="2" /></g>`;
+    return legendItem(picture, meaning);
   });
-  return markup`<ul class="el-legend" aria-label="What the marks mean">${items}</ul>`;
+  const marks = Object.entries(MARK_MEANINGS).map(([what, { name, meaning }]) => {
+    const picture = markup`<g class="el-mark" data-what=${what}><path d=${SHAPES[what]} /></g>`;
+    return legendItem(picture, markup`<b>${name}</b>: ${meaning}`);
+  });
+  return markup`<ul class="el-legend" aria-label="What the marks mean">${bars}${marks}</ul>`;
+}
+
+/**
+ * @param {Content[]} picture
+ * @param {string | Content[]} words
+ */
+function legendItem(picture, words) {
+  return markup`
+    <li>
+      <svg viewBox="-11 -11 22 22" width="18" height="18" class="el-legend-mark" aria-hidden="true">${picture}</svg>
+      <span>${words}</span>
+    </li>`;
 }

@@ -1,62 +1,120 @@
+/**
+ * The alarm when several pods believe that they lead, or even work, at the same time: a band, red bars, and a flag
+ * above.
+ */
+
 import { markup } from "../common/dom.js";
-import { inWords, seconds } from "./history.js";
-import { fits } from "./layout.js";
+import { clamp } from "../common/numbers.js";
+import { secondsText } from "../common/words.js";
+import { BAR_LETTER_WIDTH, centredBaseline, textThatFits } from "./layout.js";
+import { overlapWords } from "./situation.js";
 
-/** The alarm when several pods believe that they lead, or even work, at the same time: a band, red bars, and a flag above. */
+// Lengths in pixels
+const FLAG = { y: 17, height: 16, padding: 10 };
+const GAP_BETWEEN_FLAGS = 4;
 
-const FLAG = { y: 17, height: 16 };
-const FLAG_LETTER = 6.9;
+/**
+ * A flag with its place.
+ * @typedef {{text: string, left: number, width: number}} Flag
+ */
 
-/** Describe a band behind an overlap, from the first of its rows to the last. @param {Overlap} clash @param {Scale} scale */
-export function band({ lanes, what, from, to }, scale) {
+/**
+ * Describe a band behind an overlap, from the first of its rows to the last.
+ * @param {Overlap} overlap
+ * @param {Scale} scale
+ */
+export function overlapBand({ lanes, what, from, to }, scale) {
   const rows = lanes.map((lane) => scale.row(lane));
   const top = Math.min(...rows.map(({ y }) => y)) + 1;
   const bottom = Math.max(...rows.map(({ y, height }) => y + height)) - 1;
-  const { left, right } = scale.bar("", what, from, to);
-  const lines = [left, right].map((x) => markup`<line x1=${x} x2=${x} y1=${FLAG.y + FLAG.height} y2=${bottom} />`);
+  const { left, right } = scale.extent(from, to);
+  const edges = [left, right].map((x) => markup`<line x1=${x} x2=${x} y1=${FLAG.y + FLAG.height} y2=${bottom} />`);
   return markup`
     <g class="el-band" data-what=${what}>
-      <rect x=${left} width=${Math.max(2, right - left)} y=${top} height=${bottom - top} />${lines}
+      <rect x=${left} width=${Math.max(2, right - left)} y=${top} height=${bottom - top} />${edges}
     </g>`;
 }
 
-/** Describe the red bars of an overlap. @param {Overlap} clash @param {Scale} scale @param {ElectionHistory} history @param {string} hatch */
-export function redBars({ lanes, what, from, to }, scale, history, hatch) {
+/**
+ * Describe the red bars that cover the pods' own bars during an overlap.
+ * @param {Overlap} overlap
+ * @param {Scale} scale
+ * @param {ElectionHistory} history
+ * @param {string} hatching the fill for pods that only believe that they lead
+ */
+export function overlapBars({ lanes, what, from, to }, scale, history, hatching) {
   return lanes.map((lane) => {
-    const { left, right, width, y, height } = scale.bar(lane, what, from, to);
+    const bar = scale.bar({ lane, what, from, to });
     const text = history.span(lane, what, from)?.text ?? "";
-    const start = Math.max(0, left);
+    const visibleLeft = Math.max(0, bar.left);
     return markup`
       <g class="el-hot" data-what=${what}>
-        <rect rx="2" x=${left} y=${y} width=${width} height=${height} fill=${what === "believes" && `url(#${hatch})`} />
-        <text x=${start + 5} y=${y + height / 2 + 3.6}>${fits(text, start, right) && text}</text>
+        <rect rx="2" x=${bar.left} y=${bar.y} width=${bar.width} height=${bar.height}
+          fill=${what === "believes" && hatching} />
+        <text x=${visibleLeft + 5} y=${centredBaseline(bar)}>${textThatFits(text, visibleLeft, bar.right)}</text>
       </g>`;
   });
 }
 
-/** Describe the flags, each where there is room. @param {Overlap[]} clashes the most important ones first @param {Scale} scale */
-export function flags(clashes, scale) {
-  /** @type {{left: number, end: number}[]} */
-  const taken = [];
-  return clashes.map(({ lanes, what, from, to }) => {
-    const both = what === "works" ? `⚠ ${lanes.length} work` : `${lanes.length} believe`;
-    const middle = (Math.max(0, scale.x(from)) + scale.x(to)) / 2;
-    const places = [`${both} for ${seconds(to - from)}`, both].flatMap((text) => {
-      const width = text.length * FLAG_LETTER + 10;
-      const beside = taken.filter(({ end }) => end > middle).map(({ left }) => left - 4 - width);
-      return [middle - width / 2, ...beside].map((wish) => {
-        const left = Math.max(0, Math.min(wish, scale.width - width));
-        return { text, width, left, end: left + width };
-      });
-    });
-    const room = places.find(({ left, end }) => taken.every((other) => left > other.end + 3 || end < other.left - 3));
-    if (!room) return "";
-    taken.push(room);
-    return markup`
-      <g class="el-clash" data-what=${what}>
-        <title>${inWords({ lanes, what, from, to })}</title>
-        <rect rx="3" x=${room.left} y=${FLAG.y} width=${room.width} height=${FLAG.height} />
-        <text x=${room.left + room.width / 2} y=${FLAG.y + 12} text-anchor="middle">${room.text}</text>
-      </g>`;
-  });
+/**
+ * Describe a flag for each overlap for which there is room.
+ * @param {Overlap[]} overlaps the most important ones first
+ * @param {Scale} scale
+ */
+export function overlapFlags(overlaps, scale) {
+  /** @type {Flag[]} */
+  const placed = [];
+  const parts = [];
+  for (const overlap of overlaps) {
+    const flag = placeFlag(overlap, placed, scale);
+    if (!flag) continue;
+    placed.push(flag);
+    parts.push(flagPart(overlap, flag));
+  }
+  return parts;
+}
+
+/**
+ * Find room for a flag: above its overlap, or else to the left of a flag that is in the way. If its whole text fits
+ * nowhere, try a shorter one.
+ * @param {Overlap} overlap
+ * @param {Flag[]} placed
+ * @param {Scale} scale
+ * @returns {Flag | undefined}
+ */
+function placeFlag({ lanes, what, from, to }, placed, scale) {
+  const shortText = what === "works" ? `⚠ ${lanes.length} work` : `${lanes.length} believe`;
+  const middle = (Math.max(0, scale.x(from)) + scale.x(to)) / 2;
+  const inTheWay = placed.filter(({ left, width }) => left + width > middle);
+  for (const text of [`${shortText} for ${secondsText(to - from)}`, shortText]) {
+    const width = text.length * BAR_LETTER_WIDTH + FLAG.padding;
+    const candidates = [middle - width / 2, ...inTheWay.map(({ left }) => left - GAP_BETWEEN_FLAGS - width)];
+    for (const left of candidates) {
+      const flag = { text, width, left: clamp(left, 0, scale.width - width) };
+      if (placed.every((other) => areApart(flag, other))) return flag;
+    }
+  }
+  return undefined;
+}
+
+/**
+ * @param {Flag} flag
+ * @param {Flag} other
+ */
+function areApart(flag, other) {
+  const smallestGap = GAP_BETWEEN_FLAGS - 1; // a little less, because of rounding
+  return flag.left > other.left + other.width + smallestGap || flag.left + flag.width < other.left - smallestGap;
+}
+
+/**
+ * @param {Overlap} overlap
+ * @param {Flag} flag
+ */
+function flagPart(overlap, { text, left, width }) {
+  return markup`
+    <g class="el-clash" data-what=${overlap.what}>
+      <title>${overlapWords(overlap)}</title>
+      <rect rx="3" x=${left} y=${FLAG.y} width=${width} height=${FLAG.height} />
+      <text x=${left + width / 2} y=${FLAG.y + 12} text-anchor="middle">${text}</text>
+    </g>`;
 }

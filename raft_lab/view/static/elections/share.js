@@ -1,11 +1,18 @@
 import { markup } from "../common/dom.js";
-import { copyButton } from "../lab/share.js";
+import { copyButton } from "../lab/drawer.js";
 
-/** Describe how to share a run: as lines of Python, as one line of text, and as a file or a web page. @param {string} script
- * @param {string} line the line of text, or "" if nobody has asked for it yet @param {() => void} ask asks the kernel for it
- * @param {boolean} isOff whether there is no kernel */
-export function shareContent(script, line, ask, isOff) {
-  const show = markup`<button class="rl-button" disabled=${isOff} click=${ask}>Show as one line</button>`;
+/**
+ * Describe how to share a run: as lines of Python, as one line of text, and as a file or a web page. The line of text
+ * is shown only after the user has asked the kernel for it.
+ * @param {ElectionSession} session
+ */
+export function sharePart(session) {
+  const { script } = session.history.picture;
+  const line = session.shareLine;
+  const requestButton = markup`
+    <button class="rl-button" disabled=${session.hasNoKernel} click=${() => session.stopAndSend({ do: "share" })}>
+      Show as one line
+    </button>`;
   return markup`
     <p class="rl-quiet" hidden=${!script}>These lines of Python do the same as your clicks:</p>
     <pre class="el-script">${script}</pre>
@@ -13,10 +20,11 @@ export function shareContent(script, line, ask, isOff) {
     <code class="rl-share-text" tabindex="0" hidden=${!line}>${line}</code>
     <div class="rl-code-bar">
       ${script && copyButton("Copy code", script, ".el-script")}
-      ${line ? copyButton("Copy line", line, ".rl-share-text") : show}
+      ${line ? copyButton("Copy line", line, ".rl-share-text") : requestButton}
       <span role="status" class="rl-quiet" />
     </div>
     <p class="rl-quiet">
-      Save the run with <code>electors.save("run.json")</code>, or as a page that works offline with <code>electors.lab().save_html("run.html")</code>.
+      Save the run with <code>electors.save("run.json")</code>, or as a page that
+      works offline with <code>electors.lab().save_html("run.html")</code>.
     </p>`;
 }

@@ -1,129 +1,236 @@
-import { create, fill, followWidth, hueOf, make, markup, put } from "../common/dom.js";
-import { band, flags, redBars } from "./overlaps.js";
-import { Marks } from "./marks.js";
-import { seconds } from "./history.js";
-import { fits, Scale } from "./layout.js";
-
 /** The timeline: a row for each pod, and below them rows for the API server and for the leaders of etcd's servers. */
 
-const TIMES_LINE = 11;
-const SHORTEST_US = 20e6;
-const PART_OF_THE_PAST = 0.94; // the fraction of the width that shows the past
-/** The kinds of bars, from the lowest to the highest. The first two cover a pod's whole row. */
-const BARS = ["paused", "down", "may", "believes", "works", "leads", "cut"];
-/** The names of the last two rows. @type {Record<string, string>} */
-const LAYER_NAMES = { api: "API server", raft: "Raft" };
-const POD_LINES = ["lease valid", "believes", "works", "writes"].map((line) => markup`<span>${line}</span>`);
+import { create, fill, followWidth, make, markup, setAttribute, uniqueId } from "../common/dom.js";
+import { clamp, integersBetween, US_PER_SECOND } from "../common/numbers.js";
+import { hueOf } from "../common/theme.js";
+import { secondsText } from "../common/words.js";
+import { centredBaseline, rowNameOf, Scale, textThatFits } from "./layout.js";
+import { Marks } from "./marks.js";
+import { overlapBand, overlapBars, overlapFlags } from "./overlaps.js";
+import { describeSituation } from "./situation.js";
+
+const SHORTEST_WINDOW_US = 20 * US_PER_SECOND;
+/** The fraction of the width that shows the past. The rest stays free. */
+const PAST_FRACTION = 0.94;
+/** The kinds of bars, in the order in which they are drawn over each other. */
+const BAR_ORDER = ["paused", "down", "may", "believes", "works", "leads", "cut"];
+/**
+ * The names of the rows that are not pods.
+ * @type {Record<string, string>}
+ */
+const ROW_NAMES = { api: "API server", raft: "Raft" };
+/** The names of the lines in a pod's row. */
+const POD_LINE_NAMES = ["lease valid", "believes", "works", "writes"].map((name) => markup`<span>${name}</span>`);
+/** The grid uses the first of these distances that leaves enough room for its labels. */
+const GRID_SECONDS = [1, 2, 5, 10, 20];
+const WIDEST_GRID_SECONDS = 60;
+
+// Lengths in pixels
+const TIME_LABELS_Y = 11;
+const ROOM_FOR_TIME_LABEL = 52;
 
 export class Timeline {
-  #id = `el-${Math.random().toString(36).slice(2)}`;
+  element = make("div", { class: "el-stage" });
+  /** @type {HTMLElement} */
   #chart = create`<div class="el-chart" role="slider" tabindex="0" aria-label="Look back" aria-valuemin="0" />`;
+  #id = uniqueId("el");
   #width = 600;
 
-  element = make("div", { class: "el-stage" });
-
-  /** @param {(t: number) => void} look @param {(mark: Mark) => void} follow called with a mark that was clicked @param {() => void} again */
-  constructor(look, follow, again) {
-    this.look = look;
-    this.marks = new Marks(follow);
+  /**
+   * @param {{onSeek: (timeUs: number) => void, onRequestClicked: (mark: Mark) => void, onResize: () => void}} handlers
+   */
+  constructor({ onSeek, onRequestClicked, onResize }) {
+    this.onSeek = onSeek;
+    this.marks = new Marks(onRequestClicked);
     this.close = followWidth(this.#chart, (width) => {
       if (Math.round(width) === this.#width) return;
       this.#width = Math.round(width);
-      again();
+      onResize();
     });
   }
 
-  /** @param {ElectionHistory} history @param {number} t the time up to which to draw @param {number} most how much time is visible at most, in microseconds */
-  update(history, t, most) {
-    const window = Math.min(most, Math.max(SHORTEST_US, history.now / PART_OF_THE_PAST));
-    const from = Math.max(0, Math.min(t, history.now) - window * PART_OF_THE_PAST);
-    const scale = new Scale(history.picture.pods, from, window, this.#width);
-    const { height, rows } = scale;
-    const clashes = history.overlaps.filter((clash) => clash.from < t && clash.to > from)
-      .map((clash) => ({ ...clash, to: Math.min(clash.to, t) }));
-    const spans = history.spans.filter((span) =>
-      span.from < t && (span.to ?? t) >= from && rows.has(span.what === "leads" ? "raft" : span.lane)
-    );
-    spans.sort((a, b) => BARS.indexOf(a.what) - BARS.indexOf(b.what));
-    const press = (/** @type {any} */ event) => {
-      if (event.type === "pointerdown") event.currentTarget.setPointerCapture(event.pointerId);
-      const x = event.clientX - event.currentTarget.getBoundingClientRect().x;
-      if (event.buttons) this.look(from + (x / this.#width) * window);
-    };
-    const heads = [...rows].map(([lane, { height }]) =>
-      markup`
-      <div class="el-head" style="height:${height}px">
-        <strong class="el-name">${LAYER_NAMES[lane] ?? lane}</strong>
-        <span class="el-lines">${!(lane in LAYER_NAMES) && POD_LINES}</span>
-      </div>`
-    );
-    const rules = [...rows.values()].map(({ y, height }) =>
-      markup`<line class="el-rule" x1="0" x2="100%" y1=${y + height} y2=${y + height} />`
-    );
-    fill(this.element)`<div class="el-heads">${heads}</div>${this.#chart}`;
-    fill(this.#chart)`
-      <svg class="el-lanes" aria-hidden="true" viewBox="0 0 ${scale.width} ${height + 2}" height=${height + 2}
-        pointerdown=${press} pointermove=${press}>
-        <defs>${this.#hatch("believes", 45)}${this.#hatch("clash", -45)}</defs>
-        <g>${rules}</g>
-        <g>${times(scale)}</g>
-        <g>${clashes.map((clash) => band(clash, scale))}</g>
-        <g>${spans.map((span) => this.#bar(span, t, clashes, scale))}</g>
-        <g>${clashes.map((clash) => redBars(clash, scale, history, `${this.#id}-clash`))}</g>
-        <path class="el-now" d="M${scale.x(t)} ${height}V${TIMES_LINE + 9}m0 0l5 -6h-10z" />
-        ${this.marks.draw(history, t, scale)}
-        <g>${flags(clashes, scale)}</g>
-      </svg>`;
-    put(this.#chart, "aria-valuemax", Math.round(history.now / 1e6));
-    put(this.#chart, "aria-valuenow", Math.round(t / 1e6));
-    put(this.#chart, "aria-valuetext", `${seconds(t)}. ${history.sentence(t).text}`);
+  /**
+   * @param {ElectionHistory} history
+   * @param {number} shownUs the time up to which to draw
+   * @param {number} longestWindowUs how much time is visible at most
+   */
+  update(history, shownUs, longestWindowUs) {
+    const windowUs = clamp(history.nowUs / PAST_FRACTION, SHORTEST_WINDOW_US, longestWindowUs);
+    const fromUs = Math.max(0, Math.min(shownUs, history.nowUs) - windowUs * PAST_FRACTION);
+    const scale = new Scale(history.picture.pods, fromUs, windowUs, this.#width);
+    const headings = [...scale.rows].map(([lane, row]) => rowHeading(lane, row));
+    fill(this.element)`<div class="el-heads">${headings}</div>${this.#chart}`;
+    this.#paintChart(history, shownUs, scale);
+
+    setAttribute(this.#chart, "aria-valuemax", Math.round(history.nowUs / US_PER_SECOND));
+    setAttribute(this.#chart, "aria-valuenow", Math.round(shownUs / US_PER_SECOND));
+    setAttribute(this.#chart, "aria-valuetext", `${secondsText(shownUs)}. ${describeSituation(history, shownUs).text}`);
   }
 
-  /** @param {string} name @param {number} turn */
-  #hatch(name, turn) {
+  /**
+   * @param {ElectionHistory} history
+   * @param {number} shownUs
+   * @param {Scale} scale
+   */
+  #paintChart(history, shownUs, scale) {
+    const overlaps = visibleOverlaps(history, shownUs, scale);
+    const spans = visibleSpans(history, shownUs, scale);
+    const rowLines = [...scale.rows.values()].map(({ y, height }) =>
+      markup`<line class="el-rule" x1="0" x2="100%" y1=${y + height} y2=${y + height} />`
+    );
+    /** @param {PointerEvent} event */
+    const seek = (event) => this.#seek(event, scale);
+    fill(this.#chart)`
+      <svg class="el-lanes" aria-hidden="true" viewBox="0 0 ${scale.width} ${scale.height + 2}" height=${
+      scale.height + 2
+    }
+        pointerdown=${seek} pointermove=${seek}>
+        <defs>${this.#hatchingPattern("believes", 45)}${this.#hatchingPattern("clash", -45)}</defs>
+        <g>${rowLines}</g>
+        <g>${gridPart(scale)}</g>
+        <g>${overlaps.map((overlap) => overlapBand(overlap, scale))}</g>
+        <g>${spans.map((span) => this.#barPart(span, overlaps, scale))}</g>
+        <g>${overlaps.map((overlap) => overlapBars(overlap, scale, history, this.#hatching("clash")))}</g>
+        <path class="el-now" d="M${scale.x(shownUs)} ${scale.height}V${TIME_LABELS_Y + 9}m0 0l5 -6h-10z" />
+        ${this.marks.describe(history, shownUs, scale)}
+        <g>${overlapFlags(overlaps, scale)}</g>
+      </svg>`;
+  }
+
+  /**
+   * Go to the time under the pointer while a button is down.
+   * @param {PointerEvent} event
+   * @param {Scale} scale
+   */
+  #seek(event, scale) {
+    const chart = /** @type {Element} */ (event.currentTarget);
+    if (event.type === "pointerdown") chart.setPointerCapture(event.pointerId); // so that dragging works outside, too
+    if (event.buttons) this.onSeek(scale.timeAt(event.clientX - chart.getBoundingClientRect().x));
+  }
+
+  /**
+   * @param {string} name
+   * @param {number} angle in degrees
+   */
+  #hatchingPattern(name, angle) {
     return markup`
-      <pattern id="${this.#id}-${name}" width="5" height="5" patternUnits="userSpaceOnUse" patternTransform="rotate(${turn})">
+      <pattern id="${this.#id}-${name}" width="5" height="5" patternUnits="userSpaceOnUse"
+        patternTransform="rotate(${angle})">
         <line x1="0" y1="0" x2="0" y2="5" class="el-hatch-${name}" />
       </pattern>`;
   }
 
-  /** @param {Span} span @param {number} t @param {Overlap[]} clashes @param {Scale} scale */
-  #bar({ lane, what, from, to, text, term }, t, clashes, scale) {
-    const { left, right, width, y, height } = scale.bar(lane, what, from, Math.min(to ?? t, t));
-    const alarms = clashes.filter((clash) => clash.what === what && clash.lanes.includes(lane));
-    const [start, end] = freeOf(alarms, Math.max(0, left), right, scale);
-    const line = what === "cut" ? y + 12 : BARS.indexOf(what) < 2 ? y + height - 11 : y + height / 2 + 3.6;
-    const hatch = what === "believes" && `url(#${this.#id}-believes)`;
+  /**
+   * Return the fill that uses one of those patterns.
+   * @param {string} name
+   */
+  #hatching(name) {
+    return `url(#${this.#id}-${name})`;
+  }
+
+  /**
+   * @param {Span & {to: number}} span
+   * @param {Overlap[]} overlaps
+   * @param {Scale} scale
+   */
+  #barPart(span, overlaps, scale) {
+    const { lane, what, text, term } = span;
+    const bar = scale.bar(span);
+    const covering = overlaps.filter((overlap) => overlap.what === what && overlap.lanes.includes(lane));
+    const free = firstUncoveredPart(bar, covering, scale);
     return markup`
       <g class="el-bar" data-what=${what} data-hue=${what === "leads" && hueOf(term)}>
-        <rect rx="2" x=${left} y=${y} width=${width} height=${height} fill=${hatch} />
-        <text class="el-bar-text" x=${start + 5} y=${line}>${fits(text, start, end) && text}</text>
+        <rect rx="2" x=${bar.left} y=${bar.y} width=${bar.width} height=${bar.height}
+          fill=${what === "believes" && this.#hatching("believes")} />
+        <text class="el-bar-text" x=${free.left + 5} y=${baselineOf(what, bar)}>
+          ${textThatFits(text, free.left, free.right)}
+        </text>
       </g>`;
   }
 }
 
-/** Describe the grid with its times. @param {Scale} scale */
-function times(scale) {
-  const gap = [1, 2, 5, 10, 20].find((s) => scale.x(s * 1e6) - scale.x(0) > 52) ?? 60;
-  const first = Math.ceil(scale.from / 1e6 / gap);
-  const last = Math.floor((scale.from + scale.window) / 1e6 / gap);
-  return Array.from({ length: last - first + 1 }, (_, number) => {
-    const s = (first + number) * gap;
-    const x = scale.x(s * 1e6);
+/**
+ * Return the overlaps in the window, cut off at the time on screen.
+ * @param {ElectionHistory} history
+ * @param {number} shownUs
+ * @param {Scale} scale
+ */
+function visibleOverlaps(history, shownUs, scale) {
+  return history.overlaps
+    .filter(({ from, to }) => from < shownUs && to > scale.fromUs)
+    .map((overlap) => ({ ...overlap, to: Math.min(overlap.to, shownUs) }));
+}
+
+/**
+ * Return the spans in the window, cut off at the time on screen, in the order in which to draw them.
+ * @param {ElectionHistory} history
+ * @param {number} shownUs
+ * @param {Scale} scale
+ */
+function visibleSpans(history, shownUs, scale) {
+  return history.spans
+    .filter(({ from, to }) => from < shownUs && (to ?? shownUs) >= scale.fromUs)
+    .filter((span) => scale.rows.has(rowNameOf(span)))
+    .map((span) => ({ ...span, to: Math.min(span.to ?? shownUs, shownUs) }))
+    .sort((a, b) => BAR_ORDER.indexOf(a.what) - BAR_ORDER.indexOf(b.what));
+}
+
+/**
+ * @param {string} lane
+ * @param {Row} row
+ */
+function rowHeading(lane, { height }) {
+  const isPod = !(lane in ROW_NAMES);
+  return markup`
+    <div class="el-head" style="height:${height}px">
+      <strong class="el-name">${isPod ? lane : ROW_NAMES[lane]}</strong>
+      <span class="el-lines">${isPod && POD_LINE_NAMES}</span>
+    </div>`;
+}
+
+/**
+ * Describe the grid with its times.
+ * @param {Scale} scale
+ */
+function gridPart(scale) {
+  const fitting = GRID_SECONDS.find((seconds) => scale.x(seconds * US_PER_SECOND) - scale.x(0) > ROOM_FOR_TIME_LABEL);
+  const gapSeconds = fitting ?? WIDEST_GRID_SECONDS;
+  const gapUs = gapSeconds * US_PER_SECOND;
+  const firstLine = Math.ceil(scale.fromUs / gapUs);
+  const lastLine = Math.floor((scale.fromUs + scale.windowUs) / gapUs);
+  return integersBetween(firstLine, lastLine).map((line) => {
+    const x = scale.x(line * gapUs);
     return markup`
-      <line class="el-grid" x1=${x} x2=${x} y1=${TIMES_LINE + 4} y2=${scale.height} />
-      <text class="el-time" x=${Math.max(10, Math.min(scale.width - 14, x))} y=${TIMES_LINE}>${s} s</text>`;
+      <line class="el-grid" x1=${x} x2=${x} y1=${TIME_LABELS_Y + 4} y2=${scale.height} />
+      <text class="el-time" x=${clamp(x, 10, scale.width - 14)} y=${TIME_LABELS_Y}>${line * gapSeconds} s</text>`;
   });
 }
 
-/** Return the first part of a bar that no alarm covers. @param {Overlap[]} clashes by time @param {number} left @param {number} right
- * @param {Scale} scale @returns {[left: number, right: number]} */
-function freeOf(clashes, left, right, scale) {
-  for (const { from, to } of clashes) {
-    const [begin, end] = [scale.x(from), scale.x(to)];
-    if (end <= left || begin >= right) continue;
-    if (begin > left + 1) return [left, begin];
-    left = end;
+/**
+ * Return the y of the text in a bar. A bar that covers a whole row has it at the top or the bottom, away from the other
+ * bars.
+ * @param {string} what
+ * @param {Row} bar
+ */
+function baselineOf(what, bar) {
+  if (what === "cut") return bar.y + 12;
+  if (what === "paused" || what === "down") return bar.y + bar.height - 11;
+  return centredBaseline(bar);
+}
+
+/**
+ * Return the first visible part of a bar that no red bar covers. Its text goes there.
+ * @param {{left: number, right: number}} bar
+ * @param {Overlap[]} overlaps by time
+ * @param {Scale} scale
+ */
+function firstUncoveredPart(bar, overlaps, scale) {
+  let left = Math.max(0, bar.left);
+  for (const { from, to } of overlaps) {
+    const covered = { left: scale.x(from), right: scale.x(to) };
+    if (covered.right <= left || covered.left >= bar.right) continue;
+    if (covered.left > left + 1) return { left, right: covered.left };
+    left = covered.right;
   }
-  return [left, right];
+  return { left, right: bar.right };
 }

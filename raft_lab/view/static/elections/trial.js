@@ -1,28 +1,35 @@
+/**
+ * A form for the user's own lease settings. The kernel pauses a leader that uses them, and the picture shows the run.
+ */
+
 import { create, markup } from "../common/dom.js";
 
-/** A form for the user's own lease settings. The kernel pauses a leader that uses them, and the picture shows the run. */
-
-/** @type {[name: string, words: string, unit: string, usual: number][]} */
 const SETTINGS = [
-  ["lease_duration", "lease duration", "s", 15],
-  ["renew_deadline", "renew deadline", "s", 10],
-  ["retry_period", "retry period", "s", 2],
-  ["clock", "speed of the leader's clock", "×", 1],
-  ["pause", "pause of the leader", "s", 30],
+  { name: "lease_duration", label: "lease duration", unit: "s", usual: 15 },
+  { name: "renew_deadline", label: "renew deadline", unit: "s", usual: 10 },
+  { name: "retry_period", label: "retry period", unit: "s", usual: 2 },
+  { name: "clock", label: "speed of the leader's clock", unit: "×", usual: 1 },
+  { name: "pause", label: "pause of the leader", unit: "s", usual: 30 },
 ];
 
-/** @param {Ask} ask */
-export function trialForm(ask) {
-  const fields = SETTINGS.map(([name, words, unit, usual]) =>
+/**
+ * @param {SendRequest} send
+ * @returns {HTMLFormElement}
+ */
+export function createTrialForm(send) {
+  const fields = SETTINGS.map(({ name, label, unit, usual }) =>
     markup`
-    <label>
-      ${words} <input type="number" min="0" max="3600" step="any" required="" name=${name} value=${usual} class="el-number" /> ${unit}
-    </label>`
+      <label>
+        ${label} <input type="number" min="0" max="3600" step="any" required="" name=${name} value=${usual}
+          class="el-number" /> ${unit}
+      </label>`
   );
-  const submit = (/** @type {any} */ event) => {
+  /** @param {any} event */
+  const submit = (event) => {
     event.preventDefault();
     const settings = [...new FormData(event.target)].map(([name, value]) => [name, Number(value)]);
-    ask({ do: "try", ...Object.fromEntries(settings) });
+    send({ do: "try", ...Object.fromEntries(settings) });
   };
-  return create`<form class="el-trial" submit=${submit}>${fields}<button type="submit" class="rl-button">Try</button></form>`;
+  return create`
+    <form class="el-trial" submit=${submit}>${fields}<button type="submit" class="rl-button">Try</button></form>`;
 }

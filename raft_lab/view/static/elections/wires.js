@@ -1,98 +1,184 @@
-import { draw, fill, followWidth, markup, prefersStillness } from "../common/dom.js";
+/**
+ * The wires between pods, API server and the servers of etcd, and the request that moves along them. These stations
+ * have their names in `data-at`.
+ */
 
-/** The lines between pods, API server and the servers of etcd, and the request that moves along them. */
+import { fill, followWidth, makeSvg, markup } from "../common/dom.js";
+import { clamp, translation } from "../common/numbers.js";
+import { prefersReducedMotion } from "../common/theme.js";
+import { linkKey } from "../run/cluster.js";
 
 const CROSS = "M-6 -6 6 6M6 -6 -6 6";
-const PACKET = "M-7 -5H7V5H-7zM-7 -5 0 1 7 -5";
+const ENVELOPE = "M-7 -5H7V5H-7zM-7 -5 0 1 7 -5";
+/** Where on its wire a lost request stops. */
+const HALFWAY = 0.5;
+/** A wire ends at least this many pixels from the corners of a station. */
+const CORNER_DISTANCE = 12;
+
+/**
+ * A connection between two stations. `to` is to the right of `from`, or below it.
+ * @typedef {{from: string, to: string, state: "down" | "cut" | null}} Wire
+ */
 
 export class Wires {
-  /** The lines by their ends, such as "pod-a>api". @type {Map<string, SVGPathElement>} */
-  #lines = new Map();
-  element = draw("svg", { class: "el-wires", "aria-hidden": "true" });
+  element = makeSvg("svg", { class: "el-wires", "aria-hidden": "true" });
+  /**
+   * The shape of each wire, by the key of its ends. Measuring the stations is slow, so we keep them.
+   * @type {Map<string, SVGPathElement>}
+   */
+  #paths = new Map();
 
-  /** @param {() => void} again */
-  constructor(again) {
+  /** @param {() => void} onResize */
+  constructor(onResize) {
     this.close = followWidth(this.element, () => {
-      this.#lines.clear();
-      again();
+      this.#paths.clear();
+      onResize();
     });
   }
 
-  /** Connect the stations, which have their names in `data-at`, and show a request on its way, if there is one.
-   * @param {ElectionHistory} history @param {number} t @param {Moment} [moment] */
-  update(history, t, { leg, part } = { t, part: 0, over: true }) {
-    const links = linksAt(history, t);
-    const ends = Object.keys(links);
-    if (ends.join() !== [...this.#lines.keys()].join()) {
-      this.#lines = new Map(ends.map((name) => [name, draw("path", { d: this.#way(name) })]));
+  /**
+   * Connect the stations, and show a request on its way, if there is one.
+   * @param {ElectionHistory} history
+   * @param {number} timeUs
+   * @param {Travel | undefined} travel
+   */
+  update(history, timeUs, travel) {
+    const wires = [...clientWires(history, timeUs), ...serverWires(history, timeUs)];
+    this.#measureIfChanged(wires);
+    const moves = travel?.leg.moves ?? [];
+    const wireParts = wires.map((wire) => {
+      const path = this.#paths.get(linkKey(wire.from, wire.to))?.getAttribute("d");
+      const isBusy = moves.some((move) => usesWire(move, wire));
+      return markup`<path class="el-wire" d=${path} data-state=${wire.state} data-busy=${isBusy} />`;
+    });
+    const packets = travel && moves.map((move, index) => this.#packetPart(move, travel, { hasLabel: index === 0 }));
+    fill(this.element)`<g>${wireParts}</g><g>${packets}</g>`;
+  }
+
+  /** @param {Wire[]} wires */
+  #measureIfChanged(wires) {
+    const keys = wires.map(({ from, to }) => linkKey(from, to));
+    if (keys.join() === [...this.#paths.keys()].join()) return;
+    this.#paths.clear();
+    for (const { from, to } of wires) {
+      this.#paths.set(linkKey(from, to), makeSvg("path", { d: pathBetween(this.#boxOf(from), this.#boxOf(to)) }));
     }
-    const moves = leg?.moves ?? [];
-    const lines = [...this.#lines].map(([name, line]) => {
-      const isBusy = moves.some(([from, to]) => name === `${from}>${to}` || name === `${to}>${from}`);
-      const state = links[name] || null;
-      return markup`<path class="el-wire" d=${line.getAttribute("d")} data-state=${state} data-busy=${isBusy} />`;
-    });
-    fill(this.element)`<g>${lines}</g><g>${leg && moves.map((_, number) => this.#packet(leg, number, part))}</g>`;
   }
 
-  /** Describe one of the messages of a leg. @param {Leg} leg @param {number} number @param {number} part */
-  #packet({ moves, stops, label }, number, part) {
-    const [from, to] = moves[number] ?? [];
-    const there = this.#lines.get(`${from}>${to}`);
-    const line = there ?? this.#lines.get(`${to}>${from}`);
-    if (!line) return "";
-    const isLost = stops && part > 0.5;
-    const smooth = part < 0.5 ? 2 * part * part : 1 - 2 * (1 - part) ** 2;
-    const eased = prefersStillness() ? 0.5 : Math.min(stops ? 0.5 : 1, smooth);
-    const { x, y } = line.getPointAtLength(line.getTotalLength() * (there ? eased : 1 - eased));
+  /**
+   * Return the place of a station in the picture.
+   * @param {string} station
+   * @returns {DOMRect | undefined}
+   */
+  #boxOf(station) {
+    const element = this.element.parentElement?.querySelector(`[data-at="${CSS.escape(station)}"]`);
+    if (!element) return undefined;
+    const origin = this.element.getBoundingClientRect();
+    const { x, y, width, height } = element.getBoundingClientRect();
+    return new DOMRect(x - origin.x, y - origin.y, width, height);
+  }
+
+  /**
+   * Describe one of the messages of a leg.
+   * @param {Move} move
+   * @param {Travel} travel
+   * @param {{hasLabel: boolean}} look
+   */
+  #packetPart({ from, to }, travel, { hasLabel }) {
+    const forwardPath = this.#paths.get(linkKey(from, to));
+    const path = forwardPath ?? this.#paths.get(linkKey(to, from));
+    if (!path) return null;
+    const progress = progressOf(travel);
+    const position = path.getPointAtLength(path.getTotalLength() * (forwardPath ? progress : 1 - progress));
+    const { label, isLost } = travel.leg;
+    const isGone = isLost && travel.fraction > HALFWAY;
     return markup`
-      <g class="el-packet" data-label=${isLost ? "lost" : label} transform="translate(${x.toFixed(1)} ${y.toFixed(1)})">
-        <path d=${isLost ? CROSS : PACKET} /><text y="-10">${number === 0 && label}</text>
+      <g class="el-packet" data-label=${isGone ? "lost" : label} transform=${translation(position)}>
+        <path d=${isGone ? CROSS : ENVELOPE} /><text y="-10">${hasLabel && label}</text>
       </g>`;
   }
-
-  /** Return a line between two stations, of which the second is to the right of the first or below it. At the larger one, the
-   * line ends opposite the smaller one. @param {string} ends */
-  #way(ends) {
-    const [a, b] = ends.split(">").map((name) => this.#boxOf(name));
-    if (!a || !b) return "";
-    if (b.left < a.right) return `M${near((b.left + b.right) / 2, a.left, a.right)} ${a.bottom}V${b.top}`;
-    const [y1, y2] = [(a.top + a.bottom) / 2, (b.top + b.bottom) / 2];
-    const isLarger = a.bottom - a.top > b.bottom - b.top;
-    const [from, to] = isLarger ? [near(y2, a.top, a.bottom), y2] : [y1, near(y1, b.top, b.bottom)];
-    const bend = (a.right + b.left) / 2;
-    return `M${a.right} ${from}C${bend} ${from} ${bend} ${to} ${b.left} ${to}`;
-  }
-
-  /** @param {string} station @returns {Box | undefined} its place in the picture */
-  #boxOf(station) {
-    const place = this.element.getBoundingClientRect();
-    const there = this.element.parentElement?.querySelector(`[data-at="${CSS.escape(station)}"]`)
-      ?.getBoundingClientRect();
-    return there && new DOMRect(there.x - place.x, there.y - place.y, there.width, there.height);
-  }
 }
 
-/** Return the state of each link, such as "cut", by its ends. @param {ElectionHistory} history @param {number} t */
-function linksAt(history, t) {
-  /** @type {Record<string, string>} */
-  const links = {};
-  for (const pod of history.picture.pods) {
-    links[`${pod}>api`] = ["down", "cut"].find((what) => history.span(pod, what, t)) ?? "";
-  }
-  if (history.client(t)) links["client>api"] = "";
-  const servers = [...history.servers(t)];
-  const leader = servers.find(([, span]) => span?.what === "leads")?.[0];
-  if (!leader) return links;
-  links[`api>${leader}`] = "";
-  for (const [id, span] of servers) {
-    if (id !== leader) links[`${leader}>${id}`] = span?.what === "crashed" ? "down" : "";
-  }
-  return links;
+/**
+ * Return the wires from the pods, and from another client, to the API server.
+ * @param {ElectionHistory} history
+ * @param {number} timeUs
+ * @returns {Wire[]}
+ */
+function clientWires(history, timeUs) {
+  /** @type {Wire[]} */
+  const wires = history.picture.pods.map((pod) => {
+    if (history.has(pod, "down", timeUs)) return { from: pod, to: "api", state: "down" };
+    return { from: pod, to: "api", state: history.has(pod, "cut", timeUs) ? "cut" : null };
+  });
+  if (history.otherClient(timeUs)) wires.push({ from: "client", to: "api", state: null });
+  return wires;
 }
 
-/** Return the place between two ends, but not too close to them, that is nearest to another one. @param {number} wish @param {number} from @param {number} to */
-function near(wish, from, to) {
-  const middle = (from + to) / 2;
-  return Math.min(Math.max(wish, Math.min(from + 12, middle)), Math.max(to - 12, middle));
+/**
+ * Return the wires from the API server to the leader of etcd, and from there to its followers.
+ * @param {ElectionHistory} history
+ * @param {number} timeUs
+ * @returns {Wire[]}
+ */
+function serverWires(history, timeUs) {
+  const servers = history.servers(timeUs);
+  const leader = servers.find(({ what }) => what === "leads");
+  if (!leader) return [];
+  /** @type {Wire[]} */
+  const toFollowers = servers
+    .filter((server) => server !== leader)
+    .map(({ id, what }) => ({ from: leader.id, to: id, state: what === "crashed" ? "down" : null }));
+  return [{ from: "api", to: leader.id, state: null }, ...toFollowers];
+}
+
+/**
+ * Does a message move along a wire, in either direction?
+ * @param {Move} move
+ * @param {Wire} wire
+ */
+function usesWire({ from, to }, wire) {
+  return (from === wire.from && to === wire.to) || (from === wire.to && to === wire.from);
+}
+
+/**
+ * Return how much of its wire a message has covered. It speeds up in the first half, and slows down in the second.
+ * @param {Travel} travel
+ */
+function progressOf({ leg, fraction }) {
+  if (prefersReducedMotion()) return HALFWAY;
+  if (fraction < HALFWAY) return 2 * fraction * fraction;
+  return leg.isLost ? HALFWAY : 1 - 2 * (1 - fraction) ** 2;
+}
+
+/**
+ * Return the SVG path between two stations: straight down, or a curve to the right. At the taller station, the curve
+ * ends opposite the other one.
+ * @param {DOMRect | undefined} first
+ * @param {DOMRect | undefined} second
+ */
+function pathBetween(first, second) {
+  if (!first || !second) return "";
+  const isBelow = second.left < first.right;
+  if (isBelow) {
+    const x = nearestOnEdge((second.left + second.right) / 2, first.left, first.right);
+    return `M${x} ${first.bottom}V${second.top}`;
+  }
+  let startY = (first.top + first.bottom) / 2;
+  let endY = (second.top + second.bottom) / 2;
+  if (first.height > second.height) startY = nearestOnEdge(endY, first.top, first.bottom);
+  else endY = nearestOnEdge(startY, second.top, second.bottom);
+  const bendX = (first.right + second.left) / 2;
+  return `M${first.right} ${startY}C${bendX} ${startY} ${bendX} ${endY} ${second.left} ${endY}`;
+}
+
+/**
+ * Return the place on an edge that is nearest to a wanted one, but not too close to the corners.
+ * @param {number} wanted
+ * @param {number} start
+ * @param {number} end
+ */
+function nearestOnEdge(wanted, start, end) {
+  const isTooShort = end - start < 2 * CORNER_DISTANCE;
+  return isTooShort ? (start + end) / 2 : clamp(wanted, start + CORNER_DISTANCE, end - CORNER_DISTANCE);
 }

@@ -1,15 +1,21 @@
-import { configurationOf, leaderOf } from "../run/cluster.js";
-
 /** The actions on servers, messages and links: their names, and whether they are possible now. */
 
-/** The names of actions that are not those of their verbs. @type {Record<string, string>} */
+import { configurationOf, isCut, leaderOf, linkKey } from "../run/cluster.js";
+
+/**
+ * The names of actions that are not those of their verbs.
+ * @type {Record<string, string>}
+ */
 const VERB_NAMES = {
   timeout: "Election timeout",
   wipe: "Restart with an empty disk",
   wake: "Wake up",
   write_disk: "Finish disk write",
 };
-/** @type {Record<string, (server: string) => string>} what happens when a timer runs out */
+/**
+ * What happens when a timer runs out, by the verb of that action.
+ * @type {Record<string, (server: string) => string>}
+ */
 const TIMER_WORDS = {
   timeout: (server) => `${server}'s election timer runs out`,
   heartbeat: (server) => `${server} sends heartbeats`,
@@ -17,116 +23,249 @@ const TIMER_WORDS = {
   check_quorum: (server) => `${server} checks whether it still has a majority`,
   write_disk: (server) => `${server} finishes writing to its disk`,
 };
+/** The ways of reading, with the names of their actions. */
+const READ_NAMES = { "read-index": "Read", lease: "Read by lease", local: "Read locally" };
 const DELAYS_MS = [20, 200];
-const LATENCIES_MS = [50, 100, 400];
-/** @type {[how: string, name: string][]} the ways of reading */
-const READINGS = [["read-index", "Read"], ["lease", "Read by lease"], ["local", "Read locally"]];
+const USUAL_LATENCY = 0; // stands for "no latency is set"
+const LATENCIES_MS = [50, 100, 400, USUAL_LATENCY];
 
-/** @param {string} verb */
-function verbName(verb) {
-  return VERB_NAMES[verb] ?? verb.charAt(0).toUpperCase() + verb.slice(1).replaceAll("_", " ");
+/**
+ * Return all actions on a server, message or link. Those that are impossible now have a `refusal`.
+ * @param {Session} session
+ * @param {Subject} subject
+ * @param {string} command what "Propose" sends
+ * @returns {Action[]}
+ */
+export function actionsFor(session, subject, command) {
+  const actions = actionsIn(session.frame, subject, command);
+  if (!session.isReadOnly) return actions;
+  return actions.map((action) => ({ ...action, refusal: session.readOnlyReason }));
 }
 
-/** @param {string} verb @param {unknown[]} args @param {string} [reason] why it is impossible now @param {string} [name] @returns {Action} */
-function action(verb, args, reason = "", name = verbName(verb)) {
-  return { verb, name, reason, acts: [[verb, args]] };
-}
-
-/** @param {Frame} frame @param {string} id @param {string} command @returns {Action[]} */
-function serverActions(frame, id, command) {
-  const { can } = frame.servers[id];
-  const first = ["timeout", "heartbeat", "propose", can.restart === "" ? "restart" : "crash"];
-  const further = Object.keys(can).filter((verb) => ![...first, "crash", "restart", "read"].includes(verb));
-  const verbs = [...first, ...further].filter((verb) => verb in can);
-  return [
-    ...verbs.map((verb) => action(verb, verb === "propose" ? [id, command] : [id], can[verb])),
-    ...("read" in can ? READINGS.map(([how, name]) => action("read", [id, how], can.read, name)) : []),
-    ...transferActions(frame, id),
-    ...memberActions(frame, id),
-  ];
-}
-
-/** Describe what happens when a timer of a server runs out. @param {string} verb @param {string} server */
+/**
+ * Describe what happens when a timer of a server runs out.
+ * @param {string} verb
+ * @param {string} server
+ */
 export function timerWords(verb, server) {
   return TIMER_WORDS[verb]?.(server) ?? `${server}: ${verbName(verb)}`;
 }
 
-/** Return what a server is by the leader's configuration. @param {Frame} frame @param {string} id @returns {Standing} */
-export function standingOf(frame, id) {
-  const { voters, learners } = configurationOf(frame, leaderOf(frame));
-  return voters.includes(id) ? "voter" : learners.includes(id) ? "learner" : "out";
+/**
+ * @param {Frame} frame
+ * @param {Subject} subject
+ * @param {string} command
+ */
+function actionsIn(frame, subject, command) {
+  switch (subject.kind) {
+    case "server":
+      return serverActions(frame, subject.id, command);
+    case "message":
+      return messageActions(frame, subject.id);
+    case "link":
+      return [...cutActions(frame, subject.a, subject.b), ...latencyActions(frame, subject.a, subject.b)];
+  }
 }
 
-/** Return the request to the leader to change what some servers are. @param {Frame} frame @param {Map<string, Standing>} wanted
- * @param {string} name @returns {Action} */
-export function memberAction(frame, wanted, name) {
-  const leader = leaderOf(frame);
-  const standings = Object.keys(frame.servers).map((id) => ({ id, standing: wanted.get(id) ?? standingOf(frame, id) }));
-  const those = (/** @type {Standing} */ some) =>
-    standings.filter(({ standing }) => standing === some).map(({ id }) => id);
-  const [voters, learners] = [those("voter"), those("learner")];
-  const reason = voters.length ? "" : "A cluster needs at least one voting member.";
-  return action("reconfigure", [leader, voters, learners], reason, name);
+/**
+ * Return "Check quorum" for "check_quorum".
+ * @param {string} verb
+ */
+function verbName(verb) {
+  return VERB_NAMES[verb] ?? verb.charAt(0).toUpperCase() + verb.slice(1).replaceAll("_", " ");
 }
 
-/** Return the requests to the leader to add, promote or remove a server. @param {Frame} frame @param {string} id @returns {Action[]} */
-function memberActions(frame, id) {
-  if (!leaderOf(frame) || frame.lacks?.includes("reconfigure")) return [];
-  /** @type {(name: string, standing: Standing) => Action} */
-  const ask = (name, standing) => memberAction(frame, new Map([[id, standing]]), name);
-  const standing = standingOf(frame, id);
-  const addition = frame.lacks ? ask("Add to the cluster", "voter") : ask("Add as learner", "learner");
-  if (standing === "out") return [addition];
-  const removal = ask("Remove from the cluster", "out");
-  return standing === "learner" ? [ask("Make voting member", "voter"), removal] : [removal];
+/**
+ * Return an action that needs a single call.
+ * @param {string} verb
+ * @param {unknown[]} args
+ * @param {{name?: string, refusal?: string}} [details]
+ * @returns {Action}
+ */
+function simpleAction(verb, args, { name = verbName(verb), refusal = "" } = {}) {
+  return { verb, name, refusal, calls: [{ verb, args }] };
 }
 
-/** Return the request to the leader to hand over to this server, which must be a running voter. @param {Frame} frame @param {string} id @returns {Action[]} */
+// Servers
+
+/**
+ * @param {Frame} frame
+ * @param {string} id
+ * @param {string} command
+ * @returns {Action[]}
+ */
+function serverActions(frame, id, command) {
+  const server = frame.servers[id];
+  const ownActions = serverVerbs(server).map((verb) => {
+    const args = verb === "propose" ? [id, command] : [id];
+    return simpleAction(verb, args, { refusal: server.can[verb] });
+  });
+  return [...ownActions, ...readActions(server, id), ...transferActions(frame, id), ...membershipActions(frame, id)];
+}
+
+/**
+ * Return the verbs that a server supports, the most common first. Only one of "crash" and "restart" is included, and
+ * reads are left out.
+ * @param {Server} server
+ */
+function serverVerbs({ can }) {
+  const common = ["timeout", "heartbeat", "propose", can.restart === "" ? "restart" : "crash"];
+  const notAmongOthers = [...common, "crash", "restart", "read"];
+  const others = Object.keys(can).filter((verb) => !notAmongOthers.includes(verb));
+  return [...common.filter((verb) => verb in can), ...others];
+}
+
+/**
+ * @param {Server} server
+ * @param {string} id
+ * @returns {Action[]}
+ */
+function readActions({ can }, id) {
+  if (!("read" in can)) return [];
+  return Object.entries(READ_NAMES).map(([how, name]) => simpleAction("read", [id, how], { name, refusal: can.read }));
+}
+
+/**
+ * Return the request to the leader to hand over to this server, which must be a running voter.
+ * @param {Frame} frame
+ * @param {string} id
+ * @returns {Action[]}
+ */
 function transferActions(frame, id) {
   const leader = leaderOf(frame);
-  const server = frame.servers[id];
-  if (frame.lacks || !leader || leader === id || !server || server.crashed || server.role === "leader") return [];
-  const isVoter = configurationOf(frame, leader).voters.includes(id);
-  const reason = isVoter ? "" : `${id} is not a voting member.`;
-  return [action("transfer_leadership", [leader, id], reason, "Make leader (transfer)")];
+  const { crashed, role } = frame.servers[id];
+  if (runsPrograms(frame) || !leader || crashed || role === "leader") return [];
+  const refusal = membershipOf(frame, id) === "voter" ? "" : `${id} is not a voting member.`;
+  return [simpleAction("transfer_leadership", [leader, id], { name: "Make leader (transfer)", refusal })];
 }
 
-/** @param {Message} message @param {string} id @returns {Action[]} */
-function messageActions({ can, held }, id) {
+/**
+ * Are the servers programs of their own? Those support only a part of what our servers do.
+ * @param {Frame} frame
+ */
+function runsPrograms(frame) {
+  return Boolean(frame.lacks);
+}
+
+// Members
+
+/**
+ * Return what a server is in the leader's configuration.
+ * @param {Frame} frame
+ * @param {string} id
+ * @returns {Membership}
+ */
+export function membershipOf(frame, id) {
+  const { voters, learners } = configurationOf(frame, leaderOf(frame));
+  if (voters.includes(id)) return "voter";
+  return learners.includes(id) ? "learner" : "out";
+}
+
+/**
+ * Do these servers support changes of their membership?
+ * @param {Frame} frame
+ */
+export function canReconfigure(frame) {
+  return !frame.lacks?.includes("reconfigure");
+}
+
+/**
+ * Return the request to the leader to change the membership of some servers.
+ * @param {Frame} frame
+ * @param {Map<string, Membership>} changes by server
+ * @param {string} [name]
+ * @returns {Action}
+ */
+export function reconfigureAction(frame, changes, name) {
+  const voters = [];
+  const learners = [];
+  for (const id of Object.keys(frame.servers)) {
+    const membership = changes.get(id) ?? membershipOf(frame, id);
+    if (membership === "voter") voters.push(id);
+    if (membership === "learner") learners.push(id);
+  }
+  const refusal = voters.length ? "" : "A cluster needs at least one voting member.";
+  return simpleAction("reconfigure", [leaderOf(frame), voters, learners], { name, refusal });
+}
+
+/**
+ * Return the requests to the leader to add, promote or remove a server.
+ * @param {Frame} frame
+ * @param {string} id
+ * @returns {Action[]}
+ */
+function membershipActions(frame, id) {
+  if (!leaderOf(frame) || !canReconfigure(frame)) return [];
+  /**
+   * @param {Membership} membership
+   * @param {string} name
+   */
+  const changeTo = (membership, name) => reconfigureAction(frame, new Map([[id, membership]]), name);
+  switch (membershipOf(frame, id)) {
+    case "out":
+      return [runsPrograms(frame) ? changeTo("voter", "Add to the cluster") : changeTo("learner", "Add as learner")];
+    case "learner":
+      return [changeTo("voter", "Make voting member"), changeTo("out", "Remove from the cluster")];
+    case "voter":
+      return [changeTo("out", "Remove from the cluster")];
+  }
+}
+
+// Messages and links
+
+/**
+ * @param {Frame} frame
+ * @param {string} id
+ * @returns {Action[]}
+ */
+function messageActions(frame, id) {
+  const { can, held } = frame.messages[id];
+  const verbs = ["deliver", "drop", "duplicate", held ? "release" : "hold"];
   return [
-    ...["deliver", "drop", "duplicate", held ? "release" : "hold"].map((verb) => action(verb, [id], can[verb])),
-    ...DELAYS_MS.map((ms) => action("delay", [id, ms], can.delay, `Delay by ${ms} ms`)),
+    ...verbs.map((verb) => simpleAction(verb, [id], { refusal: can[verb] })),
+    ...DELAYS_MS.map((ms) => simpleAction("delay", [id, ms], { name: `Delay by ${ms} ms`, refusal: can.delay })),
   ];
 }
 
-/** @param {Frame} frame @param {string} a @param {string} b @returns {Action[]} */
-function linkActions({ cuts, latencies = {} }, a, b) {
-  const ways = [[a, b], [b, a]];
-  const isCut = (/** @type {string[]} */ way) => cuts[way.join(">")];
-  const turn = (/** @type {string[]} */ way) => {
-    const verb = isCut(way) ? "mend" : "cut";
-    return action(verb, way, "", `${verbName(verb)} ${way.join(" → ")}`);
-  };
-  /** @type {(verb: string, name: string, those: string[][], refusal: string) => Action} */
-  const both = (verb, name, those, refusal) => {
-    return { verb, name, reason: those.length ? "" : refusal, acts: those.map((way) => [verb, way]) };
-  };
-  const others = [...LATENCIES_MS, 0].filter((ms) => ways.some((way) => (latencies[way.join(">")] ?? 0) !== ms));
+/**
+ * Return the actions that cut or mend a link: first for each direction, and then for both.
+ * @param {Frame} frame
+ * @param {string} a
+ * @param {string} b
+ * @returns {Action[]}
+ */
+function cutActions(frame, a, b) {
+  const oneWay = [[a, b], [b, a]].map(([src, dst]) => {
+    const verb = isCut(frame, src, dst) ? "mend" : "cut";
+    return simpleAction(verb, [src, dst], { name: `${verbName(verb)} ${src} → ${dst}` });
+  });
+  const calls = oneWay.flatMap((action) => action.calls);
+  const cuts = calls.filter(({ verb }) => verb === "cut");
+  const mends = calls.filter(({ verb }) => verb === "mend");
   return [
-    ...ways.map(turn),
-    both("cut", "Cut both ways", ways.filter((way) => !isCut(way)), "The link is already cut both ways."),
-    both("mend", "Mend both ways", ways.filter(isCut), "The link is not cut."),
-    ...others.map((ms) => action("set_latency", [a, b, ms], "", ms ? `Latency ${ms} ms` : "Usual latency")),
+    ...oneWay,
+    {
+      verb: "cut",
+      name: "Cut both ways",
+      refusal: cuts.length ? "" : "The link is already cut both ways.",
+      calls: cuts,
+    },
+    { verb: "mend", name: "Mend both ways", refusal: mends.length ? "" : "The link is not cut.", calls: mends },
   ];
 }
 
-/** Return what can be done to a server, message or link, and what cannot be done now. @param {Session} session @param {Subject} subject
- * @param {string} command what "Propose" sends */
-export function actionsFor({ frame, dead }, subject, command) {
-  const actions = subject.kind === "link"
-    ? linkActions(frame, subject.a, subject.b)
-    : subject.kind === "server"
-    ? serverActions(frame, subject.id, command)
-    : messageActions(frame.messages[subject.id], subject.id);
-  return dead ? actions.map((action) => ({ ...action, reason: dead })) : actions;
+/**
+ * Offer each latency that the link does not already have in both directions.
+ * @param {Frame} frame
+ * @param {string} a
+ * @param {string} b
+ * @returns {Action[]}
+ */
+function latencyActions({ latencies = {} }, a, b) {
+  const there = latencies[linkKey(a, b)] ?? USUAL_LATENCY;
+  const back = latencies[linkKey(b, a)] ?? USUAL_LATENCY;
+  return LATENCIES_MS.filter((ms) => ms !== there || ms !== back).map((ms) => {
+    const name = ms === USUAL_LATENCY ? "Usual latency" : `Latency ${ms} ms`;
+    return simpleAction("set_latency", [a, b, ms], { name });
+  });
 }

@@ -1,16 +1,46 @@
-import { fill, make } from "../common/dom.js";
+import { fill, make, markup, setText } from "../common/dom.js";
+import { iconPart } from "../common/icons.js";
 
 /** A part of the lab that users can open. Its content is painted only while it is open. */
 export class Drawer {
-  /** @param {string} look its class @param {() => string | Content[]} title @param {(drawer: Element) => Content[]} content */
-  constructor(look, title, content) {
-    this.title = title;
-    this.content = content;
-    this.element = make("details", { class: look });
+  /**
+   * @param {string} className
+   * @param {() => string | Content[]} describeTitle
+   * @param {(drawer: Element) => Content[]} describeContent
+   */
+  constructor(className, describeTitle, describeContent) {
+    this.describeTitle = describeTitle;
+    this.describeContent = describeContent;
+    this.element = make("details", { class: className });
     this.element.addEventListener("toggle", () => this.update());
   }
 
   update() {
-    fill(this.element)`<summary>${this.title()}</summary>${this.element.open && this.content(this.element)}`;
+    fill(this.element)`
+      <summary>${this.describeTitle()}</summary>
+      ${this.element.open && this.describeContent(this.element)}`;
   }
+}
+
+/**
+ * Describe a button that copies a text, and reports the result in its drawer's status line. If the browser does not
+ * allow copying, it selects the text.
+ * @param {string} label
+ * @param {string} text
+ * @param {string} selector finds the element in the drawer that shows the text
+ */
+export function copyButton(label, text, selector) {
+  /** @param {any} event */
+  const copy = async (event) => {
+    const drawer = event.currentTarget.closest("details");
+    const status = drawer.querySelector("[role=status]");
+    try {
+      await navigator.clipboard.writeText(text);
+      setText(status, "Copied.");
+    } catch {
+      getSelection()?.selectAllChildren(drawer.querySelector(selector));
+      setText(status, "Selected: press Ctrl+C to copy.");
+    }
+  };
+  return markup`<button class="rl-button" aria-disabled=${!text} click=${copy}>${iconPart("copy")}${label}</button>`;
 }

@@ -1,46 +1,78 @@
-import { clockText, consume, fill, hueOf, make, markup, put, say } from "../common/dom.js";
+/**
+ * Everything that can happen now: the events that are due, soonest first, then the actions that are always possible
+ * and, on demand, the impossible ones with their reasons.
+ */
+
+import { fill, make, markup, setAttribute, setText } from "../common/dom.js";
 import { iconPart, messagePart } from "../common/icons.js";
+import { consume, verticalDirection } from "../common/keyboard.js";
 import { shortName } from "../common/short_names.js";
+import { hueOf } from "../common/theme.js";
+import { clockText } from "../common/words.js";
 import { dueEvents } from "../run/cluster.js";
 import { actionsFor, timerWords } from "./actions.js";
 import { Drawer } from "./drawer.js";
 
-/** Everything that can happen now: the events that are due, soonest first, then the actions that are always possible
- * and, on demand, the impossible ones with their reasons. */
-
+/** The actions whose buttons show an icon instead of a name. */
 const ICON_VERBS = new Set(["drop", "duplicate", "hold", "release"]);
-/** The actions in the rows of servers and messages. The others are in their menus, and those of timers have their own rows when they are due. */
-const IN_ROWS = new Set(["propose", "crash", "restart", "deliver", ...ICON_VERBS]);
+/**
+ * The actions in the rows of servers and messages. The others are in their menus, and those of timers have their own
+ * rows when they are due.
+ */
+const ROW_VERBS = new Set(["propose", "crash", "restart", "deliver", ...ICON_VERBS]);
 
 export class EventList {
-  #reason = make("p", { class: "rl-reason", role: "status" }); // why the action with the focus is impossible
-  #scroll = make("div", { class: "rl-agenda-scroll" });
-  #refusals = new Drawer("rl-closed", () => "Not possible now", () => this.#refused());
-  element = make("section", { class: "rl-agenda", "aria-label": "What can happen now" }, this.#scroll, this.#reason);
-  /** @type {Element | null} the row that the Tab key reaches */
-  #active = null;
+  #scroller = make("div", { class: "rl-agenda-scroll" });
+  /** Says why the action with the focus is impossible. */
+  #refusalLine = make("p", { class: "rl-reason", role: "status" });
+  #impossible = new Drawer("rl-closed", () => "Not possible now", () => this.#impossibleActionsPart());
+  element = make(
+    "section",
+    { class: "rl-agenda", "aria-label": "What can happen now" },
+    this.#scroller,
+    this.#refusalLine,
+  );
+  /**
+   * The row that the Tab key reaches.
+   * @type {HTMLElement | undefined}
+   */
+  #activeRow;
 
-  /** @param {Faults} faults @param {(subject: Subject, element: HTMLElement) => void} more opens the menu of a server or a message */
-  constructor(faults, more) {
-    this.session = faults.session;
-    this.faults = faults;
-    this.more = more;
-    for (const event of ["focusin", "click"]) { // Safari does not focus buttons on a click
-      this.#scroll.addEventListener(event, ({ target }) => this.#rove(/** @type {Element} */ (target)));
+  /**
+   * @param {Session} session
+   * @param {ClusterControls} controls
+   * @param {(subject: Subject, anchor: HTMLElement) => void} openMenu
+   */
+  constructor(session, controls, openMenu) {
+    this.session = session;
+    this.controls = controls;
+    this.openMenu = openMenu;
+    for (const type of ["focusin", "click"]) { // Safari does not focus buttons on a click
+      this.#scroller.addEventListener(type, (event) => this.#activateRowAround(/** @type {Element} */ (event.target)));
     }
   }
 
   update() {
+    const rows = this.#rows();
+    const focusedIndex = rows.findIndex((row) => row.contains(document.activeElement));
+    this.#paint();
+    this.#activateRowAround(null);
+    if (focusedIndex >= 0) this.#restoreFocus(rows[focusedIndex], focusedIndex);
+  }
+
+  // Painting
+
+  #paint() {
     const { frame } = this.session;
     const events = dueEvents(frame);
-    const focused = this.#rows().findIndex((row) => row.contains(document.activeElement));
-    const held = this.#rows()[focused];
-    fill(this.#scroll)`
+    fill(this.#scroller)`
       <div class="rl-agenda-part" tabindex="0" role="group" aria-label="Events that are coming up">
         <h4>${events.length ? `Coming up (${events.length})` : "Coming up"}</h4>
         <p class="rl-quiet" hidden=${events.length > 0}>Nothing will happen by itself.</p>
-        <div class="rl-agenda-list" role="list" aria-label="Coming up">${events.map((due) => this.#dueRow(due))}</div>
-        ${this.#refusals.element}
+        <div class="rl-agenda-list" role="list" aria-label="Coming up">${
+      events.map((event) => this.#dueRow(event))
+    }</div>
+        ${this.#impossible.element}
       </div>
       <div class="rl-agenda-part" tabindex="0" role="group" aria-label="Actions on servers">
         <h4>Servers</h4>
@@ -48,127 +80,208 @@ export class EventList {
           ${Object.keys(frame.servers).map((id) => this.#serverRow(id))}
         </div>
       </div>`;
-    this.#refusals.update();
-    this.#rove(this.#active);
-    if (focused < 0 || held?.contains(document.activeElement)) return;
-    const rows = this.#rows(); // the focused row is gone or has moved: keep the focus near it
-    (held?.isConnected ? held : rows[Math.min(focused, rows.length - 1)])?.focus({ preventScroll: true });
+    this.#impossible.update();
   }
 
-  #rows() {
-    return [.../** @type {NodeListOf<HTMLElement>} */ (this.#scroll.querySelectorAll(".rl-row"))];
+  /** @param {DueEvent} event */
+  #dueRow(event) {
+    return event.message ? this.#messageRow(event, event.message) : this.#timerRow(event);
   }
 
-  /** @param {Due} event */
-  #dueRow({ key, subject, due, message, verb = "" }) {
+  /**
+   * @param {DueEvent} event
+   * @param {Message} message
+   */
+  #messageRow({ key, subject, dueUs }, message) {
+    const { servers, time_us } = this.session.frame;
+    const { src, dst, text, term } = message;
+    const name = `${message.label || message.kind} ${src} to ${dst}`;
+    const actions = this.#actionsFor(subject).filter(({ verb }) => ROW_VERBS.has(verb));
+    const content = markup`
+      <span class="rl-row-head" title="${src} → ${dst}">
+        ${messagePart(message, hueOf(term))}${shortName(servers, src)} → ${shortName(servers, dst)}
+      </span>
+      <span class="rl-row-words" title=${text}>${text}</span>
+      <span class="rl-row-due">${dueText(dueUs, time_us)}</span>
+      ${this.#actionButtons(actions, name)}
+      ${this.#menuButton(subject, name)}`;
+    return this.#row({ key, about: subject.id, actions, isHeld: message.held }, content);
+  }
+
+  /** @param {DueEvent} event */
+  #timerRow({ key, subject, dueUs, verb = "" }) {
     const { servers, time_us } = this.session.frame;
     const { id } = subject;
-    const short = (/** @type {string} */ server) => shortName(servers, server);
-    const when = due === Infinity ? "held" : due > time_us ? `in ${clockText(due - time_us)}` : "now";
-    const name = message ? `${message.label || message.kind} ${message.src} to ${message.dst}` : id;
-    const head = message
-      ? markup`
-        <span class="rl-row-head" title="${message.src} → ${message.dst}">
-          ${messagePart(message, hueOf(message.term))}${short(message.src)} → ${short(message.dst)}
-        </span>`
-      : markup`<span class="rl-row-head">${iconPart("clock")}</span>`;
-    const here = message ? IN_ROWS : new Set([verb]);
-    const actions = this.#actions(subject).filter((action) => here.has(action.verb));
+    const actions = this.#actionsFor(subject).filter((action) => action.verb === verb);
     const content = markup`
-      ${head}
-      <span class="rl-row-words" title=${message?.text ?? timerWords(verb, id)}>
-        ${message?.text ?? timerWords(verb, short(id))}
-      </span>
-      <span class="rl-row-due">${when}</span>
-      ${this.#buttons(actions, name)}
-      ${this.#more(subject, name)}`;
-    return this.#row(key, id, actions, content, due === Infinity);
+      <span class="rl-row-head">${iconPart("clock")}</span>
+      <span class="rl-row-words" title=${timerWords(verb, id)}>${timerWords(verb, shortName(servers, id))}</span>
+      <span class="rl-row-due">${dueText(dueUs, time_us)}</span>
+      ${this.#actionButtons(actions, id)}
+      ${this.#menuButton(subject, id)}`;
+    return this.#row({ key, about: id, actions }, content);
   }
 
   /** @param {string} id */
   #serverRow(id) {
     /** @type {Subject} */
     const subject = { kind: "server", id };
-    const name = markup`<strong>${shortName(this.session.frame.servers, id)}</strong>`;
-    const actions = this.#actions(subject).filter(({ verb }) => IN_ROWS.has(verb));
-    const head = markup`<span class="rl-row-head">${this.#more(subject, id, name)}</span>`;
-    return this.#row(id, id, actions, [head, this.#buttons(actions, id)].flat());
+    const label = markup`<strong>${shortName(this.session.frame.servers, id)}</strong>`;
+    const actions = this.#actionsFor(subject).filter(({ verb }) => ROW_VERBS.has(verb));
+    const content = markup`
+      <span class="rl-row-head">${this.#menuButton(subject, id, label)}</span>
+      ${this.#actionButtons(actions, id)}`;
+    return this.#row({ key: id, about: id, actions }, content);
   }
 
-  /** @param {string} key @param {string} about @param {Action[]} actions @param {Content[]} content @param {boolean} [isHeld] */
-  #row(key, about, actions, content, isHeld = false) {
-    const openMenu = (/** @type {any} */ event) => {
-      event.preventDefault();
-      event.currentTarget.querySelector(".rl-more").click();
-    };
+  /**
+   * @param {{key: string, about: string, actions: Action[], isHeld?: boolean}} row `about` is the id of its server or
+   *   message
+   * @param {Content[]} content
+   */
+  #row({ key, about, actions, isHeld = false }, content) {
     return markup`
       <div key=${key} class="rl-row" role="listitem" data-about=${about} data-row=${key} data-held=${isHeld}
-        contextmenu=${openMenu} keydown=${(event) => this.#onKey(event, actions)}>${content}</div>`;
+        contextmenu=${openMenuOfRow} keydown=${(event) => this.#onKey(event, actions)}>${content}</div>`;
   }
 
-  /** Return the button that opens the menu of a server or a message. @param {Subject} subject @param {string} name @param {Content[]} [words] */
-  #more(subject, name, words) {
+  /**
+   * Describe the button that opens the menu of a server or a message.
+   * @param {Subject} subject
+   * @param {string} name
+   * @param {Content[]} [label]
+   */
+  #menuButton(subject, name, label) {
     const title = subject.kind === "server" ? `All actions on ${name}` : "All actions on this message";
     return markup`
       <button class="rl-icon-button rl-more" aria-haspopup="menu" aria-label="Menu of ${name}" title=${title}
-        click=${(event) => this.more(subject, event.currentTarget)}>${words}${iconPart("more")}</button>`;
+        click=${(event) => this.openMenu(subject, event.currentTarget)}>${label}${iconPart("more")}</button>`;
   }
 
-  /** @param {Subject} subject */
-  #actions(subject) {
-    return actionsFor(this.session, subject, this.faults.command());
-  }
-
-  /** @param {Action[]} actions @param {string} about */
-  #buttons(actions, about) {
-    const buttons = actions.map(({ verb, name, reason, acts }) => {
-      const hasIcon = ICON_VERBS.has(verb);
-      const explain = () => say(this.#reason, reason && `${name}: ${reason}`);
-      return markup`
-        <button class=${hasIcon ? "rl-icon-button" : "rl-verb"} data-verb=${verb} aria-label="${name} ${about}"
-          aria-disabled=${reason !== ""} title=${reason || (hasIcon && name)} click=${() => this.faults.act(...acts)}
-          focus=${explain} pointerdown=${explain} blur=${() => say(this.#reason, "")}>
-          ${hasIcon ? iconPart(verb) : name}
-        </button>`;
-    });
+  /**
+   * @param {Action[]} actions
+   * @param {string} subjectName
+   */
+  #actionButtons(actions, subjectName) {
+    const buttons = actions.map((action) => this.#actionButton(action, subjectName));
     return markup`<span class="rl-row-buttons">${buttons}</span>`;
   }
 
-  /** List the impossible actions and their reasons. */
-  #refused() {
-    const { messages, servers } = this.session.frame;
-    const ofMessages = Object.entries(messages).flatMap(([id, { src, dst, label }]) => {
-      const actions = this.#actions({ kind: "message", id });
-      return actions.map(({ name, reason }) => [`${name} ${label} ${src} → ${dst}`, reason]);
-    });
-    const ofServers = Object.keys(servers).flatMap((id) => {
-      return this.#actions({ kind: "server", id }).map(({ name, reason }) => [`${id}: ${name}`, reason]);
-    });
-    const refused = [...ofMessages, ...ofServers].filter(([, reason]) => reason);
-    const rows = refused.map(([name, reason]) => markup`<li><span>${name}</span><span>${reason}</span></li>`);
-    return markup`<ul class="rl-reasons">${rows}</ul>`;
+  /**
+   * @param {Action} action
+   * @param {string} subjectName
+   */
+  #actionButton({ verb, name, refusal, calls }, subjectName) {
+    const hasIcon = ICON_VERBS.has(verb);
+    const usualTitle = hasIcon ? name : null;
+    const showRefusal = () => setText(this.#refusalLine, refusal ? `${name}: ${refusal}` : "");
+    const hideRefusal = () => setText(this.#refusalLine, "");
+    return markup`
+      <button class=${hasIcon ? "rl-icon-button" : "rl-verb"} data-verb=${verb} aria-label="${name} ${subjectName}"
+        aria-disabled=${refusal !== ""} title=${refusal || usualTitle} click=${() => this.controls.perform(...calls)}
+        focus=${showRefusal} pointerdown=${showRefusal} blur=${hideRefusal}>
+        ${hasIcon ? iconPart(verb) : name}
+      </button>`;
   }
 
-  /** Let the Tab key reach only one row and its buttons. The arrow keys choose the row. @param {Element | null} target in that row */
-  #rove(target) {
+  /** List the impossible actions and their reasons. */
+  #impossibleActionsPart() {
+    const { messages, servers } = this.session.frame;
+    const items = [];
+    for (const [id, { src, dst, label }] of Object.entries(messages)) {
+      for (const { name, refusal } of this.#actionsFor({ kind: "message", id })) {
+        if (refusal) items.push(refusalItem(`${name} ${label} ${src} → ${dst}`, refusal));
+      }
+    }
+    for (const id of Object.keys(servers)) {
+      for (const { name, refusal } of this.#actionsFor({ kind: "server", id })) {
+        if (refusal) items.push(refusalItem(`${id}: ${name}`, refusal));
+      }
+    }
+    return markup`<ul class="rl-reasons">${items}</ul>`;
+  }
+
+  /** @param {Subject} subject */
+  #actionsFor(subject) {
+    return actionsFor(this.session, subject, this.controls.command());
+  }
+
+  // The keyboard
+
+  /** @returns {HTMLElement[]} */
+  #rows() {
+    return [.../** @type {NodeListOf<HTMLElement>} */ (this.#scroller.querySelectorAll(".rl-row"))];
+  }
+
+  /**
+   * Let the Tab key reach only one row and its buttons. The arrow keys choose the row.
+   * @param {Element | null} target if it is in no row, the active row stays active or, if that is gone, the first row
+   *   takes over
+   */
+  #activateRowAround(target) {
     const rows = this.#rows();
-    const active = rows.find((row) => row.contains(target)) ?? rows.find((row) => row === this.#active) ?? rows[0];
-    this.#active = active ?? null;
+    const previous = rows.find((row) => row === this.#activeRow);
+    this.#activeRow = rows.find((row) => row.contains(target)) ?? previous ?? rows[0];
     for (const row of rows) {
-      for (const stop of [row, ...row.querySelectorAll("button")]) put(stop, "tabindex", row === active ? "0" : "-1");
+      const tabindex = row === this.#activeRow ? "0" : "-1";
+      for (const element of [row, ...row.querySelectorAll("button")]) setAttribute(element, "tabindex", tabindex);
     }
   }
 
-  /** @param {KeyboardEvent} event @param {Action[]} actions what the row offers */
-  #onKey(event, actions) {
+  /**
+   * Give the focus back to a row that lost it by moving. If the row is gone, focus the one in its place.
+   * @param {HTMLElement} row
+   * @param {number} oldIndex
+   */
+  #restoreFocus(row, oldIndex) {
+    if (row.contains(document.activeElement)) return;
     const rows = this.#rows();
-    const here = rows.findIndex((row) => row === event.currentTarget);
-    const way = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
-    if (way) rows[here + way]?.focus();
-    else if (event.key === "Enter" && event.target === event.currentTarget) {
-      const action = actions.find(({ reason }) => !reason);
-      if (action) this.faults.act(...action.acts);
-    } else return;
-    consume(event);
+    const target = row.isConnected ? row : rows[Math.min(oldIndex, rows.length - 1)];
+    target?.focus({ preventScroll: true });
   }
+
+  /**
+   * Go from row to row with the arrow keys. Enter on a row performs its first possible action.
+   * @param {KeyboardEvent} event
+   * @param {Action[]} actions what the row offers
+   */
+  #onKey(event, actions) {
+    const row = /** @type {HTMLElement} */ (event.currentTarget);
+    const direction = verticalDirection(event);
+    if (direction) {
+      const rows = this.#rows();
+      rows[rows.indexOf(row) + direction]?.focus();
+      consume(event);
+    } else if (event.key === "Enter" && event.target === row) {
+      const action = actions.find(({ refusal }) => !refusal);
+      if (action) this.controls.perform(...action.calls);
+      consume(event);
+    }
+  }
+}
+
+/**
+ * @param {number} dueUs
+ * @param {number} nowUs
+ */
+function dueText(dueUs, nowUs) {
+  if (dueUs === Infinity) return "held";
+  return dueUs > nowUs ? `in ${clockText(dueUs - nowUs)}` : "now";
+}
+
+/**
+ * @param {string} name
+ * @param {string} refusal
+ */
+function refusalItem(name, refusal) {
+  return markup`<li><span>${name}</span><span>${refusal}</span></li>`;
+}
+
+/**
+ * Show a row's own menu instead of the browser's.
+ * @param {any} event a right click on the row
+ */
+function openMenuOfRow(event) {
+  event.preventDefault();
+  event.currentTarget.querySelector(".rl-more").click();
 }

@@ -1,50 +1,81 @@
 import { fill, make, markup } from "../common/dom.js";
+import { counted } from "../common/words.js";
+import { NO_STEP } from "../run/tape.js";
 
 /** One line if no invariant is broken. Otherwise, the reason and a button that goes to the step that broke it. */
 export class Invariants {
   element = make("section", { class: "rl-invariants", "aria-label": "Invariants" });
-  #open = false; // Are all invariants listed?
+  #listsAll = false;
 
   /** @param {Session} session */
-  update(session) {
-    const { invariants } = session.frame;
-    const names = Object.keys(invariants);
-    const broken = names.filter((name) => invariants[name]);
-    const shown = this.#open ? [...broken, ...names.filter((name) => !invariants[name])] : broken.slice(0, 1);
-    const ahead = session.tape.marked(session.cursor, "violation", 1);
-    const culprit = broken.length ? -1 : ahead >= 0 ? ahead : session.tape.lastMarked("violation");
+  constructor(session) {
+    this.session = session;
+  }
+
+  update() {
+    const reasons = this.session.frame.invariants;
+    const names = Object.keys(reasons);
+    const broken = names.filter((name) => reasons[name]);
+    const holding = names.filter((name) => !reasons[name]);
+    const shown = this.#listsAll ? [...broken, ...holding] : broken.slice(0, 1);
+    const chips = shown.map((name) => this.#chipPart(name, reasons[name]));
     const toggle = () => {
-      this.#open = !this.#open;
-      this.update(session);
+      this.#listsAll = !this.#listsAll;
+      this.update();
     };
-    const goBack = markup`
-      <button class="rl-verb rl-culprit" click=${() => session.visit(culprit)}>
-        Back to the counterexample, step ${culprit}
-      </button>`;
-    const chips = shown.map((name) => chip(session, name, invariants[name] ?? ""));
     fill(this.element)`
-      <button class="rl-invariants-summary" aria-expanded="${this.#open}" click=${toggle}>
-        ${summary(names.length, broken.length, this.#open)}
+      <button class="rl-invariants-summary" aria-expanded="${this.#listsAll}" click=${toggle}>
+        ${this.#summary(names.length, broken.length)}
       </button>
-      ${culprit >= 0 && goBack}
+      ${broken.length === 0 && this.#counterexampleButton()}
       ${chips.length > 0 && markup`<ul class="rl-chips">${chips}</ul>`}`;
   }
-}
 
-/** @param {number} all @param {number} broken @param {boolean} areListed */
-function summary(all, broken, areListed) {
-  if (broken) return `✗ ${broken} of ${all} invariants broken${broken > 1 && !areListed ? ", among them" : ""}`;
-  return all ? `✓ ${all === 1 ? "1 invariant holds" : `${all} invariants hold`}` : "no invariants are checked";
-}
+  /**
+   * @param {number} total
+   * @param {number} broken
+   */
+  #summary(total, broken) {
+    if (total === 0) return "no invariants are checked";
+    if (broken === 0) return `✓ ${counted(total, "invariant holds", "invariants hold")}`;
+    const showsOnlyOne = broken > 1 && !this.#listsAll;
+    if (showsOnlyOne) return `✗ ${broken} of ${total} invariants broken, among them`;
+    return `✗ ${broken} of ${total} invariants broken`;
+  }
 
-/** @param {Session} session @param {string} name @param {string} reason why it is broken, or "" */
-function chip(session, name, reason) {
-  if (!reason) return markup`<li class="rl-chip">✓ ${name}</li>`;
-  const off = session.rules.find((rule) => rule.protects === name && session.frame.rules?.[rule.name] === false);
-  const visit = () => session.visit(session.tape.brokenSince(session.cursor, name));
-  return markup`
-    <li class="rl-chip" data-broken="true">
-      <span>✗ ${name}: ${reason}${off && ` The rule “${off.name}”, which protects it, is off.`}</span>
-      <button class="rl-button" click=${visit}>Go to the step</button>
-    </li>`;
+  /**
+   * Describe a button that goes to a broken invariant: the next one on this branch, or else the newest one on any
+   * branch.
+   */
+  #counterexampleButton() {
+    const { session } = this;
+    const { tape, cursor } = session;
+    const ahead = tape.nearestMarked(cursor, "violation", 1);
+    const stepId = ahead === NO_STEP ? tape.newestMarked("violation") : ahead;
+    if (stepId === NO_STEP) return null;
+    return markup`
+      <button class="rl-verb rl-culprit" click=${() => session.visit(stepId)}>
+        Back to the counterexample, step ${stepId}
+      </button>`;
+  }
+
+  /**
+   * @param {string} name
+   * @param {string} reason why the invariant is broken, or ""
+   */
+  #chipPart(name, reason) {
+    if (!reason) return markup`<li class="rl-chip">✓ ${name}</li>`;
+    const { session } = this;
+    const missingRule = session.rules.find((rule) =>
+      rule.protects === name && session.frame.rules?.[rule.name] === false
+    );
+    const sentences = [`✗ ${name}: ${reason}`];
+    if (missingRule) sentences.push(`The rule “${missingRule.name}”, which protects it, is off.`);
+    const goToCause = () => session.visit(session.tape.brokenSince(session.cursor, name));
+    return markup`
+      <li class="rl-chip" data-broken="true">
+        <span>${sentences.join(" ")}</span>
+        <button class="rl-button" click=${goToCause}>Go to the step</button>
+      </li>`;
+  }
 }

@@ -1,294 +1,396 @@
-import { fill, make, onKeys, put, setData, show } from "../common/dom.js";
-import { listenTo } from "../common/model.js";
-import { sessionOf } from "../run/session.js";
-import { ballotsAt } from "../run/ballots.js";
-import { Ring } from "../ring/ring.js";
-import { changesBetween, marksOf } from "../run/changes.js";
-import { TAB_NAMES, Tabs } from "../tabs/tabs.js";
-import { callServers } from "../common/short_names.js";
-import { followTheme } from "../common/theme.js";
-import { initialize } from "../common/saved_widget.js";
-import { Prediction } from "./prediction.js";
-import { EventList } from "./event_list.js";
-import { Menu } from "./menu.js";
-import { Parts } from "./parts.js";
-import { showGoal, showQuestion } from "./tasks.js";
-import { rulesDrawer } from "./rules.js";
-import { shareDrawer } from "./share.js";
-import { Faults } from "./faults.js";
-import { Transport } from "../playback/transport.js";
-import { codeDrawer } from "./code.js";
-import { Drawer } from "./drawer.js";
-import { Invariants } from "./invariants.js";
-import { Sentence } from "./sentence.js";
-import { legend } from "./legend.js";
-import { Unfolding } from "./unfolding.js";
-
 /** The lab: builds all parts, shows the session's current step in them, and handles clicks and keys. */
 
-const STEP_MS = 800; // how long a step takes on screen while nothing plays, in milliseconds
+import { fill, make, setData, setVisible } from "../common/dom.js";
+import { handleShortcuts } from "../common/keyboard.js";
+import { isDisconnected, listenTo } from "../common/model.js";
+import { initialize } from "../common/saved_widget.js";
+import { nameServers } from "../common/short_names.js";
+import { followTheme } from "../common/theme.js";
+import { Transport } from "../playback/transport.js";
+import { Ring } from "../ring/ring.js";
+import { ballotsAt } from "../run/ballots.js";
+import { changedFieldsOf, changesBetween } from "../run/changes.js";
+import { sessionOf } from "../run/session.js";
+import { NO_STEP } from "../run/tape.js";
+import { TAB_NAMES, Tabs } from "../tabs/tabs.js";
+import { ClusterControls } from "./cluster_controls.js";
+import { codeDrawer } from "./code.js";
+import { Drawer } from "./drawer.js";
+import { EventList } from "./event_list.js";
+import { Highlight } from "./highlight.js";
+import { Invariants } from "./invariants.js";
+import { legendPart } from "./legend.js";
+import { Menu } from "./menu.js";
+import { Parts } from "./parts.js";
+import { Prediction } from "./prediction.js";
+import { rulesDrawer } from "./rules.js";
+import { Sentence } from "./sentence.js";
+import { shareDrawer } from "./share.js";
+import { showGoal, showQuestion } from "./tasks.js";
+import { FULL_UNFOLDING_MS, Unfolding } from "./unfolding.js";
 
-/** How much of the ring must be visible before a run starts automatically, and for how many milliseconds the user sees it first. */
-const [WHOLE, LOOK_MS] = [0.95, 600];
+// `packed` in `assets.py` appends a line that calls `make`, so this script must import that function.
+
+/** While the run plays, the animation of a step takes this fraction of the step's time on screen. */
+const ANIMATED_FRACTION = 0.8;
+/** How much of the ring must be visible before a run starts automatically. */
+const VISIBLE_FRACTION = 0.95;
+/** How long the page gets to come to rest, before we scroll it or start a run. */
+const SETTLE_MS = 600;
+/** An output that is higher than this fraction of the window is scrolled to its beginning. */
+const TALL_OUTPUT_FRACTION = 0.8;
+const FOCUSABLE = "button, input, select, summary, [tabindex]:not(.raft-lab)";
 
 class Lab {
-  /** @type {number} the step on screen */
-  #shown = -1;
-  /** @type {object | undefined} */
-  #frame;
-  /** @type {Changes | undefined} what the step on screen changed */
-  #changes;
-  #lit = "";
+  root = make("div", { class: "raft-lab", tabindex: "-1", role: "region", "aria-label": "Raft lab" });
+  #goal = make("section", { class: "rl-ask rl-goal", "aria-label": "Task" });
+  #question = make("div", { class: "rl-question" });
   #unfolding = new Unfolding();
-  #body = make("div", { class: "rl-body" });
+  #highlight = new Highlight(this.root);
+  /** The step that the pictures show. While a step unfolds, this is still the one before it. */
+  #shownStep = NO_STEP;
+  /**
+   * The frame that the pictures show, or undefined if they must be painted again.
+   * @type {Frame | undefined}
+   */
+  #shownFrame;
+  /**
+   * What the shown step changed.
+   * @type {Changes | undefined}
+   */
+  #changes;
+  /**
+   * What to call when the lab is closed.
+   * @type {(() => void)[]}
+   */
+  #cleanUps = [];
 
-  /** @param {Model} model @param {HTMLElement} el */
-  constructor(model, el) {
+  /**
+   * @param {Model} model
+   * @param {HTMLElement} container
+   */
+  constructor(model, container) {
     const options = model.get("options") ?? {};
-    callServers(options.names ?? {});
+    nameServers(options.names ?? {});
+    const session = sessionOf(model);
+    const parts = new Parts(options.show, () => this.#arrangeParts());
     this.model = model;
-    const session = (this.session = sessionOf(model));
-    const parts = (this.parts = new Parts(options.show, () => this.#arrange()));
-    this.ring = new Ring(this.#pick);
+    this.session = session;
+    this.parts = parts;
+
+    this.ring = new Ring((subject, anchor) => this.#onSubjectClicked(subject, anchor));
     this.sentence = new Sentence();
     this.tabs = new Tabs(session, parts);
-    const faults = this.faults = new Faults(session, parts, (servers) => this.ring.nodes.mark(servers));
-    this.events = new EventList(faults, this.#pick);
-    this.transport = new Transport(session, parts, () => this.#hurry());
-    this.invariants = new Invariants();
-    this.drawers = [
-      ...(session.rules.length ? [rulesDrawer(session, faults.act)] : []),
-      codeDrawer(session),
-      shareDrawer(session, () => this.ring.element, () => this.root),
-      new Drawer("rl-legend", () => "How to read this", legend),
-    ];
-    this.menu = new Menu(faults);
+    this.controls = new ClusterControls(session, parts, (servers) => this.ring.nodes.mark(servers));
+    this.events = new EventList(session, this.controls, (subject, anchor) => this.#onSubjectClicked(subject, anchor));
+    this.transport = new Transport(session, parts, () => this.#finishAnimation());
+    this.invariants = new Invariants(session);
+    this.menu = new Menu(session, parts, this.controls);
     this.prediction = new Prediction(session);
-    const goal = make("section", { class: "rl-ask rl-goal", "aria-label": "Task" });
-    const question = make("div", { class: "rl-question" });
-    this.root = make("div", { class: "raft-lab", tabindex: "-1", role: "region", "aria-label": "Raft lab" });
-    fill(this.#body)`
+    /** @type {Drawer[]} */
+    this.drawers = this.#createDrawers();
+
+    this.#assemble();
+    this.#listenToUser();
+    container.append(this.root);
+    this.#connect();
+    if (options.play !== undefined) this.#playOnceVisible(options.play);
+    setTimeout(() => this.#scrollIntoView(), SETTLE_MS);
+  }
+
+  close() {
+    for (const cleanUp of this.#cleanUps) cleanUp();
+    this.session.detach(this.model);
+    this.#unfolding.cancel();
+    this.root.remove();
+  }
+
+  // Setting up
+
+  #createDrawers() {
+    const { session } = this;
+    const drawers = [
+      codeDrawer(session),
+      shareDrawer(session, this.ring.element, this.root),
+      new Drawer("rl-legend", () => "How to read this", legendPart),
+    ];
+    return session.rules.length ? [rulesDrawer(session, this.controls), ...drawers] : drawers;
+  }
+
+  /** Put the elements of all parts together. */
+  #assemble() {
+    const body = make("div", { class: "rl-body" });
+    fill(body)`
       ${this.transport.element}
       ${this.sentence.element}
-      <div class="rl-tasks">${this.prediction.element}${goal}${question}</div>
+      <div class="rl-tasks">${this.prediction.element}${this.#goal}${this.#question}</div>
       <div class="rl-ring-box">${this.ring.element}</div>
-      <div class="rl-side">${this.tabs.element}${faults.element}</div>
+      <div class="rl-side">${this.tabs.element}${this.controls.element}</div>
       ${this.events.element}
-      <footer class="rl-foot">${[this.invariants, ...this.drawers].map(({ element }) => element)}</footer>`;
-    const waiting = make("p", { class: "rl-quiet rl-waiting" }, "Waiting for the cluster…");
-    this.root.append(waiting, this.#body, this.menu.element);
-    onKeys(this.root, (event) => this.#command(event));
-    this.root.addEventListener("pointerdown", (event) => this.#onPress(event));
-    this.root.addEventListener("click", (event) => this.prediction.click(/** @type {Element} */ (event.target)));
-    this.ring.element.addEventListener("dblclick", (event) => this.#deliver(/** @type {Element} */ (event.target)));
-    this.root.addEventListener("pointerenter", () => session.probe());
-    for (const event of ["pointerover", "pointerleave", "focusin"]) {
-      this.root.addEventListener(event, (moved) => this.#onHover(moved));
-    }
-    el.append(this.root);
-    const ask = () => {
-      const wanted = model.get("options")?.ask;
-      this.prediction.ask(wanted);
-      showQuestion(question, session, wanted);
+      <footer class="rl-foot">${this.invariants.element}${this.drawers.map(({ element }) => element)}</footer>`;
+    const placeholder = make("p", { class: "rl-quiet rl-waiting" }, "Waiting for the cluster…");
+    this.root.append(placeholder, body, this.menu.element);
+  }
+
+  #listenToUser() {
+    const { root, ring } = this;
+    /** @param {Event} event */
+    const targetOf = (event) => /** @type {Element} */ (event.target);
+    handleShortcuts(root, (event) => this.#runShortcut(event));
+    root.addEventListener("pointerdown", (event) => this.#onPointerDown(targetOf(event)));
+    root.addEventListener("click", (event) => this.prediction.chooseEntryAt(targetOf(event)));
+    root.addEventListener("pointerenter", () => this.session.probe());
+    ring.element.addEventListener("dblclick", (event) => this.#deliverMessageAt(targetOf(event)));
+  }
+
+  /** Show what the model and the session have now, and follow their changes. */
+  #connect() {
+    const { model, session } = this;
+    const updateQuestion = () => {
+      const question = model.get("options")?.ask;
+      this.prediction.ask(question);
+      showQuestion(this.#question, session, question);
     };
-    const judge = () => showGoal(goal, model.get("progress"));
-    ask();
-    judge();
-    this.followed = [
+    const updateGoal = () => showGoal(this.#goal, model.get("progress"));
+    updateQuestion();
+    updateGoal();
+    this.#cleanUps = [
       followTheme(this.root),
       this.tabs.close,
       this.transport.close,
-      listenTo(model, { "change:options": ask, "change:progress": judge }),
-      session.listen((news) => this.#hear(news)),
+      listenTo(model, { "change:options": updateQuestion, "change:progress": updateGoal }),
+      session.listen((news) => this.#onNews(news)),
     ];
-    session.attach(model, () => this.root.closest(".jupyter-widgets-disconnected") !== null);
-    this.#arrange();
-    this.sentence.notice(session);
-    if (options.play !== undefined) this.#beginOnceSeen(options.play);
-    setTimeout(() => this.#comeIntoView(), LOOK_MS);
+    session.attach(model, () => isDisconnected(this.root));
+    this.#arrangeParts();
+    this.sentence.showNotice(session.link.notice);
   }
 
-  /** After the user has run a cell, JupyterLab goes on to the next one, and may scroll past what the cell shows. */
-  #comeIntoView() {
+  /**
+   * Bring the lab back into view. After the user has run a cell, JupyterLab goes on to the next one, and may scroll
+   * past the output.
+   */
+  #scrollIntoView() {
     const cell = this.root.closest(".jp-Cell");
     const output = cell?.querySelector(".jp-Cell-outputWrapper");
-    if (!output || !cell?.nextElementSibling?.matches(".jp-mod-active")) return;
-    output.scrollIntoView({ block: output.clientHeight > innerHeight * 0.8 ? "start" : "nearest" });
+    const wasJustRun = cell?.nextElementSibling?.matches(".jp-mod-active");
+    if (!output || !wasJustRun) return;
+    const isTall = output.clientHeight > innerHeight * TALL_OUTPUT_FRACTION;
+    output.scrollIntoView({ block: isTall ? "start" : "nearest" });
   }
 
-  /** Start the run automatically once the whole ring is visible, because JupyterLab scrolls on after each cell. @param {unknown} from */
-  #beginOnceSeen(from) {
-    const sight = new IntersectionObserver(([ring]) => {
-      if (ring.intersectionRatio < WHOLE) return;
-      sight.disconnect();
-      setTimeout(() => this.session.begin(from), LOOK_MS);
-    }, { threshold: WHOLE });
-    sight.observe(this.ring.element);
+  /**
+   * Start the run automatically once the whole ring is visible, because JupyterLab scrolls on after each cell.
+   * @param {number} firstStep
+   */
+  #playOnceVisible(firstStep) {
+    const observer = new IntersectionObserver(([{ intersectionRatio }]) => {
+      if (intersectionRatio < VISIBLE_FRACTION) return;
+      observer.disconnect();
+      setTimeout(() => this.session.playIntroduction(firstStep), SETTLE_MS);
+    }, { threshold: VISIBLE_FRACTION });
+    observer.observe(this.ring.element);
   }
 
-  /** Show the chosen parts, and leave out the others. */
-  #arrange() {
+  /** Show the chosen parts, and leave out the others. The style sheet chooses a layout by the data attributes. */
+  #arrangeParts() {
     const { parts } = this;
     const hasTabs = parts.has(...TAB_NAMES);
-    const isBare = !hasTabs && !parts.has("commands", "network", "members");
-    const kind = isBare && (parts.has("timeline") ? "timeline" : "ring");
-    show(this.events.element, parts.has("events"));
-    setData(this.root, { bare: kind, views: !hasTabs && "none", open: parts.open });
-    this.ring.offer(parts.has("network"));
+    const hasSideColumn = hasTabs || parts.has("commands", "network", "members");
+    const bareLayout = parts.has("timeline") ? "timeline" : "ring";
+    setVisible(this.events.element, parts.has("events"));
+    setData(this.root, { bare: !hasSideColumn && bareLayout, views: !hasTabs && "none", open: parts.showsAll });
+    this.ring.setNetworkClickable(parts.has("network"));
     this.#repaint();
   }
 
+  // Painting
+
   /** @param {News} news */
-  #hear(news) {
-    if (news === "glide") this.#unfolding.arriving || this.ring.glide(this.session.player.clock());
-    else if (news === "notice") this.sentence.notice(this.session);
-    else if (news === "asked") put(this.root, "data-asking", this.session.settled ? null : "true");
-    else if (news === "kernel") this.#repaint();
-    else this.#paint();
-    if (news === "steps") this.tabs.repaint();
+  #onNews(news) {
+    const { session } = this;
+    switch (news) {
+      case "glide":
+        if (!this.#unfolding.isMessageArriving) this.ring.glide(session.player.timeUs());
+        break;
+      case "notice":
+        this.sentence.showNotice(session.link.notice);
+        break;
+      case "requests":
+        setData(this.root, { asking: !session.isSettled });
+        break;
+      case "repaint":
+        this.#repaint();
+        break;
+      case "steps":
+        this.#paint();
+        this.tabs.repaintView();
+        break;
+      case "cursor":
+      case "play":
+        this.#paint();
+    }
   }
 
   /** Paint the same step again, because other actions are possible now. */
   #repaint() {
-    this.#frame = undefined;
+    this.#shownFrame = undefined;
     this.#paint();
   }
 
-  /** Show the current step. Each part updates only what has changed. */
+  /** Show the session's current step. Each part updates only what has changed. */
   #paint() {
     const { session } = this;
-    if (!session.ready) return;
-    const { frame, cursor } = session;
-    put(this.root, "data-cursor", cursor);
-    if (this.#unfolding.toward !== cursor) {
-      if (this.#unfolding.stop()) this.#frame = undefined; // another step was half shown
-      if (cursor !== this.#shown) this.#unfold();
-      else if (frame !== this.#frame) this.#paintStep(false, 0);
-      if (this.#unfolding.toward < 0) this.#explain();
-    }
+    if (!session.isReady) return;
+    setData(this.root, { cursor: session.cursor });
+    const isAlreadyUnfolding = this.#unfolding.stepId === session.cursor;
+    if (!isAlreadyUnfolding) this.#showCurrentStep();
     this.transport.update();
-    setData(this.root, { playing: session.playing, dead: session.dead !== "" });
+    setData(this.root, { playing: session.playing, dead: session.isReadOnly });
   }
 
-  /** Show a new step: little by little if it follows the one on screen, or if we skipped over other steps to reach it. */
+  /** Show the current step: little by little if it follows the one on screen, and otherwise at once. */
+  #showCurrentStep() {
+    const { cursor, step, frame, hasSkipped } = this.session;
+    const wasInterrupted = this.#unfolding.cancel();
+    const isNewStep = cursor !== this.#shownStep;
+    const hasParent = step.parent !== NO_STEP;
+    // After skipping ahead, begin with the step before, so that users still see how this one happened.
+    if (isNewStep && hasParent && hasSkipped && step.parent !== this.#shownStep) this.#showInRing(step.parent);
+
+    if (isNewStep && hasParent && step.parent === this.#shownStep) this.#unfold();
+    else if (isNewStep || wasInterrupted || frame !== this.#shownFrame) this.#paintStep({ animate: false });
+    if (this.#unfolding.stepId === NO_STEP) this.#paintExplanation();
+  }
+
+  /**
+   * Show a step in the ring only, as the starting point of an animation.
+   * @param {number} stepId
+   */
+  #showInRing(stepId) {
+    const { tape } = this.session;
+    this.#shownStep = stepId;
+    this.ring.update(tape.frame(stepId), null, { ballots: ballotsAt(tape, stepId), changed: {} });
+  }
+
   #unfold() {
-    const { session } = this;
-    const { step, frame } = session;
-    if (session.ran && step.parent >= 0 && step.parent !== this.#shown) { // begin with the step before it
-      this.#shown = step.parent;
-      const ballots = ballotsAt(session.tape, step.parent);
-      this.ring.update(session.tape.frame(step.parent), null, { ballots, changed: {} });
-    }
-    if (this.#shown < 0 || step.parent !== this.#shown) return this.#paintStep(false, 0);
-    const time = session.playing ? session.player.stay() * 0.8 : STEP_MS;
-    this.#unfolding.begin(step, time, (lasts) => this.ring.arrive(step, frame.time_us, lasts), {
-      change: (wait) => this.#paintStep(true, wait),
-      explain: () => this.#explain(),
+    const { step, frame, playing, player } = this.session;
+    const availableMs = playing ? player.stayMs() * ANIMATED_FRACTION : FULL_UNFOLDING_MS;
+    this.#unfolding.begin(step.id, availableMs, {
+      arrive: (durationMs) => this.ring.arrive(step, frame.time_us, durationMs),
+      change: (replyDelayMs) => this.#paintStep({ animate: true, replyDelayMs }),
+      explain: () => this.#paintExplanation(),
     });
   }
 
-  /** Finish the step that is being shown. @returns {boolean} whether there was one */
-  #hurry() {
+  /**
+   * Show the rest of the step that is unfolding at once.
+   * @returns {boolean} whether there was one
+   */
+  #finishAnimation() {
     if (!this.#unfolding.finish()) return false;
     this.ring.flight.finish();
     return true;
   }
 
-  /** Show what the current step changed. @param {boolean} led whether it follows from the step on screen
-   * @param {number} wait how many milliseconds to wait before the new messages leave */
-  #paintStep(led, wait) {
-    const { session } = this;
-    const { frame, step, cursor } = session;
-    this.#frame = frame;
-    this.#shown = cursor;
-    const before = step.parent < 0 ? undefined : session.tape.frame(step.parent);
+  /**
+   * Show the state after the current step, and mark what the step changed.
+   * @param {{animate: boolean, replyDelayMs?: number}} motion whether messages fly to their new places, and how long
+   *   they wait first
+   */
+  #paintStep({ animate, replyDelayMs = 0 }) {
+    const { tape, frame, step, cursor } = this.session;
+    const before = tape.frameBefore(cursor);
+    this.#shownFrame = frame;
+    this.#shownStep = cursor;
     this.#changes = before && changesBetween(before, frame);
-    const changed = marksOf(this.#changes ?? {});
+    const changed = changedFieldsOf(this.#changes ?? {});
     const lost = step.verb === "drop" ? before?.messages[step.message] : undefined;
-    this.ring.update(frame, led ? step : null, { lost, ballots: ballotsAt(session.tape, cursor), changed }, wait);
+
+    this.ring.update(frame, animate ? step : null, { lost, ballots: ballotsAt(tape, cursor), changed }, replyDelayMs);
     this.tabs.update(frame, before, changed);
-    this.faults.update();
+    this.controls.update();
     if (!this.events.element.hidden) this.events.update();
     this.menu.update();
     for (const drawer of this.drawers) drawer.update();
-    this.#relight();
+    this.#highlight.update();
   }
 
-  #explain() {
-    put(this.root, "data-step", this.#shown);
+  #paintExplanation() {
+    setData(this.root, { step: this.#shownStep });
     this.sentence.update(this.session, this.#changes);
-    this.invariants.update(this.session);
+    this.invariants.update();
     this.prediction.update();
   }
 
-  /** Handle a click on a server, message or link. @param {Subject} subject @param {HTMLElement | SVGElement} element */
-  #pick = (subject, element) => {
-    const { faults, prediction } = this;
-    if (subject.kind === "server" && (faults.takesServer(subject.id) || prediction.choose(subject.id))) return;
-    this.session.pause();
-    this.menu.open(subject, element);
-  };
+  // Clicks and keys
 
-  /** Deliver a message after a double click. @param {Element} target */
-  #deliver(target) {
-    const id = target.closest("[data-message]")?.getAttribute("data-message") ?? "";
-    if (this.session.frame.messages[id]?.can.deliver !== "") return;
-    this.menu.close(true);
-    this.faults.act(["deliver", [id]]);
-  }
-
-  /** Move the highlight, because another thing is meant now or the elements have changed. */
-  #relight() {
-    for (const element of this.root.querySelectorAll(".rl-lit")) element.classList.remove("rl-lit");
-    if (!this.#lit) return;
-    const key = CSS.escape(this.#lit);
-    const alike = `[data-about="${key}"], [data-message="${key}"], [data-server="${key}"]`;
-    for (const element of this.root.querySelectorAll(alike)) element.classList.add("rl-lit");
-  }
-
-  /** Highlight the server or message under the pointer or with the focus in all parts of the lab. @param {Event} event */
-  #onHover(event) {
-    const spot = /** @type {Element} */ (event.target).closest("[data-message], [data-server], [data-about]");
-    const { message, server, about } = /** @type {HTMLElement | SVGElement | null} */ (spot)?.dataset ?? {};
-    const key = message ?? server ?? about ?? "";
-    if (key === this.#lit) return;
-    this.#lit = key;
-    this.#relight();
-  }
-
-  /** @param {PointerEvent} event */
-  #onPress(event) {
-    const target = /** @type {Element} */ (event.target);
-    if (this.menu.isOpen && !this.menu.element.contains(target)) this.menu.close(false);
-    if (!target.closest("button, input, select, summary, [tabindex]:not(.raft-lab)")) {
-      this.root.focus({ preventScroll: true });
+  /**
+   * Open the menu of a server, message or link. A click on a server goes to an open form or question instead, if there
+   * is one.
+   * @param {Subject} subject
+   * @param {HTMLElement | SVGElement} anchor
+   */
+  #onSubjectClicked(subject, anchor) {
+    if (subject.kind === "server") {
+      if (this.controls.chooseServer(subject.id)) return;
+      if (this.prediction.choose(subject.id)) return;
     }
+    this.session.pause();
+    this.menu.open(subject, anchor);
   }
 
-  /** @param {KeyboardEvent} event @returns {boolean} whether the lab uses this key */
-  #command(event) {
-    if (!this.session.ready) return false;
-    if (event.key === "Escape") return this.faults.cancel();
-    const { keys } = this.transport;
-    const key = event.key === "ArrowRight" && event.shiftKey ? "." : event.key;
-    keys[key]?.();
-    return key in keys;
+  /**
+   * Deliver a message after a double click on it.
+   * @param {Element} target
+   */
+  #deliverMessageAt(target) {
+    const id = target.closest("[data-message]")?.getAttribute("data-message") ?? "";
+    const canDeliver = this.session.frame.messages[id]?.can.deliver === "";
+    if (!canDeliver) return;
+    this.menu.close({ restoreFocus: true });
+    this.controls.perform({ verb: "deliver", args: [id] });
   }
 
-  close() {
-    for (const stop of this.followed) stop();
-    this.session.detach(this.model);
-    this.#unfolding.stop();
-    this.root.remove();
+  /**
+   * Close the menu after a click outside of it, and take the focus so that the keys work.
+   * @param {Element} target
+   */
+  #onPointerDown(target) {
+    if (!this.menu.element.contains(target)) this.menu.close({ restoreFocus: false });
+    if (!target.closest(FOCUSABLE)) this.root.focus({ preventScroll: true });
   }
+
+  /**
+   * @param {KeyboardEvent} event
+   * @returns {boolean} whether the lab uses this key
+   */
+  #runShortcut(event) {
+    if (!this.session.isReady) return false;
+    if (event.key === "Escape") return this.controls.cancel();
+    const isAliasOfStep = event.key === "ArrowRight" && event.shiftKey;
+    const shortcut = this.transport.shortcuts[isAliasOfStep ? "." : event.key];
+    if (!shortcut) return false;
+    shortcut();
+    return true;
+  }
+}
+
+/**
+ * Copy our style sheet into a shadow root, where the page's styles do not apply. marimo shows widgets in one.
+ * @param {HTMLElement} container
+ */
+function copyStylesIntoShadowRoot(container) {
+  const root = container.getRootNode();
+  const style = document.getElementById("raft-lab-style");
+  if (style && root instanceof ShadowRoot) root.append(style.cloneNode(true));
 }
 
 export default {
   initialize,
-  /** @param {{model: Model, el: HTMLElement}} place */
+  /** @param {{model: Model, el: HTMLElement}} context */
   render({ model, el }) {
-    const [root, style] = [el.getRootNode(), document.getElementById("raft-lab-style")];
-    if (style && root instanceof ShadowRoot) root.append(style.cloneNode(true)); // as in marimo, where the page's styles do not apply
+    copyStylesIntoShadowRoot(el);
     const lab = new Lab(model, el);
     return () => lab.close();
   },

@@ -1,71 +1,138 @@
+/**
+ * The form that changes the members: choose for each server whether it is a voter, a learner or out of the cluster, and
+ * send that to the leader.
+ */
+
 import { markup } from "../common/dom.js";
+import { wrappingAt } from "../common/numbers.js";
 import { leaderOf } from "../run/cluster.js";
-import { memberAction, standingOf } from "./actions.js";
+import { membershipOf, reconfigureAction } from "./actions.js";
 
-/** Return what a server can be, in the order in which clicks change it. @type {(frame: Frame) => Standing[]} */
-const possible = ({ lacks }) => lacks?.includes("learners") ? ["out", "voter"] : ["out", "learner", "voter"];
-
-/** Choose for each server whether it is a voter, a learner or out of the cluster, and ask the leader to change the configuration accordingly. */
+/** @implements {ServerForm} */
 export class Members {
-  name = "Change the members";
-  look = "rl-drawing rl-choosing";
-  /** @type {Map<string, Standing>} the changes so far */
-  #wanted = new Map();
+  label = "Change the members";
+  className = "rl-drawing rl-choosing";
+  /**
+   * What the user has chosen so far, by server.
+   * @type {Map<string, Membership>}
+   */
+  #chosen = new Map();
 
-  /** Change what a server will be in the new configuration. @param {string} id @param {Frame} frame */
-  turn(id, frame) {
-    const standings = possible(frame);
-    this.#wanted.set(id, standings[(standings.indexOf(this.#standing(id, frame)) + 1) % standings.length]);
+  /**
+   * Give a server the next kind of membership.
+   * @param {string} id
+   * @param {Frame} frame
+   */
+  choose(id, frame) {
+    const memberships = possibleMemberships(frame);
+    const current = memberships.indexOf(this.#wantedMembership(id, frame));
+    this.#chosen.set(id, wrappingAt(memberships, current + 1));
   }
 
-  /** @param {string} id @param {Frame} frame @returns {Standing} */
-  #standing(id, frame) {
-    return this.#wanted.get(id) ?? standingOf(frame, id);
+  /**
+   * Return the servers whose membership would change.
+   * @param {Frame} frame
+   */
+  markedServers(frame) {
+    const ids = Object.keys(frame.servers);
+    return new Set(ids.filter((id) => this.#wantedMembership(id, frame) !== membershipOf(frame, id)));
   }
 
-  /** Return the servers that change. @param {Frame} frame */
-  marked(frame) {
-    return new Set(Object.keys(frame.servers).filter((id) => this.#standing(id, frame) !== standingOf(frame, id)));
-  }
-
-  /** @param {Frame} frame @param {Act} act @param {(goesOn: boolean) => void} changed called when the choice has changed or has ended */
-  content(frame, act, changed) {
-    const marked = this.marked(frame);
-    const { reason, acts } = memberAction(frame, this.#wanted, "");
-    const leader = leaderOf(frame);
-    const refusal = !leader
-      ? "There is no leader now, and only a leader can change the members."
-      : marked.size
-      ? reason
-      : "Click a server to change its membership.";
-    let number = 1;
-    while (frame.servers[`S${number}`] || this.#wanted.has(`S${number}`)) number += 1;
-    const boot = () => {
-      this.#wanted.set(`S${number}`, possible(frame)[1]);
-      act(["boot", [`S${number}`]]);
-    };
+  /**
+   * @param {Frame} frame
+   * @param {FormHost} host
+   */
+  describe(frame, host) {
+    const action = reconfigureAction(frame, this.#chosen);
+    const refusal = this.#refusal(frame, action);
     const apply = () => {
-      changed(false);
-      act(...acts);
+      host.close();
+      host.perform(...action.calls);
     };
-    const chips = Object.keys(frame.servers).map((id) => {
-      const standing = this.#standing(id, frame);
-      const turn = () => {
-        this.turn(id, frame);
-        changed(true);
-      };
-      return markup`
-        <button class="rl-button rl-member" data-member=${id} data-standing=${standing} data-changed=${marked.has(id)}
-          click=${turn}>${id} ${standing}</button>`;
-    });
     return markup`
-      <span class="rl-members" role="group" aria-label="Members">${chips}</span>
-      <button class="rl-button" title=${`Start another server as a ${
-      possible(frame)[1]
-    }.`} aria-label="Start server S${number}" click=${boot}>
-        + S${number}
-      </button>
-      <span class="rl-hint">${refusal || `Apply sends this change to ${leader}, the leader.`}</span>
+      <span class="rl-members" role="group" aria-label="Members">${this.#serverButtons(frame, host)}</span>
+      ${this.#newServerButton(frame, host)}
+      <span class="rl-hint">${refusal || `Apply sends this change to ${leaderOf(frame)}, the leader.`}</span>
       <button class="rl-button rl-primary" aria-disabled=${refusal !== ""} click=${apply}>Apply</button>`;
   }
+
+  /**
+   * @param {string} id
+   * @param {Frame} frame
+   * @returns {Membership}
+   */
+  #wantedMembership(id, frame) {
+    return this.#chosen.get(id) ?? membershipOf(frame, id);
+  }
+
+  /**
+   * Return why the change cannot be applied, or "".
+   * @param {Frame} frame
+   * @param {Action} action
+   */
+  #refusal(frame, action) {
+    if (!leaderOf(frame)) return "There is no leader now, and only a leader can change the members.";
+    if (!this.markedServers(frame).size) return "Click a server to change its membership.";
+    return action.refusal;
+  }
+
+  /**
+   * @param {Frame} frame
+   * @param {FormHost} host
+   */
+  #serverButtons(frame, host) {
+    const changing = this.markedServers(frame);
+    return Object.keys(frame.servers).map((id) => {
+      const membership = this.#wantedMembership(id, frame);
+      const choose = () => {
+        this.choose(id, frame);
+        host.repaint();
+      };
+      return markup`
+        <button class="rl-button rl-member" data-member=${id} data-standing=${membership} data-changed=${
+        changing.has(id)
+      }
+          click=${choose}>${id} ${membership}</button>`;
+    });
+  }
+
+  /**
+   * @param {Frame} frame
+   * @param {FormHost} host
+   */
+  #newServerButton(frame, host) {
+    const id = this.#unusedId(frame);
+    const membership = supportsLearners(frame) ? "learner" : "voter";
+    const start = () => {
+      this.#chosen.set(id, membership);
+      host.perform({ verb: "boot", args: [id] });
+    };
+    return markup`
+      <button class="rl-button" title="Start another server as a ${membership}." aria-label="Start server ${id}"
+        click=${start}>+ ${id}</button>`;
+  }
+
+  /**
+   * Return the first of S1, S2, … that neither exists nor is about to start.
+   * @param {Frame} frame
+   */
+  #unusedId(frame) {
+    let number = 1;
+    while (frame.servers[`S${number}`] || this.#chosen.has(`S${number}`)) number += 1;
+    return `S${number}`;
+  }
+}
+
+/** @param {Frame} frame */
+function supportsLearners(frame) {
+  return !frame.lacks?.includes("learners");
+}
+
+/**
+ * Return what a server can be, in the order in which clicks change it.
+ * @param {Frame} frame
+ * @returns {Membership[]}
+ */
+function possibleMemberships(frame) {
+  return supportsLearners(frame) ? ["out", "learner", "voter"] : ["out", "voter"];
 }

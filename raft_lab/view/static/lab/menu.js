@@ -1,31 +1,54 @@
-import { clockText, consume, fill, make, markup, put } from "../common/dom.js";
-import { actionsFor } from "./actions.js";
-import { roleWords } from "../run/cluster.js";
-import { timerLeft } from "../ring/nodes.js";
-import { fieldsOf } from "../tabs/fields.js";
-import { TAB_NAMES } from "../tabs/tabs.js";
-
 /** The menu of a server, message or link: what can happen to it now, and its details. */
 
+import { fill, make, markup, setAttribute } from "../common/dom.js";
+import { consume } from "../common/keyboard.js";
+import { clamp, wrappingAt } from "../common/numbers.js";
+import { clockText } from "../common/words.js";
+import { timerLeft } from "../ring/nodes.js";
+import { roleWords } from "../run/cluster.js";
+import { serverFields } from "../tabs/fields.js";
+import { TAB_NAMES } from "../tabs/tabs.js";
+import { actionsFor } from "./actions.js";
+
 /** The actions in a short menu. The others appear after a click on "More". */
-const MAIN_VERBS = /^(timeout|propose|crash|restart|wipe|wake|deliver|drop|duplicate|hold|release|cut|mend)$/;
+const MAIN_VERBS = new Set([
+  ...["timeout", "propose", "crash", "restart", "wipe", "wake"],
+  ...["deliver", "drop", "duplicate", "hold", "release"],
+  ...["cut", "mend"],
+]);
+/** These keys keep their usual meaning in the menu, and must not act as the lab's shortcuts. */
+const KEYS_KEPT_IN_MENU = ["Enter", " ", "ArrowLeft", "ArrowRight"];
+
+// Lengths in pixels
+const MARGIN = 8; // to the edges of the lab
+const GAP_TO_SHAPE = 12;
+const GAP_TO_LINK = 8;
+const TOP_ABOVE_ANCHOR = 40;
 
 export class Menu {
-  #more = false; // Has the user asked for the rest of this menu?
+  element = make("div", { class: "rl-menu", hidden: "" });
+  #showsAllActions = false;
   /** @type {Subject | undefined} */
   #subject;
-  /** @type {HTMLElement | SVGElement | undefined} */
+  /**
+   * The element that was clicked to open the menu.
+   * @type {HTMLElement | SVGElement | undefined}
+   */
   #anchor;
-  element = make("div", { class: "rl-menu", hidden: "" });
 
-  /** @param {Faults} faults */
-  constructor(faults) {
-    this.session = faults.session;
-    this.parts = faults.parts;
-    this.faults = faults;
+  /**
+   * @param {Session} session
+   * @param {Parts} parts
+   * @param {ClusterControls} controls
+   */
+  constructor(session, parts, controls) {
+    this.session = session;
+    this.parts = parts;
+    this.controls = controls;
     this.element.addEventListener("keydown", (event) => this.#onKey(event));
-    this.element.addEventListener("focusout", (event) => {
-      if (event.relatedTarget instanceof Node && !this.element.contains(event.relatedTarget)) this.close(false);
+    this.element.addEventListener("focusout", ({ relatedTarget }) => {
+      const movesElsewhere = relatedTarget instanceof Node && !this.element.contains(relatedTarget);
+      if (movesElsewhere) this.close({ restoreFocus: false });
     });
   }
 
@@ -33,84 +56,106 @@ export class Menu {
     return !this.element.hidden;
   }
 
-  /** @param {Subject} subject @param {HTMLElement | SVGElement} anchor */
+  /**
+   * @param {Subject} subject
+   * @param {HTMLElement | SVGElement} anchor
+   */
   open(subject, anchor) {
+    const { parts } = this;
     this.#subject = subject;
     this.#anchor = anchor;
-    this.#more = this.parts.open;
+    this.#showsAllActions = parts.showsAll;
     this.element.hidden = false;
-    put(anchor, "aria-expanded", "true");
+    setAttribute(anchor, "aria-expanded", "true");
     this.update();
-    const isDetailed = this.parts.open || (subject.kind === "message" && this.parts.has(...TAB_NAMES));
-    this.element.querySelector("details")?.toggleAttribute("open", isDetailed);
-    this.#place(anchor);
-    (this.#items()[0] ?? this.element.querySelector("summary"))?.focus({ preventScroll: true });
+
+    const showsDetails = parts.showsAll || (subject.kind === "message" && parts.has(...TAB_NAMES));
+    this.element.querySelector("details")?.toggleAttribute("open", showsDetails);
+    this.#placeBesideAnchor();
+    const firstControl = this.#items()[0] ?? this.element.querySelector("summary");
+    firstControl?.focus({ preventScroll: true });
   }
 
-  /** Place the menu beside its anchor: on the picture, if there is room, so that the words beside it stay readable. @param {HTMLElement | SVGElement} anchor */
-  #place(anchor) {
-    const root = this.element.parentElement;
-    if (!root) return;
-    const frame = root.getBoundingClientRect();
-    const picture = (anchor.closest(".rl-ring-box") ?? root).getBoundingClientRect();
-    const spot = (anchor.querySelector(".rl-shape, .rl-hit, .rl-link-line") ?? anchor).getBoundingClientRect();
-    const { width, height } = this.element.getBoundingClientRect();
-    const middle = spot.left + spot.width / 2 - frame.left;
-    const [before, after] = this.#subject?.kind === "link"
-      ? [middle - width - 8, middle + 8]
-      : [spot.left - frame.left - width - 12, spot.right - frame.left + 12];
-    const fits = after + width <= picture.right - frame.left || before < 0;
-    const left = Math.max(8, Math.min(fits ? after : before, frame.width - width - 8));
-    const wish = spot.top + spot.height / 2 - frame.top - 40;
-    this.element.style.left = `${left}px`;
-    this.element.style.top = `${Math.max(8, Math.min(wish, frame.height - height - 8))}px`;
+  /** @param {{restoreFocus: boolean}} how `restoreFocus` gives the focus back to the anchor if the menu has it */
+  close({ restoreFocus }) {
+    if (!this.isOpen) return;
+    const hadFocus = this.element.contains(document.activeElement);
+    this.element.hidden = true;
+    if (this.#anchor) setAttribute(this.#anchor, "aria-expanded", null);
+    if (restoreFocus && hadFocus) this.#anchor?.focus({ preventScroll: true });
+    this.#subject = undefined;
   }
 
   update() {
     const subject = this.#subject;
-    const { frame, dead } = this.session;
+    const { frame, readOnlyReason } = this.session;
     if (!this.isOpen || !subject) return;
-    if (subject.kind !== "link" && !frame.messages[subject.id] && !frame.servers[subject.id]) return this.close(true);
+    if (!exists(subject, frame)) return this.close({ restoreFocus: true });
+
     const title = titleOf(subject, frame);
-    const possible = actionsFor(this.session, subject, this.faults.command()).filter(({ reason }) => !reason);
-    const short = this.#more ? possible : possible.filter(({ verb }) => MAIN_VERBS.test(verb));
-    const facts = factsOf(subject, frame).map(([name, text]) => [name, text.replaceAll("\n", ", ")]);
-    const items = facts.map(([name, text]) => markup`<li><span>${name}</span><span>${text}</span></li>`);
+    const possible = actionsFor(this.session, subject, this.controls.command()).filter(({ refusal }) => !refusal);
+    const shown = this.#showsAllActions ? possible : possible.filter(({ verb }) => MAIN_VERBS.has(verb));
+    const hasMore = shown.length < possible.length;
+    const facts = factsOf(subject, frame).map(({ label, text }) =>
+      markup`<li><span>${label}</span><span>${text.replaceAll("\n", ", ")}</span></li>`
+    );
     fill(this.element)`
       <h3 class="rl-menu-title">${title}</h3>
       <div role="menu" class="rl-menu-list" aria-label="${title}: possible actions">
-        ${short.map((action) => this.#item(action))}${short.length < possible.length && this.#rest()}
+        ${shown.map((action) => this.#actionItem(action))}${hasMore && this.#moreItem()}
       </div>
-      <p class="rl-quiet" hidden=${possible.length > 0}>
-        ${dead || "No action is possible here now."}
-      </p>
+      <p class="rl-quiet" hidden=${possible.length > 0}>${readOnlyReason || "No action is possible here now."}</p>
       <details hidden=${!facts.length}>
         <summary>Details</summary>
-        <ul class="rl-facts">${items}</ul>
+        <ul class="rl-facts">${facts}</ul>
       </details>`;
   }
 
   /** @param {Action} action */
-  #item(action) {
-    const name = action.verb === "propose" ? `Propose “${this.faults.command()}”` : action.name;
+  #actionItem({ verb, name, calls }) {
+    const label = verb === "propose" ? `Propose “${this.controls.command()}”` : name;
+    const hint = verb === "deliver" ? "double click" : null;
     const perform = () => {
-      this.close(true);
-      this.faults.act(...action.acts);
+      this.close({ restoreFocus: true });
+      this.controls.perform(...calls);
     };
-    const hint = action.verb === "deliver" && "double click";
-    return markup`<button class="rl-menu-item" role="menuitem" tabindex="-1" data-hint=${hint} click=${perform}>${name}</button>`;
+    return markup`
+      <button class="rl-menu-item" role="menuitem" tabindex="-1" data-hint=${hint} click=${perform}>${label}</button>`;
   }
 
-  /** The item that shows the rest of the menu. */
-  #rest() {
-    const open = () => {
-      const at = this.#items().length - 1;
-      this.#more = true;
+  /** Describe the item that shows the rest of the menu. */
+  #moreItem() {
+    const expand = () => {
+      const ownPosition = this.#items().length - 1;
+      this.#showsAllActions = true;
       this.update();
-      if (this.#anchor) this.#place(this.#anchor);
-      this.#items()[at]?.focus({ preventScroll: true });
+      this.#placeBesideAnchor();
+      this.#items()[ownPosition]?.focus({ preventScroll: true });
     };
-    return markup`<button class="rl-menu-item rl-menu-more" role="menuitem" tabindex="-1" click=${open}>More…</button>`;
+    return markup`<button class="rl-menu-item rl-menu-more" role="menuitem" tabindex="-1" click=${expand}>More…</button>`;
+  }
+
+  /**
+   * Place the menu to the right of its anchor. If it would then reach beyond the picture and cover the words there,
+   * place it to the left.
+   */
+  #placeBesideAnchor() {
+    const anchor = this.#anchor;
+    const root = this.element.parentElement;
+    if (!anchor || !root) return;
+    const lab = root.getBoundingClientRect();
+    const picture = (anchor.closest(".rl-ring-box") ?? root).getBoundingClientRect();
+    const shape = (anchor.querySelector(".rl-shape, .rl-hit, .rl-link-line") ?? anchor).getBoundingClientRect();
+    const menu = this.element.getBoundingClientRect();
+
+    const keptFree = rangeToKeepFree(shape, this.#subject);
+    const onRight = keptFree.right - lab.left;
+    const onLeft = keptFree.left - lab.left - menu.width;
+    const fitsOnRight = keptFree.right + menu.width <= picture.right;
+    const left = fitsOnRight || onLeft < 0 ? onRight : onLeft;
+    const top = shape.top + shape.height / 2 - lab.top - TOP_ABOVE_ANCHOR;
+    this.element.style.left = `${clamp(left, MARGIN, lab.width - menu.width - MARGIN)}px`;
+    this.element.style.top = `${clamp(top, MARGIN, lab.height - menu.height - MARGIN)}px`;
   }
 
   /** @returns {HTMLElement[]} */
@@ -121,50 +166,93 @@ export class Menu {
   /** @param {KeyboardEvent} event */
   #onKey(event) {
     const items = this.#items();
-    const here = items.indexOf(/** @type {HTMLElement} */ (document.activeElement));
+    const focused = items.indexOf(/** @type {HTMLElement} */ (document.activeElement));
     /** @type {Record<string, number>} */
-    const steps = { ArrowDown: here + 1, ArrowUp: here - 1, Home: 0, End: items.length - 1 };
-    const to = steps[event.key];
-    if (to !== undefined) items[(to + items.length) % items.length]?.focus();
-    else if (event.key === "Escape") this.close(true);
-    else {
-      if (event.key === "Tab") this.close(true);
-      if (["Enter", " ", "ArrowLeft", "ArrowRight"].includes(event.key)) event.stopPropagation();
-      return;
+    const destinations = { ArrowDown: focused + 1, ArrowUp: focused - 1, Home: 0, End: items.length - 1 };
+    if (event.key in destinations) {
+      wrappingAt(items, destinations[event.key])?.focus();
+      consume(event);
+    } else if (event.key === "Escape") {
+      this.close({ restoreFocus: true });
+      consume(event);
+    } else if (event.key === "Tab") {
+      this.close({ restoreFocus: true }); // the browser then moves on from the anchor
+    } else if (KEYS_KEPT_IN_MENU.includes(event.key)) {
+      event.stopPropagation();
     }
-    consume(event);
-  }
-
-  /** @param {boolean} giveFocusBack */
-  close(giveFocusBack) {
-    if (!this.isOpen) return;
-    const hadFocus = this.element.contains(document.activeElement);
-    this.element.hidden = true;
-    if (this.#anchor) put(this.#anchor, "aria-expanded", null);
-    if (giveFocusBack && hadFocus) this.#anchor?.focus({ preventScroll: true });
-    this.#subject = undefined;
   }
 }
 
-/** @param {Subject} subject @param {Frame} frame */
+/**
+ * Return the horizontal range that the menu must not cover. A link is long, so only its middle stays free.
+ * @param {DOMRect} shape
+ * @param {Subject | undefined} subject
+ */
+function rangeToKeepFree(shape, subject) {
+  if (subject?.kind !== "link") return { left: shape.left - GAP_TO_SHAPE, right: shape.right + GAP_TO_SHAPE };
+  const middle = shape.left + shape.width / 2;
+  return { left: middle - GAP_TO_LINK, right: middle + GAP_TO_LINK };
+}
+
+/**
+ * @param {Subject} subject
+ * @param {Frame} frame
+ */
+function exists(subject, frame) {
+  if (subject.kind === "server") return subject.id in frame.servers;
+  if (subject.kind === "message") return subject.id in frame.messages;
+  return true;
+}
+
+/**
+ * @param {Subject} subject
+ * @param {Frame} frame
+ */
 function titleOf(subject, frame) {
   if (subject.kind === "server") return `${subject.id}, ${roleWords(frame, subject.id)}`;
   if (subject.kind === "link") return `Link ${subject.a} – ${subject.b}`;
-  const message = frame.messages[subject.id];
-  return message ? `${message.kind} ${message.src} → ${message.dst}` : subject.id;
+  const { kind, src, dst } = frame.messages[subject.id];
+  return `${kind} ${src} → ${dst}`;
 }
 
-/** @param {Subject} subject @param {Frame} frame @returns {[string, string][]} */
+/**
+ * @param {Subject} subject
+ * @param {Frame} frame
+ * @returns {Fact[]}
+ */
 function factsOf(subject, frame) {
-  if (subject.kind === "link") return [];
-  const message = frame.messages[subject.id];
-  if (message) {
-    const [sent, due] = [clockText(message.sent_us), message.held ? "held back" : clockText(message.due_us)];
-    return [["term", String(message.term)], ...Object.entries(message.fields), ["sent", sent], ["due", due]];
+  if (subject.kind === "server") return serverFacts(frame, subject.id);
+  if (subject.kind === "message") return messageFacts(frame.messages[subject.id]);
+  return [];
+}
+
+/**
+ * @param {Frame} frame
+ * @param {string} id
+ * @returns {Fact[]}
+ */
+function serverFacts(frame, id) {
+  const server = frame.servers[id];
+  const facts = serverFields(frame, id);
+  if (server.timer.kind) {
+    const percentLeft = Math.round(timerLeft(server, frame.time_us) * 100);
+    facts.push({
+      label: `${server.timer.kind} timer`,
+      text: `${clockText(server.timer.due_us)} (${percentLeft}% left)`,
+    });
   }
-  const facts = fieldsOf(frame, subject.id);
-  const server = frame.servers[subject.id];
-  if (!server?.timer.kind) return facts;
-  const left = Math.round(timerLeft(server, frame.time_us) * 100);
-  return [...facts, [`${server.timer.kind} timer`, `${clockText(server.timer.due_us)} (${left}% left)`]];
+  return facts;
+}
+
+/**
+ * @param {Message} message
+ * @returns {Fact[]}
+ */
+function messageFacts({ term, fields, sent_us, due_us, held }) {
+  return [
+    { label: "term", text: String(term) },
+    ...Object.entries(fields).map(([label, text]) => ({ label, text })),
+    { label: "sent", text: clockText(sent_us) },
+    { label: "due", text: held ? "held back" : clockText(due_us) },
+  ];
 }

@@ -1,41 +1,58 @@
+/** The form that draws a partition: choose the servers on one side. */
+
 import { markup } from "../common/dom.js";
 import { leaderOf } from "../run/cluster.js";
 
-/** Draw a partition: choose the servers on one side. */
+/** @implements {ServerForm} */
 export class Partition {
-  name = "Draw a partition";
-  look = "rl-drawing";
+  label = "Draw a partition";
+  className = "rl-drawing";
   /** @type {Set<string>} */
-  #side = new Set();
+  #chosen = new Set();
 
-  /** @param {string} id */
-  turn(id) {
-    if (!this.#side.delete(id)) this.#side.add(id);
+  /**
+   * Move a server to the other side.
+   * @param {string} id
+   */
+  choose(id) {
+    if (this.#chosen.has(id)) this.#chosen.delete(id);
+    else this.#chosen.add(id);
   }
 
-  /** Return the servers to highlight on the ring. @param {Frame} frame */
-  marked(frame) {
-    return new Set([...this.#side].filter((id) => frame.servers[id]));
+  /**
+   * Return the chosen servers that exist at this step.
+   * @param {Frame} frame
+   */
+  markedServers(frame) {
+    return new Set([...this.#chosen].filter((id) => frame.servers[id]));
   }
 
-  /** @param {Frame} frame @param {Act} act @param {(goesOn: boolean) => void} changed called when the choice has changed or has ended */
-  content(frame, act, changed) {
-    const side = this.marked(frame);
-    const [one, rest] = [true, false].map((here) => Object.keys(frame.servers).filter((id) => side.has(id) === here));
+  /**
+   * @param {Frame} frame
+   * @param {FormHost} host
+   */
+  describe(frame, host) {
+    const ids = Object.keys(frame.servers);
+    const oneSide = ids.filter((id) => this.#chosen.has(id));
+    const otherSide = ids.filter((id) => !this.#chosen.has(id));
+    const hasTwoSides = oneSide.length > 0 && otherSide.length > 0;
     const leader = leaderOf(frame);
-    const isPossible = one?.length && rest?.length;
-    const isolate = () => {
-      this.#side = new Set([leader]);
-      changed(true);
+    const isolateLeader = () => {
+      this.#chosen = new Set([leader]);
+      host.repaint();
     };
     const apply = () => {
-      changed(false);
-      act(["partition", [one, rest]]);
+      host.close();
+      host.perform({ verb: "partition", args: [oneSide, otherSide] });
     };
-    const hint = `${[...side].join(", ")} on one side, all others on the other side.`;
     return markup`
-      <span class="rl-hint">${side.size ? hint : "Click the servers that should be on one side."}</span>
-      <button class="rl-button" aria-disabled=${!leader} click=${isolate}>Leader alone</button>
-      <button class="rl-button rl-primary" aria-disabled=${!isPossible} click=${apply}>Apply</button>`;
+      <span class="rl-hint">${this.#hint()}</span>
+      <button class="rl-button" aria-disabled=${!leader} click=${isolateLeader}>Leader alone</button>
+      <button class="rl-button rl-primary" aria-disabled=${!hasTwoSides} click=${apply}>Apply</button>`;
+  }
+
+  #hint() {
+    if (!this.#chosen.size) return "Click the servers that should be on one side.";
+    return `${[...this.#chosen].join(", ")} on one side, all others on the other side.`;
   }
 }

@@ -1,37 +1,46 @@
+/**
+ * The parts on screen: those that the notebook chose or, after "More", all. See `view/lab/parts.py` for their names.
+ */
+
 import { markup } from "../common/dom.js";
 
-/** The parts on screen: those that the notebook chose or, after "More", all. See `view/lab/parts.py` for their names. */
-
-const USUAL = ["logs", "commands", "network", "timeline"];
-const EVERYTHING = "everything";
+const DEFAULT_PARTS = ["logs", "commands", "network", "timeline"];
 const ABOUT_MORE = "Show logs, faults, members, rules, the timeline and everything else.";
 const ABOUT_LESS = "Show only the parts that were there at first.";
 
 export class Parts {
+  /** @type {string[]} */
   #chosen;
-  open;
 
-  /** @param {unknown} show the names that the notebook gave @param {() => void} changed */
-  constructor(show, changed) {
-    this.#chosen = /** @type {string[]} */ (Array.isArray(show) ? show : USUAL);
-    this.open = this.#chosen.includes(EVERYTHING);
-    this.changed = changed;
+  /**
+   * @param {unknown} chosen the names that the notebook gave, if it gave any
+   * @param {() => void} onChange
+   */
+  constructor(chosen, onChange) {
+    this.#chosen = Array.isArray(chosen) ? chosen : DEFAULT_PARTS;
+    this.showsAll = this.#chosen.includes("everything");
+    this.onChange = onChange;
   }
 
-  /** Is at least one of these parts on screen? @param {...string} names */
+  /**
+   * Is at least one of these parts on screen?
+   * @param {...string} names
+   */
   has(...names) {
-    return this.open || names.some((name) => this.#chosen.includes(name));
+    return this.showsAll || names.some((name) => this.#chosen.includes(name));
   }
 
-  /** Return the button that shows all parts, or only the chosen ones. */
-  button() {
-    const turn = (/** @type {any} */ { currentTarget: { parentElement: row } }) => {
-      this.open = !this.open;
-      this.changed();
-      row.querySelector(".rl-more-parts").focus(); // it may have moved
+  /** Describe the button that shows all parts, or only the chosen ones. */
+  moreButton() {
+    /** @param {any} event */
+    const toggle = (event) => {
+      const row = event.currentTarget.parentElement;
+      this.showsAll = !this.showsAll;
+      this.onChange();
+      row.querySelector(".rl-more-parts").focus(); // the button may be another element now
     };
     return markup`
-      <button class="rl-button rl-more-parts" aria-expanded="${this.open}" title=${this.open ? ABOUT_LESS : ABOUT_MORE}
-        click=${turn}>${this.open ? "Less" : "More"}</button>`;
+      <button class="rl-button rl-more-parts" aria-expanded="${this.showsAll}"
+        title=${this.showsAll ? ABOUT_LESS : ABOUT_MORE} click=${toggle}>${this.showsAll ? "Less" : "More"}</button>`;
   }
 }

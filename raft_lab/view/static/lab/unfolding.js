@@ -1,59 +1,94 @@
-import { prefersStillness } from "../common/dom.js";
-
 /** Show a step in order: the message arrives, the server changes, the explanation appears, and the replies leave. */
 
-/** When each part begins, in milliseconds after the click. */
-const CHANGES_AT = 330;
-const EXPLAINED_AT = 440;
-const REPLIES_AT = 560;
-const ENDS_AT = 800;
-const SHORTEST_UNFOLDING = 240; // a step that has less time than this is shown at once
+import { prefersReducedMotion } from "../common/theme.js";
+import { NO_STEP } from "../run/tape.js";
+
+// When each stage begins after the click, if there is enough time
+const CHANGE_AT_MS = 330;
+const EXPLAIN_AT_MS = 440;
+const REPLIES_AT_MS = 560;
+export const FULL_UNFOLDING_MS = 800;
+/** A step that has less time than this is shown at once. */
+const SHORTEST_UNFOLDING_MS = 240;
+
+/**
+ * The functions that paint the stages of a step.
+ * @typedef {object} Stages
+ * @property {(durationMs: number) => void} arrive lets the message arrive, while the picture still shows the step
+ *   before
+ * @property {(replyDelayMs: number) => void} change shows the new state, and lets the replies leave after a delay
+ * @property {() => void} explain shows the explanation
+ */
 
 export class Unfolding {
-  /** @type {{paint: () => void, timer: ReturnType<typeof setTimeout>}[]} what is still to come */
-  #coming = [];
-  toward = -1; // the step that is being shown, or -1
+  /** The step that is unfolding, or NO_STEP. */
+  stepId = NO_STEP;
+  /**
+   * The stages that are still to come, in order.
+   * @type {{name: string, paint: () => void, timer: number}[]}
+   */
+  #pending = [];
 
-  /** Begin to show a step. @param {Step} step @param {number} time how many milliseconds there are for it
-   * @param {(lasts: number) => void} arrive lets the message arrive while the picture shows the step before
-   * @param {Stages} stages */
-  begin(step, time, arrive, { change, explain }) {
-    const pace = Math.min(1, time / ENDS_AT);
-    if (time < SHORTEST_UNFOLDING || prefersStillness() || document.hidden) {
+  /** Is the message still moving, while the picture shows the step before? */
+  get isMessageArriving() {
+    return this.#pending[0]?.name === "change";
+  }
+
+  /**
+   * Begin to show a step. With less than the full time, all stages are shortened alike.
+   * @param {number} stepId
+   * @param {number} availableMs
+   * @param {Stages} stages
+   */
+  begin(stepId, availableMs, { arrive, change, explain }) {
+    if (availableMs < SHORTEST_UNFOLDING_MS || prefersReducedMotion() || document.hidden) {
       change(0);
-      return explain();
+      explain();
+      return;
     }
-    this.toward = step.id;
-    arrive(CHANGES_AT * pace);
-    const parts = new Map([
-      [CHANGES_AT, () => change((REPLIES_AT - CHANGES_AT) * pace)],
-      [EXPLAINED_AT, explain],
-      [ENDS_AT, () => void (this.toward = -1)],
-    ]);
-    this.#coming = [...parts].map(([at, paint]) => {
-      return { paint, timer: setTimeout(() => this.#coming.shift()?.paint(), at * pace) };
+    const scale = Math.min(1, availableMs / FULL_UNFOLDING_MS);
+    this.stepId = stepId;
+    arrive(CHANGE_AT_MS * scale);
+    this.#schedule("change", CHANGE_AT_MS * scale, () => change((REPLIES_AT_MS - CHANGE_AT_MS) * scale));
+    this.#schedule("explain", EXPLAIN_AT_MS * scale, explain);
+    this.#schedule("end", FULL_UNFOLDING_MS * scale, () => {
+      this.stepId = NO_STEP;
     });
   }
 
-  /** Is the message still moving, while the picture shows the step before? */
-  get arriving() {
-    return this.#coming.length > 2;
-  }
-
-  /** Show the rest of the step at once. @returns {boolean} whether there was anything left */
+  /**
+   * Show the rest of the step at once.
+   * @returns {boolean} whether there was anything left
+   */
   finish() {
-    const left = this.#coming;
-    this.stop();
-    for (const { paint } of left) paint();
-    return left.length > 0;
+    const remaining = this.#pending;
+    this.cancel();
+    for (const { paint } of remaining) paint();
+    return remaining.length > 0;
   }
 
-  /** Forget the rest of the step, because another one is shown now. @returns {boolean} whether there was anything left */
-  stop() {
-    const left = this.#coming;
-    for (const { timer } of left) clearTimeout(timer);
-    this.#coming = [];
-    this.toward = -1;
-    return left.length > 0;
+  /**
+   * Forget the rest of the step, because another one is shown now.
+   * @returns {boolean} whether there was anything left
+   */
+  cancel() {
+    const remaining = this.#pending;
+    for (const { timer } of remaining) clearTimeout(timer);
+    this.#pending = [];
+    this.stepId = NO_STEP;
+    return remaining.length > 0;
+  }
+
+  /**
+   * @param {string} name
+   * @param {number} delayMs
+   * @param {() => void} paint
+   */
+  #schedule(name, delayMs, paint) {
+    const timer = setTimeout(() => {
+      this.#pending.shift();
+      paint();
+    }, delayMs);
+    this.#pending.push({ name, paint, timer });
   }
 }

@@ -1,175 +1,221 @@
-import { clockText, consume, fill, hueOf, make, markup } from "../common/dom.js";
-import { nodeOutline } from "../ring/nodes.js";
-import { rolesLine } from "../run/cluster.js";
+/**
+ * The tree of branches: a track for each, joined to the one that it left. Steps with the same depth are above each
+ * other. Pointing at a step, or reaching it with the arrow keys, shows a small picture of the cluster.
+ */
 
-/** The tree of branches: a track for each, joined to the one that it left, with equal step counts aligned.
- * Pointing at a step, or reaching it with the arrow keys, shows a small picture of the cluster. */
+import { fill, make, markup } from "../common/dom.js";
+import { consume, horizontalDirection } from "../common/keyboard.js";
+import { clamp } from "../common/numbers.js";
+import { shortened } from "../common/words.js";
+import { NO_STEP } from "../run/tape.js";
+import { miniaturePart } from "./miniature.js";
 
-const PITCH = 24;
-const LEFT = 12;
-const [SIZE, SEAT] = [132, 13]; // the width of the small picture, and the radius of a server in it
+// Lengths in pixels
+const ROW_HEIGHT = 24;
+const LEFT_MARGIN = 12;
+const VERTICAL_MARGIN = 14;
+const ROOM_FOR_NAMES = 170;
+const CORNER_RADIUS = 6;
+const PREVIEW_WIDTH = 330;
+
+const MAX_NAME_LENGTH = 24;
+
+/**
+ * A branch in the tree.
+ * @typedef {object} Track
+ * @property {number} tip its last step
+ * @property {number} fork the step at which it left an older branch, or NO_STEP for the first branch
+ * @property {number} row
+ * @property {number[]} steps the steps that no older branch has, by depth
+ */
 
 export class Branches {
+  element = make("div", { class: "rl-tree" });
+  width = 600;
   /** @type {Track[]} */
   #tracks = [];
-  width = 600;
-  #painted = "";
-  /** @type {Content[][]} the tracks, which change only with the branches */
-  #drawn = [];
-  #seen = -1; // the step under the pointer or with the focus, or -1
-  element = make("div", { class: "rl-tree" });
+  #maxDepth = 1;
+  /**
+   * The descriptions of the tracks, which change only with the branches.
+   * @type {Content[][]}
+   */
+  #trackParts = [];
+  /** Everything that those descriptions depend on, as a text. */
+  #cacheKey = "";
+  /** The step under the pointer or with the focus. */
+  #previewed = NO_STEP;
 
   /** @param {Session} session */
   constructor(session) {
     this.session = session;
   }
 
-  /** Return all branches, the oldest first. Each begins where it left an older one. @returns {Track[]} */
-  #branches() {
-    const { tape } = this.session;
-    /** @type {Set<number>} */
-    const seen = new Set();
-    return tape.tips().map((tip, row) => {
-      const steps = tape.path(tip).filter((id) => !seen.has(id));
-      for (const id of steps) seen.add(id);
-      return { tip, from: tape.step(steps[0] ?? tip).parent, row, steps };
-    });
-  }
-
   update() {
-    const { session } = this;
-    const { tape, cursor, names } = session;
-    const look = `${this.width} ${tape.size} ${tape.branch.at(-1)} ${JSON.stringify(names)}`;
-    if (look !== this.#painted) {
-      this.#painted = look;
-      this.#tracks = this.#branches();
-      this.#drawn = this.#tracks.map((track) => this.#track(track));
-    }
-    const height = this.#y(this.#tracks.length - 1) + 14;
-    const [head, spot, seen] = [this.#spotOf(cursor), this.#spotOf(this.#seen), this.#seen];
-    const isShown = tape.has(seen);
-    const left = Math.min(Math.max(0, this.width - 330), Math.max(0, spot.x - 165));
-    const time = isShown && clockText(tape.frame(seen).time_us);
+    const { tape, cursor } = this.session;
+    this.#refreshTracks();
+    const height = rowY(this.#tracks.length - 1) + VERTICAL_MARGIN;
+    const head = this.#positionOf(cursor);
+    const spot = this.#positionOf(this.#previewed);
+    const hasPreview = tape.has(this.#previewed);
+    const previewLeft = clamp(spot.x - PREVIEW_WIDTH / 2, 0, this.width - PREVIEW_WIDTH);
     fill(this.element)`
       <div class="rl-tree-scroll">
-        <svg class="rl-tree-picture" role="group" aria-label="Branches" viewBox="0 0 ${this.width} ${height}" height=${height}
-          pointerleave=${() => this.#look(-1)}>
-          <g>${this.#drawn}</g>
-          <circle r="5" class="rl-tree-spot" cx=${spot.x} cy=${spot.y} hidden=${!isShown} />
+        <svg class="rl-tree-picture" role="group" aria-label="Branches" viewBox="0 0 ${this.width} ${height}"
+          height=${height} pointerleave=${() => this.#preview(NO_STEP)}>
+          <g>${this.#trackParts}</g>
+          <circle r="5" class="rl-tree-spot" cx=${spot.x} cy=${spot.y} hidden=${!hasPreview} />
           <circle r="5.5" class="rl-tree-head" cx=${head.x} cy=${head.y} />
         </svg>
       </div>
-      <div class="rl-tree-tip" role="status" hidden=${!isShown} style="left:${left}px">
-        ${isShown && miniature(tape.frame(seen), `Step ${seen} · ${time}`, tape.step(seen).sentence)}
+      <div class="rl-tree-tip" role="status" hidden=${!hasPreview} style="left:${previewLeft}px">
+        ${hasPreview && miniaturePart(tape, this.#previewed)}
       </div>`;
   }
 
-  /** Return where a step is drawn. @param {number} id */
-  #spotOf(id) {
-    const row = this.#tracks.find(({ steps }) => steps.includes(id))?.row ?? 0;
-    return { x: this.#x(this.session.tape.depth(id)), y: this.#y(row) };
+  /** Describe the tracks again if the branches, their names or the width have changed. */
+  #refreshTracks() {
+    const { tape, names } = this.session;
+    const cacheKey = `${this.width} ${tape.size} ${tape.tip} ${JSON.stringify(names)}`;
+    if (cacheKey === this.#cacheKey) return;
+    this.#cacheKey = cacheKey;
+    this.#tracks = tracksOf(tape);
+    this.#maxDepth = Math.max(1, ...this.#tracks.map(({ tip }) => tape.depth(tip)));
+    this.#trackParts = this.#tracks.map((track) => this.#trackPart(track));
+  }
+
+  /**
+   * @param {number} stepId
+   * @returns {Point}
+   */
+  #positionOf(stepId) {
+    const row = this.#tracks.find(({ steps }) => steps.includes(stepId))?.row ?? 0;
+    return { x: this.#x(this.session.tape.depth(stepId)), y: rowY(row) };
   }
 
   /** @param {number} depth */
   #x(depth) {
-    const deepest = Math.max(1, ...this.#tracks.map(({ tip }) => this.session.tape.depth(tip)));
-    return LEFT + (depth / deepest) * (this.width - LEFT - 170);
-  }
-
-  /** @param {number} row */
-  #y(row) {
-    return 14 + row * PITCH;
+    return LEFT_MARGIN + (depth / this.#maxDepth) * (this.width - LEFT_MARGIN - ROOM_FOR_NAMES);
   }
 
   /** @param {Track} track */
-  #track({ tip, from, row, steps }) {
+  #trackPart(track) {
     const { session } = this;
     const { tape } = session;
-    const [y, end] = [this.#y(row), this.#x(tape.depth(tip))];
-    const joint = from >= 0 ? this.#spotOf(from) : { x: this.#x(0), y };
-    const line = from >= 0 ? `M${joint.x} ${joint.y}V${y - 6}q0 6 6 6H${end}` : `M${joint.x} ${y}H${end}`;
-    const isOn = tape.branch.at(-1) === tip;
+    const { tip, fork, row, steps } = track;
+    const end = { x: this.#x(tape.depth(tip)), y: rowY(row) };
+    const start = fork === NO_STEP ? { x: this.#x(0), y: end.y } : this.#positionOf(fork);
+    const isOnScreen = tape.tip === tip;
     const isBroken = steps.some((id) => tape.step(id).marks.includes("violation"));
-    const label = branchName(session, tip);
-    const name = label.length > 24 ? `${label.slice(0, 23)}…` : label;
-    const facts = `${from >= 0 ? `, branched off at step ${from}` : ""}${isBroken ? ", breaks an invariant" : ""}`;
-    const near = (/** @type {any} */ { clientX, currentTarget }) => {
-      const x = clientX - currentTarget.ownerSVGElement.getBoundingClientRect().left;
-      return steps.find((id) => this.#x(tape.depth(id) + 0.5) >= x) ?? tip;
-    };
+    const name = branchName(session, tip);
+
+    const facts = [name, `up to step ${tip}`];
+    if (fork !== NO_STEP) facts.push(`branched off at step ${fork}`);
+    if (isBroken) facts.push("breaks an invariant");
     return markup`
-      <g class="rl-track-of" tabindex="0" role="button" data-on=${isOn} data-broken=${isBroken} aria-current=${isOn}
-        aria-label="${label}, up to step ${tip}${facts}: ${tape.step(tip).sentence}"
-        focus=${() => this.#look(tip)} blur=${() => this.#look(-1)} pointermove=${(event) => this.#look(near(event))}
-        click=${(event) => session.visit(near(event))} keydown=${(event) => this.#onKey(event, tip)}>
-        <path class="rl-tree-line" d=${line} />
-        <circle class="rl-tree-dot" r="3.5" cx=${end} cy=${y} />
-        <text class="rl-tree-name" x=${end + 9} y=${y + 4}>${name}</text>
-        <path class="rl-tree-hit" d="M${joint.x} ${y}H${this.width}" />
+      <g class="rl-track-of" tabindex="0" role="button" data-on=${isOnScreen} data-broken=${isBroken}
+        aria-current=${isOnScreen} aria-label="${facts.join(", ")}: ${tape.step(tip).sentence}"
+        focus=${() => this.#preview(tip)} blur=${() => this.#preview(NO_STEP)}
+        pointermove=${(event) => this.#preview(this.#stepUnderPointer(track, event))}
+        click=${(event) => session.visit(this.#stepUnderPointer(track, event))}
+        keydown=${(event) => this.#onKey(event, tip)}>
+        <path class="rl-tree-line" d=${trackLine(start, end)} />
+        <circle class="rl-tree-dot" r="3.5" cx=${end.x} cy=${end.y} />
+        <text class="rl-tree-name" x=${end.x + 9} y=${end.y + 4}>${shortened(name, MAX_NAME_LENGTH)}</text>
+        <path class="rl-tree-hit" d="M${start.x} ${end.y}H${this.width}" />
       </g>`;
   }
 
-  /** Move along a branch or to another one with the arrow keys, and go to a step with Enter. @param {any} event @param {number} tip */
+  /**
+   * @param {Track} track
+   * @param {any} event a pointer event on that track
+   */
+  #stepUnderPointer({ steps, tip }, event) {
+    const { tape } = this.session;
+    const x = event.clientX - event.currentTarget.ownerSVGElement.getBoundingClientRect().left;
+    return steps.find((id) => this.#x(tape.depth(id) + 0.5) >= x) ?? tip;
+  }
+
+  /**
+   * Move along a branch or to another one with the arrow keys, and go to a step with Enter.
+   * @param {any} event
+   * @param {number} tip
+   */
   #onKey(event, tip) {
     const { tape } = this.session;
-    const way = event.key === "ArrowLeft" ? -1 : event.key === "ArrowRight" ? 1 : 0;
-    if (way) this.#look(tape.path(tip)[tape.depth(this.#seen) + way] ?? this.#seen);
-    else if (event.key === "Enter") this.session.visit(this.#seen);
-    else if (event.key === "ArrowDown") event.currentTarget.nextElementSibling?.focus();
-    else if (event.key === "ArrowUp") event.currentTarget.previousElementSibling?.focus();
-    else return;
+    const direction = horizontalDirection(event);
+    if (direction) {
+      const neighbour = tape.path(tip)[tape.depth(this.#previewed) + direction];
+      this.#preview(neighbour ?? this.#previewed);
+    } else if (event.key === "Enter") {
+      this.session.visit(this.#previewed);
+    } else if (event.key === "ArrowDown") {
+      event.currentTarget.nextElementSibling?.focus();
+    } else if (event.key === "ArrowUp") {
+      event.currentTarget.previousElementSibling?.focus();
+    } else {
+      return;
+    }
     consume(event);
   }
 
-  /** Show a small picture of a step below the tree; -1 hides it. @param {number} id */
-  #look(id) {
-    if (id === this.#seen) return;
-    this.#seen = id;
+  /**
+   * Show a small picture of a step below the tree. NO_STEP hides it.
+   * @param {number} stepId
+   */
+  #preview(stepId) {
+    if (stepId === this.#previewed) return;
+    this.#previewed = stepId;
     this.update();
   }
 }
 
-/** Return a branch's name: the name that the user gave to its latest named step, or else the action with which the branch begins.
- * @param {Session} session @param {number} tip */
-export function branchName(session, tip) {
-  const { tape, names } = session;
-  for (let at = tip; at >= 0; at = tape.step(at).parent) {
-    const name = names[at];
-    if (name) return name;
-    const siblings = tape.siblings(at);
-    const { code, timed } = tape.step(at);
-    if (siblings.length > 1 && siblings[0] !== at) {
-      return timed || !code ? "as scheduled" : code.replace(/^cluster\./, "");
-    }
+/**
+ * Return a branch's name: the name that the user gave to its latest named step, or else the action with which the
+ * branch begins.
+ * @param {Session} session
+ * @param {number} tip
+ */
+export function branchName({ tape, names }, tip) {
+  for (let id = tip; id !== NO_STEP; id = tape.step(id).parent) {
+    if (names[id]) return names[id];
+    const beginsBranch = tape.siblings(id)[0] !== id; // the oldest child continues the older branch
+    if (beginsBranch) return actionName(tape.step(id));
   }
   return "first run";
 }
 
-/** @param {number} index @param {number} count */
-function seat(index, count) {
-  const angle = (2 * Math.PI * index) / count - Math.PI / 2;
-  return `${(SIZE / 2 + 46 * Math.cos(angle)).toFixed(1)} ${(SIZE / 2 + 46 * Math.sin(angle)).toFixed(1)}`;
+/** @param {Step} step */
+function actionName({ code, timed }) {
+  if (timed || !code) return "as scheduled";
+  return code.replace(/^cluster\./, "");
 }
 
-/** Describe a small picture of each server's role and term, with its explanation. @param {Frame} frame @param {string} heading @param {string} sentence */
-function miniature(frame, heading, sentence) {
-  const ids = Object.keys(frame.servers);
-  const seats = new Map(ids.map((id, index) => [id, seat(index, ids.length)]));
-  const cuts = Object.keys(frame.cuts).map((way) => `M${way.split(">").map((id) => seats.get(id)).join("L")}`);
-  const nodes = Object.entries(frame.servers).map(([id, { term, crashed, role }]) =>
-    markup`
-    <g class="rl-mini-node" transform="translate(${seats.get(id)})"
-      data-hue=${hueOf(term)} data-crashed="${crashed}" data-role=${role}>
-      <path class="rl-mini-shape" d=${nodeOutline(crashed ? "follower" : role, SEAT)} />
-      <text y="1" class="rl-mini-name">${id}</text>
-      <text y="10" class="rl-mini-term">t${term}</text>
-    </g>`
-  );
-  return markup`
-    <div class="rl-miniature">
-      <svg viewBox="0 0 ${SIZE} ${SIZE}" width=${SIZE} height=${SIZE} class="rl-mini" aria-hidden="true">
-        <path d=${cuts.join("")} class="rl-mini-cut" />${nodes}
-      </svg>
-      <div><strong>${heading}</strong><p>${sentence}</p><p class="rl-quiet">${rolesLine(frame)}</p></div>
-    </div>`;
+/**
+ * Return all branches, the oldest first. Each begins where it left an older one.
+ * @param {Tape} tape
+ * @returns {Track[]}
+ */
+function tracksOf(tape) {
+  const onOlderTracks = new Set();
+  return tape.tips().map((tip, row) => {
+    const steps = tape.path(tip).filter((id) => !onOlderTracks.has(id));
+    for (const id of steps) onOlderTracks.add(id);
+    return { tip, fork: tape.step(steps[0]).parent, row, steps };
+  });
+}
+
+/** @param {number} row */
+function rowY(row) {
+  return VERTICAL_MARGIN + row * ROW_HEIGHT;
+}
+
+/**
+ * Return the SVG path of a track. If it starts in another row, it goes down and around a corner first.
+ * @param {Point} start
+ * @param {Point} end
+ */
+function trackLine(start, end) {
+  if (start.y === end.y) return `M${start.x} ${start.y}H${end.x}`;
+  const r = CORNER_RADIUS;
+  return `M${start.x} ${start.y}V${end.y - r}q0 ${r} ${r} ${r}H${end.x}`;
 }

@@ -1,73 +1,107 @@
-import { fill, make, markup, selectPart, show } from "../common/dom.js";
-import { branchName } from "./branches.js";
-import { roleWords } from "../run/cluster.js";
-
 /** Compare two branches: where they separate, and how their servers differ at the end. */
 
-/** @type {[name: string, read: (frame: Frame, id: string) => string | number | undefined][]} */
-const ASPECTS = [
-  ["role", (frame, id) => roleWords(frame, id) || "not there"],
-  ["term", (frame, id) => frame.servers[id]?.term],
-  ["voted for", (frame, id) => frame.servers[id]?.voted_for || "nobody"],
-  ["log", lastEntries],
-  ["commit_index", (frame, id) => frame.servers[id]?.commit_index],
-];
+import { selectPart } from "../common/controls.js";
+import { fill, make, markup, setVisible } from "../common/dom.js";
+import { roleWords } from "../run/cluster.js";
+import { branchName } from "./branches.js";
 
-/** @param {Frame} frame @param {string} id */
-function lastEntries(frame, id) {
-  const entries = Object.values(frame.servers[id]?.log ?? {}).map(({ text, term }) => `${text} (${term})`);
-  return (entries.length > 8 ? "… " : "") + (entries.slice(-8).join(", ") || "empty");
-}
+const ENTRIES_SHOWN = 8;
 
-/** Return a row of the table for each difference. @param {Frame} one @param {Frame} other */
-function differences(one, other) {
-  const ids = [...new Set([...Object.keys(one.servers), ...Object.keys(other.servers)])];
-  const rows = ids.flatMap((id) => ASPECTS.map(([name, read]) => [`${id} ${name}`, read(one, id), read(other, id)]));
-  const different = rows.filter(([, here, there]) => here !== there);
-  return different.map(([name, a, b]) => markup`<tr><th scope="row">${name}</th><td>${a}</td><td>${b}</td></tr>`);
-}
+/**
+ * What we compare, and how to read it from a frame.
+ * @type {Record<string, (frame: Frame, id: string) => string | number | undefined>}
+ */
+const ASPECTS = {
+  role: (frame, id) => roleWords(frame, id) || "not there",
+  term: (frame, id) => frame.servers[id]?.term,
+  "voted for": (frame, id) => frame.servers[id]?.voted_for || "nobody",
+  log: lastEntriesText,
+  commit_index: (frame, id) => frame.servers[id]?.commit_index,
+};
 
 export class Compare {
-  #other = ""; // the last step of the other branch, or ""
   element = make("div", { class: "rl-compare" });
+  /** The value of the menu: the last step of the other branch, or "" if none is chosen. */
+  #choice = "";
 
   /** @param {Session} session */
-  update(session) {
-    const here = session.tape.branch.at(-1) ?? 0;
-    const others = session.tape.tips().filter((tip) => tip !== here);
-    if (!others.includes(Number(this.#other))) this.#other = "";
-    const names = new Map(others.map((tip) => [String(tip), branchName(session, tip)]));
-    const choice = selectPart("Compare with", [["", "…"], ...names], this.#other, (other) => {
-      this.#other = other;
-      this.update(session);
+  constructor(session) {
+    this.session = session;
+  }
+
+  update() {
+    const { session } = this;
+    const { tape } = session;
+    const otherTips = tape.tips().filter((tip) => tip !== tape.tip);
+    const namesByTip = new Map(otherTips.map((tip) => [String(tip), branchName(session, tip)]));
+    if (!namesByTip.has(this.#choice)) this.#choice = "";
+    const menu = selectPart("Compare with", [["", "…"], ...namesByTip], this.#choice, (choice) => {
+      this.#choice = choice;
+      this.update();
     });
-    show(this.element, others.length > 0);
+    setVisible(this.element, otherTips.length > 0);
     fill(this.element)`
-      <label class="rl-jump">compare this branch with${choice}</label>
-      <div class="rl-compare-table" hidden=${!this.#other}>
-        ${this.#other && comparison(session, here, Number(this.#other))}
+      <label class="rl-jump">compare this branch with${menu}</label>
+      <div class="rl-compare-table" hidden=${!this.#choice}>
+        ${this.#choice && this.#comparisonPart(tape.tip, Number(this.#choice))}
       </div>`;
+  }
+
+  /**
+   * Describe where two branches separate and how they end.
+   * @param {number} tip
+   * @param {number} otherTip
+   */
+  #comparisonPart(tip, otherTip) {
+    const { session } = this;
+    const { tape } = session;
+    const fork = tape.lastCommonStep(tip, otherTip);
+    const tips = [tip, otherTip];
+    const headings = tips.map((id) => markup`<th scope="col">${branchName(session, id)} ${this.#stepButton(id)}</th>`);
+    const stepsAfterFork = tips.map((id) => tape.path(id)[tape.depth(fork) + 1] ?? id);
+    const stepCells = stepsAfterFork.map((id) => markup`<td>${this.#stepButton(id)} ${tape.step(id).sentence}</td>`);
+    const rows = differenceRows(tape.frame(tip), tape.frame(otherTip));
+    const verdict = rows.length ? "At the end, they differ:" : "At the end, all servers are in the same state.";
+    return markup`
+      <p>Both branches are the same up to ${this.#stepButton(fork)}. ${verdict}</p>
+      <table>
+        <thead><tr><td />${headings}</tr></thead>
+        <tbody><tr><th scope="row">first different step</th>${stepCells}</tr>${rows}</tbody>
+      </table>`;
+  }
+
+  /** @param {number} id */
+  #stepButton(id) {
+    return markup`<button class="rl-verb" click=${() => this.session.go(id)}>step ${id}</button>`;
   }
 }
 
-/** Describe where two branches separate and how they end. @param {Session} session @param {number} one the last step of a branch @param {number} other */
-function comparison(session, one, other) {
-  const { tape } = session;
-  const fork = tape.fork(one, other);
-  const tips = [one, other];
-  const first = tips.map((tip) => tape.path(tip)[tape.depth(fork) + 1] ?? tip);
-  const go = (/** @type {number} */ id) =>
-    markup`<button class="rl-verb" click=${() => session.go(id)}>step ${id}</button>`;
-  const rows = differences(tape.frame(one), tape.frame(other));
-  const heads = tips.map((tip) => markup`<th scope="col">${branchName(session, tip)} ${go(tip)}</th>`);
-  const steps = first.map((id) => markup`<td>${go(id)} ${tape.step(id).sentence}</td>`);
-  return markup`
-    <p>
-      Both branches are the same up to ${go(fork)}. At the end,
-      ${rows.length ? " they differ:" : " all servers are in the same state."}
-    </p>
-    <table>
-      <thead><tr><td />${heads}</tr></thead>
-      <tbody><tr><th scope="row">first different step</th>${steps}</tr>${rows}</tbody>
-    </table>`;
+/**
+ * Describe a row of the table for each difference between two frames.
+ * @param {Frame} frame
+ * @param {Frame} otherFrame
+ */
+function differenceRows(frame, otherFrame) {
+  const ids = new Set([...Object.keys(frame.servers), ...Object.keys(otherFrame.servers)]);
+  const rows = [];
+  for (const id of ids) {
+    for (const [aspect, read] of Object.entries(ASPECTS)) {
+      const value = read(frame, id);
+      const otherValue = read(otherFrame, id);
+      if (value === otherValue) continue;
+      rows.push(markup`<tr><th scope="row">${id} ${aspect}</th><td>${value}</td><td>${otherValue}</td></tr>`);
+    }
+  }
+  return rows;
+}
+
+/**
+ * @param {Frame} frame
+ * @param {string} id
+ */
+function lastEntriesText(frame, id) {
+  const entries = Object.values(frame.servers[id]?.log ?? {});
+  if (!entries.length) return "empty";
+  const latest = entries.slice(-ENTRIES_SHOWN).map(({ text, term }) => `${text} (${term})`).join(", ");
+  return entries.length > ENTRIES_SHOWN ? `… ${latest}` : latest;
 }

@@ -1,7 +1,9 @@
-import { fill, make, markup, selectPart } from "../common/dom.js";
-import { iconPart } from "../common/icons.js";
-
 /** Move by more than one step: to the next or previous event of a kind, or run until a goal is reached. */
+
+import { selectPart } from "../common/controls.js";
+import { fill, make, markup } from "../common/dom.js";
+import { iconPart } from "../common/icons.js";
+import { NO_STEP } from "../run/tape.js";
 
 /** What to go to: the marks of steps, with their names. */
 const MOMENTS = {
@@ -20,47 +22,61 @@ const GOALS = {
   violation: "an invariant is broken",
 };
 
+/** @typedef {{name: string, key: string, icon: string, direction: 1 | -1}} JumpButton */
+
+/** @type {JumpButton} */
+const PREVIOUS = { name: "Previous", key: "[", icon: "left", direction: -1 };
+/** @type {JumpButton} */
+const NEXT = { name: "Next", key: "]", icon: "right", direction: 1 };
+
 export class Jumps {
+  element = make("div", { class: "rl-jumps", role: "group", "aria-label": "Move by more than one step" });
   #moment = "election";
   #goal = "leader";
-  element = make("div", { class: "rl-jumps", role: "group", "aria-label": "Move by more than one step" });
 
   /** @param {Session} session */
   constructor(session) {
     this.session = session;
   }
 
-  /** Find the next or the previous moment of the chosen kind on this branch. @param {1 | -1} way */
-  #find(way) {
-    return this.session.tape.marked(this.session.cursor, this.#moment, way);
-  }
-
-  /** @param {1 | -1} way */
-  jump(way) {
-    this.session.visit(this.#find(way));
+  /**
+   * Go to the next or the previous moment of the chosen kind on this branch.
+   * @param {1 | -1} direction
+   */
+  jump(direction) {
+    this.session.visit(this.#destination(direction));
   }
 
   update() {
-    const { dead } = this.session;
-    const title = dead || "Let the cluster run until this happens.";
-    const run = () => this.session.request({ do: "run", until: this.#goal });
-    const moments = selectPart("Moment", Object.entries(MOMENTS), this.#moment, (moment) => {
+    const { session } = this;
+    const momentMenu = selectPart("Moment", Object.entries(MOMENTS), this.#moment, (moment) => {
       this.#moment = moment;
       this.update();
     });
+    const goalMenu = selectPart("Goal", Object.entries(GOALS), this.#goal, (goal) => {
+      this.#goal = goal;
+    });
+    const title = session.readOnlyReason || "Let the cluster run until this happens.";
+    const run = () => session.request({ do: "run", until: this.#goal });
     fill(this.element)`
-      <span class="rl-jump">go to${this.#button(-1)}${moments}${this.#button(1)}</span>
+      <span class="rl-jump">go to${this.#buttonPart(PREVIOUS)}${momentMenu}${this.#buttonPart(NEXT)}</span>
       <span class="rl-jump">
-        run until${selectPart("Goal", Object.entries(GOALS), this.#goal, (goal) => (this.#goal = goal))}
-        <button class="rl-button" aria-disabled=${dead !== ""} title=${title} click=${run}>Run</button>
+        run until${goalMenu}
+        <button class="rl-button" aria-disabled=${session.isReadOnly} title=${title} click=${run}>Run</button>
       </span>`;
   }
 
-  /** @param {1 | -1} way */
-  #button(way) {
-    const [name, key, sign] = way < 0 ? ["Previous", "[", "left"] : ["Next", "]", "right"];
+  /** @param {1 | -1} direction */
+  #destination(direction) {
+    return this.session.tape.nearestMarked(this.session.cursor, this.#moment, direction);
+  }
+
+  /** @param {JumpButton} button */
+  #buttonPart({ name, key, icon, direction }) {
     return markup`
       <button class="rl-tape-button" aria-label="${name} moment" title="${name} (${key})"
-        aria-disabled=${this.#find(way) < 0} click=${() => this.jump(way)}>${iconPart(sign)}</button>`;
+        aria-disabled=${this.#destination(direction) === NO_STEP} click=${() => this.jump(direction)}>
+        ${iconPart(icon)}
+      </button>`;
   }
 }

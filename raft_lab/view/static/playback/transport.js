@@ -1,182 +1,237 @@
-import { clockText, fill, followWidth, make, markup, selectPart } from "../common/dom.js";
-import { Compare } from "./compare.js";
+/**
+ * The controls for moving along the run: buttons, speed, branches and the scrubber. A drawer contains jumps and the
+ * tree of branches.
+ */
+
+import { selectPart } from "../common/controls.js";
+import { fill, followWidth, make, markup } from "../common/dom.js";
 import { iconPart } from "../common/icons.js";
+import { wrappingAt } from "../common/numbers.js";
+import { clockText } from "../common/words.js";
+import { NO_STEP } from "../run/tape.js";
+import { Branches, branchName } from "./branches.js";
+import { Compare } from "./compare.js";
 import { Jumps } from "./jumps.js";
 import { Scrubber } from "./scrubber.js";
-import { Branches, branchName } from "./branches.js";
-
-/** The controls for moving along the run: buttons, speed, branches and the scrubber. "More" opens jumps and the tree of branches. */
 
 const SPEEDS = [0.25, 0.5, 1, 2, 4, 8];
-const ABOUT_MORE = "Jump to a moment, run until something happens, or compare branches.";
+const ABOUT_DRAWER = "Jump to a moment, run until something happens, or compare branches.";
+/**
+ * What tooltips call the keys, where that differs from `event.key`.
+ * @type {Record<string, string>}
+ */
+const KEY_LABELS = { ArrowLeft: "←", ArrowRight: "→", " ": "Space" };
 
 export class Transport {
-  #isOpen = false; // Are the jumps and the branches open?
-  /** What each key does. Most have a button, too. @type {Record<string, () => void>} */
-  keys = {
+  element = make("section", { class: "rl-transport", "aria-label": "Playback" });
+  /**
+   * What each key does. Most have a button, too.
+   * @type {Record<string, () => void>}
+   */
+  shortcuts = {
     Home: () => this.session.visit(this.session.tape.branch[0]),
     ArrowLeft: () => this.session.visit(this.session.step.parent),
-    " ": () => this.#toggle(),
+    " ": () => this.#playOrPause(),
     ArrowRight: () => this.session.forward(),
-    End: () => this.session.visit(this.session.tape.branch.at(-1) ?? 0),
-    ".": () => this.hurry() || this.session.stepOnce(),
+    End: () => this.session.visit(this.session.tape.tip),
+    ".": () => {
+      const wasAnimating = this.finishAnimation();
+      if (!wasAnimating) this.session.stepOnce();
+    },
     n: () => {
-      this.hurry();
-      this.session.nextEvent();
+      this.finishAnimation();
+      this.session.skipToNextMark();
     },
     "[": () => this.jumps.jump(-1),
     "]": () => this.jumps.jump(1),
   };
-  element = make("section", { class: "rl-transport", "aria-label": "Playback" });
+  #wantsDrawer = false;
 
-  /** @param {Session} session @param {Parts} parts @param {() => boolean} hurry shows the rest of a step at once; false if it was complete */
-  constructor(session, parts, hurry) {
+  /**
+   * @param {Session} session
+   * @param {Parts} parts
+   * @param {() => boolean} finishAnimation shows the rest of a step at once; returns false if it was complete
+   */
+  constructor(session, parts, finishAnimation) {
     this.session = session;
     this.parts = parts;
-    this.hurry = hurry;
+    this.finishAnimation = finishAnimation;
     this.scrubber = new Scrubber(session, parts);
     this.jumps = new Jumps(session);
     this.branches = new Branches(session);
-    this.compare = new Compare();
+    this.compare = new Compare(session);
     this.close = followWidth(this.element, (width) => {
-      this.scrubber.width = this.branches.width = width;
+      this.scrubber.width = width;
+      this.branches.width = width;
       this.update();
     });
   }
 
-  #toggle() {
-    const { live, playing } = this.session;
-    if (live) this.session.request({ do: "live", paused: !live.paused });
-    else if (playing) this.session.pause();
-    else {
-      if (this.#isAtTheEnd) this.session.go(this.session.tape.branch[0]);
-      this.session.play();
-    }
-  }
-
-  /** Is this the last step that there can be? Without a kernel, the run cannot continue, and Play starts it again. */
-  get #isAtTheEnd() {
-    return this.session.dead !== "" && this.session.atTip;
-  }
-
-  /** Find the nearest fork: the one after this step or, if there is none, the last one before it. @returns {number[]} its branches */
-  #fork() {
-    const { tape, cursor } = this.session;
-    const ahead = tape.children(cursor);
-    const last = tape.path(cursor).findLast((id) => tape.siblings(id).length > 1);
-    return ahead.length > 1 ? ahead : last === undefined ? [] : tape.siblings(last);
-  }
-
   update() {
-    const { session, parts } = this;
-    const { tape, cursor, frame, live } = session;
-    const state = live ? ` · live${live.paused ? ", paused" : ""}` : "";
-    const recorded = tape.after(cursor); // the button "Step" goes there, whatever is due
-    const next = (recorded >= 0 && tape.step(recorded).chosen) || frame.next;
+    const { parts } = this;
     const hasTimeline = parts.has("timeline");
-    const isOpen = parts.open && this.#isOpen;
-    const open = () => {
-      this.#isOpen = !this.#isOpen;
-      this.update();
-    };
-    const more = markup`
-      <button class="rl-tape-button rl-tape-more" aria-label="More about the timeline" title=${ABOUT_MORE}
-        aria-expanded="${isOpen}" click=${open}>${iconPart("tree")}</button>`;
-    const due = next ? `next: ${next}` : "nothing is scheduled";
+    const isDrawerOpen = parts.showsAll && this.#wantsDrawer;
     if (hasTimeline) this.scrubber.update();
     fill(this.element)`
       <div class="rl-transport-row">
-        <div class="rl-deck" role="group" aria-label="Timeline">${this.#deck()}</div>
-        ${hasTimeline && this.#speed()}
-        ${parts.open && more}
-        ${hasTimeline && markup`<span class="rl-when">Step ${cursor} · ${clockText(frame.time_us)}${state}</span>`}
-        ${parts.open && markup`<span class="rl-next-due" title=${next}>${due}</span>`}
-        ${hasTimeline && this.#branches()}
-        ${parts.button()}
+        <div class="rl-deck" role="group" aria-label="Timeline">${this.#mainButtons()}</div>
+        ${hasTimeline && this.#speedMenu()}
+        ${parts.showsAll && this.#drawerButton()}
+        ${hasTimeline && this.#positionLabel()}
+        ${parts.showsAll && this.#nextEventLabel()}
+        ${hasTimeline && this.#branchSwitcher()}
+        ${parts.moreButton()}
       </div>
       ${hasTimeline && this.scrubber.element}
-      <div class="rl-drawer" hidden=${!isOpen}>
-        <div class="rl-drawer-row">${this.jumps.element}${isOpen && this.#name()}</div>
+      <div class="rl-drawer" hidden=${!isDrawerOpen}>
+        <div class="rl-drawer-row">${this.jumps.element}${isDrawerOpen && this.#branchNameField()}</div>
         ${this.branches.element}${this.compare.element}
       </div>`;
-    if (!isOpen) return;
+    if (!isDrawerOpen) return;
     this.jumps.update();
     this.branches.update();
-    this.compare.update(session);
+    this.compare.update();
   }
 
-  #speed() {
+  /** Is this the last step that there can be? Without a kernel, the run cannot continue, and Play starts it again. */
+  get #isAtFinalStep() {
+    return this.session.isReadOnly && this.session.atTip;
+  }
+
+  #playOrPause() {
     const { session } = this;
-    const { speed } = session.live ?? session;
-    const speeds = new Map([...SPEEDS, speed].map((one) => [String(one), `${one}×`]));
-    return selectPart("Speed", speeds, speed, (chosen) => {
+    if (session.live) return session.request({ do: "live", paused: !session.live.paused });
+    if (session.playing) return session.pause();
+    if (this.#isAtFinalStep) session.go(session.tape.branch[0]);
+    session.play();
+  }
+
+  /** Describe the buttons that move along the run. */
+  #mainButtons() {
+    const { atTip, live, playing, step } = this.session;
+    const { showsAll } = this.parts;
+    const atStart = step.parent === NO_STEP;
+    const isRunning = live ? !live.paused : playing;
+    return markup`
+      ${showsAll && this.#iconButton("Start", "Home", { disabled: atStart })}
+      ${this.#iconButton("Back", "ArrowLeft", { disabled: atStart })}
+      ${this.#iconButton(isRunning ? "Pause" : "Play", " ", { disabled: atStart && this.#isAtFinalStep })}
+      ${showsAll && this.#iconButton("Forward", "ArrowRight", { disabled: atTip })}
+      ${showsAll && this.#iconButton("End", "End", { disabled: atTip })}
+      <button class="rl-button rl-primary rl-step" title="Let the next event happen (.)"
+        aria-disabled=${this.#isAtFinalStep} click=${this.shortcuts["."]}>Step</button>
+      <button class="rl-button" title="Run to the next election, commit or crash (N)"
+        aria-disabled=${this.#isAtFinalStep} click=${this.shortcuts.n}>Next event</button>`;
+  }
+
+  /**
+   * Describe a button that does the same as a key.
+   * @param {string} name also that of its icon
+   * @param {string} key
+   * @param {{disabled: boolean}} state
+   */
+  #iconButton(name, key, { disabled }) {
+    return markup`
+      <button class="rl-tape-button" aria-label=${name} title="${name} (${KEY_LABELS[key] ?? key})"
+        aria-disabled=${disabled} click=${this.shortcuts[key]}>${iconPart(name.toLowerCase())}</button>`;
+  }
+
+  #speedMenu() {
+    const { session } = this;
+    const current = session.live ? session.live.speed : session.speed;
+    const options = new Map([...SPEEDS, current].map((speed) => [String(speed), `${speed}×`]));
+    return selectPart("Speed", options, current, (chosen) => {
       if (session.live) session.request({ do: "live", speed: Number(chosen) });
       else session.speed = Number(chosen);
     });
   }
 
-  /** Return the field for the name of the branch on screen. */
-  #name() {
+  #drawerButton() {
+    const toggle = () => {
+      this.#wantsDrawer = !this.#wantsDrawer;
+      this.update();
+    };
+    return markup`
+      <button class="rl-tape-button rl-tape-more" aria-label="More about the timeline" title=${ABOUT_DRAWER}
+        aria-expanded="${this.#wantsDrawer}" click=${toggle}>${iconPart("tree")}</button>`;
+  }
+
+  #positionLabel() {
+    const { cursor, frame, live } = this.session;
+    const facts = [`Step ${cursor}`, clockText(frame.time_us)];
+    if (live) facts.push(live.paused ? "live, paused" : "live");
+    return markup`<span class="rl-when">${facts.join(" · ")}</span>`;
+  }
+
+  /**
+   * Say what the button "Step" will do. If the user chose another action here before, it repeats that one, whatever is
+   * due.
+   */
+  #nextEventLabel() {
+    const { tape, cursor, frame, atTip } = this.session;
+    const recordedChoice = atTip ? "" : tape.step(tape.after(cursor)).chosen;
+    const next = recordedChoice || frame.next;
+    return markup`<span class="rl-next-due" title=${next}>${next ? `next: ${next}` : "nothing is scheduled"}</span>`;
+  }
+
+  #branchNameField() {
     const { session } = this;
-    const tip = session.tape.branch.at(-1) ?? 0;
+    const { tip } = session.tape;
     const isTyping = document.activeElement?.matches(".rl-branch-name");
-    const rename = (/** @type {any} */ event) =>
-      session.request({ do: "name", step: tip, name: event.target.value.trim() });
+    const value = isTyping ? null : session.names[tip] ?? ""; // null keeps what the user has typed
+    /** @param {any} event */
+    const rename = (event) => session.request({ do: "name", step: tip, name: event.target.value.trim() });
+    /** @param {any} event */
+    const leaveOnEnter = (event) => {
+      if (event.key === "Enter") event.target.blur();
+    };
     return markup`
       <label class="rl-jump">
         name of this branch
-        <input type="text" class="rl-input rl-branch-name" aria-label="Name of this branch" spellcheck="false" maxlength="80"
-          value=${isTyping ? null : (session.names[tip] ?? "")} placeholder=${branchName(session, tip)}
-          disabled=${session.dead !== ""} change=${rename}
-          keydown=${(event) => event.key === "Enter" && event.target.blur()} />
+        <input type="text" class="rl-input rl-branch-name" aria-label="Name of this branch" spellcheck="false"
+          maxlength="80" value=${value} placeholder=${branchName(session, tip)}
+          disabled=${session.isReadOnly} change=${rename} keydown=${leaveOnEnter} />
       </label>`;
   }
 
-  /** Return the buttons that move along the run. */
-  #deck() {
-    const { session } = this;
-    const { atTip, live } = session;
-    const isFirst = session.step.parent < 0;
-    const cannotRun = this.#isAtTheEnd;
-    const flows = live ? !live.paused : session.playing;
-    /** @type {(name: string, key: string, isOff: boolean, sign?: string) => Content[]} */
-    const button = (name, key, isOff, sign = key) =>
-      markup`
-      <button class="rl-tape-button" aria-label=${name} title="${name} (${sign})" aria-disabled=${isOff}
-        click=${this.keys[key]}>${iconPart(name.toLowerCase())}</button>`;
-    const everything = this.parts.open;
-    return markup`
-      ${everything && button("Start", "Home", isFirst)}
-      ${button("Back", "ArrowLeft", isFirst, "←")}
-      ${button(flows ? "Pause" : "Play", " ", cannotRun && isFirst, "Space")}
-      ${everything && button("Forward", "ArrowRight", atTip, "→")}
-      ${everything && button("End", "End", atTip)}
-      <button class="rl-button rl-primary rl-step" title="Let the next event happen (.)" aria-disabled=${cannotRun}
-        click=${this.keys["."]}>Step</button>
-      <button class="rl-button" title="Run to the next election, commit or crash (N)" aria-disabled=${cannotRun}
-        click=${this.keys.n}>Next event</button>`;
-  }
-
-  /** Return the buttons that change to another branch of the nearest fork, if there is one. */
-  #branches() {
+  /** Describe the buttons that change to another branch of the nearest fork, if there is one. */
+  #branchSwitcher() {
     const { session } = this;
     const { tape, cursor } = session;
-    const fork = this.#fork();
-    const here = fork.findIndex((id) => tape.branch[tape.depth(id)] === id);
-    const isAhead = fork[0] !== undefined && tape.step(fork[0]).parent === cursor;
-    const change = (/** @type {number} */ way) => {
-      const to = fork[(here + way + fork.length) % fork.length] ?? cursor;
+    const isForkAhead = tape.children(cursor).length > 1;
+    const alternatives = isForkAhead ? tape.children(cursor) : lastAlternatives(tape, cursor);
+    if (!alternatives.length) return null;
+
+    const current = alternatives.findIndex((id) => tape.isOnBranch(id));
+    /** @param {1 | -1} direction */
+    const switchBranch = (direction) => {
+      const firstStep = wrappingAt(alternatives, current + direction);
       session.pause();
-      if (!isAhead) return session.go(to);
-      tape.choose(to);
-      session.tell("cursor");
+      if (!isForkAhead) return session.go(firstStep);
+      tape.chooseBranch(firstStep); // the step on screen stays, and only its future changes
+      session.notify("cursor");
     };
-    const [left, right] = [iconPart("left"), iconPart("right")];
-    return fork.length > 1 && markup`
+    return markup`
       <span class="rl-branch" role="group" aria-label="Branches">
-        <button class="rl-icon-button" aria-label="Previous branch" click=${() => change(-1)}>${left}</button>
-        <span><small>branch </small>${here + 1} of ${fork.length}${isAhead && markup`<small> ahead</small>`}</span>
-        <button class="rl-icon-button" aria-label="Next branch" click=${() => change(1)}>${right}</button>
+        <button class="rl-icon-button" aria-label="Previous branch" click=${() => switchBranch(-1)}>
+          ${iconPart("left")}
+        </button>
+        <span>
+          <small>branch </small>${current + 1} of ${alternatives.length}${isForkAhead && markup`<small> ahead</small>`}
+        </span>
+        <button class="rl-icon-button" aria-label="Next branch" click=${() => switchBranch(1)}>
+          ${iconPart("right")}
+        </button>
       </span>`;
   }
+}
+
+/**
+ * Find the last fork before a step, and return the first step of each of its branches.
+ * @param {Tape} tape
+ * @param {number} stepId
+ */
+function lastAlternatives(tape, stepId) {
+  const afterFork = tape.path(stepId).findLast((id) => tape.siblings(id).length > 1);
+  return afterFork === undefined ? [] : tape.siblings(afterFork);
 }

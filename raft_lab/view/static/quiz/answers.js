@@ -1,49 +1,94 @@
-import { emphasised, fill, goOnWithShiftEnter, make, markup } from "../common/dom.js";
-
 /** A question with answers to choose from. Each answer has an explanation, and perhaps a run that shows it. */
 
-/** @typedef {{text: string, right: boolean, because: string, runs?: boolean}} Answer */
+import { emphasised } from "../common/controls.js";
+import { fill, make, markup, uniqueId } from "../common/dom.js";
+import { keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
 
-/** Build the question. The returned function `update` shows which answer is chosen (counted from 0, or -1), explains it, and
- * shows a text below the explanation.
- * @param {string} question @param {Answer[]} answers @param {(number: number) => void} choose @param {() => void} run */
-export function buildAnswers(question, answers, choose, run) {
-  const name = `quiz-${Math.random().toString(36).slice(2)}`;
-  const element = make("fieldset", { class: "raft-quiz" });
-  const inputs = () => [...element.querySelectorAll("input")];
-  const numberOf = (/** @type {any} */ target) => inputs().indexOf(target);
-  let moves = false;
-  element.addEventListener("change", ({ target }) => moves || choose(numberOf(target)));
-  element.addEventListener("keyup", () => (moves = false));
-  element.addEventListener("keydown", (event) => {
-    const { key, target } = event;
-    moves = key.startsWith("Arrow"); // to read the answers; Space or Enter chooses one
-    if ((key === " " || key === "Enter") && numberOf(target) >= 0) choose(numberOf(target));
-    if (key !== "Tab" && key !== "Escape") event.stopPropagation(); // JupyterLab's own keys must not act
-  });
-  goOnWithShiftEnter(element);
+/** The number of the chosen answer while none is chosen. Answers are counted from 0. */
+export const NO_ANSWER = -1;
 
-  const update = (/** @type {number} */ chosen, said = "") => {
-    const answer = answers[chosen];
-    const isRight = Boolean(answer?.right);
-    const rows = answers.map(({ text }, number) => {
-      const isHere = number === chosen;
-      return markup`
-        <label class=${[isHere && "rq-chosen", isHere && isRight && "rq-right"]}>
-          <input type="radio" name=${name} />
-          <span>${emphasised(text)}</span><span class="rq-mark">${isHere && (isRight ? "✓" : "✗")}</span>
-        </label>`;
+export class MultipleChoice {
+  element = make("fieldset", { class: "raft-quiz" });
+  #groupName = uniqueId("quiz");
+  /** Arrow keys check a radio button, but users press them only to read the answers. Space or Enter chooses one. */
+  #isArrowKeyDown = false;
+
+  /**
+   * @param {string} question
+   * @param {QuizAnswer[]} answers
+   * @param {{onChoose: (number: number) => void, onRun: () => void}} handlers for choosing an answer, and for "See it
+   *   happen"
+   */
+  constructor(question, answers, { onChoose, onRun }) {
+    this.question = question;
+    this.answers = answers;
+    this.onChoose = onChoose;
+    this.onRun = onRun;
+    this.element.addEventListener("change", (event) => {
+      if (!this.#isArrowKeyDown) onChoose(this.#numberOf(event.target));
     });
-    const because = answer && emphasised(`${isRight ? "Right." : "Not quite."} ${answer.because}`);
-    fill(element)`
-      <legend><span class="rq-tag">Predict</span><span>${emphasised(question)}</span></legend>
-      <div class="rq-answers">${rows}</div>
-      <div class=${["rq-feedback", isRight && "rq-right"]} hidden=${!answer}>
-        <output aria-live="polite">${because}</output>
-        <button class="rq-run" hidden=${!answer?.runs} click=${run}>See it happen</button>
-        <span class="rq-said" role="status">${said}</span>
+    this.element.addEventListener("keydown", (event) => this.#onKeyDown(event));
+    this.element.addEventListener("keyup", () => {
+      this.#isArrowKeyDown = false;
+    });
+    leaveWithShiftEnter(this.element);
+  }
+
+  /**
+   * Show which answer is chosen, and explain it.
+   * @param {number} chosen its number, or NO_ANSWER
+   * @param {string} [status] a text to show below the explanation
+   */
+  update(chosen, status = "") {
+    const answer = this.answers[chosen];
+    const options = this.answers.map((option, number) => this.#optionPart(option, number === chosen));
+    fill(this.element)`
+      <legend><span class="rq-tag">Predict</span><span>${emphasised(this.question)}</span></legend>
+      <div class="rq-answers">${options}</div>
+      <div class=${["rq-feedback", answer?.right && "rq-right"]} hidden=${!answer}>
+        <output aria-live="polite">${answer && emphasised(feedbackOn(answer))}</output>
+        <button class="rq-run" hidden=${!answer?.runs} click=${() => this.onRun()}>See it happen</button>
+        <span class="rq-said" role="status">${status}</span>
       </div>`;
-    for (const [number, input] of inputs().entries()) input.checked = number === chosen;
-  };
-  return { element, update };
+    for (const [number, input] of this.#inputs().entries()) input.checked = number === chosen;
+  }
+
+  /**
+   * @param {QuizAnswer} answer
+   * @param {boolean} isChosen
+   */
+  #optionPart({ text, right }, isChosen) {
+    const sign = right ? "✓" : "✗";
+    return markup`
+      <label class=${[isChosen && "rq-chosen", isChosen && right && "rq-right"]}>
+        <input type="radio" name=${this.#groupName} />
+        <span>${emphasised(text)}</span><span class="rq-mark">${isChosen && sign}</span>
+      </label>`;
+  }
+
+  #inputs() {
+    return [...this.element.querySelectorAll("input")];
+  }
+
+  /**
+   * Return the number of the answer whose radio button this is, or NO_ANSWER.
+   * @param {EventTarget | null} target
+   */
+  #numberOf(target) {
+    return this.#inputs().findIndex((input) => input === target);
+  }
+
+  /** @param {KeyboardEvent} event */
+  #onKeyDown(event) {
+    this.#isArrowKeyDown = event.key.startsWith("Arrow");
+    const number = this.#numberOf(event.target);
+    const isPress = event.key === " " || event.key === "Enter";
+    if (isPress && number !== NO_ANSWER) this.onChoose(number);
+    keepFromNotebook(event);
+  }
+}
+
+/** @param {QuizAnswer} answer */
+function feedbackOn({ right, because }) {
+  return right ? `Right. ${because}` : `Not quite. ${because}`;
 }

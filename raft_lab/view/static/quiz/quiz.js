@@ -1,29 +1,41 @@
-import { listenTo } from "../common/model.js";
-import { initialize } from "../common/saved_widget.js";
-import { buildAnswers } from "./answers.js";
-
 /** A question in a cell of its own. */
 
+import { listenTo } from "../common/model.js";
+import { initialize } from "../common/saved_widget.js";
+import { MultipleChoice } from "./answers.js";
+
 /** @param {{model: any, el: HTMLElement}} context */
-function renderQuiz({ model, el }) {
-  const choose = (/** @type {number} */ number) => {
+function render({ model, el }) {
+  const quiz = new MultipleChoice(model.get("question"), model.get("answers"), { onChoose, onRun });
+
+  /** @param {string} [status] */
+  function update(status = "") {
+    quiz.update(model.get("chosen"), status);
+  }
+
+  /** @param {number} number */
+  function onChoose(number) {
     model.set("chosen", number);
     model.save_changes();
-  };
-  const run = () => {
+  }
+
+  function onRun() {
     update();
     try {
       model.send({ do: "run", answer: model.get("chosen") });
     } catch {
       update("There is no kernel: run this cell first.");
     }
-  };
-  const answers = buildAnswers(model.get("question"), model.get("answers"), choose, run);
-  const update = (said = "") => answers.update(model.get("chosen"), said);
-  const hear = (/** @type {{type: string, text: string}} */ { type, text }) => type === "said" && update(text);
+  }
+
+  /** @param {{type: string, text: string}} content */
+  function onMessage({ type, text }) {
+    if (type === "said") update(text);
+  }
+
   update();
-  el.append(answers.element);
-  return listenTo(model, { "change:chosen": () => update(), "msg:custom": hear });
+  el.append(quiz.element);
+  return listenTo(model, { "change:chosen": () => update(), "msg:custom": onMessage });
 }
 
-export default { initialize, render: renderQuiz };
+export default { initialize, render };

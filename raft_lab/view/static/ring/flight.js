@@ -1,81 +1,96 @@
-import { draw, fill, hueOf, markup, prefersStillness, put, show } from "../common/dom.js";
-import { CENTRE, chordBetween, meeting, pointOn, pushApart, RING_WIDTH, spread } from "./circle.js";
-import { messageMark, messageOutline } from "../common/icons.js";
-import { noFrame } from "../run/cluster.js";
-
 /** The messages on the ring: they leave their sender, move along, and arrive or get lost. */
+
+import { fill, makeSvg, markup, setAttribute, setVisible } from "../common/dom.js";
+import { messageShapePart } from "../common/icons.js";
+import { clamp, degrees } from "../common/numbers.js";
+import { hueOf, prefersReducedMotion } from "../common/theme.js";
+import { EMPTY_FRAME, isCut, linkKey } from "../run/cluster.js";
+import { CENTRE, chordBetween, fractionAtWall, pointOn } from "./circle.js";
+import { boxAround, LabelPlacer } from "./labels.js";
+import { FLIGHT_RANGE, fractionOfChord, MESSAGE_DISTANCE, pushApart, queueOnChord } from "./spacing.js";
 
 const LONGEST_FLIGHT_MS = 260;
 const EASING = "cubic-bezier(0.33, 1, 0.68, 1)";
 const BURST = "M-6 -6 6 6M6 -6 -6 6M0 -10V-16M0 10V16M-10 0H-16M10 0H16";
-const LABEL_PLACES = /** @type {const} */ ([[14, 4, "start"], [-14, 4, "end"], [0, 24, "middle"], [0, -15, "middle"]]);
+/** The fraction of its chord at which a message to a crashed server gets lost. */
+const AT_RECEIVER = 0.95;
 
 export class Flight {
-  isPlain = false; // Are the messages labelled in plain words, for readers who do not know logs yet?
-  #frame = noFrame;
-  #updated = 0;
-  /** @type {Map<string, Point>} where the messages belong now */
-  #places = new Map();
-  #messages = draw("g");
-  #leaving = draw("g"); // the messages that the last step took away, until they have arrived, burst or faded
-  #burst = draw("path", { class: "rl-burst", d: BURST, hidden: "" });
-  layer = draw("g", { class: "rl-messages" }, this.#burst, this.#messages, this.#leaving);
+  /** Are the messages labelled in plain words, for readers who do not know logs yet? */
+  usesPlainWords = false;
+  #messages = makeSvg("g");
+  /** The messages that the last step took away, until they have arrived, burst or faded. */
+  #leaving = makeSvg("g");
+  #burst = makeSvg("path", { class: "rl-burst", d: BURST, hidden: "" });
+  layer = makeSvg("g", { class: "rl-messages" }, this.#burst, this.#messages, this.#leaving);
+  #frame = EMPTY_FRAME;
+  #lastUpdateMs = 0;
+  /**
+   * Where each message belongs now, by id.
+   * @type {Map<string, Point>}
+   */
+  #positions = new Map();
 
-  /** @param {Nodes} nodes where the servers are @param {Links} links where the walls are */
+  /**
+   * @param {Nodes} nodes where the servers are
+   * @param {Links} links where the walls are
+   */
   constructor(nodes, links) {
     this.nodes = nodes;
     this.links = links;
   }
 
-  /** How far from a server's middle the paths of messages end. */
-  get #margin() {
-    return this.nodes.size + 16;
-  }
-
-  /** @param {Message} message @returns {Chord} */
-  #chord({ src, dst }) {
-    return chordBetween(this.nodes.seats.get(src) ?? CENTRE, this.nodes.seats.get(dst) ?? CENTRE, this.#margin);
-  }
-
-  /** Show a frame. Messages move, after `wait` milliseconds, only if `step` led to it from the frame on screen.
-   * @param {Frame} frame @param {Step | null} step @param {Message | undefined} lost by this step @param {number} wait */
-  update(frame, step, lost, wait) {
-    const now = performance.now();
-    const isStill = prefersStillness() || this.#frame === noFrame;
-    const lasts = isStill ? 0 : Math.min(LONGEST_FLIGHT_MS, 0.8 * (now - this.#updated));
-    this.#updated = now;
-    const before = this.#frame.messages;
+  /**
+   * Show a frame.
+   * @param {Frame} frame
+   * @param {Step | null} step the step that led to it from the frame on screen, if there is one
+   * @param {Message | undefined} lost the message that was dropped
+   * @param {number} delayMs how long the messages wait before they move
+   */
+  update(frame, step, lost, delayMs) {
+    const durationMs = this.#nextFlightMs();
+    const oldMessages = this.#frame.messages;
     this.#frame = frame;
     this.#leaving.replaceChildren();
-    for (const [id, message] of Object.entries(before)) {
-      if (step && lasts && !frame.messages[id]) this.#leave(id, message, step, lasts);
+    if (step && durationMs) {
+      const goneIds = Object.keys(oldMessages).filter((id) => !frame.messages[id]);
+      for (const id of goneIds) this.#animateLeaving(id, oldMessages[id], step, durationMs);
     }
-    const from = new Map(this.#places);
+
+    const starts = new Map(this.#positions);
     for (const [id, message] of Object.entries(frame.messages)) {
-      if (!from.has(id)) from.set(id, this.#birthplace(message, step));
+      if (!starts.has(id)) starts.set(id, this.#birthplace(message, step));
     }
-    this.#aim(frame.time_us);
-    fill(this.#messages)`${this.#described()}`;
-    this.#move(from, lasts, wait);
-    if (lost) put(this.#burst, "transform", shift(this.#end(lost)));
-    show(this.#burst, lost !== undefined);
+    this.#computePositions(frame.time_us);
+    this.#paintMessages();
+    this.#moveToPositions(starts, durationMs, delayMs);
+
+    if (lost) setAttribute(this.#burst, "transform", shift(this.#placeOfLoss(lost)));
+    setVisible(this.#burst, lost !== undefined);
   }
 
-  /** Show how the message of a step arrives or gets lost, while the picture still shows the step before.
-   * @param {Step} step @param {number} clock the time of the step @param {number} lasts */
-  arrive(step, clock, lasts) {
-    const from = this.#places;
-    this.#aim(clock);
+  /**
+   * Show how the message of a step arrives or gets lost, while the picture still shows the step before.
+   * @param {Step} step
+   * @param {number} timeUs the time of the step
+   * @param {number} durationMs
+   */
+  arrive(step, timeUs, durationMs) {
+    const starts = this.#positions;
+    this.#computePositions(timeUs);
     const message = this.#frame.messages[step.message];
-    const goal = message && this.#goal(message, step);
-    if (goal) this.#places.set(step.message, goal);
-    this.#move(from, lasts, 0);
+    const destination = message && this.#destination(message, step.verb);
+    if (destination) this.#positions.set(step.message, destination);
+    this.#moveToPositions(starts, durationMs, 0);
   }
 
-  /** Move the messages to where they are at this time, while the run plays. @param {number} clock */
-  glide(clock) {
-    this.#aim(clock);
-    this.#move(new Map(), 0, 0);
+  /**
+   * Move the messages to where they are at this time, while the run plays.
+   * @param {number} timeUs
+   */
+  glide(timeUs) {
+    this.#computePositions(timeUs);
+    this.#moveToPositions(new Map(), 0, 0);
   }
 
   /** End the movement: put every message in its final place. */
@@ -83,155 +98,250 @@ export class Flight {
     for (const animation of this.layer.getAnimations({ subtree: true })) animation.finish();
   }
 
-  /** Put the messages in their places. They fly there from where they were.
-   * @param {Map<string, Point>} from @param {number} lasts @param {number} wait how many milliseconds before they start */
-  #move(from, lasts, wait) {
+  // Motion
+
+  /**
+   * Return how long the flight that begins now takes. If frames come quickly, it is shortened so that it ends before
+   * the next one.
+   */
+  #nextFlightMs() {
+    const nowMs = performance.now();
+    const sinceLastUpdateMs = nowMs - this.#lastUpdateMs;
+    this.#lastUpdateMs = nowMs;
+    if (prefersReducedMotion() || this.#frame === EMPTY_FRAME) return 0;
+    return Math.min(LONGEST_FLIGHT_MS, 0.8 * sinceLastUpdateMs);
+  }
+
+  /**
+   * Put the messages in their places. They fly there from where they were.
+   * @param {Map<string, Point>} starts
+   * @param {number} durationMs
+   * @param {number} delayMs
+   */
+  #moveToPositions(starts, durationMs, delayMs) {
     for (const element of this.#messages.children) {
       const id = element.getAttribute("data-message") ?? "";
-      put(element, "transform", shift(this.#places.get(id) ?? CENTRE));
-      const start = lasts && from.get(id);
-      if (!start) continue;
-      const timing = { duration: lasts, delay: wait, easing: EASING, fill: /** @type {const} */ ("backwards") };
-      element.animate([{ offset: 0, transform: shift(start, "px") }], timing);
+      setAttribute(element, "transform", shift(this.#positions.get(id) ?? CENTRE));
+      const start = starts.get(id);
+      if (!start || !durationMs) continue;
+      const keyframes = [{ offset: 0, transform: shift(start, "px") }];
+      element.animate(keyframes, { duration: durationMs, delay: delayMs, easing: EASING, fill: "backwards" });
     }
   }
 
-  /** Show how a message arrives, bursts or fades because of a step. @param {string} id @param {Message} message @param {Step} step @param {number} lasts */
-  #leave(id, message, step, lasts) {
+  /**
+   * Let a copy of a message arrive if the step delivers it, burst if the step drops it, and otherwise fade.
+   * @param {string} id
+   * @param {Message} message
+   * @param {Step} step
+   * @param {number} durationMs
+   */
+  #animateLeaving(id, message, step, durationMs) {
     const element = this.#messages.querySelector(`[data-message="${CSS.escape(id)}"]`);
-    const copy = /** @type {Element} */ (element?.cloneNode(true) ?? draw("g"));
+    const copy = /** @type {Element} */ (element?.cloneNode(true) ?? makeSvg("g"));
     copy.removeAttribute("data-message");
     copy.querySelector("text")?.remove();
     this.#leaving.append(copy);
+
     const verb = step.message === id ? step.verb : "";
-    const from = this.#places.get(id) ?? CENTRE;
-    const to = (verb && this.#goal(message, step)) || from;
-    const end = {
-      transform: `${shift(to, "px")} scale(${verb === "drop" ? 2 : 1})`,
-      opacity: verb === "deliver" ? 1 : 0,
-    };
-    const flight = copy.animate([{ transform: `${shift(from, "px")} scale(1)`, opacity: 1 }, end], lasts);
-    flight.onfinish = () => copy.remove();
+    const start = this.#positions.get(id) ?? CENTRE;
+    const end = this.#destination(message, verb) ?? start;
+    const animation = copy.animate([
+      { transform: `${shift(start, "px")} scale(1)`, opacity: 1 },
+      { transform: `${shift(end, "px")} scale(${verb === "drop" ? 2 : 1})`, opacity: verb === "deliver" ? 1 : 0 },
+    ], durationMs);
+    animation.onfinish = () => copy.remove();
+  }
+
+  // Positions
+
+  /** How far from a server's centre the paths of messages end. */
+  get #margin() {
+    return this.nodes.radius + 16;
   }
 
   /** @param {Message} message */
-  #words({ heartbeat, label }) {
-    if (!this.isPlain) return label;
-    return heartbeat ? "I lead" : label.replace(/^append .*/, "copy this").replace(/^ok .*/, "stored");
+  #chordOf({ src, dst }) {
+    return chordBetween(this.nodes.positionOf(src), this.nodes.positionOf(dst), this.#margin);
   }
 
-  /** Return how far a message gets. If its link is cut, it stops at the wall. @param {Message} message */
-  #limit(message) {
+  /**
+   * Return the fraction of its chord that a message can reach. If its link is cut, it stops at the wall.
+   * @param {Message} message
+   */
+  #furthestFraction(message) {
     const { src, dst } = message;
-    return this.#frame.cuts[`${src}>${dst}`] ? meeting(this.#chord(message), this.links.wallOf(src, dst)) : 0.85;
+    if (!isCut(this.#frame, src, dst)) return FLIGHT_RANGE.last;
+    return fractionAtWall(this.#chordOf(message), this.links.wallSeparating(src, dst));
   }
 
-  /** Return where a message gets lost: at a wall, at a crashed server, or where it is now. @param {Message} message */
-  #end(message) {
-    const { servers, cuts, time_us } = this.#frame;
-    const isCut = cuts[`${message.src}>${message.dst}`];
-    const done = servers[message.dst]?.crashed ? 0.95 : Math.min(0.85, Math.max(0.15, wayDone(message, time_us)));
-    return pointOn(this.#chord(message), isCut ? this.#limit(message) : done, 0);
+  /**
+   * Return where a message gets lost: at a wall, at a crashed server, or where it is now.
+   * @param {Message} message
+   */
+  #placeOfLoss(message) {
+    const frame = this.#frame;
+    const chord = this.#chordOf(message);
+    if (isCut(frame, message.src, message.dst)) return pointOn(chord, this.#furthestFraction(message));
+    if (frame.servers[message.dst]?.crashed) return pointOn(chord, AT_RECEIVER);
+    return pointOn(chord, clamp(fractionFlown(message, frame.time_us), FLIGHT_RANGE.first, FLIGHT_RANGE.last));
   }
 
-  /** Return where a step takes its message: to the receiver, or to where it gets lost. @param {Message} message @param {Step} step */
-  #goal(message, { verb }) {
+  /**
+   * Return where an action takes a message, or undefined if it does not move it.
+   * @param {Message} message
+   * @param {string} verb
+   */
+  #destination(message, verb) {
     if (verb === "deliver") return this.nodes.seats.get(message.dst);
-    return verb === "drop" ? this.#end(message) : undefined;
+    return verb === "drop" ? this.#placeOfLoss(message) : undefined;
   }
 
-  /** Return where a new message appears: at its sender or, for a duplicate, at the original. @param {Message} message @param {Step | null} step */
+  /**
+   * Return where a new message appears: at its sender or, for a duplicate, at the original.
+   * @param {Message} message
+   * @param {Step | null} step
+   */
   #birthplace(message, step) {
-    if (!step) return pointOn(this.#chord(message), 0.15, 0);
-    const original = step.verb === "duplicate" ? this.#places.get(step.message) : undefined;
-    return original ?? this.nodes.seats.get(message.src) ?? CENTRE;
+    if (!step) return pointOn(this.#chordOf(message), FLIGHT_RANGE.first);
+    const original = step.verb === "duplicate" ? this.#positions.get(step.message) : undefined;
+    return original ?? this.nodes.positionOf(message.src);
   }
 
-  /** Compute where every message belongs at this time. @param {number} clock */
-  #aim(clock) {
-    const messages = Object.entries(this.#frame.messages);
-    this.#places = new Map();
-    for (const [id, first] of messages) {
-      if (this.#places.has(id)) continue;
-      const row = messages.filter(([, { src, dst }]) => src === first.src && dst === first.dst);
-      const chord = this.#chord(first);
-      const limit = this.#limit(first);
-      const high = limit < 0.85 ? Math.max(0.1, limit - 13 / Math.max(60, chord.length)) : limit;
-      const places = spread(row.map(([, message]) => wayDone(message, clock)), chord.length, high);
-      for (const [index, [one]] of row.entries()) {
-        const { part, lane } = places[index] ?? { part: 0, lane: 0 };
-        this.#places.set(one, pointOn(chord, part, lane));
-      }
+  /**
+   * Compute where every message belongs at this time.
+   * @param {number} timeUs
+   */
+  #computePositions(timeUs) {
+    const { messages } = this.#frame;
+    this.#positions = new Map();
+    for (const ids of idsByLink(messages)) {
+      const points = this.#queue(ids.map((id) => messages[id]), timeUs);
+      for (const [index, id] of ids.entries()) this.#positions.set(id, points[index]);
     }
-    const points = [...this.#places.values()];
-    const [left = 0, top = 0, right = 0, bottom = 0] = this.links.label;
-    for (const point of right ? points : []) { // keep the word "partition" readable
-      if (point.x < left - 10 || point.x > right + 10 || point.y < top - 10 || point.y > bottom + 10) continue;
-      point.y = point.y < (top + bottom) / 2 ? top - 12 : bottom + 12;
-    }
+    const points = [...this.#positions.values()];
+    if (this.links.labelBox) moveOffLabel(points, this.links.labelBox);
     pushApart(points, [...this.nodes.seats.values()], this.#margin + 7);
   }
 
-  /** Describe the messages. Each label is on the first free side; if there is none, it appears only on hover. */
-  #described() {
-    /** @type {number[][]} boxes taken: left, top, right, bottom */
-    const taken = [];
-    for (const { x, y } of this.nodes.seats.values()) {
-      const edge = y < CENTRE.y ? y - this.#margin - 17 : y + this.#margin;
-      taken.push([x - 44, y - 44, x + 44, y + 44], [x - 42, edge, x + 42, edge + 17]);
+  /**
+   * Return the positions of the messages on one link.
+   * @param {Message[]} messages
+   * @param {number} timeUs
+   */
+  #queue(messages, timeUs) {
+    const chord = this.#chordOf(messages[0]);
+    let last = this.#furthestFraction(messages[0]);
+    const endsAtWall = last < FLIGHT_RANGE.last;
+    if (endsAtWall) last = Math.max(0.1, last - fractionOfChord(MESSAGE_DISTANCE / 2, chord)); // in front of it, not on it
+    return queueOnChord(messages.map((message) => fractionFlown(message, timeUs)), chord, last);
+  }
+
+  // Painting
+
+  #paintMessages() {
+    const labels = new LabelPlacer(this.#obstaclesForLabels());
+    const parts = Object.entries(this.#frame.messages).map(([id, message]) => this.#messagePart(id, message, labels));
+    fill(this.#messages)`${parts}`;
+  }
+
+  /**
+   * Return what labels must not cover: servers with their captions, the wall with its label, and messages.
+   * @returns {Box[]}
+   */
+  #obstaclesForLabels() {
+    const boxes = [];
+    for (const seat of this.nodes.seats.values()) {
+      const captionHeight = 17;
+      const top = seat.y < CENTRE.y ? seat.y - this.#margin - captionHeight : seat.y + this.#margin;
+      boxes.push(boxAround(seat, 44), { left: seat.x - 42, top, right: seat.x + 42, bottom: top + captionHeight });
     }
-    if (this.links.label.length) taken.push(this.links.label);
-    for (const { x, y } of this.links.wall) taken.push([x - 5, y - 5, x + 5, y + 5]);
-    for (const { x, y } of this.#places.values()) taken.push([x - 10, y - 10, x + 10, y + 10]);
-    return Object.entries(this.#frame.messages).map(([id, message]) => {
-      const { x, y } = this.#places.get(id) ?? CENTRE;
-      const { kind, src, dst, reply, heartbeat, held, term } = message;
-      const { side } = this.#chord(message);
-      const turn = Math.atan2(-side.x, side.y);
-      const label = this.#words(message);
-      const wide = 7 * label.length;
-      const before = { start: 0, middle: wide / 2, end: wide };
-      const free = LABEL_PLACES.find(([dx, dy, anchor]) => {
-        const ahead = anchor === "middle" ? Math.sin(turn) * Math.sign(dy) : Math.cos(turn) * Math.sign(dx);
-        if (ahead > 0.8) return false; // the arrow head points there
-        const left = x + dx - before[anchor];
-        const box = [left, y + dy - 10, left + wide, y + dy + 3];
-        const isClear = left > 0 && left + wide < RING_WIDTH && !taken.some((other) => overlaps(box, other));
-        if (isClear) taken.push(box);
-        return isClear;
-      });
-      const [dx, dy, anchor] = free ?? LABEL_PLACES[3];
-      const words = `${src} → ${dst}: ${message.text}${held ? " (held)" : ""}`;
-      const reach = free ? wide + Math.abs(dx) : 0;
-      return markup`
-        <g key=${id} class="rl-message" tabindex="-1" role="button" aria-haspopup="menu" aria-label=${words}
-          data-message=${id} data-kind=${kind} data-from=${src} data-to=${dst} data-held=${held}
-          data-hue=${hueOf(term)}>
-          <title>${words}</title>
-          <rect class="rl-reach" x=${dx - before[anchor]} y=${dy - 10} width=${reach} height="13" />
-          <circle r="14" class="rl-hit" />
-          <path class="rl-outline ${reply ? "rl-reply" : "rl-request"}" d=${messageOutline(kind, heartbeat)} />
-          <path class="rl-message-mark" d=${messageMark(message)} />
-          <path class="rl-held" d="M-2.5 -4V4M2.5 -4V4" />
-          <path class="rl-heading" d="M14 -4 19 0 14 4z" transform="rotate(${((turn * 180) / Math.PI).toFixed(1)})" />
-          <text class="rl-message-label" x=${dx} y=${dy} text-anchor=${anchor} data-crowded=${!free}>${label}</text>
-        </g>`;
-    });
+    if (this.links.labelBox) boxes.push(this.links.labelBox);
+    for (const point of this.links.wall) boxes.push(boxAround(point, 5));
+    for (const point of this.#positions.values()) boxes.push(boxAround(point, 10));
+    return boxes;
+  }
+
+  /**
+   * Describe a message. If its label finds no room, the label appears only on hover.
+   * @param {string} id
+   * @param {Message} message
+   * @param {LabelPlacer} labels
+   */
+  #messagePart(id, message, labels) {
+    const { kind, src, dst, held, term } = message;
+    const { side } = this.#chordOf(message);
+    const heading = Math.atan2(-side.x, side.y);
+    const text = this.usesPlainWords ? plainLabel(message) : message.label;
+    const label = labels.place(text, this.#positions.get(id) ?? CENTRE, heading);
+    const clickableWidth = label.isCrowded ? 0 : label.width + Math.abs(label.dx);
+    const title = held ? `${src} → ${dst}: ${message.text} (held)` : `${src} → ${dst}: ${message.text}`;
+    return markup`
+      <g key=${id} class="rl-message" tabindex="-1" role="button" aria-haspopup="menu" aria-label=${title}
+        data-message=${id} data-kind=${kind} data-from=${src} data-to=${dst} data-held=${held} data-hue=${hueOf(term)}>
+        <title>${title}</title>
+        <rect class="rl-reach" x=${label.left} y=${label.top} width=${clickableWidth} height="13" />
+        <circle r="14" class="rl-hit" />
+        ${messageShapePart(message)}
+        <path class="rl-held" d="M-2.5 -4V4M2.5 -4V4" />
+        <path class="rl-heading" d="M14 -4 19 0 14 4z" transform="rotate(${degrees(heading).toFixed(1)})" />
+        <text class="rl-message-label" x=${label.dx} y=${label.dy} text-anchor=${label.anchor}
+          data-crowded=${label.isCrowded}>${text}</text>
+      </g>`;
   }
 }
 
-/** Return how much of its path a message has covered, as a fraction. @param {Message} message @param {number} clock */
-function wayDone(message, clock) {
-  const whole = message.due_us - message.sent_us;
-  return whole > 0 ? (clock - message.sent_us) / whole : 0;
+/**
+ * Return the ids of the messages on each one-way link.
+ * @param {Frame["messages"]} messages
+ */
+function idsByLink(messages) {
+  /** @type {Map<string, string[]>} */
+  const groups = new Map();
+  for (const [id, { src, dst }] of Object.entries(messages)) {
+    const ids = groups.get(linkKey(src, dst)) ?? [];
+    ids.push(id);
+    groups.set(linkKey(src, dst), ids);
+  }
+  return groups.values();
 }
 
-/** Return a translation, as an attribute or, with a unit, for an animation. @param {Point} point @param {"" | "px"} [unit] */
+/**
+ * Move messages up or down so that the word "partition" stays readable.
+ * @param {Point[]} points changed in place
+ * @param {Box} label
+ */
+function moveOffLabel(points, { left, top, right, bottom }) {
+  const reach = 10;
+  for (const point of points) {
+    const isInColumn = left - reach <= point.x && point.x <= right + reach;
+    const isInRow = top - reach <= point.y && point.y <= bottom + reach;
+    if (isInColumn && isInRow) point.y = point.y < (top + bottom) / 2 ? top - 12 : bottom + 12;
+  }
+}
+
+/** @param {Message} message */
+function plainLabel({ heartbeat, label }) {
+  if (heartbeat) return "I lead";
+  if (label.startsWith("append ")) return "copy this";
+  return label.startsWith("ok ") ? "stored" : label;
+}
+
+/**
+ * Return how much of its path a message has covered.
+ * @param {Message} message
+ * @param {number} timeUs
+ */
+function fractionFlown({ sent_us, due_us }, timeUs) {
+  const flightUs = due_us - sent_us;
+  return flightUs > 0 ? (timeUs - sent_us) / flightUs : 0;
+}
+
+/**
+ * Return a translation, as an attribute or, with a unit, for an animation.
+ * @param {Point} point
+ * @param {"" | "px"} [unit]
+ */
 function shift({ x, y }, unit = "") {
   return `translate(${x.toFixed(1)}${unit}, ${y.toFixed(1)}${unit})`;
-}
-
-/** @param {number[]} a @param {number[]} b */
-function overlaps([al = 0, at = 0, ar = 0, ab = 0], [bl = 0, bt = 0, br = 0, bb = 0]) {
-  return al < br && bl < ar && at < bb && bt < ab;
 }

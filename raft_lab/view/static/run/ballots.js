@@ -1,6 +1,7 @@
-import { configurationOf, isAsking } from "./cluster.js";
+/** The state of each election, voter by voter: the replies that a candidate has, and the messages still in flight. */
 
-/** The state of each election, peer by peer: the replies that a candidate has, and the messages still in flight. */
+import { configurationOf, isCampaigning } from "./cluster.js";
+import { NO_STEP } from "./tape.js";
 
 /** @type {Record<Ballot, string>} */
 export const BALLOT_WORDS = {
@@ -11,44 +12,88 @@ export const BALLOT_WORDS = {
   nothing: "no message to or from it is in flight",
 };
 
-/** Return the ballots of all candidates and pre-candidates at a step: candidate -> peer -> ballot. @param {Tape} tape @param {number} id */
-export function ballotsAt(tape, id) {
-  const frame = tape.frame(id);
-  /** @type {Record<string, Record<string, Ballot>>} */
+/**
+ * Return the ballots of all candidates and pre-candidates at a step.
+ * @param {Tape} tape
+ * @param {number} stepId
+ * @returns {Ballots}
+ */
+export function ballotsAt(tape, stepId) {
+  /** @type {Ballots} */
   const ballots = {};
-  for (const [name, server] of Object.entries(frame.servers)) {
-    if (!isAsking(server)) continue;
-    const { voters, old } = configurationOf(frame, name);
-    const refused = refusalsOf(tape, id, name);
-    const ballotOf = (/** @type {string} */ peer) =>
-      server.votes[peer] ? "granted" : refused.has(peer) ? "refused" : underWay(frame, name, peer);
-    const peers = [...new Set([...old, ...voters])].filter((peer) => peer !== name);
-    ballots[name] = Object.fromEntries(peers.map((peer) => [peer, ballotOf(peer)]));
+  for (const [id, server] of Object.entries(tape.frame(stepId).servers)) {
+    if (isCampaigning(server)) ballots[id] = ballotsOf(tape, stepId, id);
   }
   return ballots;
 }
 
-/** @param {Frame} frame @param {string} candidate @param {string} peer @returns {Ballot} */
-function underWay(frame, candidate, peer) {
-  const question = frame.servers[candidate]?.role === "candidate" ? "RequestVote" : "PreVote";
-  const isThere = (/** @type {string} */ wanted, /** @type {string} */ from, /** @type {string} */ to) =>
-    Object.values(frame.messages).some(({ kind, src, dst }) => kind === wanted && src === from && dst === to);
-  if (isThere(`${question}Reply`, peer, candidate)) return "reply";
-  return isThere(question, candidate, peer) ? "asked" : "nothing";
+/**
+ * Return the ballots of one candidate, by voter.
+ * @param {Tape} tape
+ * @param {number} stepId
+ * @param {string} candidate
+ */
+function ballotsOf(tape, stepId, candidate) {
+  const frame = tape.frame(stepId);
+  const { voters, old } = configurationOf(frame, candidate);
+  const refusers = refusersOf(tape, stepId, candidate);
+  /** @type {Record<string, Ballot>} */
+  const ballots = {};
+  for (const voter of new Set([...old, ...voters])) {
+    if (voter === candidate) continue;
+    if (frame.servers[candidate].votes[voter]) ballots[voter] = "granted";
+    else if (refusers.has(voter)) ballots[voter] = "refused";
+    else ballots[voter] = pendingBallot(frame, candidate, voter);
+  }
+  return ballots;
 }
 
-/** Return the servers that refused to vote for a candidate. Servers do not store refusals, so search the tape.
- * @param {Tape} tape @param {number} id @param {string} candidate */
-function refusalsOf(tape, id, candidate) {
-  const now = tape.frame(id).servers[candidate];
-  const refused = new Set();
-  for (let at = id; at >= 0; at = tape.step(at).parent) {
-    const step = tape.step(at);
-    const then = tape.frame(at).servers[candidate];
-    if (!now || !then || then.role !== now.role || then.term !== now.term || step.parent < 0) break;
+/**
+ * Return the ballot of a voter whose answer the candidate has not received.
+ * @param {Frame} frame
+ * @param {string} candidate
+ * @param {string} voter
+ * @returns {Ballot}
+ */
+function pendingBallot(frame, candidate, voter) {
+  const request = frame.servers[candidate].role === "candidate" ? "RequestVote" : "PreVote";
+  if (isInFlight(frame, `${request}Reply`, voter, candidate)) return "reply";
+  if (isInFlight(frame, request, candidate, voter)) return "asked";
+  return "nothing";
+}
+
+/**
+ * @param {Frame} frame
+ * @param {string} kind
+ * @param {string} src
+ * @param {string} dst
+ */
+function isInFlight(frame, kind, src, dst) {
+  return Object.values(frame.messages).some((message) =>
+    message.kind === kind && message.src === src && message.dst === dst
+  );
+}
+
+/**
+ * Return the servers that refused to vote for a candidate. Servers do not store refusals, so search the tape back to
+ * the start of its campaign.
+ * @param {Tape} tape
+ * @param {number} stepId
+ * @param {string} candidate
+ * @returns {Set<string>}
+ */
+function refusersOf(tape, stepId, candidate) {
+  const { role, term } = tape.frame(stepId).servers[candidate];
+  const refusers = new Set();
+  for (let id = stepId; tape.step(id).parent !== NO_STEP; id = tape.step(id).parent) {
+    const earlier = tape.frame(id).servers[candidate];
+    const isSameCampaign = earlier?.role === role && earlier.term === term;
+    if (!isSameCampaign) break;
+
+    const step = tape.step(id);
     if (step.verb !== "deliver" || step.actor !== candidate) continue;
     const message = tape.frame(step.parent).messages[step.message];
-    if (message && /VoteReply$/.test(message.kind) && !message.ok) refused.add(message.src);
+    if (message?.kind.endsWith("VoteReply") && !message.ok) refusers.add(message.src);
   }
-  return refused;
+  return refusers;
 }

@@ -1,120 +1,248 @@
-import { markup } from "../common/dom.js";
-
 /** Find out what a step changed, field by field, for the line under the explanation and the marks in the pictures. */
 
-/** @param {Frame} before @param {Frame} after @returns {Changes} */
+import { markup } from "../common/dom.js";
+import { counted } from "../common/words.js";
+
+/** In `Changes`, the key of the changes that belong to no server. */
+const NETWORK = "";
+
+/**
+ * @param {Frame} before
+ * @param {Frame} after
+ * @returns {Changes}
+ */
 export function changesBetween(before, after) {
   /** @type {Changes} */
   const changes = {};
   for (const [id, server] of Object.entries(after.servers)) {
     const old = before.servers[id];
     if (old === server) continue;
-    const found = old ? serverChanges(old, server) : [{ field: "role", words: "starts" }];
-    if (found.length) changes[id] = found;
+    const ofServer = old ? serverChanges(old, server) : [{ field: "role", words: "starts" }];
+    if (ofServer.length) changes[id] = ofServer;
   }
-  const around = worldChanges(before, after, Object.keys(changes).length > 0);
-  if (around.length) changes[""] = around;
+  const hasServerChanged = Object.keys(changes).length > 0;
+  const ofNetwork = [...messageChanges(before, after, hasServerChanged), ...linkChanges(before, after)];
+  if (ofNetwork.length) changes[NETWORK] = ofNetwork;
   return changes;
 }
 
-/** @param {Frame} before @param {Frame} after @param {boolean} received whether a server changed, perhaps because it received a message @returns {Change[]} */
-function worldChanges(before, after, received) {
-  const countNew = (/** @type {{}} */ old, /** @type {{}} */ now) =>
-    Object.keys(now).filter((key) => !(key in old)).length;
-  const [sent, gone] = [countNew(before.messages, after.messages), countNew(after.messages, before.messages)];
-  const [cut, mended] = [countNew(before.cuts, after.cuts), countNew(after.cuts, before.cuts)];
-  const held = Object.entries(after.messages).some(([id, message]) => before.messages[id]?.held === !message.held);
-  const left = gone === 1 ? "1 message is" : `${gone} messages are`;
-  return changesIn([
-    ["messages", sent > 0, `${sent} ${sent === 1 ? "message" : "messages"} sent`],
-    ["messages", gone > 0 && !sent && !received, `${left} no longer in flight`],
-    ["messages", held, "a message was held or released"],
-    ["cuts", cut > 0, `${cut} one-way ${cut === 1 ? "link" : "links"} cut`],
-    ["cuts", mended > 0, `${mended} one-way ${mended === 1 ? "link" : "links"} repaired`],
-  ]);
+/**
+ * Return the changed fields of each server, separated by spaces, for the attribute `data-changed`.
+ * @param {Changes} changes
+ * @returns {ChangedFields}
+ */
+export function changedFieldsOf(changes) {
+  /** @type {ChangedFields} */
+  const fieldsByServer = {};
+  for (const [id, ofServer] of Object.entries(changes)) {
+    const fields = new Set(ofServer.map(({ field }) => field));
+    fieldsByServer[id] = [...fields].join(" ");
+  }
+  return fieldsByServer;
 }
 
-/** Return those changes that happened. @param {Possible[]} possible @returns {Change[]} */
-function changesIn(possible) {
-  return possible.filter(([, happened]) => happened).map(([field, , words]) => ({ field, words }));
+/**
+ * Describe the changes in a line: those of the servers first, and then those of the network.
+ * @param {Changes} changes
+ */
+export function changesLine(changes) {
+  const { [NETWORK]: ofNetwork, ...byServer } = changes;
+  const groups = Object.entries(byServer).map(([id, ofServer]) =>
+    markup`<strong data-about=${id}>${id}</strong>: ${inWords(ofServer)}`
+  );
+  if (ofNetwork) groups.push([inWords(ofNetwork)]);
+  if (!groups.length) return markup`No server changed.`;
+  const separated = groups.map((group, position) => markup`${position > 0 && " · "}${group}`);
+  return markup`Changed: ${separated}`;
 }
 
-/** @param {Server} old @param {Server} now @returns {Change[]} */
+/** @param {Change[]} changes */
+function inWords(changes) {
+  return changes.map(({ words }) => words).join(", ");
+}
+
+// The network
+
+/**
+ * @param {Frame} before
+ * @param {Frame} after
+ * @param {boolean} hasServerChanged
+ * @returns {Generator<Change>}
+ */
+function* messageChanges(before, after, hasServerChanged) {
+  const sent = countNewKeys(before.messages, after.messages);
+  const gone = countNewKeys(after.messages, before.messages);
+  if (sent) {
+    yield { field: "messages", words: `${counted(sent, "message")} sent` };
+  } else if (gone && !hasServerChanged) { // otherwise the change shows that the message has arrived
+    yield { field: "messages", words: `${counted(gone, "message is", "messages are")} no longer in flight` };
+  }
+  const wasHeldOrReleased = Object.entries(after.messages).some(([id, { held }]) =>
+    before.messages[id]?.held === !held
+  );
+  if (wasHeldOrReleased) yield { field: "messages", words: "a message was held or released" };
+}
+
+/**
+ * @param {Frame} before
+ * @param {Frame} after
+ * @returns {Generator<Change>}
+ */
+function* linkChanges(before, after) {
+  const cut = countNewKeys(before.cuts, after.cuts);
+  const mended = countNewKeys(after.cuts, before.cuts);
+  if (cut) yield { field: "cuts", words: `${counted(cut, "one-way link")} cut` };
+  if (mended) yield { field: "cuts", words: `${counted(mended, "one-way link")} repaired` };
+}
+
+/**
+ * Count the keys that only the second object has.
+ * @param {object} first
+ * @param {object} second
+ */
+function countNewKeys(first, second) {
+  return Object.keys(second).filter((key) => !(key in first)).length;
+}
+
+// A server
+
+/**
+ * @param {Server} old
+ * @param {Server} now
+ * @returns {Change[]}
+ */
 function serverChanges(old, now) {
-  const isNew = (/** @type {"term" | "commit_index" | "last_applied" | "voted_for" | "leader_id"} */ field) =>
-    old[field] !== now[field];
-  const votes = Object.keys(now.votes).filter((peer) => !old.votes[peer]);
-  const log = logWords(old, now);
-  const reads = Object.keys(old.reads ?? {}).join() !== Object.keys(now.reads ?? {}).join();
-  const hasApplied = isNew("last_applied") && !now.crashed && !isNew("commit_index");
-  const follows = isNew("leader_id") && now.leader_id !== "" && now.role === "follower";
-  return changesIn([
-    ["role", old.crashed !== now.crashed, now.crashed ? "crashed" : "restarted"],
-    ["role", old.role !== now.role && !now.crashed, `${old.role} → ${now.role}`],
-    ["term", isNew("term"), `term ${old.term} → ${now.term}`],
-    ["vote", isNew("voted_for") && now.voted_for !== "", `voted for ${now.voted_for}`],
-    ["vote", isNew("voted_for") && now.voted_for === "" && !isNew("term"), "vote forgotten"],
-    ["votes", votes.length > 0 && now.role === old.role, `vote from ${votes.join(", ")}`],
-    ["log", log !== "", log],
-    ["disk", old.durable_index !== now.durable_index && log === "", `on disk up to ${now.durable_index}`],
-    ["commit", isNew("commit_index") && !now.crashed, `commit index ${now.commit_index}`],
-    ["applied", hasApplied, `applied up to ${now.last_applied}`],
-    ["reads", reads, readWords(old, now)],
-    ["leader_id", follows, `follows ${now.leader_id}`],
-    ...(old.role === now.role ? Object.keys(now.progress) : []).flatMap((peer) => progressChanges(peer, old, now)),
-  ]);
-}
-
-/** Return what a leader has learned about a peer. @param {string} peer @param {Server} old @param {Server} now @returns {Possible[]} */
-function progressChanges(peer, old, now) {
-  const [was, known] = [old.progress[peer], now.progress[peer]];
-  const [before, match = 0] = [was?.match_index ?? 0, known?.match_index];
-  const next = `next_index of ${peer} ${was?.next_index ?? "–"} → ${known?.next_index}`;
   return [
-    ["progress", before !== match, `match_index of ${peer} ${before} → ${match}`],
-    ["progress", before === match && was?.next_index !== known?.next_index, next],
+    ...roleChanges(old, now),
+    ...electionChanges(old, now),
+    ...logChanges(old, now),
+    ...readChanges(old, now),
+    ...leaderChanges(old, now),
+    ...progressChanges(old, now),
   ];
 }
 
-/** Describe how a log changed, or return "". In a step with a whole frame, even unchanged logs are new objects.
- * @param {Server} old @param {Server} now */
+/**
+ * @param {Server} old
+ * @param {Server} now
+ * @returns {Generator<Change>}
+ */
+function* roleChanges(old, now) {
+  if (old.crashed !== now.crashed) yield { field: "role", words: now.crashed ? "crashed" : "restarted" };
+  if (old.role !== now.role && !now.crashed) yield { field: "role", words: `${old.role} → ${now.role}` };
+}
+
+/**
+ * @param {Server} old
+ * @param {Server} now
+ * @returns {Generator<Change>}
+ */
+function* electionChanges(old, now) {
+  if (old.term !== now.term) yield { field: "term", words: `term ${old.term} → ${now.term}` };
+  if (old.voted_for !== now.voted_for) {
+    if (now.voted_for !== "") yield { field: "vote", words: `voted for ${now.voted_for}` };
+    else if (old.term === now.term) yield { field: "vote", words: "vote forgotten" };
+  }
+  const newVoters = Object.keys(now.votes).filter((voter) => !old.votes[voter]);
+  if (newVoters.length && old.role === now.role) yield { field: "votes", words: `vote from ${newVoters.join(", ")}` };
+}
+
+/**
+ * @param {Server} old
+ * @param {Server} now
+ * @returns {Generator<Change>}
+ */
+function* logChanges(old, now) {
+  const words = logWords(old, now);
+  if (words) yield { field: "log", words };
+  else if (old.durable_index !== now.durable_index) {
+    yield { field: "disk", words: `on disk up to ${now.durable_index}` };
+  }
+
+  if (now.crashed) return;
+  if (old.commit_index !== now.commit_index) yield { field: "commit", words: `commit index ${now.commit_index}` };
+  else if (old.last_applied !== now.last_applied) {
+    yield { field: "applied", words: `applied up to ${now.last_applied}` };
+  }
+}
+
+/**
+ * @param {Server} old
+ * @param {Server} now
+ * @returns {Generator<Change>}
+ */
+function* readChanges(old, now) {
+  const oldReads = Object.keys(old.reads ?? {});
+  const reads = Object.keys(now.reads ?? {});
+  if (oldReads.join() === reads.join()) return;
+  const finished = oldReads.filter((id) => !now.reads?.[id]);
+  if (finished.length === 0) yield { field: "reads", words: `read ${reads.at(-1)} waits` };
+  else if (finished.length === 1) yield { field: "reads", words: `read ${finished[0]} no longer waits` };
+  else yield { field: "reads", words: `reads ${finished.join(", ")} no longer wait` };
+}
+
+/**
+ * @param {Server} old
+ * @param {Server} now
+ * @returns {Generator<Change>}
+ */
+function* leaderChanges(old, now) {
+  const hasNewLeader = now.leader_id !== "" && now.leader_id !== old.leader_id;
+  if (hasNewLeader && now.role === "follower") yield { field: "leader_id", words: `follows ${now.leader_id}` };
+}
+
+/**
+ * Report what a leader has learned about its peers.
+ * @param {Server} old
+ * @param {Server} now
+ * @returns {Generator<Change>}
+ */
+function* progressChanges(old, now) {
+  if (old.role !== now.role) return;
+  for (const [peer, { match_index = 0, next_index }] of Object.entries(now.progress)) {
+    const oldMatch = old.progress[peer]?.match_index ?? 0;
+    const oldNext = old.progress[peer]?.next_index;
+    if (oldMatch !== match_index) {
+      yield { field: "progress", words: `match_index of ${peer} ${oldMatch} → ${match_index}` };
+    } else if (oldNext !== next_index) {
+      yield { field: "progress", words: `next_index of ${peer} ${oldNext ?? "–"} → ${next_index}` };
+    }
+  }
+}
+
+/**
+ * Describe how a log changed, or return "" if it did not.
+ * @param {Server} old
+ * @param {Server} now
+ */
 export function logWords(old, now) {
   if (old.log === now.log && old.first_index === now.first_index) return "";
-  const parts = [];
-  if (now.first_index > old.first_index) parts.push(`compacted up to ${now.first_index - 1}`);
-  let same = Math.min(old.last_index, now.last_index);
-  const from = Math.max(old.first_index, now.first_index);
-  while (same >= from && old.log[same] !== now.log[same] && old.log[same]?.term !== now.log[same]?.term) same -= 1;
-  if (old.last_index > same) parts.push(`${span(same + 1, old.last_index)} deleted`);
-  const first = Math.max(same + 1, now.first_index);
-  if (now.last_index >= first) parts.push(`${span(first, now.last_index)} appended`);
-  return parts.join(", ");
+  const lastKept = lastKeptIndex(old, now);
+  const firstAppended = Math.max(lastKept + 1, now.first_index);
+  const phrases = [];
+  if (now.first_index > old.first_index) phrases.push(`compacted up to ${now.first_index - 1}`);
+  if (old.last_index > lastKept) phrases.push(`${entriesText(lastKept + 1, old.last_index)} deleted`);
+  if (now.last_index >= firstAppended) phrases.push(`${entriesText(firstAppended, now.last_index)} appended`);
+  return phrases.join(", ");
 }
 
-/** @param {number} first @param {number} last */
-function span(first, last) {
+/**
+ * Return the index up to which two versions of a log agree. Compare terms, because in a step with a whole frame even
+ * unchanged entries are new objects.
+ * @param {Server} old
+ * @param {Server} now
+ */
+function lastKeptIndex(old, now) {
+  const firstInBoth = Math.max(old.first_index, now.first_index);
+  let index = Math.min(old.last_index, now.last_index);
+  while (index >= firstInBoth && old.log[index]?.term !== now.log[index]?.term) index -= 1;
+  return index;
+}
+
+/**
+ * @param {number} first
+ * @param {number} last
+ */
+function entriesText(first, last) {
   return first === last ? `entry ${first}` : `entries ${first}–${last}`;
-}
-
-/** @param {Server} old @param {Server} now */
-function readWords(old, now) {
-  const gone = Object.keys(old.reads ?? {}).filter((id) => !now.reads?.[id]);
-  if (!gone.length) return `read ${Object.keys(now.reads ?? {}).at(-1)} waits`;
-  return gone.length === 1 ? `read ${gone[0]} no longer waits` : `reads ${gone.join(", ")} no longer wait`;
-}
-
-/** Return the changed fields of each server, joined for an attribute. @param {Changes} changes @returns {Record<string, string>} */
-export function marksOf(changes) {
-  const fieldsIn = (/** @type {Change[]} */ list) => [...new Set(list.map(({ field }) => field))].join(" ");
-  return Object.fromEntries(Object.entries(changes).map(([id, list]) => [id, fieldsIn(list)]));
-}
-
-/** Describe the changes in a line. @param {Changes} changes */
-export function changesLine(changes) {
-  const groups = Object.entries(changes).sort(([a], [b]) => Number(a === "") - Number(b === ""));
-  const parts = groups.map(([id, list], place) => {
-    const words = list.map((change) => change.words).join(", ");
-    return markup`${place > 0 && " · "}${id && markup`<strong data-about=${id}>${id}</strong>: `}${words}`;
-  });
-  return markup`${parts.length ? "Changed: " : "No server changed."}${parts}`;
 }

@@ -1,89 +1,120 @@
+/**
+ * Play a run: messages move and timers run down between steps. Playing a recorded part stops at its end. Playing from
+ * the end lets the cluster run on, as if the user clicked Step again and again.
+ */
+
+import { clamp, US_PER_MS } from "../common/numbers.js";
 import { dueEvents } from "./cluster.js";
+import { NO_STEP } from "./tape.js";
 
-/** Play a run: messages move and timers run down between steps. Playing a recorded part stops at its end.
- * Playing from the end lets the cluster run on, as if the user clicked Step again and again. */
-
-const REAL_MS_PER_VIRTUAL_MS = 50;
-const SHORTEST_MS = 320;
-const LONGEST_MS = 1400;
-/** In a run that starts automatically, a sentence stays this long, and this much longer for each letter. */
-const [SENTENCE_MS, LETTER_MS] = [800, 20];
+/** How many times as slowly as in the cluster time passes on screen. */
+const SLOW_MOTION = 50;
+const SHORTEST_STAY_MS = 320;
+const LONGEST_STAY_MS = 1400;
+/** The time to read a sentence: a fixed part, and a part for each letter. */
+const READING_MS = { sentence: 800, letter: 20 };
+/** If the browser shows a step late, the next one comes earlier, but by no more than this. */
+const MOST_CATCH_UP_MS = 50;
+/** The marks of the steps at which an introduction stops. It plays on when an election only starts. */
+const INTRODUCTION_STOPS = ["leader", "commit", "crash", "violation"];
 
 export class Player {
-  #request = 0;
-  #began = 0;
-  #shown = -1; // the step on screen
-  #replays = false; // Did playing begin before the end of the recorded run? If so, it stops at that end.
-  /** @type {string[]} the marks of steps at which it stops */
-  #stops = [];
+  /** @type {PlayMode} */
+  #mode = "normal";
   #pace = 1;
+  #animationFrame = 0;
+  #shownStep = NO_STEP;
+  #shownSinceMs = 0;
+  /** Did playing begin before the end of the recorded run? If so, it stops at that end. */
+  #isReplay = false;
 
   /** @param {Session} session */
   constructor(session) {
     this.session = session;
   }
 
-  /** @param {string[]} stops the marks of steps at which to stop @param {number} pace how many times as fast as usual, if above 1 */
-  start(stops, pace) {
+  /**
+   * @param {PlayMode} mode
+   * @param {number} pace how many times as fast as usual; values below 1 count as 1
+   */
+  start(mode, pace) {
+    cancelAnimationFrame(this.#animationFrame);
+    this.#mode = mode;
     this.#pace = Math.max(1, pace);
-    cancelAnimationFrame(this.#request);
-    this.#stops = stops;
-    this.#shown = this.session.cursor;
-    this.#began = performance.now();
-    this.#replays = !this.session.atTip;
-    this.#request = requestAnimationFrame((now) => this.#tick(now));
+    this.#shownStep = this.session.cursor;
+    this.#shownSinceMs = performance.now();
+    this.#isReplay = !this.session.atTip;
+    this.#requestTick();
   }
 
-  /** Return the time of the next step: as recorded, or as the frame predicts it. */
-  #until() {
-    const { tape, cursor, frame } = this.session;
-    const next = tape.after(cursor);
-    const due = next >= 0 ? tape.frame(next).time_us : dueEvents(frame)[0]?.due;
-    return Number.isFinite(due) ? Math.max(due, frame.time_us) : frame.time_us;
-  }
-
-  /** Return how long the step stays on screen, in milliseconds. */
-  stay() {
-    const virtual = (this.#until() - this.session.frame.time_us) / 1000;
-    const real = Math.min(LONGEST_MS, Math.max(SHORTEST_MS, virtual * REAL_MS_PER_VIRTUAL_MS));
-    const isFirst = this.#stops.length && !this.#stops.includes("end");
-    const reading = isFirst ? SENTENCE_MS + LETTER_MS * this.session.step.sentence.length : 0;
-    return Math.max(reading / Math.max(1, this.session.speed), real / (this.session.speed * this.#pace));
-  }
-
-  /** @param {number} now */
-  #tick(now) {
-    const { session } = this;
-    if (!session.playing) return;
-    const late = now - this.#began - this.stay();
-    const next = session.tape.after(session.cursor);
-    if (late >= 0 && next >= 0) session.go(next);
-    else if (next < 0 && session.silent) return session.pause();
-    else if (late >= 0 && session.isCurrent) session.runOn();
-    if (this.#shown !== session.cursor) {
-      this.#shown = session.cursor;
-      this.#began = now - Math.min(Math.max(0, late), 50); // make up for the time since the step was due
-      if (this.#isOver()) return session.pause();
-    }
-    session.tell("glide");
-    this.#request = requestAnimationFrame((later) => this.#tick(later));
-  }
-
-  /** Is the step on screen the last one to play? */
-  #isOver() {
-    const { tape, step, atTip } = this.session;
-    const isFirstViolation = step.marks.includes("violation") &&
-      (step.parent < 0 || !Object.values(tape.frame(step.parent).invariants).some(Boolean));
-    const broken = isFirstViolation && !this.#stops.includes("end"); // an answer is played to its end
-    return broken || step.marks.some((mark) => this.#stops.includes(mark)) || (this.#replays && atTip);
+  /** Return how long the current step stays on screen. */
+  stayMs() {
+    const { frame, step, speed } = this.session;
+    const clusterMs = (this.#nextStepTimeUs() - frame.time_us) / US_PER_MS;
+    const motionMs = clamp(clusterMs * SLOW_MOTION, SHORTEST_STAY_MS, LONGEST_STAY_MS) / (speed * this.#pace);
+    if (this.#mode !== "introduction") return motionMs;
+    const readingMs = (READING_MS.sentence + READING_MS.letter * step.sentence.length) / Math.max(1, speed);
+    return Math.max(readingMs, motionMs);
   }
 
   /** Return the cluster's time on screen: that of the step or, while playing, a time between this step and the next. */
-  clock() {
+  timeUs() {
+    const { frame, playing, cursor } = this.session;
+    if (!playing || this.#shownStep !== cursor) return frame.time_us;
+    const progress = clamp((performance.now() - this.#shownSinceMs) / this.stayMs(), 0, 1);
+    return frame.time_us + (this.#nextStepTimeUs() - frame.time_us) * progress;
+  }
+
+  /** Return the time of the next step: as recorded, or as the frame predicts it. */
+  #nextStepTimeUs() {
+    const { tape, cursor, frame } = this.session;
+    const next = tape.after(cursor);
+    const dueUs = next === NO_STEP ? dueEvents(frame)[0]?.dueUs : tape.frame(next).time_us;
+    return Number.isFinite(dueUs) ? Math.max(dueUs, frame.time_us) : frame.time_us;
+  }
+
+  #requestTick() {
+    this.#animationFrame = requestAnimationFrame((nowMs) => this.#tick(nowMs));
+  }
+
+  /** @param {number} nowMs */
+  #tick(nowMs) {
     const { session } = this;
-    const time = session.frame.time_us;
-    if (!session.playing || this.#shown !== session.cursor) return time;
-    const part = Math.min(1, (performance.now() - this.#began) / this.stay());
-    return time + (this.#until() - time) * Math.max(0, part);
+    if (!session.playing) return;
+    if (session.atTip && session.isKernelSilent) return session.pause();
+
+    const overdueMs = nowMs - this.#shownSinceMs - this.stayMs();
+    if (overdueMs >= 0) this.#advance();
+    if (this.#shownStep !== session.cursor) {
+      this.#shownStep = session.cursor;
+      this.#shownSinceMs = nowMs - clamp(overdueMs, 0, MOST_CATCH_UP_MS);
+      if (this.#shouldStop()) return session.pause();
+    }
+    session.notify("glide");
+    this.#requestTick();
+  }
+
+  /** Go to the next recorded step or, at the end of the run, ask the kernel for one. */
+  #advance() {
+    const { session } = this;
+    if (!session.atTip) session.go(session.tape.after(session.cursor));
+    else if (session.isCurrent) session.runNextEvent();
+  }
+
+  /** Is the step on screen the last one to play? */
+  #shouldStop() {
+    const { step, atTip } = this.session;
+    if (this.#isReplay && atTip) return true;
+    if (this.#mode === "answer") return false;
+    if (this.#mode === "introduction") return step.marks.some((mark) => INTRODUCTION_STOPS.includes(mark));
+    return this.#breaksFirstInvariant();
+  }
+
+  /** Does the step on screen break an invariant, while all of them held before it? */
+  #breaksFirstInvariant() {
+    const { tape, step, cursor } = this.session;
+    if (!step.marks.includes("violation")) return false;
+    const reasonsBefore = Object.values(tape.frameBefore(cursor)?.invariants ?? {});
+    return !reasonsBefore.some(Boolean);
   }
 }

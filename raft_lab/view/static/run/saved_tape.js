@@ -1,17 +1,32 @@
-/** The copy of the tape in the notebook file: packed into a trait of the model, without a message to the kernel. */
+/**
+ * The copy of the tape in the notebook file. It is compressed into an attribute of the model, without a message to the
+ * kernel.
+ */
 
 const SAVE_AFTER_MS = 1000;
-const CHUNK = 256; // how many steps are compressed together
+const STEPS_PER_CHUNK = 256; // these are compressed together
+const BYTES_PER_CALL = 0x8000; // a function cannot take arbitrarily many arguments
 
-/** @type {WeakMap<object, Session>} the session of each saved tape. anywidget gives every view its own model, but they share this value. */
-export const sessions = new WeakMap();
+/**
+ * The session of each saved tape. anywidget gives every view its own model, but they share this value.
+ * @type {WeakMap<TapeState, Session>}
+ */
+export const sessionsByState = new WeakMap();
 
 export class SavedTape {
-  /** @type {WeakMap<Step, string>} full chunks that are packed already, by their first steps */
-  #chunks = new WeakMap();
-  /** The state that we saved last. @type {TapeState | undefined} */
+  /**
+   * The state that we saved last.
+   * @type {TapeState | undefined}
+   */
   latest;
-  #saving = Promise.resolve();
+  /**
+   * The compressed chunks that can no longer change, by their first steps.
+   * @type {WeakMap<Step, string>}
+   */
+  #finishedChunks = new WeakMap();
+  /** Compression takes time, so each save waits for the one before it. */
+  #lastSave = Promise.resolve();
+  /** Runs while there are unsaved changes, and is 0 otherwise. */
   #timer = 0;
 
   /** @param {Session} session */
@@ -21,7 +36,7 @@ export class SavedTape {
 
   /** Save after a short delay, together with everything that happens until then. */
   saveSoon() {
-    this.#timer ||= setTimeout(() => this.saveNow(), SAVE_AFTER_MS);
+    if (!this.#timer) this.#timer = setTimeout(() => this.saveNow(), SAVE_AFTER_MS);
   }
 
   /** Save if there is anything new. */
@@ -29,41 +44,60 @@ export class SavedTape {
     if (!this.#timer) return;
     clearTimeout(this.#timer);
     this.#timer = 0;
-    const { model, recording } = this.session.link;
-    if (model && !recording) this.#saving = this.#saving.then(() => this.#saveTo(model));
+    const { model, isRecording } = this.session.link;
+    if (model && !isRecording) this.#lastSave = this.#lastSave.then(() => this.#saveTo(model));
   }
 
   /** @param {Model} model */
   async #saveTo(model) {
-    const { tape, cursor, title, names, confirmed } = this.session;
+    const { tape, cursor, title, names, confirmedSize } = this.session;
     const chunks = [];
-    for (let from = tape.first; from < tape.size; from += CHUNK) {
-      const steps = tape.steps.slice(from, from + CHUNK);
-      const chunk = this.#chunks.get(steps[0]) ?? await packed(steps);
-      if (from + CHUNK <= confirmed) this.#chunks.set(steps[0], chunk);
+    for (let start = tape.first; start < tape.size; start += STEPS_PER_CHUNK) {
+      const end = start + STEPS_PER_CHUNK;
+      const steps = tape.steps.slice(start, end);
+      const chunk = this.#finishedChunks.get(steps[0]) ?? await packChunk(steps);
+      if (end <= confirmedSize) this.#finishedChunks.set(steps[0], chunk);
       chunks.push(chunk);
     }
-    if (tape !== this.session.tape) return;
+    const wasReplacedMeanwhile = tape !== this.session.tape;
+    if (wasReplacedMeanwhile) return;
     this.latest = { packed: chunks, cursor, title, names };
-    sessions.set(this.latest, this.session);
+    sessionsByState.set(this.latest, this.session);
     model.set("tape", this.latest);
   }
 }
 
-/** @param {Step[]} steps @returns {Promise<string>} */
-async function packed(steps) {
-  const small = new Blob([JSON.stringify(steps)]).stream().pipeThrough(new CompressionStream("deflate"));
-  const bytes = new Uint8Array(await new Response(small).arrayBuffer());
-  let text = "";
-  for (let at = 0; at < bytes.length; at += 0x8000) text += String.fromCharCode(...bytes.subarray(at, at + 0x8000));
-  return btoa(text);
+/**
+ * Return the steps of a saved tape.
+ * @param {string[]} chunks
+ * @returns {Promise<Step[]>}
+ */
+export async function unpackSteps(chunks) {
+  const stepsByChunk = await Promise.all(chunks.map(unpackChunk));
+  return stepsByChunk.flat();
 }
 
-/** @param {string[]} chunks @returns {Promise<Step[]>} */
-export async function unpacked(chunks) {
-  const lists = chunks.map((chunk) => {
-    const bytes = Uint8Array.from(atob(chunk), (letter) => letter.charCodeAt(0));
-    return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate"))).json();
-  });
-  return (await Promise.all(lists)).flat();
+/**
+ * Return steps as compressed JSON in Base64.
+ * @param {Step[]} steps
+ * @returns {Promise<string>}
+ */
+async function packChunk(steps) {
+  const compressed = new Blob([JSON.stringify(steps)]).stream().pipeThrough(new CompressionStream("deflate"));
+  const bytes = new Uint8Array(await new Response(compressed).arrayBuffer());
+  let binary = "";
+  for (let start = 0; start < bytes.length; start += BYTES_PER_CALL) {
+    binary += String.fromCharCode(...bytes.subarray(start, start + BYTES_PER_CALL));
+  }
+  return btoa(binary);
+}
+
+/**
+ * @param {string} chunk
+ * @returns {Promise<Step[]>}
+ */
+function unpackChunk(chunk) {
+  const bytes = Uint8Array.from(atob(chunk), (character) => character.charCodeAt(0));
+  const json = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate"));
+  return new Response(json).json();
 }

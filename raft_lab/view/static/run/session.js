@@ -1,52 +1,94 @@
-import { Tape } from "./tape.js";
-import { Player } from "./player.js";
-import { KernelLink, NO_KERNEL, PROBE_AFTER_MS } from "./kernel_link.js";
-import { SavedTape, sessions, unpacked } from "./saved_tape.js";
-
 /**
- * The session: the tape, the step on screen, and the user's requests to the cluster. All views of a model share one session.
+ * The session: the tape, the step on screen, and the user's requests to the cluster. All views of a model share one
+ * session.
  *
  * Moving along the tape needs no kernel. The user decides which step is on screen: we follow the kernel only if it had
  * read about our latest move when it wrote to us. A live cluster is followed as long as its latest step is on screen.
+ *
+ * The kernel also sends the steps that are likely to come next. We show them without waiting, and take them back if the
+ * kernel does not confirm them.
  */
+
+import { clamp } from "../common/numbers.js";
+import { KernelLink, NO_ANSWER_YET, PROBE_AFTER_MS } from "./kernel_link.js";
+import { Player } from "./player.js";
+import { SavedTape, sessionsByState, unpackSteps } from "./saved_tape.js";
+import { NO_STEP, Tape } from "./tape.js";
 
 /** The marks at which "Next event" stops. `marks.py` has the same list. */
 const EVENT_MARKS = ["election", "leader", "commit", "crash", "violation"];
-const FIRST_STOPS = EVENT_MARKS.slice(1); // a run that starts automatically does not stop when an election starts
-const ANSWER_STEPS = 12; // an answer with more steps than this is played faster than usual
-const TELL_AFTER_MS = 80; // while the user drags along the tape, the kernel hears of it at most this often
+/** If the run for an answer has more steps than this, it is played faster than usual. */
+const USUAL_ANSWER_STEPS = 12;
+/** While the user drags along the tape, we tell the kernel at most this often. */
+const REPORT_AFTER_MS = 80;
+const SLOWEST_SPEED = 0.25;
+const FASTEST_SPEED = 8;
 const DAMAGED = "The saved copy of this lab is damaged. Run this cell again.";
-const SLOWEST = 0.25;
-const FASTEST = 8;
+
+/**
+ * The kind of request that a message of the kernel answers, or "" if it answers none.
+ * @typedef {KernelRequest["do"] | ""} Answered
+ */
+
+/**
+ * Return the session that all views of a model share.
+ * @param {Model} model
+ */
+export function sessionOf(model) {
+  /** @type {TapeState} */
+  const state = model.get("tape") ?? {};
+  const session = sessionsByState.get(state) ?? new Session(state, model.get("options") ?? {});
+  sessionsByState.set(state, session);
+  return session;
+}
 
 export class Session {
-  /** @type {Set<(news: News) => void>} */
-  #listeners = new Set();
-  /** @type {KernelRequest["do"]} what we asked for last */
-  #asked = "step";
-  /** @type {Step[]} what the kernel expects to happen next */
-  #likely = [];
-  confirmed = 0; // The number of steps that the kernel has confirmed. Later ones on the tape are only likely.
-  /** @type {Promise<void>} */
-  #loaded = Promise.resolve();
-  /** The number of the message that told the kernel which step is on screen, or Infinity if it is still to be sent. */
-  #moved = 0;
-  #timer = 0;
-  playing = false;
-  /** Did we skip over other steps to reach the one on screen? If so, the lab still shows how this one happened. */
-  ran = false;
-  speed = 1;
-  /** @type {{paused: boolean, speed: number} | null} how time passes in a live cluster, which clients outside the notebook can use; null otherwise */
-  live = null;
   tape = new Tape([]);
+  /** The id of the step on screen. */
   cursor = 0;
+  /** How many steps the kernel has confirmed. Later ones on the tape are only likely. */
+  confirmedSize = 0;
+  /** Did we skip over other steps to reach the one on screen? If so, the lab still shows how this one happened. */
+  hasSkipped = false;
+  playing = false;
+  speed = 1;
+  /**
+   * How time passes in a live cluster, which clients outside the notebook can use. It is null for other clusters.
+   * @type {LiveClock | null}
+   */
+  live = null;
   title = "";
-  /** @type {Record<string, string>} the names that users gave to steps */
+  /**
+   * The names that users gave to steps, by step id.
+   * @type {Record<string, string>}
+   */
   names = {};
 
-  /** @param {TapeState} state @param {{speed?: unknown, rules?: Rule[], recording?: boolean}} options */
+  /** @type {Set<(news: News) => void>} */
+  #listeners = new Set();
+  /**
+   * Resolves when the saved tape has been unpacked.
+   * @type {Promise<void>}
+   */
+  #loaded = Promise.resolve();
+  /** @type {KernelRequest["do"]} */
+  #lastRequestKind = "step";
+  /**
+   * The steps that the kernel expects to happen next.
+   * @type {Step[]}
+   */
+  #likelySteps = [];
+  /** The number of the message that told the kernel which step is on screen, or Infinity if it is still to be sent. */
+  #cursorReport = 0;
+  /** Runs while that message is still to be sent, and is 0 otherwise. */
+  #reportTimer = 0;
+
+  /**
+   * @param {TapeState} state
+   * @param {{speed?: unknown, rules?: Rule[], recording?: boolean}} options
+   */
   constructor(state, { speed, rules, recording }) {
-    if (typeof speed === "number" && speed > 0) this.speed = Math.min(FASTEST, Math.max(SLOWEST, speed));
+    if (typeof speed === "number" && speed > 0) this.speed = clamp(speed, SLOWEST_SPEED, FASTEST_SPEED);
     this.rules = rules ?? [];
     this.link = new KernelLink(this, Boolean(recording));
     this.saved = new SavedTape(this);
@@ -54,35 +96,7 @@ export class Session {
     this.#open(state);
   }
 
-  /** @param {TapeState} state */
-  #open(state) {
-    if (!state.packed) return this.#load(state.steps ?? [], state);
-    const load = (/** @type {Step[]} */ steps) => {
-      this.#load(steps, state);
-      this.tell("steps");
-    };
-    this.#loaded = unpacked(state.packed).then(load, () => this.link.note("silent", DAMAGED));
-  }
-
-  /** @param {Step[]} steps @param {TapeState} state */
-  #load(steps, { cursor = 0, title = "", names = {} }) {
-    this.tape = new Tape(steps);
-    this.title = title;
-    this.names = names;
-    this.confirmed = this.tape.size;
-    this.cursor = this.tape.has(cursor) ? cursor : this.tape.size - 1;
-    if (this.tape.size > 0) this.tape.choose(this.cursor);
-  }
-
-  /** Why the cluster can no longer be changed, or "" while a kernel may be connected. */
-  get dead() {
-    return this.link.dead;
-  }
-
-  /** Does the kernel seem to be busy or gone, so that we cannot ask it for more steps? */
-  get silent() {
-    return this.link.state === "silent";
-  }
+  // What the views read
 
   get step() {
     return this.tape.step(this.cursor);
@@ -92,254 +106,396 @@ export class Session {
     return this.tape.frame(this.cursor);
   }
 
-  get ready() {
+  /** Is there a step to show? */
+  get isReady() {
     return this.tape.size > 0;
   }
 
+  /** Is the step on screen the last one of its branch? */
   get atTip() {
-    return this.tape.after(this.cursor) < 0;
+    return this.tape.after(this.cursor) === NO_STEP;
   }
 
-  /** @param {(news: News) => void} call @returns {() => void} */
-  listen(call) {
-    this.#listeners.add(call);
-    return () => this.#listeners.delete(call);
+  /** Is the kernel gone, so that the cluster can no longer be changed? */
+  get isReadOnly() {
+    return this.readOnlyReason !== "";
   }
 
-  /** @param {News} news */
-  tell(news) {
-    for (const call of [...this.#listeners]) call(news);
+  /** Why the cluster can no longer be changed, or "" while a kernel may be connected. */
+  get readOnlyReason() {
+    return this.link.whyGone;
   }
 
-  /** Connect a new view: listen to its model, and ask for the steps that we missed.
-   * @param {Model} model @param {() => boolean} isCutOff whether the host knows that no kernel is connected */
-  attach(model, isCutOff) {
-    const connect =
-      () => (this.link.recording || model.comm_live === false || isCutOff() ? this.link.die() : void this.hello());
-    this.link.add(model, {
-      "msg:custom": (content) => this.#receive(content),
-      "change:tape": () => this.#reopen(model.get("tape")),
-      comm_live_update: () => {
-        if (this.dead || model.comm_live === false || isCutOff()) connect(); // if the kernel answers our greeting, it is alive again
-        else setTimeout(() => this.probe(), PROBE_AFTER_MS);
-      },
-    });
-    connect();
-  }
-
-  /** @param {TapeState | undefined} state */
-  #reopen(state) {
-    if (!state || state === this.saved.latest || (!state.steps && !state.packed)) return;
-    sessions.set(state, this);
-    this.#open(state);
-    this.tell("steps");
-  }
-
-  /** @param {Model} model */
-  detach(model) {
-    this.#report();
-    this.saved.saveNow();
-    this.link.remove(model);
-    if (this.link.model) return;
-    this.pause();
-    this.link.forget();
-  }
-
-  /** Check whether the kernel was restarted, so that users find out before they try to change something. */
-  probe() {
-    if (this.link.shouldProbe()) this.link.send({ do: "hello", have: this.confirmed });
-  }
-
-  /** Ask for the steps that we missed. */
-  async hello() {
-    await this.#loaded;
-    if (!this.link.model) return;
-    this.#report();
-    this.link.ask({ do: "hello", have: this.confirmed });
+  /** Does the kernel seem to be busy or gone, so that we cannot ask it for more steps? */
+  get isKernelSilent() {
+    return this.link.state === "silent";
   }
 
   /** Does the kernel know which step is on screen, and has it answered every request? */
-  get settled() {
-    return !this.link.waiting && !this.#timer;
+  get isSettled() {
+    return !this.link.isWaiting && !this.#reportTimer;
   }
 
   /** Does the screen show the step to which all our requests lead, as far as we know? */
   get isCurrent() {
-    return !this.link.waiting || this.#moved >= this.link.requested;
+    return !this.link.isWaiting || this.#cursorReport >= this.link.lastRequest;
   }
 
-  /** Go to a step if it is recorded. Change the picture at once, and tell the kernel a little later.
-   * @param {number} id @param {boolean} [ran] whether we skip over other steps to reach this one */
-  go(id, ran) {
+  /**
+   * @param {(news: News) => void} listener
+   * @returns {() => void} a function that stops this
+   */
+  listen(listener) {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** @param {News} news */
+  notify(news) {
+    for (const listener of [...this.#listeners]) listener(news);
+  }
+
+  // Opening and closing
+
+  /**
+   * Connect a new view: listen to its model, and ask for the steps that we missed.
+   * @param {Model} model
+   * @param {() => boolean} isViewDisconnected whether the notebook has marked the view as having no kernel
+   */
+  attach(model, isViewDisconnected) {
+    const hasNoKernel = () => model.comm_live === false || isViewDisconnected();
+    const connect = () => {
+      if (this.link.isRecording || hasNoKernel()) this.link.giveUp();
+      else this.catchUp(); // if a kernel that was gone answers, it counts as alive again
+    };
+    const onConnectionChange = () => {
+      if (this.isReadOnly || hasNoKernel()) connect();
+      else setTimeout(() => this.probe(), PROBE_AFTER_MS);
+    };
+    this.link.addModel(model, {
+      "msg:custom": (content) => this.#receive(content),
+      "change:tape": () => this.#reopen(model.get("tape")),
+      comm_live_update: onConnectionChange,
+    });
+    connect();
+  }
+
+  /**
+   * Disconnect a view that is closed.
+   * @param {Model} model
+   */
+  detach(model) {
+    this.#reportCursor();
+    this.saved.saveNow();
+    this.link.removeModel(model);
+    const hasOtherViews = this.link.model !== undefined;
+    if (hasOtherViews) return;
+    this.pause();
+    this.link.stopWaiting();
+  }
+
+  /**
+   * Load a tape: at once if its steps are plain, and in the background if they are compressed.
+   * @param {TapeState} state
+   */
+  #open(state) {
+    if (!state.packed) return this.#load(state.steps ?? [], state);
+    this.#loaded = unpackSteps(state.packed).then(
+      (steps) => {
+        this.#load(steps, state);
+        this.notify("steps");
+      },
+      () => this.link.showNotice("silent", DAMAGED),
+    );
+  }
+
+  /**
+   * Load the tape that the model has now, unless we saved it there ourselves.
+   * @param {TapeState | undefined} state
+   */
+  #reopen(state) {
+    if (!state || state === this.saved.latest) return;
+    if (!state.steps && !state.packed) return;
+    sessionsByState.set(state, this);
+    this.#open(state);
+    this.notify("steps");
+  }
+
+  /**
+   * @param {Step[]} steps
+   * @param {TapeState} state
+   */
+  #load(steps, { cursor = 0, title = "", names = {} }) {
+    this.tape = new Tape(steps);
+    this.title = title;
+    this.names = names;
+    this.confirmedSize = this.tape.size;
+    this.cursor = this.tape.has(cursor) ? cursor : this.tape.size - 1;
+    if (this.isReady) this.tape.chooseBranch(this.cursor);
+  }
+
+  // Moving along the tape
+
+  /**
+   * Go to a step if it is recorded. Change the picture at once, and tell the kernel a little later.
+   * @param {number} id
+   * @param {{skips?: boolean}} [how] `skips` says that we skip over other steps to reach this one
+   */
+  go(id, { skips = false } = {}) {
     if (!this.tape.has(id)) return;
-    this.#moved = Infinity;
-    this.#timer ||= setTimeout(() => this.#report(), TELL_AFTER_MS);
-    this.#move(id, ran);
-    this.tell("asked");
+    this.#cursorReport = Infinity;
+    if (!this.#reportTimer) this.#reportTimer = setTimeout(() => this.#reportCursor(), REPORT_AFTER_MS);
+    this.#moveCursor(id, { skips });
+    this.notify("requests");
   }
 
-  /** Stop playing, and go to a recorded step. @param {number} id */
+  /**
+   * Stop playing, and go to a recorded step.
+   * @param {number} id
+   */
   visit(id) {
     this.pause();
     this.go(id);
   }
 
-  /** Tell the kernel which step is on screen, if the user has moved. */
-  #report() {
-    if (!this.#timer) return;
-    clearTimeout(this.#timer);
-    this.#timer = 0;
-    this.#moved = this.dead ? 0 : this.link.send({ do: "look", at: this.cursor });
-    this.tell("asked");
-  }
-
-  /** @param {number} id @param {boolean} [ran] */
-  #move(id, ran = false) {
-    this.cursor = id;
-    this.ran = ran;
-    this.tape.choose(id);
-    this.saved.saveSoon();
-    if (this.link.notice.kind === "refused") this.link.note("", "");
-    this.tell("cursor");
-  }
-
+  /** Go to the next recorded step, if there is one. */
   forward() {
     this.visit(this.tape.after(this.cursor));
   }
 
-  /** Go one step forward. Stay on the recorded run as long as it continues; at its end, let the next due event happen. */
+  /**
+   * Go one step forward. Stay on the recorded run as long as it continues; at its end, let the next due event happen.
+   */
   stepOnce() {
     this.pause();
-    if (!this.atTip && (this.isCurrent || this.silent)) this.forward();
-    else this.runOn();
+    const canUseRecording = !this.atTip && (this.isCurrent || this.isKernelSilent);
+    if (canUseRecording) this.forward();
+    else this.runNextEvent();
   }
 
-  /** Let the next due event happen. If the kernel told us what it expects, show that at once. */
-  runOn() {
-    const likely = this.isCurrent &&
-      this.#likely.find(({ id, parent }) => id === this.tape.size && parent === this.cursor);
-    const number = this.#ask({ do: "step", count: 1 });
-    if (this.dead || !likely) return;
-    this.tape.add([likely]);
-    this.#moved = number;
-    this.#move(likely.id);
-    this.tell("steps");
-  }
-
-  /** Go to the next event, such as an election, a commit or a crash: to a recorded one if there is one. */
-  nextEvent() {
+  /**
+   * Go to the next election, commit, crash or the like. If none is recorded, let the cluster run on from the end of the
+   * branch.
+   */
+  skipToNextMark() {
     this.pause();
-    const ahead = EVENT_MARKS.map((mark) => this.tape.marked(this.cursor, mark, 1)).filter((id) => id >= 0);
-    const to = ahead.length ? Math.min(...ahead) : (this.tape.branch.at(-1) ?? this.cursor);
-    if (to !== this.cursor) this.go(to, true);
-    if (!ahead.length) this.request({ do: "run", until: "event" });
+    const marked = EVENT_MARKS.map((mark) => this.tape.nearestMarked(this.cursor, mark, 1));
+    const ahead = marked.filter((id) => id !== NO_STEP);
+    if (ahead.length) return this.go(Math.min(...ahead), { skips: true });
+    if (this.tape.tip !== this.cursor) this.go(this.tape.tip, { skips: true });
+    this.request({ do: "run", until: "event" });
   }
 
-  /** Drop the steps before `first`, as the kernel did. @param {number} first @param {Step[]} news */
-  #letGo(first, news) {
-    if (first <= this.tape.first) return;
-    const kept = first < this.tape.size ? this.tape.from(first) : [];
-    this.tape = new Tape(kept.length ? kept : news.slice(0, 1));
-    this.cursor = Math.max(first, Math.min(this.cursor, this.tape.size - 1));
-    this.tape.choose(this.cursor);
+  /**
+   * @param {number} id
+   * @param {{skips?: boolean}} [how]
+   */
+  #moveCursor(id, { skips = false } = {}) {
+    this.cursor = id;
+    this.hasSkipped = skips;
+    this.tape.chooseBranch(id);
+    this.saved.saveSoon();
+    if (this.link.notice.kind === "refused") this.link.clearNotice();
+    this.notify("cursor");
   }
 
-  /** @param {KernelRequest} request */
-  request(request) {
-    if (request.do !== "live" && request.do !== "name") this.pause();
-    this.#ask(request);
-  }
+  // Playing
 
-  /** Send a request to the kernel. It acts on the step on screen or, if answers are still missing, on the step to which they lead.
-   * @param {KernelRequest} request @returns {number} the number of the message */
-  #ask(request) {
-    if (this.dead) return 0;
-    if (this.silent) this.link.note("silent", NO_KERNEL);
-    else if (this.link.notice.kind) this.link.note("", "");
-    this.#report();
-    this.#asked = request.do;
-    return this.link.request({ ...(this.isCurrent && { at: this.cursor }), ...request });
-  }
-
-  /** @param {{step: number, server: string, index: number, text: string}} content */
-  #showText({ step, server, index, text }) {
-    const entry = this.tape.has(step) ? this.tape.frame(step).servers[server]?.log[String(index)] : undefined;
-    if (entry) entry.text = text;
-    this.tell("kernel");
+  /**
+   * @param {PlayMode} [mode]
+   * @param {number} [pace] how many times as fast as usual
+   */
+  play(mode = "normal", pace = 1) {
+    const cannotContinue = this.isReadOnly && this.atTip;
+    if (!this.isReady || this.playing || cannotContinue) return;
+    if (this.link.notice.kind) this.link.clearNotice();
+    this.playing = true;
+    this.player.start(mode, pace);
+    this.notify("play");
   }
 
   pause() {
     if (!this.playing) return;
     this.playing = false;
-    this.tell("play");
+    this.notify("play");
   }
 
-  /** Play the run to its first new leader, commit or crash, if the notebook asks for it and the user has not moved yet.
-   * @param {unknown} from the step that was on screen when the lab was created */
-  async begin(from) {
+  /**
+   * Play the run to its first new leader, commit or crash, unless the user has already moved.
+   * @param {number} firstStep the step that was on screen when the lab was created
+   */
+  async playIntroduction(firstStep) {
     await this.#loaded;
-    if (this.cursor === from && this.ready && !this.playing) this.play(FIRST_STOPS);
+    if (this.cursor === firstStep) this.play("introduction");
   }
 
-  /** @param {string[]} [stops] the marks of steps at which to stop @param {number} [pace] how many times as fast as usual */
-  play(stops = [], pace = 1) {
-    if (!this.ready || this.playing || (this.dead && this.atTip)) return;
-    if (this.link.notice.kind) this.link.note("", "");
-    this.playing = true;
-    this.player.start(stops, pace);
-    this.tell("play");
+  // Messages to the kernel
+
+  /**
+   * Ask the kernel to change the cluster.
+   * @param {KernelRequest} request
+   */
+  request(request) {
+    const addsSteps = request.do !== "live" && request.do !== "name";
+    if (addsSteps) this.pause();
+    this.#sendRequest(request);
   }
 
-  /** @param {any} content */
+  /** Let the next due event happen. If the kernel told us what it expects, show that at once. */
+  runNextEvent() {
+    const likelyStep = this.#likelyNextStep();
+    const requestNumber = this.#sendRequest({ do: "step", count: 1 });
+    if (this.isReadOnly || !likelyStep) return;
+    this.tape.add([likelyStep]);
+    this.#cursorReport = requestNumber; // the request itself takes the kernel to this step
+    this.#moveCursor(likelyStep.id);
+    this.notify("steps");
+  }
+
+  /** Check whether the kernel was restarted, so that users find out before they try to change something. */
+  probe() {
+    this.link.probe({ do: "hello", have: this.confirmedSize });
+  }
+
+  /** Ask for the steps that we missed. */
+  async catchUp() {
+    await this.#loaded;
+    if (!this.link.model) return;
+    this.#reportCursor();
+    this.link.ask({ do: "hello", have: this.confirmedSize });
+  }
+
+  #likelyNextStep() {
+    if (!this.isCurrent) return undefined;
+    return this.#likelySteps.find(({ id, parent }) => id === this.tape.size && parent === this.cursor);
+  }
+
+  /**
+   * Send a request to the kernel. It acts on the step on screen or, if answers are still missing, on the step to which
+   * they lead.
+   * @param {KernelRequest} request
+   * @returns {number} the number of the message, or 0 if there is no kernel
+   */
+  #sendRequest(request) {
+    if (this.isReadOnly) return 0;
+    if (this.isKernelSilent) this.link.showNotice("silent", NO_ANSWER_YET);
+    else if (this.link.notice.kind) this.link.clearNotice();
+    this.#reportCursor();
+    this.#lastRequestKind = request.do;
+    return this.link.request(this.isCurrent ? { at: this.cursor, ...request } : request);
+  }
+
+  /** Tell the kernel which step is on screen, if the user has moved. */
+  #reportCursor() {
+    if (!this.#reportTimer) return;
+    clearTimeout(this.#reportTimer);
+    this.#reportTimer = 0;
+    this.#cursorReport = this.isReadOnly ? 0 : this.link.send({ do: "look", at: this.cursor });
+    this.notify("requests");
+  }
+
+  // Messages from the kernel
+
+  /** @param {any} content a `KernelUpdate` or, if its type is "text", the whole text of a log entry */
   #receive(content) {
-    const { waiting } = this.link;
+    const wasWaiting = this.link.isWaiting;
     if (!this.link.receive(content)) return;
-    if (content.type === "text") return this.#showText(content);
+    if (content.type === "text") return this.#completeEntry(content);
     if (content.live) this.link.send({ do: "look" }); // the kernel sends no more until we have read this
-    this.#learn(content, waiting && !this.link.waiting ? this.#asked : "");
+
+    const isAnswer = wasWaiting && !this.link.isWaiting;
+    this.#applyUpdate(content, isAnswer ? this.#lastRequestKind : "");
     if (content.type === "refused") {
       this.pause();
-      this.link.note("refused", content.text);
+      this.link.showNotice("refused", content.text);
     }
-    this.tell("asked");
+    this.notify("requests");
   }
 
-  /** @param {Told} content @param {KernelRequest["do"] | ""} answered the request that this answers, or "" */
-  #learn({ steps, cursor, total, heard, first = 0, likely = [], names = this.names, live = null }, answered) {
-    const isInformed = heard >= this.#moved;
-    const follows = live !== null && (answered === "" || answered === "live") ? this.atTip : isInformed;
-    Object.assign(this, { live, names });
-    this.#letGo(first, steps);
-    const foreseen = steps.filter(({ id }) => id >= this.confirmed && this.tape.has(id));
-    const other = foreseen.find((step) => JSON.stringify(step) !== JSON.stringify(this.tape.step(step.id)));
-    this.tape.cut(other?.id ?? (isInformed ? total : Infinity)); // what was likely, but did not happen
-    if (!this.tape.add(steps) || this.tape.size < total) { // an earlier message was lost
-      this.cursor = Math.max(0, Math.min(this.cursor, this.tape.size - 1));
-      return void this.hello();
+  /**
+   * Replace the beginning of a long log entry by its whole text.
+   * @param {{step: number, server: string, index: number, text: string}} content
+   */
+  #completeEntry({ step, server, index, text }) {
+    if (this.tape.has(step)) {
+      const entry = this.tape.frame(step).servers[server]?.log[index];
+      if (entry) entry.text = text;
     }
-    this.confirmed = total;
-    this.#likely = likely;
-    const isGone = !this.tape.has(this.cursor);
-    if (isGone) this.cursor = cursor;
+    this.notify("repaint");
+  }
+
+  /**
+   * @param {KernelUpdate} update
+   * @param {Answered} answered
+   */
+  #applyUpdate(update, answered) {
+    const { steps, cursor, total, first = 0, likely = [], names = this.names, live = null } = update;
+    const kernelKnowsCursor = update.heard >= this.#cursorReport;
+    const hasRunByItself = live !== null && (answered === "" || answered === "live");
+    const shouldFollow = hasRunByItself ? this.atTip : kernelKnowsCursor;
+    this.live = live;
+    this.names = names;
+
+    this.#forgetStepsBefore(first, steps);
+    this.#takeBackWrongGuesses(update, kernelKnowsCursor);
+    const hasNoGap = this.tape.add(steps);
+    if (!hasNoGap || this.tape.size < total) { // an earlier message was lost
+      this.cursor = clamp(this.cursor, 0, this.tape.size - 1);
+      this.catchUp();
+      return;
+    }
+
+    this.confirmedSize = total;
+    this.#likelySteps = likely;
+    if (!this.tape.has(this.cursor)) this.cursor = cursor;
     if (steps.length) {
-      this.tape.choose(this.cursor);
+      this.tape.chooseBranch(this.cursor);
       this.saved.saveSoon();
     }
-    this.tell("steps");
-    if (cursor === this.cursor || !follows) return;
-    if (!answered) this.pause();
-    const begin = answered === "answer" ? (steps[0]?.parent ?? -1) : -1;
-    if (!this.tape.has(begin)) return this.#move(cursor, answered === "run");
-    this.#move(begin);
-    this.tape.choose(cursor);
-    this.play(["end"], steps.length / ANSWER_STEPS);
+    this.notify("steps");
+    if (shouldFollow && cursor !== this.cursor) this.#followKernel(update, answered);
   }
-}
 
-/** Return the session that all views of a model share. @param {Model} model */
-export function sessionOf(model) {
-  const state = /** @type {TapeState} */ (model.get("tape") ?? {});
-  const session = sessions.get(state) ?? new Session(state, model.get("options") ?? {});
-  sessions.set(state, session);
-  return session;
+  /**
+   * Drop the oldest steps of a long run, as the kernel did.
+   * @param {number} first the oldest step to keep
+   * @param {Step[]} newSteps
+   */
+  #forgetStepsBefore(first, newSteps) {
+    if (first <= this.tape.first) return;
+    const keptSteps = this.tape.stepsFrom(first);
+    this.tape = new Tape(keptSteps.length ? keptSteps : newSteps.slice(0, 1));
+    this.cursor = clamp(this.cursor, first, this.tape.size - 1);
+    this.tape.chooseBranch(this.cursor);
+  }
+
+  /**
+   * Remove the steps that we showed because they were likely, but that did not happen.
+   * @param {KernelUpdate} update
+   * @param {boolean} kernelKnowsCursor if not, later steps may still be confirmed
+   */
+  #takeBackWrongGuesses({ steps, total }, kernelKnowsCursor) {
+    const guessed = steps.filter(({ id }) => id >= this.confirmedSize && this.tape.has(id));
+    const firstDifferent = guessed.find((step) => JSON.stringify(step) !== JSON.stringify(this.tape.step(step.id)));
+    if (firstDifferent) this.tape.removeFrom(firstDifferent.id);
+    else if (kernelKnowsCursor) this.tape.removeFrom(total);
+  }
+
+  /**
+   * Go to the kernel's step. If the new steps show what an answer to a question leads to, play them from their
+   * beginning instead.
+   * @param {KernelUpdate} update
+   * @param {Answered} answered
+   */
+  #followKernel({ steps, cursor }, answered) {
+    if (!answered) this.pause(); // something other than this lab has changed the cluster
+    const beginning = steps[0]?.parent ?? NO_STEP;
+    if (answered === "answer" && this.tape.has(beginning)) {
+      this.#moveCursor(beginning);
+      this.tape.chooseBranch(cursor);
+      this.play("answer", steps.length / USUAL_ANSWER_STEPS);
+    } else {
+      this.#moveCursor(cursor, { skips: answered === "run" });
+    }
+  }
 }

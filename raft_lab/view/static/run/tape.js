@@ -1,177 +1,302 @@
-/** The tape: a tree of all steps. A frame is computed from patches when it is first needed. It shares unchanged objects
- * with the frame before it, so that "the same object" means "nothing to repaint". */
+/**
+ * The tape: a tree of all steps. A step's id is its position in the order in which the steps happened, and its depth is
+ * its distance from the root.
+ *
+ * A frame is computed from patches when it is first needed. It shares unchanged objects with the frame before it, so
+ * that "the same object" means "nothing to repaint".
+ */
 
-/** @param {unknown} value @returns {value is Record<string, unknown>} */
-function isRecord(value) {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
-/** Apply a JSON merge patch (RFC 7396) without changing its base. Objects that the patch does not touch stay the same.
- * @param {unknown} base @param {unknown} patch @returns {unknown} */
-function merged(base, patch) {
-  if (!isRecord(patch)) return patch;
-  const from = isRecord(base) ? base : {};
-  /** @type {Record<string, unknown> | undefined} */
-  let copy;
-  for (const key of Object.keys(patch)) {
-    const value = patch[key];
-    if (value === null) {
-      if (Object.hasOwn(from, key)) delete (copy ??= { ...from })[key];
-    } else {
-      const next = merged(from[key], value);
-      if (next !== from[key]) (copy ??= { ...from })[key] = next;
-    }
-  }
-  return copy ?? from;
-}
+/** The parent of the first step, and the result of a search that finds no step. */
+export const NO_STEP = -1;
 
 export class Tape {
-  /** @type {Frame[]} the frames computed so far, by step id */
+  /**
+   * The branch on screen: the ids of its steps, by depth.
+   * @type {number[]}
+   */
+  branch = [];
+  /**
+   * The frames computed so far, by step id.
+   * @type {Frame[]}
+   */
   #frames = [];
-  /** @type {number[][]} */
+  /**
+   * The children of each step, oldest first.
+   * @type {number[][]}
+   */
   #children = [];
   /** @type {number[]} */
   #depths = [];
-  /** @type {number[]} the branch on screen: step ids from the first to the last, by depth */
-  branch = [];
 
   /** @param {Step[]} steps in order; in a long run, the oldest ones may be missing */
   constructor(steps) {
+    /** The id of the oldest step that we have. */
     this.first = steps[0]?.id ?? 0;
-    /** @type {Step[]} by id */
+    /**
+     * The steps by id. The array has holes before `first`.
+     * @type {Step[]}
+     */
     this.steps = new Array(this.first);
     this.add(steps);
   }
 
-  /** Return the steps from `first` on, with that step as the new root. @param {number} first @returns {Step[]} */
-  from(first) {
-    const [start, ...rest] = this.steps.slice(first);
-    return start ? [{ ...start, parent: -1, frame: this.frame(first), patch: undefined }, ...rest] : [];
-  }
-
+  /** The id that the next step will get. */
   get size() {
     return this.steps.length;
   }
 
-  /** Add steps from the kernel. @param {Step[]} steps @returns {boolean} false if steps are missing in between */
+  /** The last step of the branch on screen. */
+  get tip() {
+    return this.branch.at(-1) ?? 0;
+  }
+
+  // Changing the tape
+
+  /**
+   * Add the steps that are new to us.
+   * @param {Step[]} steps
+   * @returns {boolean} false if steps are missing in between
+   */
   add(steps) {
     for (const step of steps) {
       if (step.id < this.size) continue;
       if (step.id > this.size) return false;
       this.steps.push(step);
       this.#children[step.id] = [];
-      this.#depths[step.id] = step.parent < 0 ? 0 : this.depth(step.parent) + 1;
+      this.#depths[step.id] = step.parent === NO_STEP ? 0 : this.depth(step.parent) + 1;
       this.children(step.parent).push(step.id);
     }
     return true;
   }
 
-  /** @param {number} id @returns {Step} */
-  step(id) {
-    const step = this.steps[id];
-    if (!step) throw new RangeError(`The tape has no step ${id}.`);
-    return step;
+  /**
+   * Remove this step and all newer ones.
+   * @param {number} firstRemoved
+   */
+  removeFrom(firstRemoved) {
+    for (const step of this.steps.splice(firstRemoved)) {
+      const siblings = this.#children[step.parent];
+      if (siblings) this.#children[step.parent] = siblings.filter((id) => id !== step.id);
+    }
+    this.#frames.splice(firstRemoved);
+    this.#children.splice(firstRemoved);
+    this.#depths.splice(firstRemoved);
+    this.branch = this.branch.filter((id) => id < firstRemoved);
   }
+
+  /**
+   * Show a branch that contains this step: the one on screen if it does. Then extend it, always with the newest child.
+   * @param {number} id
+   */
+  chooseBranch(id) {
+    if (!this.isOnBranch(id)) this.branch = this.path(id);
+    let next = this.children(this.tip).at(-1);
+    while (next !== undefined) {
+      this.branch.push(next);
+      next = this.children(next).at(-1);
+    }
+  }
+
+  // Single steps
 
   /** @param {number} id */
   has(id) {
     return id >= this.first && id < this.size;
   }
 
+  /**
+   * @param {number} id
+   * @returns {Step}
+   */
+  step(id) {
+    const step = this.steps[id];
+    if (!step) throw new RangeError(`The tape has no step ${id}.`);
+    return step;
+  }
+
+  /**
+   * Return the state after a step.
+   * @param {number} id
+   * @returns {Frame}
+   */
+  frame(id) {
+    const withoutFrame = [];
+    for (let ancestor = id; ancestor !== NO_STEP && !this.#frames[ancestor]; ancestor = this.step(ancestor).parent) {
+      withoutFrame.push(ancestor);
+    }
+    for (const ancestor of withoutFrame.reverse()) {
+      const { frame, parent, patch } = this.step(ancestor);
+      this.#frames[ancestor] = frame ?? /** @type {Frame} */ (merged(this.#frames[parent], patch));
+    }
+    return this.#frames[id];
+  }
+
+  /**
+   * Return the state before a step, or undefined for the first step.
+   * @param {number} id
+   */
+  frameBefore(id) {
+    const { parent } = this.step(id);
+    return parent === NO_STEP ? undefined : this.frame(parent);
+  }
+
+  /**
+   * Return what a step changed in the servers, without computing its frame. If the step has a whole frame instead of a
+   * patch, return everything about them.
+   * @param {number} id
+   * @returns {Record<string, Partial<Server>>}
+   */
+  changedServers(id) {
+    const { frame, patch } = this.step(id);
+    return frame?.servers ?? patch?.servers ?? {};
+  }
+
+  // The tree
+
   /** @param {number} id */
   depth(id) {
     return this.#depths[id] ?? 0;
   }
 
-  /** @param {number} id @returns {number[]} */
+  /**
+   * @param {number} id
+   * @returns {number[]}
+   */
   children(id) {
     return this.#children[id] ?? [];
   }
 
-  /** @param {number} id @returns {number[]} the step and its siblings, oldest first */
+  /**
+   * Return the step and its siblings, oldest first.
+   * @param {number} id
+   * @returns {number[]}
+   */
   siblings(id) {
     const { parent } = this.step(id);
-    return parent < 0 ? [id] : this.children(parent);
+    return parent === NO_STEP ? [id] : this.children(parent);
   }
 
-  /** @param {number} id @returns {Frame} */
-  frame(id) {
-    const missing = [];
-    for (let at = id; at >= 0 && !this.#frames[at]; at = this.step(at).parent) missing.push(at);
-    for (const at of missing.reverse()) {
-      const { frame, parent, patch } = this.step(at);
-      this.#frames[at] = frame ?? /** @type {Frame} */ (merged(this.#frames[parent], patch));
-    }
-    return this.#frames[id];
-  }
-
-  /** @param {number} id @returns {number[]} step ids from the root to this step */
+  /**
+   * Return the ids of the steps from the root to this one.
+   * @param {number} id
+   * @returns {number[]}
+   */
   path(id) {
-    const way = [];
-    for (let at = id; at >= 0; at = this.step(at).parent) way.push(at);
-    return way.reverse();
+    const ancestors = [];
+    for (let ancestor = id; ancestor !== NO_STEP; ancestor = this.step(ancestor).parent) ancestors.push(ancestor);
+    return ancestors.reverse();
   }
 
-  /** Show the branch that contains this step, up to its newest end. Keep the branch on screen if it contains the step.
-   * @param {number} id */
-  choose(id) {
-    if (this.branch[this.depth(id)] !== id) this.branch = this.path(id);
-    for (let next = this.branch.pop(); next !== undefined; next = this.children(next).at(-1)) this.branch.push(next);
+  /**
+   * Is this step on the branch on screen?
+   * @param {number} id
+   */
+  isOnBranch(id) {
+    return this.branch[this.depth(id)] === id;
   }
 
-  /** Return the next step on the branch on screen, or -1. @param {number} id */
+  /**
+   * Return the next step on the branch on screen, or NO_STEP.
+   * @param {number} id
+   */
   after(id) {
     const next = this.branch[this.depth(id) + 1];
-    return next !== undefined && this.step(next).parent === id ? next : -1;
+    return next !== undefined && this.step(next).parent === id ? next : NO_STEP;
   }
 
-  /** Return what this step changed in the servers, or everything about them if the step has a whole frame instead of a patch. @param {number} id
-   * @returns {Record<string, Partial<Server>>} */
-  changedServers(id) {
-    const { frame, patch } = this.step(id);
-    if (frame) return frame.servers;
-    return /** @type {{servers?: Record<string, Partial<Server>>}} */ (patch)?.servers ?? {};
-  }
-
-  /** Remove the steps from this one on. @param {number} from */
-  cut(from) {
-    for (const step of this.steps.splice(from)) {
-      const siblings = this.#children[step.parent];
-      if (siblings) this.#children[step.parent] = siblings.filter((id) => id !== step.id);
-    }
-    for (const known of [this.#frames, this.#children, this.#depths]) known.length = Math.min(known.length, from);
-    this.branch = this.branch.filter((id) => id < from);
-  }
-
-  /** Return the nearest step with this mark before or after this one on the branch on screen, or -1.
-   * @param {number} id @param {string} mark @param {1 | -1} way */
-  marked(id, mark, way) {
-    const depth = this.depth(id);
-    const there = way > 0 ? this.branch.slice(depth + 1) : this.branch.slice(0, depth).reverse();
-    return there.find((at) => this.step(at).marks.includes(mark)) ?? -1;
-  }
-
-  /** Return the newest step with this mark on any branch, or -1. The oldest steps may be missing. @param {string} mark */
-  lastMarked(mark) {
-    return this.steps.filter(({ marks }) => marks.includes(mark)).at(-1)?.id ?? -1;
-  }
-
-  /** Return the last step of every branch, the oldest first. @returns {number[]} */
+  /**
+   * Return the last step of every branch, oldest first.
+   * @returns {number[]}
+   */
   tips() {
     return this.steps.filter(({ id }) => this.children(id).length === 0).map(({ id }) => id);
   }
 
-  /** Return the last step that two branches have in common. @param {number} one @param {number} other */
-  fork(one, other) {
-    const [a, b] = [this.path(one), this.path(other)];
-    return a.findLast((id, depth) => b[depth] === id) ?? 0;
+  /**
+   * Return the last step that two branches have in common.
+   * @param {number} tip
+   * @param {number} otherTip
+   */
+  lastCommonStep(tip, otherTip) {
+    const otherPath = this.path(otherTip);
+    return this.path(tip).findLast((id, depth) => otherPath[depth] === id) ?? 0;
   }
 
-  /** Return the first of the consecutive steps, up to this one, at which an invariant is broken.
-   * @param {number} id @param {string} name */
-  brokenSince(id, name) {
-    let first = id;
-    for (let at = id; at >= 0 && this.frame(at).invariants[name]; at = this.step(at).parent) first = at;
-    return first;
+  /**
+   * Return the steps from `first` on, with that step as the new root.
+   * @param {number} first
+   * @returns {Step[]}
+   */
+  stepsFrom(first) {
+    const [oldest, ...newer] = this.steps.slice(first);
+    if (!oldest) return [];
+    const root = { ...oldest, parent: NO_STEP, frame: this.frame(first), patch: undefined };
+    return [root, ...newer];
   }
+
+  // Searching
+
+  /**
+   * Return the nearest step with a mark on the branch on screen, or NO_STEP.
+   * @param {number} id where to start
+   * @param {string} mark
+   * @param {1 | -1} direction 1 for later steps, and -1 for earlier ones
+   */
+  nearestMarked(id, mark, direction) {
+    const depth = this.depth(id);
+    const nearestFirst = direction > 0 ? this.branch.slice(depth + 1) : this.branch.slice(0, depth).reverse();
+    return nearestFirst.find((other) => this.step(other).marks.includes(mark)) ?? NO_STEP;
+  }
+
+  /**
+   * Return the newest step with a mark on any branch, or NO_STEP.
+   * @param {string} mark
+   */
+  newestMarked(mark) {
+    const marked = this.steps.filter(({ marks }) => marks.includes(mark)); // unlike `findLast`, this skips the holes
+    return marked.at(-1)?.id ?? NO_STEP;
+  }
+
+  /**
+   * Return the step since which an invariant has been broken without interruption.
+   * @param {number} id a step at which it is broken
+   * @param {string} invariant
+   */
+  brokenSince(id, invariant) {
+    let earliest = id;
+    while (this.frameBefore(earliest)?.invariants[invariant]) earliest = this.step(earliest).parent;
+    return earliest;
+  }
+}
+
+/**
+ * Apply a JSON merge patch (RFC 7396) without changing its base. Objects that the patch does not change stay the same
+ * objects.
+ * @param {unknown} base
+ * @param {unknown} patch
+ * @returns {unknown}
+ */
+function merged(base, patch) {
+  if (!isRecord(patch)) return patch;
+  const original = isRecord(base) ? base : {};
+  let result = original;
+  for (const key of Object.keys(patch)) {
+    const isDeleted = patch[key] === null;
+    const value = merged(original[key], patch[key]);
+    const isUnchanged = isDeleted ? !Object.hasOwn(original, key) : value === original[key];
+    if (isUnchanged) continue;
+
+    if (result === original) result = { ...original }; // copy at the first change
+    if (isDeleted) delete result[key];
+    else result[key] = value;
+  }
+  return result;
+}
+
+/**
+ * @param {unknown} value
+ * @returns {value is Record<string, unknown>}
+ */
+function isRecord(value) {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

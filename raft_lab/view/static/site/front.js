@@ -1,56 +1,147 @@
-/** The story on the site's first page. It loops through recorded frames, and clicks lead to others; see course/site/story.py. */
+/**
+ * The story on the site's first page. It loops through recorded frames, and clicks lead to others; see
+ * course/site/story.py.
+ */
 
-const part = (/** @type {string} */ id) => /** @type {HTMLButtonElement} */ (document.getElementById(id));
-const frames = JSON.parse(part("frames").textContent ?? "");
-const IS_CALM = matchMedia("(prefers-reduced-motion: reduce)").matches; // then each frame waits for a click
+/**
+ * One picture of the story. Frames refer to each other by name.
+ * @typedef {object} StoryFrame
+ * @property {Record<string, [role: string, isSold: boolean]>} servers
+ * @property {string} caption
+ * @property {number} seat
+ * @property {string[]} message its sender, receiver and text, or empty
+ * @property {string} next the frame that follows by itself
+ * @property {string} crash the frame after a crash of the leader, or "" if nobody leads
+ * @property {string} again the first frame of the next round
+ * @property {Record<string, string>} picks the frame after a click on a server, if the reader may choose one
+ */
+
+const FIRST_FRAME = "sold 0";
+/** The time to read a caption: a fixed part, and a part for each letter. */
+const READING_MS = { caption: 1200, letter: 35 };
+/** How long a new leader is shown before it crashes. */
 const GLANCE_MS = 700;
-const readingMs = () => 1200 + 35 * frame.caption.length;
-let [frame, isPlaying, timer] = [frames["sold 0"], !IS_CALM, 0];
+/** With reduced motion, each frame waits for a click. */
+const PREFERS_REDUCED_MOTION = matchMedia("(prefers-reduced-motion: reduce)").matches;
 
-/** Show a frame. @param {string | undefined} name the present one if undefined @param {boolean} plays whether the next one follows */
-function show(name, plays = isPlaying) {
-  frame = name ? frames[name] : frame;
-  isPlaying = plays && !IS_CALM;
+/** @type {Record<string, StoryFrame>} */
+const frames = JSON.parse(byId("frames").textContent ?? "");
+let frame = frames[FIRST_FRAME];
+let isPlaying = false;
+let timer = 0;
+
+/**
+ * Return an element of the page. Most of them are buttons.
+ * @param {string} id
+ */
+function byId(id) {
+  return /** @type {HTMLButtonElement} */ (document.getElementById(id));
+}
+
+function readingTimeMs() {
+  return READING_MS.caption + READING_MS.letter * frame.caption.length;
+}
+
+/**
+ * @param {string} name
+ * @param {{play: boolean}} then whether the next frame follows by itself
+ */
+function showFrame(name, { play }) {
+  frame = frames[name];
+  paintServers();
+  animateMessage();
+  setPlaying(play);
+  byId("caption").textContent = frame.caption;
+  byId("crash").textContent = frame.crash ? "Crash the leader" : "Crash the next leader";
+}
+
+function paintServers() {
   for (const [id, [role, isSold]] of Object.entries(frame.servers)) {
-    const [label, seat] = part(id).querySelectorAll("small, span");
-    Object.assign(part(id).dataset, { role, sold: isSold });
-    part(id).disabled = !frame.picks[id];
-    label.textContent = frame.picks[id] ? "choose me" : role;
+    const server = byId(id);
+    const [label, seat] = server.querySelectorAll("small, span");
+    const canBeChosen = id in frame.picks;
+    server.dataset.role = role;
+    server.dataset.sold = String(isSold);
+    server.disabled = !canBeChosen;
+    label.textContent = canBeChosen ? "choose me" : role;
     seat.textContent = `Seat ${frame.seat}: ${isSold ? "sold" : "free"}`;
   }
-  if (name) send(frame.message);
-  part("caption").ariaLive = isPlaying ? "off" : "polite";
-  part("caption").textContent = frame.caption;
-  part("crash").textContent = frame.crash ? "Crash the leader" : "Crash the next leader";
-  part("pause").textContent = IS_CALM ? "Next" : isPlaying ? "Pause" : "Play";
-  for (const flight of part("message").getAnimations()) isPlaying ? flight.play() : flight.pause();
-  clearTimeout(timer);
-  if (isPlaying) timer = setTimeout(() => show(frame.next), readingMs());
 }
 
-/** Let a message travel along the middle of its way, where it covers no server. @param {string[]} message */
-function send([from, to, text]) {
-  Object.assign(part("message"), { hidden: !from, textContent: text });
+/** Let the frame's message travel along the middle of its way, where it covers no server. */
+function animateMessage() {
+  const [from, to, text = ""] = frame.message;
+  const message = byId("message");
+  message.hidden = !from;
+  message.textContent = text;
   if (!from) return;
-  const [a, b] = [part(from), part(to)];
-  const at = (/** @type {number} */ share) => ({
-    left: `${a.offsetLeft + share * (b.offsetLeft - a.offsetLeft)}px`,
-    top: `${a.offsetTop + share * (b.offsetTop - a.offsetTop)}px`,
-  });
-  part("message").animate(IS_CALM ? [at(0.5), at(0.5)] : [at(0.4), at(0.6)], { duration: readingMs(), fill: "both" });
+  const fractions = PREFERS_REDUCED_MOTION ? [0.5, 0.5] : [0.4, 0.6];
+  const keyframes = fractions.map((fraction) => positionBetween(byId(from), byId(to), fraction));
+  message.animate(keyframes, { duration: readingTimeMs(), fill: "both" });
 }
 
-part("crash").onclick = ({ detail: clicks }) => {
-  if (clicks > 1) return; // a double click crashes only one
-  show(frame.crash || frame.again, false); // if nobody leads at the moment, the next round begins first
-  if (frame.message.length) timer = setTimeout(() => show(frame.crash), GLANCE_MS);
-  else if (!clicks) part(Object.keys(frame.picks)[0] ?? "crash").focus(); // the keyboard goes on to the question
-};
-part("pause").onclick = () => isPlaying ? show(undefined, false) : show(frame.next, true);
-for (const id of Object.keys(frame.servers)) {
-  part(id).onclick = () => {
-    part("pause").focus({ preventScroll: true }); // this button is about to be disabled
-    show(frame.picks[id], true);
+/**
+ * @param {HTMLElement} start
+ * @param {HTMLElement} end
+ * @param {number} fraction
+ */
+function positionBetween(start, end, fraction) {
+  return {
+    left: `${start.offsetLeft + fraction * (end.offsetLeft - start.offsetLeft)}px`,
+    top: `${start.offsetTop + fraction * (end.offsetTop - start.offsetTop)}px`,
   };
 }
-show("sold 0");
+
+/**
+ * Let the story go on by itself after this frame, or pause it.
+ * @param {boolean} play
+ */
+function setPlaying(play) {
+  isPlaying = play && !PREFERS_REDUCED_MOTION;
+  byId("caption").ariaLive = isPlaying ? "off" : "polite";
+  byId("pause").textContent = pauseButtonLabel();
+  for (const animation of byId("message").getAnimations()) {
+    if (isPlaying) animation.play();
+    else animation.pause();
+  }
+  clearTimeout(timer);
+  if (isPlaying) timer = setTimeout(() => showFrame(frame.next, { play: true }), readingTimeMs());
+}
+
+function pauseButtonLabel() {
+  if (PREFERS_REDUCED_MOTION) return "Next";
+  return isPlaying ? "Pause" : "Play";
+}
+
+function playOrPause() {
+  if (isPlaying) setPlaying(false);
+  else showFrame(frame.next, { play: true });
+}
+
+/**
+ * Crash the leader. If nobody leads at the moment, begin the next round and crash its leader.
+ * @param {MouseEvent} event
+ */
+function crashLeader({ detail: clickCount }) {
+  if (clickCount > 1) return; // a double click crashes only one
+  if (!frame.crash) {
+    showFrame(frame.again, { play: false });
+    timer = setTimeout(() => showFrame(frame.crash, { play: false }), GLANCE_MS);
+    return;
+  }
+  showFrame(frame.crash, { play: false });
+  const usesKeyboard = clickCount === 0;
+  const [firstChoice = "crash"] = Object.keys(frame.picks);
+  if (usesKeyboard) byId(firstChoice).focus();
+}
+
+/** @param {string} id */
+function chooseServer(id) {
+  byId("pause").focus({ preventScroll: true }); // the server's button is about to be disabled
+  showFrame(frame.picks[id], { play: true });
+}
+
+byId("crash").onclick = crashLeader;
+byId("pause").onclick = playOrPause;
+for (const id of Object.keys(frame.servers)) byId(id).onclick = () => chooseServer(id);
+showFrame(FIRST_FRAME, { play: true });

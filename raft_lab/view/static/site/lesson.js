@@ -1,104 +1,216 @@
-/** A lesson as a page: it shows recorded widgets, and starts JupyterLite for this lesson when the reader asks for it. */
+/**
+ * A lesson as a page: it shows recorded widgets, and starts JupyterLite for this lesson when the reader asks for it.
+ *
+ * JupyterLab's own objects have no types here, so they are declared as `any`.
+ */
 
-const all = (/** @type {string} */ selector) => /** @type {any[]} */ ([...document.querySelectorAll(selector)]);
-/** @type {(tag: string, properties: object) => any} */
-const add = (tag, properties) => document.body.appendChild(Object.assign(document.createElement(tag), properties));
-const [[page], [state], [read]] = [all("main"), all("#state"), all("#read")];
-/** @type {any} */
-let python;
+const POLL_EVERY_MS = 200;
+/** A window that is narrower than this many pixels has no room for JupyterLab's side bars. */
+const PHONE_WIDTH = 640;
+const LESSON_FILE = /^\d\d-[\w-]+\.ipynb$/;
 
-/** Show a widget with a model that has no kernel. @param {HTMLElement} el @param {number} number */
-async function showWidget(el, number) {
-  const values = JSON.parse(el.dataset.widget ?? "");
-  const changes = new EventTarget();
-  values.options = { ...values.options, recording: true };
-  const model = {
-    get: (/** @type {string} */ name) => values[name],
-    set: (/** @type {string} */ name, /** @type {unknown} */ value) =>
-      Object.assign(values, { [name]: value }) && changes.dispatchEvent(new Event(`change:${name}`)),
-    on: changes.addEventListener.bind(changes),
-    off: changes.removeEventListener.bind(changes),
+const [page] = findAll("main");
+const [statusLine] = findAll("#state");
+const [backButton] = findAll("#read");
+
+/**
+ * The frame in which JupyterLab runs, once the reader has started it.
+ * @type {HTMLIFrameElement | undefined}
+ */
+let jupyterFrame;
+let startedAtMs = 0;
+/**
+ * This lesson's notebook in JupyterLab.
+ * @type {any}
+ */
+let notebookPanel;
+/** The index of the last cell that we have run. */
+let lastRunIndex = -1;
+
+/** @param {string} selector */
+function findAll(selector) {
+  return /** @type {HTMLElement[]} */ ([...document.querySelectorAll(selector)]);
+}
+
+/**
+ * @template {keyof HTMLElementTagNameMap} Tag
+ * @param {Tag} tag
+ * @param {Partial<HTMLElementTagNameMap[Tag]>} properties
+ */
+function appendToBody(tag, properties) {
+  const element = Object.assign(document.createElement(tag), properties);
+  document.body.append(element);
+  return element;
+}
+
+// The page
+
+/**
+ * Show a widget as it was recorded.
+ * @param {HTMLElement} el
+ * @param {number} index
+ */
+async function showWidget(el, index) {
+  const state = JSON.parse(el.dataset.widget ?? "");
+  state.options = { ...state.options, recording: true };
+  const needsStyleSheet = state._css && !document.querySelector(`[href="${state._css}"]`);
+  if (needsStyleSheet) appendToBody("link", { rel: "stylesheet", href: state._css });
+  const { default: widget } = await import(state._esm);
+  el.replaceChildren();
+  await widget.render({ model: modelWithoutKernel(state), el });
+  // Screen readers list the regions of a page, so each needs a name of its own.
+  for (const region of el.querySelectorAll("[role=region], section[aria-label]")) region.ariaLabel += ` ${index + 1}`;
+}
+
+/**
+ * Return as much of anywidget's model as a recorded widget needs.
+ * @param {Record<string, unknown>} state
+ */
+function modelWithoutKernel(state) {
+  const events = new EventTarget();
+  return {
+    comm_live: false,
+    /** @param {string} name */
+    get: (name) => state[name],
+    /**
+     * @param {string} name
+     * @param {unknown} value
+     */
+    set(name, value) {
+      state[name] = value;
+      events.dispatchEvent(new Event(`change:${name}`));
+    },
+    on: events.addEventListener.bind(events),
+    off: events.removeEventListener.bind(events),
     save_changes() {},
-    send: () => {
+    send() {
       throw new Error("There is no kernel.");
     },
-    comm_live: false,
   };
-  if (values._css && !all(`[href="${values._css}"]`).length) add("link", { rel: "stylesheet", href: values._css });
-  const { default: widget } = await import(values._esm);
-  el.replaceChildren();
-  await widget.render({ model, el });
-  for (const region of el.querySelectorAll("[role=region], section[aria-label]")) region.ariaLabel += ` ${number + 1}`;
 }
 
-/** Draw a chart when it comes into view, because its library is large. @param {HTMLElement} el */
+/**
+ * Draw a chart when it comes into view, because its library is large.
+ * @param {HTMLElement} el
+ */
 function showChart(el) {
-  const draw = () => /** @type {any} */ (globalThis).Plotly.newPlot(el, JSON.parse(el.dataset.chart ?? ""));
-  const sight = new IntersectionObserver(([{ isIntersecting }]) => {
+  const plot = () => /** @type {any} */ (globalThis).Plotly.newPlot(el, JSON.parse(el.dataset.chart ?? ""));
+  const observer = new IntersectionObserver(([{ isIntersecting }]) => {
     if (!isIntersecting) return;
-    sight.disconnect();
-    add("script", { src: "plotly.min.js", onload: draw });
+    observer.disconnect();
+    appendToBody("script", { src: "plotly.min.js", onload: plot });
   });
-  sight.observe(el);
+  observer.observe(el);
 }
 
-/** Wait until something is there, and say meanwhile how long it has taken. @param {() => any} found */
-async function loaded(found) {
-  while (!found()) {
-    state.dataset.seconds = Math.round((Date.now() - python.begun) / 1000); // screen readers need not hear each one
-    await new Promise((done) => setTimeout(done, 200));
+// The notebook
+
+/**
+ * Open the notebook at a cell, and run it after those above it that have not run yet.
+ * @param {string | undefined} cellId
+ */
+async function runUpTo(cellId) {
+  const app = await startJupyterLab();
+  notebookPanel = await app.commands.execute("docmanager:open", { path: page.dataset.notebook });
+  const { content: notebook, context, sessionContext } = notebookPanel;
+  await notebookPanel.revealed;
+  makeRoom(app.shell);
+  app.shell.currentChanged.connect(redirectOtherLessons);
+
+  const index = Math.max(0, notebook.widgets.findIndex((/** @type {any} */ cell) => cell.model.id === cellId));
+  notebook.activeCellIndex = index;
+  await notebook.scrollToItem(index, "start");
+  await waitFor(() => sessionContext.session?.kernel?.status === "idle");
+
+  statusLine.textContent = "Python is running the cells up to this one.";
+  await runCells(app, notebook, index);
+  await Promise.all([notebook.scrollToItem(index, "start"), context.save()]);
+  statusLine.textContent = "Run a cell with ▶ or Shift+Enter. Your work stays in this browser.";
+}
+
+/**
+ * Cover the page with JupyterLab, which is loaded at the first call.
+ * @returns {Promise<any>} its application, once it is ready
+ */
+async function startJupyterLab() {
+  if (!jupyterFrame) {
+    jupyterFrame = appendToBody("iframe", { title: "The lesson in JupyterLab", src: "lab/index.html" });
+    startedAtMs = Date.now();
   }
-  delete state.dataset.seconds;
-  return found();
-}
-
-/** Open the notebook at a cell, and run it after those above it that have not run yet. @param {string} id */
-async function run(id) {
-  python ??= add("iframe", { title: "The lesson in JupyterLab", src: "lab/index.html", begun: Date.now() });
   history.pushState(null, ""); // so that the browser's Back button returns to the page
-  showPython(true);
-  state.textContent = "Python is loading. This takes about half a minute, and longer on a phone.";
-  const app = await loaded(() => python.contentWindow.jupyterapp);
+  setNotebookVisible(true);
+  statusLine.textContent = "Python is loading. This takes about half a minute, and longer on a phone.";
+  const app = await waitFor(() => /** @type {any} */ (jupyterFrame?.contentWindow).jupyterapp);
   await app.restored;
-  python.panel = await app.commands.execute("docmanager:open", { path: page.dataset.notebook });
-  const { content, context, sessionContext } = python.panel;
-  await python.panel.revealed;
-  const number = Math.max(0, content.widgets.findIndex((/** @type {any} */ cell) => cell.model.id === id));
-  app.shell.collapseLeft();
-  for (const side of innerWidth < 640 ? ["left", "right"] : []) { // a phone has no room for the bars at the sides
-    if (app.shell.isSideTabBarVisible(side)) app.shell.toggleSideTabBarVisibility(side);
+  return app;
+}
+
+/**
+ * Wait until a function returns something, and show meanwhile how long the start has taken.
+ * @param {() => any} poll
+ */
+async function waitFor(poll) {
+  while (!poll()) {
+    const seconds = Math.round((Date.now() - startedAtMs) / 1000);
+    statusLine.dataset.seconds = String(seconds); // not in the text, since screen readers need not hear each second
+    await new Promise((resolve) => setTimeout(resolve, POLL_EVERY_MS));
   }
-  app.shell.currentChanged.connect(leave);
-  await content.scrollToItem(content.activeCellIndex = number, "start");
-  await loaded(() => sessionContext.session?.kernel?.status === "idle");
-  state.textContent = "Python is running the cells up to this one.";
-  for (const [index, { model }] of content.widgets.slice(0, number + 1).entries()) {
-    if (model.type !== "code" || (index < number && python.ran >= index)) continue;
-    content.activeCellIndex = index;
+  delete statusLine.dataset.seconds;
+  return poll();
+}
+
+/**
+ * Close JupyterLab's file browser and, on a phone, its side bars.
+ * @param {any} shell
+ */
+function makeRoom(shell) {
+  shell.collapseLeft();
+  if (innerWidth >= PHONE_WIDTH) return;
+  for (const side of ["left", "right"]) {
+    if (shell.isSideTabBarVisible(side)) shell.toggleSideTabBarVisibility(side);
+  }
+}
+
+/**
+ * Run a cell, and before it the code cells above it that have not run yet.
+ * @param {any} app
+ * @param {any} notebook
+ * @param {number} targetIndex
+ */
+async function runCells(app, notebook, targetIndex) {
+  for (const [index, cell] of notebook.widgets.slice(0, targetIndex + 1).entries()) {
+    const needsRunning = index > lastRunIndex || index === targetIndex;
+    if (cell.model.type !== "code" || !needsRunning) continue;
+    notebook.activeCellIndex = index;
     await app.commands.execute("notebook:run-cell");
   }
-  python.ran = Math.max(python.ran ?? 0, number);
-  await Promise.all([content.scrollToItem(number, "start"), context.save()]);
-  state.textContent = "Run a cell with ▶ or Shift+Enter. Your work stays in this browser.";
+  lastRunIndex = Math.max(lastRunIndex, targetIndex);
 }
 
-/** A link to another lesson leads to its page, so that it does not start a second Python. @param {any} shell */
-async function leave({ currentWidget }) {
-  const other = currentWidget?.context?.path;
-  if (!/^\d\d-[\w-]+\.ipynb$/.test(other) || other === page.dataset.notebook) return;
+/**
+ * When a link opens another lesson, go to that lesson's page instead, so that no second Python starts.
+ * @param {any} shell
+ */
+async function redirectOtherLessons({ currentWidget }) {
+  const path = currentWidget?.context?.path;
+  if (!LESSON_FILE.test(path) || path === page.dataset.notebook) return;
   currentWidget.sessionContext.kernelPreference = { shouldStart: false };
-  await python.panel.context.save();
-  location.href = other.replace(/ipynb$/, "html");
+  await notebookPanel.context.save();
+  location.href = path.replace(/ipynb$/, "html");
 }
 
-/** Cover the page with the notebook, or show it again. Python keeps running. @param {boolean} isShown */
-function showPython(isShown) {
-  page.inert = isShown;
-  python.hidden = read.hidden = state.hidden = !isShown;
+/**
+ * Cover the page with the notebook, or show the page again. Python keeps running.
+ * @param {boolean} isVisible
+ */
+function setNotebookVisible(isVisible) {
+  if (!jupyterFrame) return;
+  page.inert = isVisible;
+  for (const element of [jupyterFrame, backButton, statusLine]) element.hidden = !isVisible;
 }
 
-all("[data-widget]").forEach(showWidget);
-all("[data-chart]").forEach(showChart);
-for (const button of all("[data-cell]")) button.onclick = () => run(button.dataset.cell);
-read.onclick = () => history.back();
-addEventListener("popstate", () => python && showPython(false));
+findAll("[data-widget]").forEach(showWidget);
+findAll("[data-chart]").forEach(showChart);
+for (const button of findAll("[data-cell]")) button.onclick = () => runUpTo(button.dataset.cell);
+backButton.onclick = () => history.back();
+addEventListener("popstate", () => setNotebookVisible(false));

@@ -1,120 +1,254 @@
+/**
+ * Cause and effect on the branch on screen: when each message was sent and received or lost, how long each server had
+ * which role and term, and what clients asked for. All times are depths on that branch. New steps are added without
+ * recomputing the rest.
+ */
+
 import { roleWords } from "../run/cluster.js";
 
-/** Cause and effect on the branch on screen: when each message was sent and received or lost, how long each server had
- * which role and term, and what clients asked for. New steps are added without recomputing the rest. */
-
-export const OPERATION_ROWS = 3;
+/** The depth of something that has not happened on this branch. */
+export const NOT_YET = -1;
+/** How many client requests can be drawn above each other. */
+const OPERATION_ROWS = 3;
+/** Through how many messages in a row we follow the effects of a step: a request and its reply. */
+const EFFECT_HOPS = 2;
 
 export class Causality {
-  /** @type {Happening[]} one per step of the branch */
+  /**
+   * One for each step of the branch.
+   * @type {DiagramEvent[]}
+   */
   events = [];
-  /** @type {Map<string, Arrow>} by message */
+  /**
+   * By the id of the message.
+   * @type {Map<string, Arrow>}
+   */
   arrows = new Map();
-  /** @type {Map<string, Stretch[]>} by server, in order of appearance */
+  /**
+   * The roles of each server, by its id.
+   * @type {Map<string, RolePeriod[]>}
+   */
   lanes = new Map();
-  /** @type {Operation[]} in the order in which clients sent them */
+  /**
+   * In the order in which clients sent them.
+   * @type {Operation[]}
+   */
   operations = [];
 
-  /** Return the causes and effects on the branch on screen: these with its new steps, or new ones if it is another branch.
-   * @param {Tape} tape */
-  following(tape) {
-    const known = this.events.every(({ id, depth }) => tape.branch[depth] === id) ? this : new Causality();
-    for (const id of tape.branch.slice(known.events.length)) known.#learn(tape, id);
-    return known;
+  /**
+   * Are all steps that we know still on the branch on screen? If not, a new `Causality` is needed.
+   * @param {Tape} tape
+   */
+  matches(tape) {
+    return this.events.every(({ id, depth }) => tape.branch[depth] === id);
   }
 
-  /** @param {Tape} tape @param {number} id */
-  #learn(tape, id) {
+  /**
+   * Add the steps by which the branch on screen has grown.
+   * @param {Tape} tape
+   */
+  extend(tape) {
+    for (const id of tape.branch.slice(this.events.length)) this.#addStep(tape, id);
+  }
+
+  /**
+   * Return the depths of a step, of the steps that led to it, and of its nearest effects.
+   * @param {number} depth
+   */
+  causesAndEffects(depth) {
+    return new Set([depth, ...this.#causesOf(depth), ...this.#effectsOf(depth)]);
+  }
+
+  /**
+   * Follow the messages backwards: to the step that sent what this step received, and so on.
+   * @param {number} depth
+   */
+  #causesOf(depth) {
+    const causes = [];
+    let arrow = this.events[depth]?.received;
+    while (arrow) {
+      causes.push(arrow.from);
+      arrow = this.events[arrow.from].received;
+    }
+    return causes;
+  }
+
+  /**
+   * Follow the messages forwards: to the steps that received what this step sent, and so on.
+   * @param {number} depth
+   */
+  #effectsOf(depth) {
+    const effects = [];
+    let senders = [depth];
+    for (let hop = 0; hop < EFFECT_HOPS; hop += 1) {
+      const arrows = senders.flatMap((sender) => this.events[sender]?.sent ?? []);
+      const receivers = arrows.map(({ to }) => to).filter((to) => to !== NOT_YET);
+      effects.push(...receivers);
+      senders = receivers;
+    }
+    return effects;
+  }
+
+  /**
+   * @param {Tape} tape
+   * @param {number} id
+   */
+  #addStep(tape, id) {
     const depth = this.events.length;
     const step = tape.step(id);
     const frame = tape.frame(id);
-    const before = step.parent < 0 ? undefined : tape.frame(step.parent);
-    const ended = this.arrows.get(step.message);
-    const got = ended && (step.verb === "deliver" || step.verb === "drop") ? step.message : "";
-    if (ended && got) Object.assign(ended, { to: depth, lost: step.verb === "drop" });
-    const onBeat = step.verb === "heartbeat" || Boolean(got && ended?.beat);
-    const sent = this.#send(frame, before, depth, onBeat);
-    const lane = step.actor || (got ? (ended?.message.dst ?? "") : "");
-    const quiet = onBeat && step.marks.length === 0 && sent.every((message) => this.arrows.get(message)?.beat);
-    const commits = [];
-    for (const [name, server] of Object.entries(frame.servers)) {
-      const old = before?.servers[name];
-      if (old === server && this.lanes.has(name)) continue;
-      if (old && server.commit_index > old.commit_index) commits.push(name);
-      this.#stretch(name, { from: depth, role: roleWords(frame, name), term: server.term });
-    }
-    const { verb, marks } = step;
-    this.events.push({ depth, id, lane, verb, sent, got, marks, commits, quiet: quiet && commits.length === 0 });
-    this.#serve(step, frame, depth, commits);
+    const before = tape.frameBefore(id);
+
+    const received = this.#endArrow(step, depth);
+    const isHeartbeatStep = step.verb === "heartbeat" || Boolean(received?.isHeartbeat);
+    const sent = this.#startArrows(frame, before, depth, isHeartbeatStep);
+    const committers = committersBetween(before, frame);
+    const hasNews = step.marks.length > 0 || committers.length > 0 || sent.some((arrow) => !arrow.isHeartbeat);
+    const isRoutine = isHeartbeatStep && !hasNews;
+    const server = step.actor || (received?.message.dst ?? "");
+    this.events.push({ depth, id, server, verb: step.verb, marks: step.marks, sent, received, committers, isRoutine });
+
+    this.#extendLanes(frame, before, depth);
+    if (step.ask) this.#startOperation(step, step.ask, depth);
+    const unanswered = this.operations.filter(({ to }) => to === NOT_YET);
+    noteCommits(unanswered, committers.map((committer) => frame.servers[committer]), depth);
+    noteAnswers(unanswered, step, depth);
   }
 
-  /** @param {Frame} frame @param {Frame | undefined} before @param {number} depth @param {boolean} onBeat */
-  #send(frame, before, depth, onBeat) {
+  /**
+   * End the arrow of the message that a step delivers or drops.
+   * @param {Step} step
+   * @param {number} depth
+   * @returns {Arrow | undefined} that arrow
+   */
+  #endArrow(step, depth) {
+    if (step.verb !== "deliver" && step.verb !== "drop") return undefined;
+    const arrow = this.arrows.get(step.message);
+    if (!arrow) return undefined;
+    arrow.to = depth;
+    arrow.isLost = step.verb === "drop";
+    return arrow;
+  }
+
+  /**
+   * Start an arrow for each message that a step sends.
+   * @param {Frame} frame
+   * @param {Frame | undefined} before
+   * @param {number} depth
+   * @param {boolean} isHeartbeatStep
+   * @returns {Arrow[]}
+   */
+  #startArrows(frame, before, depth, isHeartbeatStep) {
     if (frame.messages === before?.messages) return [];
-    const sent = Object.keys(frame.messages).filter((id) => !before?.messages[id]);
-    for (const id of sent) {
+    const newIds = Object.keys(frame.messages).filter((id) => !before?.messages[id]);
+    return newIds.map((id) => {
       const message = frame.messages[id];
-      const beat = message.heartbeat || (onBeat && message.kind === "AppendEntriesReply");
-      this.arrows.set(id, { id, message, from: depth, to: -1, lost: false, beat });
-    }
-    return sent;
+      const answersHeartbeat = isHeartbeatStep && message.kind === "AppendEntriesReply";
+      const isHeartbeat = message.heartbeat || answersHeartbeat;
+      const arrow = { id, message, from: depth, to: NOT_YET, isLost: false, isHeartbeat };
+      this.arrows.set(id, arrow);
+      return arrow;
+    });
   }
 
-  /** @param {string} name @param {Stretch} stretch */
-  #stretch(name, stretch) {
-    const known = this.lanes.get(name);
-    const last = known?.at(-1);
-    if (!known) this.lanes.set(name, [stretch]);
-    else if (last?.role !== stretch.role || last.term !== stretch.term) known.push(stretch);
+  /**
+   * Begin a new period in the lane of each server whose role or term has changed.
+   * @param {Frame} frame
+   * @param {Frame | undefined} before
+   * @param {number} depth
+   */
+  #extendLanes(frame, before, depth) {
+    for (const [id, server] of Object.entries(frame.servers)) {
+      if (server === before?.servers[id]) continue;
+      const role = roleWords(frame, id);
+      const periods = this.lanes.get(id) ?? [];
+      const current = periods.at(-1);
+      if (current?.role !== role || current.term !== server.term) {
+        periods.push({ from: depth, role, term: server.term });
+      }
+      this.lanes.set(id, periods);
+    }
   }
 
-  /** Follow the clients' requests and their answers. @param {Step} step @param {Frame} frame @param {number} depth @param {string[]} commits */
-  #serve(step, { servers }, depth, commits) {
-    if (step.ask) this.#ask(step, step.ask, depth);
-    const open = this.operations.filter(({ to }) => to < 0);
-    const isCommitted = (/** @type {Operation} */ { index, term }) =>
-      commits.some((name) => servers[name].commit_index >= index && servers[name].log[index]?.term === term);
-    for (const operation of open) {
-      if (operation.index && operation.point < 0 && isCommitted(operation)) operation.point = depth;
-    }
-    for (const { kind, id, index, term, what = "done" } of step.answers ?? []) {
-      const isRead = kind === "read";
-      const isApplied = (/** @type {Operation} */ operation) =>
-        kind === "applied" && operation.index === index && operation.server === step.actor;
-      for (const operation of open.filter((one) => isRead ? one.key === id : isApplied(one))) {
+  /**
+   * @param {Step} step
+   * @param {ClientRequest} request
+   * @param {number} depth
+   */
+  #startOperation({ answers = [], actor }, request, depth) {
+    const isRejected = answers.some(({ kind }) => kind === "rejected");
+    const acceptance = answers.find(({ kind }) => kind === "accepted");
+    this.operations.push({
+      from: depth,
+      to: isRejected ? depth : NOT_YET,
+      effectAt: NOT_YET,
+      words: request.what,
+      outcome: isRejected ? "rejected" : "",
+      row: this.#freeRow(depth),
+      index: acceptance?.index ?? 0,
+      term: acceptance?.term ?? 0,
+      readId: request.id ?? "",
+      server: actor,
+    });
+  }
+
+  /**
+   * Return the first row with room for a request that begins at this depth. If all are taken, return the last one.
+   * @param {number} depth
+   */
+  #freeRow(depth) {
+    const nearby = this.operations.filter(({ to }) => to === NOT_YET || to >= depth - 1);
+    const takenRows = new Set(nearby.map(({ row }) => row));
+    let row = 0;
+    while (takenRows.has(row) && row < OPERATION_ROWS - 1) row += 1;
+    return row;
+  }
+}
+
+/**
+ * Return the ids of the servers whose commit index has grown.
+ * @param {Frame | undefined} before
+ * @param {Frame} after
+ */
+function committersBetween(before, after) {
+  return Object.keys(after.servers).filter((id) => {
+    const old = before?.servers[id];
+    return old !== undefined && after.servers[id].commit_index > old.commit_index;
+  });
+}
+
+/**
+ * Note that a command takes effect when the first server commits its entry.
+ * @param {Operation[]} unanswered
+ * @param {Server[]} committers
+ * @param {number} depth
+ */
+function noteCommits(unanswered, committers, depth) {
+  for (const operation of unanswered) {
+    const { index, term, effectAt } = operation;
+    if (!index || effectAt !== NOT_YET) continue;
+    const isCommitted = committers.some((server) => server.commit_index >= index && server.log[index]?.term === term);
+    if (isCommitted) operation.effectAt = depth;
+  }
+}
+
+/**
+ * End the operations that a step answers.
+ * @param {Operation[]} unanswered
+ * @param {Step} step
+ * @param {number} depth
+ */
+function noteAnswers(unanswered, step, depth) {
+  for (const { kind, id, index, term, what = "done" } of step.answers ?? []) {
+    for (const operation of unanswered) {
+      if (kind === "read" && operation.readId === id) {
         operation.to = depth;
-        operation.outcome = isRead || term === operation.term ? what : "lost";
-        if (isRead) operation.point = depth;
+        operation.effectAt = depth;
+        operation.outcome = what;
+      } else if (kind === "applied" && operation.index === index && operation.server === step.actor) {
+        operation.to = depth;
+        operation.outcome = term === operation.term ? what : "lost"; // another leader's entry may have replaced it
       }
     }
-  }
-
-  /** @param {Step} step @param {{what: string, id?: string}} ask @param {number} depth */
-  #ask({ answers = [], actor: server }, { what: words, id: key = "" }, depth) {
-    const isRefused = answers.some(({ kind }) => kind === "rejected");
-    const { index = 0, term = 0 } = answers.find(({ kind }) => kind === "accepted") ?? {};
-    const busy = new Set(this.operations.filter(({ to }) => to < 0 || to >= depth - 1).map(({ row }) => row));
-    let row = 0;
-    while (busy.has(row) && row < OPERATION_ROWS - 1) row += 1;
-    const [to, outcome] = isRefused ? [depth, "rejected"] : [-1, ""];
-    this.operations.push({ from: depth, to, point: -1, words, outcome, row, index, term, key, server });
-  }
-
-  /** Return the steps that led to this one, and those that followed from it within two messages. @param {number} depth @returns {Set<number>} depths */
-  around(depth) {
-    const found = new Set([depth]);
-    for (let at = this.events[depth]; at?.got;) {
-      const from = this.arrows.get(at.got)?.from ?? -1;
-      if (found.has(from)) break;
-      found.add(from);
-      at = this.events[from];
-    }
-    let last = [depth];
-    for (let round = 0; round < 2; round += 1) {
-      const sent = last.flatMap((from) => this.events[from]?.sent ?? []);
-      last = sent.map((id) => this.arrows.get(id)?.to ?? -1).filter((to) => to >= 0);
-      for (const to of last) found.add(to);
-    }
-    return found;
   }
 }

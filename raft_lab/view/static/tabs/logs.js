@@ -1,198 +1,312 @@
-import { create, fill, hueOf, make, markup, put, show } from "../common/dom.js";
-import { leaderOf, membershipWords, noFrame, roleWords } from "../run/cluster.js";
-import { logWords } from "../run/changes.js";
+/**
+ * The tab "Logs": the logs of all servers, aligned by index. Columns are as wide as the commands need, or narrower if
+ * the logs would not fit. Only the visible part of a long log is drawn.
+ */
+
+import { create, fill, make, markup, setAttribute, setData, setVisible } from "../common/dom.js";
+import { clamp, integersBetween } from "../common/numbers.js";
 import { shortName } from "../common/short_names.js";
-import { cellPart, CUT, memberWords, widestText } from "./log_cells.js";
+import { hueOf } from "../common/theme.js";
+import { logWords } from "../run/changes.js";
+import { EMPTY_FRAME, leaderOf, membershipWords, roleWords } from "../run/cluster.js";
+import { cellAround, cellPart, widestText } from "./log_cells.js";
+import { shortConfiguration } from "./short_configuration.js";
 
-/** The tab "Logs": the logs of all servers, aligned by index. Columns are as wide as the commands need, or narrower if
- * the logs would not fit. Only the visible part of a long log is drawn. */
-
+/** With more columns than this, only the visible ones are drawn, and a few spare ones on each side. */
 const ALL_DRAWN_UP_TO = 200;
-/** Up to this many columns fit without scrolling, as many as in Figure 7 of the paper. Longer logs scroll if their commands need the room. */
-const IN_SIGHT = 12;
-/** Widths in pixels. A column is wider than the text in it by CELL_EDGE. Below `bare`, it shows only the term. */
-const CELL_EDGE = 12;
-const COLUMN = { least: 22, bare: 34, usual: 58, widest: 150 };
-const NAMES = { narrow: 112, wide: 144 };
+const SPARE_COLUMNS = 8;
+/**
+ * Up to this many columns fit without scrolling, as many as in Figure 7 of the paper. Longer logs scroll if their
+ * commands need the room.
+ */
+const FIT_WITHOUT_SCROLLING = 12;
 
+// Widths in pixels
+const CELL_PADDING = 12;
+const COLUMN_WIDTH = { smallest: 22, withText: 34, usual: 58, largest: 150 };
+const NAMES_WIDTH = { narrow: 112, wide: 144 };
+
+/** What the title of a cell contains if the kernel sent only the beginning of its entry. */
+const TRUNCATED = /… \([\d,]+ characters\) \(/;
+
+/**
+ * @typedef {object} Columns
+ * @property {number} needed how many the logs need
+ * @property {number} count how many are shown; empty ones fill the rest of the tab
+ * @property {number} width of each one
+ * @property {number} namesWidth of the servers' names before them
+ */
+/**
+ * The first and the last index that are drawn.
+ * @typedef {{low: number, high: number}} IndexRange
+ */
+
+/** @implements {View} */
 export class Logs {
-  #frame = noFrame;
-  /** @type {Frame | undefined} the frame of the step before */
-  #before;
-  /** @type {Record<string, string>} the fields of each server that this step has changed */
-  #changed = {};
-  #columns = 0;
-  #needed = 1;
-  #column = COLUMN.usual;
-  #names = NAMES.wide;
-  width = 600;
-  #left = 0;
   /** @type {HTMLElement} */
-  #scroll = create`
+  #scroller = create`
     <div class="rl-ledger-scroll" role="table" aria-label="Logs of all servers by index" tabindex="0"
-      scroll=${() => this.#onScroll()} pointerover=${(/** @type {Event} */ event) => this.#onHover(event)} />`;
-  element = make("div", { class: "rl-ledger", role: "group", "aria-label": "Ledger" }, this.#scroll);
-  /** The controls that help in long logs. @type {HTMLElement} */
+      scroll=${() => this.#onScroll()} pointerover=${(event) => this.#requestWholeText(event.target)} />`;
+  element = make("div", { class: "rl-ledger", role: "group", "aria-label": "Ledger" }, this.#scroller);
+  /**
+   * The controls that help in long logs.
+   * @type {HTMLElement}
+   */
   tools = create`
     <div class="rl-ledger-tools">
       <input type="text" class="rl-input rl-jump" aria-label="Go to index" inputmode="numeric" placeholder="index"
-        spellcheck="false" change=${({ target }) => Number(target.value) > 0 && this.goTo(Number(target.value))} />
-      ${this.#jump("committed", "go to the last committed entry", "commit_index")}
-      ${this.#jump("end", "go to the end of the longest log", "last_index")}
+        spellcheck="false" change=${(event) => this.#onIndexTyped(Number(event.target.value))} />
+      <button class="rl-mode" title="go to the last committed entry"
+        click=${() => this.#scrollToHighest("commit_index")}>committed</button>
+      <button class="rl-mode" title="go to the end of the longest log"
+        click=${() => this.#scrollToHighest("last_index")}>end</button>
     </div>`;
+  width = 600;
+
+  #frame = EMPTY_FRAME;
+  /**
+   * The frame of the step before.
+   * @type {Frame | undefined}
+   */
+  #before;
+  /** @type {ChangedFields} */
+  #changed = {};
+  /** @type {Columns} */
+  #columns = { needed: 1, count: 0, width: COLUMN_WIDTH.usual, namesWidth: NAMES_WIDTH.wide };
+  /** Our copy of the scroll position. Reading it from the page would make the browser compute the layout. */
+  #scrollLeft = 0;
 
   /** @param {Session} session */
   constructor(session) {
     this.session = session;
   }
 
-  #onScroll() {
-    this.#left = this.#scroll.scrollLeft;
-    if (this.#columns > ALL_DRAWN_UP_TO) this.#paint();
-  }
-
-  /** Ask the kernel for the whole text of an entry if we have only its beginning. @param {Event} event */
-  #onHover({ target }) {
-    const cell = /** @type {Element} */ (target).closest(".rl-cell");
-    const title = cell?.getAttribute("title") ?? "";
-    const { session } = this;
-    if (session.dead || !CUT.test(title)) return;
-    const server = cell?.closest("[data-about]")?.getAttribute("data-about");
-    session.link.send({ do: "read", step: session.cursor, server, index: Number(/\d+/.exec(title)) });
-  }
-
-  /** @param {string} label @param {string} title @param {"commit_index" | "last_index"} index */
-  #jump(label, title, index) {
-    const go = () => this.goTo(Math.max(1, ...Object.values(this.#frame.servers).map((server) => server[index])));
-    return markup`<button class="rl-mode" title=${title} click=${go}>${label}</button>`;
-  }
-
-  /** Scroll to an index. @param {number} index */
-  goTo(index) {
-    const room = this.width - this.#names;
-    this.#left = Math.max(0, (Math.min(index, this.#columns) - 0.5) * this.#column - room / 2);
-    this.#scroll.scrollLeft = this.#left;
-    this.#paint();
-  }
-
-  /** @param {Frame} frame @param {Frame | undefined} before @param {Record<string, string>} changed */
+  /**
+   * @param {Frame} frame
+   * @param {Frame | undefined} before
+   * @param {ChangedFields} changed
+   */
   update(frame, before, changed) {
+    const previouslyShown = this.#frame;
+    this.#frame = frame;
     this.#before = before;
     this.#changed = changed;
-    const shown = this.#frame;
-    this.#frame = frame;
-    this.#fit();
+    this.#resizeColumns();
     this.#paint();
-    this.#reveal(shown, frame);
+    const index = indexToShow(previouslyShown, frame);
+    if (index && this.#needsScrolling) this.#scrollIntoView(index);
   }
 
-  /** Scroll to the place where a log has changed or, at first, to the end of the leader's log. @param {Frame} before @param {Frame} frame */
-  #reveal(before, frame) {
-    let index = 0;
-    for (const [id, server] of Object.entries(frame.servers)) {
-      const old = before.servers[id];
-      if (old ? logWords(old, server) : id === leaderOf(frame)) index = Math.max(index, server.last_index);
-    }
-    if (!index || this.#fits) return;
-    const left = (index - 2) * this.#column;
-    const right = (index + 1) * this.#column + this.#names - this.width;
-    if (this.#left <= left && this.#left >= right) return;
-    this.#left = Math.max(0, this.#left > left ? left : right);
-    this.#scroll.scrollLeft = this.#left;
+  // Painting
+
+  #resizeColumns() {
+    this.#columns = columnsFor(Object.values(this.#frame.servers), this.width);
+    const { count, width, namesWidth } = this.#columns;
+    setVisible(this.tools, this.#needsScrolling);
+    setAttribute(this.element, "style", `--rl-columns:${count};--rl-column:${width}px;--rl-names:${namesWidth}px`);
+    setData(this.element, { bare: width < COLUMN_WIDTH.withText }); // narrower cells show only the term
   }
 
-  /** Can all columns be seen without scrolling? */
-  get #fits() {
-    return this.#names + this.#needed * this.#column <= this.width;
-  }
-
-  /** Choose the width of the columns, and fill the room with them even if the logs are short. */
-  #fit() {
-    const servers = Object.values(this.#frame.servers);
-    this.#needed = Math.max(1, ...servers.map(({ role, last_index }) => last_index + (role === "leader" ? 1 : 0)));
-    const full = Math.min(COLUMN.widest, Math.max(COLUMN.usual, widestText(servers) + CELL_EDGE));
-    const least = this.#needed > IN_SIGHT ? COLUMN.usual : COLUMN.least;
-    this.#names = NAMES.wide + this.#needed * full <= this.width ? NAMES.wide : NAMES.narrow;
-    const room = this.width - this.#names;
-    this.#column = Math.min(full, Math.max(least, Math.floor(room / this.#needed)));
-    this.#columns = Math.max(this.#needed, Math.floor(room / this.#column));
-    show(this.tools, !this.#fits);
-    const style = `--rl-columns:${this.#columns};--rl-column:${this.#column}px;--rl-names:${this.#names}px`;
-    put(this.element, "style", style);
-    put(this.element, "data-bare", this.#column < COLUMN.bare ? "true" : null);
-  }
-
-  /** Return the range of indices to draw. @returns {[number, number]} */
-  #range() {
-    if (this.#columns <= ALL_DRAWN_UP_TO) return [1, this.#columns];
-    const first = Math.floor(this.#left / this.#column);
-    const count = Math.ceil(this.width / this.#column);
-    return [Math.max(1, first - 8), Math.min(this.#columns, first + count + 8)];
+  /** @returns {IndexRange} */
+  #rangeToDraw() {
+    const { count, width } = this.#columns;
+    if (count <= ALL_DRAWN_UP_TO) return { low: 1, high: count };
+    const firstVisible = Math.floor(this.#scrollLeft / width);
+    const lastVisible = firstVisible + Math.ceil(this.width / width);
+    return { low: Math.max(1, firstVisible - SPARE_COLUMNS), high: Math.min(count, lastVisible + SPARE_COLUMNS) };
   }
 
   #paint() {
-    const [low, high] = this.#range();
-    const heads = Array.from({ length: high - low + 1 }, (_, place) => {
-      const index = low + place;
-      return markup`<div class="rl-slot-head" role="columnheader" style="--rl-index:${index}">${index}</div>`;
-    });
-    fill(this.#scroll)`
+    const range = this.#rangeToDraw();
+    const headings = integersBetween(range.low, range.high).map((index) =>
+      markup`<div class="rl-slot-head" role="columnheader" style="--rl-index:${index}">${index}</div>`
+    );
+    fill(this.#scroller)`
       <div class="rl-ledger-head" role="row">
         <div class="rl-ledger-name rl-ledger-corner" role="columnheader">log index</div>
-        <div class="rl-slots">${heads}</div>
+        <div class="rl-slots">${headings}</div>
       </div>
-      <div role="rowgroup">${Object.keys(this.#frame.servers).map((id) => this.#row(id, low, high))}</div>`;
+      <div role="rowgroup">${Object.keys(this.#frame.servers).map((id) => this.#rowPart(id, range))}</div>`;
   }
 
-  /** @param {string} id @param {number} low @param {number} high */
-  #row(id, low, high) {
-    const frame = this.#frame;
-    const { servers } = frame;
-    const server = /** @type {Server} */ (servers[id]);
-    const { term, voted_for, log, first_index, last_index } = server;
-    const words = roleWords(frame, id);
-    const vote = membershipWords(frame, id) || (voted_for ? `voted ${shortName(servers, voted_for)}` : "no vote");
-    const title = voted_for ? `voted for ${voted_for} in term ${term}` : `has not voted in term ${term}`;
-    const changed = this.#changed[id];
-    const before = changed ? this.#before?.servers[id] : undefined;
-    const leader = leaderOf(frame);
-    const model = leader === id ? undefined : servers[leader];
-    const cells = [];
-    for (let index = Math.max(low, first_index); index <= Math.min(high, last_index); index += 1) {
-      const entry = log[index];
-      if (entry) cells.push(cellPart(index, entry, server, model, Object.values(servers), before));
-    }
-    const { next_index = 0, match_index = 0 } = model?.progress[id] ?? {};
+  /**
+   * @param {string} id
+   * @param {IndexRange} range
+   */
+  #rowPart(id, { low, high }) {
+    const { servers } = this.#frame;
+    const server = servers[id];
+    const leaderId = leaderOf(this.#frame);
+    const leader = leaderId === id ? undefined : servers[leaderId];
+    const before = this.#changed[id] ? this.#before?.servers[id] : undefined;
+    const context = { server, before, leader, servers: Object.values(servers) };
+
+    const indices = integersBetween(Math.max(low, server.first_index), Math.min(high, server.last_index));
+    const cells = indices.filter((index) => server.log[index]).map((index) =>
+      cellPart(index, server.log[index], context)
+    );
     return markup`
-      <div class="rl-ledger-row" role="row" data-about=${id} data-crashed=${server.crashed} data-changed=${changed}>
-        <div class="rl-ledger-name" role="rowheader">
-          <strong title=${id}>${shortName(servers, id)}</strong>
-          <span class="rl-badge" data-role=${words}>${words}</span>
-          <span class="rl-ledger-facts" title=${title}>
-            <span class="rl-fact-term">term ${term}</span> · <span class="rl-fact-vote">${vote}</span>
-          </span>
-        </div>
+      <div class="rl-ledger-row" role="row" data-about=${id} data-crashed=${server.crashed}
+        data-changed=${this.#changed[id]}>
+        ${rowHeading(this.#frame, id)}
         <div class="rl-slots" role="presentation">
-          ${snapshotPart(server)}
-          <span class="rl-next" title="next_index: the entry that the leader will send next" hidden=${!next_index}
-            style="--rl-index:${next_index}">▲</span>
-          <span class="rl-match" title="match_index: the last entry that the leader knows is stored here"
-            hidden=${!match_index} style="--rl-index:${match_index}">●</span>
-          ${cells}
+          ${snapshotPart(server)}${progressMarkers(leader?.progress[id])}${cells}
         </div>
       </div>`;
   }
+
+  /**
+   * Ask the kernel for the whole text of the entry under the pointer if we have only its beginning.
+   * @param {Element} target
+   */
+  #requestWholeText(target) {
+    const { session } = this;
+    const cell = cellAround(target);
+    if (!cell || session.isReadOnly || !TRUNCATED.test(cell.element.title)) return;
+    session.link.send({ do: "read", step: session.cursor, server: cell.server, index: cell.index });
+  }
+
+  // Scrolling
+
+  get #needsScrolling() {
+    const { needed, width, namesWidth } = this.#columns;
+    return namesWidth + needed * width > this.width;
+  }
+
+  #onScroll() {
+    this.#scrollLeft = this.#scroller.scrollLeft;
+    if (this.#columns.count > ALL_DRAWN_UP_TO) this.#paint();
+  }
+
+  /** @param {number} index */
+  #onIndexTyped(index) {
+    if (index > 0) this.#centreOn(index);
+  }
+
+  /** @param {"commit_index" | "last_index"} field */
+  #scrollToHighest(field) {
+    const indices = Object.values(this.#frame.servers).map((server) => server[field]);
+    this.#centreOn(Math.max(1, ...indices));
+  }
+
+  /** @param {number} index */
+  #centreOn(index) {
+    const { count, width, namesWidth } = this.#columns;
+    const middleOfColumn = (Math.min(index, count) - 0.5) * width;
+    this.#scrollTo(middleOfColumn - (this.width - namesWidth) / 2);
+    this.#paint();
+  }
+
+  /**
+   * Scroll as little as possible to show a column together with its two neighbours.
+   * @param {number} index
+   */
+  #scrollIntoView(index) {
+    const { width, namesWidth } = this.#columns;
+    const atLeftEdge = (index - 2) * width;
+    const atRightEdge = (index + 1) * width + namesWidth - this.width;
+    if (this.#scrollLeft > atLeftEdge) this.#scrollTo(atLeftEdge);
+    else if (this.#scrollLeft < atRightEdge) this.#scrollTo(atRightEdge);
+  }
+
+  /** @param {number} left */
+  #scrollTo(left) {
+    this.#scrollLeft = Math.max(0, left);
+    this.#scroller.scrollLeft = this.#scrollLeft;
+  }
 }
 
-/** Return the compacted part of a log with the snapshot that replaces it. @param {Server} server */
-function snapshotPart({ first_index, snapshot }) {
-  const end = first_index - 1;
-  const { index, term, configuration } = snapshot ?? { index: end, term: 0, configuration: "" };
-  const title = `compacted into a snapshot up to entry ${index} of term ${term}; members ${configuration}`;
-  const members = end > 3 ? `, members ${memberWords(configuration)}` : "";
+/**
+ * Choose the width of the columns, and fill the tab with them even if the logs are short.
+ * @param {Server[]} servers
+ * @param {number} tabWidth
+ * @returns {Columns}
+ */
+function columnsFor(servers, tabWidth) {
+  // A leader needs one more column, for the markers of next_index.
+  const lengths = servers.map(({ role, last_index }) => (role === "leader" ? last_index + 1 : last_index));
+  const needed = Math.max(1, ...lengths);
+  const idealWidth = clamp(widestText(servers) + CELL_PADDING, COLUMN_WIDTH.usual, COLUMN_WIDTH.largest);
+  const smallestWidth = needed > FIT_WITHOUT_SCROLLING ? COLUMN_WIDTH.usual : COLUMN_WIDTH.smallest;
+  const namesWidth = NAMES_WIDTH.wide + needed * idealWidth <= tabWidth ? NAMES_WIDTH.wide : NAMES_WIDTH.narrow;
+  const room = tabWidth - namesWidth;
+  const width = clamp(Math.floor(room / needed), smallestWidth, idealWidth);
+  const count = Math.max(needed, Math.floor(room / width));
+  return { needed, count, width, namesWidth };
+}
+
+/**
+ * Return the end of the longest log that has changed on screen, or 0 if none has. Of the servers that are new on
+ * screen, only the leader counts.
+ * @param {Frame} previouslyShown
+ * @param {Frame} frame
+ */
+function indexToShow(previouslyShown, frame) {
+  let index = 0;
+  for (const [id, server] of Object.entries(frame.servers)) {
+    const old = previouslyShown.servers[id];
+    const isOfInterest = old ? logWords(old, server) !== "" : id === leaderOf(frame);
+    if (isOfInterest) index = Math.max(index, server.last_index);
+  }
+  return index;
+}
+
+/**
+ * Describe a server's name, role, term and vote. Its membership replaces the vote if it is not a normal voter.
+ * @param {Frame} frame
+ * @param {string} id
+ */
+function rowHeading(frame, id) {
+  const { servers } = frame;
+  const { term, voted_for } = servers[id];
+  const role = roleWords(frame, id);
+  const vote = voted_for ? `voted ${shortName(servers, voted_for)}` : "no vote";
+  const title = voted_for ? `voted for ${voted_for} in term ${term}` : `has not voted in term ${term}`;
+  const detail = membershipWords(frame, id) || vote;
   return markup`
-    <div class="rl-compacted" title=${title} hidden=${!end} style="--rl-index:1;--rl-span:${end}"
-      data-hue=${hueOf(term)}>
-      ${end > 1 ? `snapshot ${index}, term ${term}${members}` : `snap ${index}`}
+    <div class="rl-ledger-name" role="rowheader">
+      <strong title=${id}>${shortName(servers, id)}</strong>
+      <span class="rl-badge" data-role=${role}>${role}</span>
+      <span class="rl-ledger-facts" title=${title}>
+        <span class="rl-fact-term">term ${term}</span> · <span class="rl-fact-vote">${detail}</span>
+      </span>
     </div>`;
+}
+
+/**
+ * Describe what the leader knows about a log.
+ * @param {Progress | undefined} progress
+ */
+function progressMarkers(progress) {
+  const { next_index = 0, match_index = 0 } = progress ?? {};
+  return markup`
+    <span class="rl-next" title="next_index: the entry that the leader will send next" hidden=${!next_index}
+      style="--rl-index:${next_index}">▲</span>
+    <span class="rl-match" title="match_index: the last entry that the leader knows is stored here"
+      hidden=${!match_index} style="--rl-index:${match_index}">●</span>`;
+}
+
+/**
+ * Describe the compacted part of a log with the snapshot that replaces it.
+ * @param {Server} server
+ */
+function snapshotPart(server) {
+  const columns = server.first_index - 1;
+  const snapshot = server.snapshot ?? { index: columns, term: 0, configuration: "" };
+  const { index, term, configuration } = snapshot;
+  const title = `compacted into a snapshot up to entry ${index} of term ${term}; members ${configuration}`;
+  return markup`
+    <div class="rl-compacted" title=${title} hidden=${columns === 0} style="--rl-index:1;--rl-span:${columns}"
+      data-hue=${hueOf(term)}>${snapshotLabel(snapshot, columns)}</div>`;
+}
+
+/**
+ * Say as much about a snapshot as fits into the columns that it covers.
+ * @param {Snapshot} snapshot
+ * @param {number} columns
+ */
+function snapshotLabel({ index, term, configuration }, columns) {
+  if (columns <= 1) return `snap ${index}`;
+  if (columns <= 3) return `snapshot ${index}, term ${term}`;
+  return `snapshot ${index}, term ${term}, members ${shortConfiguration(configuration)}`;
 }

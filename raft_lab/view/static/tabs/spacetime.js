@@ -1,56 +1,258 @@
-import { Causality, OPERATION_ROWS } from "./causality.js";
-import { arrowPart, AXIS, BAR, barPart, spotPart, STEP } from "./arrows.js";
-import { clockText, create, fill, hueOf, make, markup } from "../common/dom.js";
+/**
+ * The tab "Space-time": a lane for each server, steps from left to right, and an arrow for each message. Only the
+ * visible part is drawn.
+ */
+
+import { create, fill, make, markup } from "../common/dom.js";
 import { shortName } from "../common/short_names.js";
+import { hueOf } from "../common/theme.js";
+import { clockText } from "../common/words.js";
+import { NO_STEP } from "../run/tape.js";
+import { Causality, NOT_YET } from "./causality.js";
+import { arrowPart, AXIS_HEIGHT, BAR_ROW_HEIGHT, barPart, spotPart, STEP_WIDTH } from "./spacetime_parts.js";
 
-/** The tab "Space-time": a lane for each server, steps from left to right, and an arrow for each message. Only the visible part is drawn. */
+// Lengths in pixels
+const ROUTINE_STEP_WIDTH = 5; // while heartbeats are hidden, their steps are squeezed
+const LANE_HEIGHT = { usual: 43, smallest: 28 };
+const NAMES_WIDTH = 60;
+const SMALLEST_GAP_BETWEEN_TIMES = 80;
+/** While the diagram scrolls, it is drawn again after this many pixels. */
+const BLOCK_WIDTH = 350;
+/**
+ * The height of the line in a lane, by role.
+ * @type {Record<string, number>}
+ */
+const ROLE_HEIGHTS = { leader: 14, crashed: 1 };
+const USUAL_ROLE_HEIGHT = 7;
 
-const SQUEEZED = 5;
-const LANE = 43;
-const NARROWEST_LANE = 28;
-/** While the diagram scrolls, it is drawn again after this many pixels. Two blocks are drawn beyond each edge. */
-const BLOCK = 350;
-const CONTEXT = 8;
-const MODES = /** @type {[Mode, string, string][]} */ ([
-  ["all", "All", "Show all steps in the same way."],
-  ["context", "Last few", "Highlight the last few steps before this one."],
-  ["focus", "This step", "Highlight only the causes and effects of this step."],
-]);
+/** How many blocks are drawn beyond each edge. */
+const SPARE_BLOCKS = 2;
+/** How many steps "Last few" highlights. */
+const RECENT_STEPS = 8;
+const STEPS_PER_TIME_LABEL = 4;
+/** When the diagram scrolls to the current step, it puts the step at this fraction of its width. */
+const CURSOR_POSITION = 0.72;
+
+/** @typedef {"all" | "recent" | "causes"} HighlightMode */
+/**
+ * The first and the last depth that are drawn.
+ * @typedef {{low: number, high: number}} DepthRange
+ */
+
+/** @type {{mode: HighlightMode, label: string, hint: string}[]} */
+const MODES = [
+  { mode: "all", label: "All", hint: "Show all steps in the same way." },
+  { mode: "recent", label: "Last few", hint: "Highlight the last few steps before this one." },
+  { mode: "causes", label: "This step", hint: "Highlight only the causes and effects of this step." },
+];
+
+/** @implements {View} */
 export class SpaceTime {
-  #causality = new Causality();
-  /** @type {number[]} the x of each step, and of the right end */
-  #xs = [0];
-  /** @type {Mode} */
-  #mode = "all";
-  #beats = false;
-  width = 600;
-  #block = 0; // the part of the diagram that is drawn
-  /** @type {Map<string, number>} */
-  #lanes = new Map();
-  #top = AXIS;
-  #lane = LANE;
   /** @type {HTMLElement} */
-  #scroll = create`
+  #scroller = create`
     <div class="rl-st-scroll" tabindex="0" role="group"
       aria-label="Space-time diagram; the arrow keys go from step to step" scroll=${() => this.#onScroll()} />`;
-  element = make("div", { class: "rl-st-box" }, this.#scroll);
+  element = make("div", { class: "rl-st-box" }, this.#scroller);
   tools = make("div", { class: "rl-st-tools" });
+  width = 600;
+
+  #causality = new Causality();
+  /** @type {HighlightMode} */
+  #mode = "all";
+  #showsHeartbeats = false;
+  /** The block at the left edge when the diagram was last drawn. */
+  #drawnBlock = 0;
+  /**
+   * The x of each step by depth, and then that of the right end.
+   * @type {number[]}
+   */
+  #stepXs = [0];
+  /**
+   * The y of each server's lane.
+   * @type {Map<string, number>}
+   */
+  #laneYs = new Map();
+  #lanesTop = AXIS_HEIGHT;
+  #laneHeight = LANE_HEIGHT.usual;
 
   /** @param {Session} session */
   constructor(session) {
     this.session = session;
   }
 
-  get #cursor() {
+  update() {
+    const { tape } = this.session;
+    if (!this.#causality.matches(tape)) this.#causality = new Causality();
+    this.#causality.extend(tape);
+    this.#placeSteps();
+    this.#placeLanes();
+    this.#paintDiagram();
+    this.#scrollToCursor();
+    this.#paintTools();
+  }
+
+  // Positions
+
+  get #cursorDepth() {
     return this.session.tape.depth(this.session.cursor);
   }
 
-  update() {
-    this.#causality = this.#causality.following(this.session.tape);
-    this.#place();
-    this.#draw();
-    this.#reveal();
-    const modes = MODES.map(([mode, label, hint]) => {
+  /** @param {DiagramEvent} event */
+  #isShown(event) {
+    return this.#showsHeartbeats || !event.isRoutine;
+  }
+
+  #placeSteps() {
+    let x = STEP_WIDTH / 2;
+    this.#stepXs = [x];
+    for (const event of this.#causality.events) {
+      x += this.#isShown(event) ? STEP_WIDTH : ROUTINE_STEP_WIDTH;
+      this.#stepXs.push(x);
+    }
+  }
+
+  /**
+   * Place the lanes below the clients' requests. They shrink to make room for those, so that the tab stays as high as
+   * the logs.
+   */
+  #placeLanes() {
+    const { lanes, operations } = this.#causality;
+    const clientRows = Math.max(0, ...operations.map(({ row }) => row + 1));
+    const clientsHeight = clientRows ? clientRows * BAR_ROW_HEIGHT + 6 : 0;
+    this.#lanesTop = AXIS_HEIGHT + clientsHeight;
+    this.#laneHeight = Math.max(LANE_HEIGHT.smallest, LANE_HEIGHT.usual - clientsHeight / Math.max(1, lanes.size));
+    this.#laneYs = new Map([...lanes.keys()].map((id, row) => [id, this.#lanesTop + (row + 0.5) * this.#laneHeight]));
+  }
+
+  /** @param {number} depth */
+  #x(depth) {
+    return this.#stepXs[depth] ?? this.#stepXs.at(-1) ?? 0;
+  }
+
+  /**
+   * Return the depth of the first step at or after an x, or that of the last step.
+   * @param {number} x
+   */
+  #depthAt(x) {
+    const lastDepth = Math.max(0, this.#causality.events.length - 1);
+    const depth = this.#stepXs.findIndex((stepX) => stepX >= x);
+    return depth < 0 ? lastDepth : Math.min(depth, lastDepth);
+  }
+
+  /**
+   * Return the steps that are visible or nearly so.
+   * @returns {DepthRange}
+   */
+  #rangeToDraw() {
+    const left = (this.#drawnBlock - SPARE_BLOCKS) * BLOCK_WIDTH;
+    const right = (this.#drawnBlock + 1 + SPARE_BLOCKS) * BLOCK_WIDTH + this.width;
+    return { low: Math.max(0, this.#depthAt(left) - 1), high: this.#depthAt(right) };
+  }
+
+  /** @returns {DiagramLayout} */
+  #layout() {
+    return {
+      x: (depth) => this.#x(depth),
+      lanes: this.#laneYs,
+      bottom: this.#lanesTop + this.#laneYs.size * this.#laneHeight,
+      scrollLeft: this.#scroller.scrollLeft,
+      cursorDepth: this.#cursorDepth,
+      lastDepth: this.#causality.events.length - 1,
+      highlighted: this.#highlightedDepths(),
+    };
+  }
+
+  /** @returns {Set<number> | null} null if all steps look the same */
+  #highlightedDepths() {
+    if (this.#mode === "all") return null;
+    if (this.#mode === "causes") return this.#causality.causesAndEffects(this.#cursorDepth);
+    const shownSoFar = this.#causality.events.slice(0, this.#cursorDepth + 1).filter((event) => this.#isShown(event));
+    return new Set(shownSoFar.slice(-RECENT_STEPS).map(({ depth }) => depth));
+  }
+
+  // Painting
+
+  #paintDiagram() {
+    const { events, operations, arrows } = this.#causality;
+    const layout = this.#layout();
+    this.#drawnBlock = Math.floor(layout.scrollLeft / BLOCK_WIDTH);
+    const range = this.#rangeToDraw();
+    const width = Math.max(this.#x(events.length) + 2 * STEP_WIDTH, this.width - NAMES_WIDTH);
+
+    const shownEvents = events.slice(range.low, range.high + 1).filter((event) => this.#isShown(event));
+    const shownOperations = operations.filter((operation) => touches(operation, range));
+    const shownArrows = [...arrows.values()]
+      .filter((arrow) => touches(arrow, range))
+      .filter((arrow) => this.#showsHeartbeats || !arrow.isHeartbeat);
+    fill(this.#scroller)`
+      <div class="rl-st-names" aria-hidden="true">${this.#laneNames()}</div>
+      <svg class="rl-st" role="img" aria-label="${events.length} steps on ${this.#laneYs.size} lanes" width=${width}
+        height=${layout.bottom} click=${(event) => this.#onClick(event)}>
+        <rect class="rl-st-now" x=${this.#x(this.#cursorDepth) - STEP_WIDTH / 2} y="0" width=${STEP_WIDTH}
+          height=${layout.bottom} />
+        <g>${this.#timeLabels(range)}</g>
+        <g>${[...this.#laneYs].map(([id, y]) => this.#lanePart(id, y, range))}</g>
+        <g>${shownOperations.map((operation) => barPart(operation, layout))}</g>
+        <g>${shownArrows.map((arrow) => arrowPart(arrow, layout))}</g>
+        <g>${shownEvents.map((event) => spotPart(event, layout, this.session.tape))}</g>
+      </svg>`;
+  }
+
+  #laneNames() {
+    const { servers } = this.session.frame;
+    /** @param {number} y */
+    const centredAt = (y) => `top:${y - 9}px`;
+    const hasClients = this.#lanesTop > AXIS_HEIGHT;
+    const clientsY = (AXIS_HEIGHT + this.#lanesTop) / 2;
+    const clients = markup`<div title="clients" data-long="true" style=${centredAt(clientsY)}>clients</div>`;
+    const names = [...this.#laneYs].map(([id, y]) => {
+      const name = shortName(servers, id);
+      return markup`<div title=${id} data-about=${id} data-long=${name.length > 4} style=${centredAt(y)}>${name}</div>`;
+    });
+    return markup`${hasClients && clients}${names}`;
+  }
+
+  /**
+   * Describe a server's roles and terms along its lane.
+   * @param {string} id
+   * @param {number} y
+   * @param {DepthRange} range
+   */
+  #lanePart(id, y, range) {
+    const periods = this.#causality.lanes.get(id) ?? [];
+    return periods.map(({ from, role, term }, index) => {
+      const to = periods[index + 1]?.from ?? this.#causality.events.length;
+      if (!touches({ from, to }, range)) return null;
+      const x = from === 0 ? 0 : this.#x(from);
+      const width = Math.max(1, this.#x(to) - x);
+      const height = ROLE_HEIGHTS[role] ?? USUAL_ROLE_HEIGHT;
+      return markup`
+        <rect class="rl-st-stretch" data-hue=${hueOf(term)} data-role=${role}
+          x=${x.toFixed(1)} y=${y - height / 2} width=${width.toFixed(1)} height=${height} />`;
+    });
+  }
+
+  /**
+   * Describe the cluster's time above some of the steps: where there is room, and only if the time has changed.
+   * @param {DepthRange} range
+   */
+  #timeLabels({ low, high }) {
+    const { tape } = this.session;
+    const labels = [];
+    let previous = { x: -Infinity, timeUs: -1 };
+    for (let depth = low; depth <= high; depth += 1) {
+      const x = this.#x(depth);
+      if (depth % STEPS_PER_TIME_LABEL !== 0 || x - previous.x < SMALLEST_GAP_BETWEEN_TIMES) continue;
+      const timeUs = tape.frame(tape.branch[depth] ?? 0).time_us;
+      if (timeUs === previous.timeUs) continue;
+      labels.push(markup`<text class="rl-st-time" x=${Math.max(26, x).toFixed(1)} y="12">${clockText(timeUs)}</text>`);
+      previous = { x, timeUs };
+    }
+    return labels;
+  }
+
+  #paintTools() {
+    const buttons = MODES.map(({ mode, label, hint }) => {
       const choose = () => {
         this.#mode = mode;
         this.update();
@@ -58,141 +260,51 @@ export class SpaceTime {
       return markup`
         <button class="rl-mode" title=${hint} aria-pressed="${mode === this.#mode}" click=${choose}>${label}</button>`;
     });
-    const turn = (/** @type {any} */ event) => {
-      this.#beats = event.target.checked;
+    /** @param {any} event */
+    const toggleHeartbeats = (event) => {
+      this.#showsHeartbeats = event.target.checked;
       this.update();
     };
     fill(this.tools)`
-      <div class="rl-st-modes" role="group" aria-label="What to highlight">${modes}</div>
-      <label class="rl-st-beats"><input type="checkbox" change=${turn} />heartbeats</label>`;
+      <div class="rl-st-modes" role="group" aria-label="What to highlight">${buttons}</div>
+      <label class="rl-st-beats"><input type="checkbox" change=${toggleHeartbeats} />heartbeats</label>`;
   }
 
-  /** Compute the positions of steps and lanes. */
-  #place() {
-    const { events, lanes, operations } = this.#causality;
-    let x = STEP / 2;
-    this.#xs = [x, ...events.map(({ quiet }) => (x += quiet && !this.#beats ? SQUEEZED : STEP))];
-    const rows = Math.min(OPERATION_ROWS, Math.max(0, ...operations.map(({ row }) => row + 1)));
-    this.#top = AXIS + (rows ? rows * BAR + 6 : 0);
-    this.#lane = Math.max(NARROWEST_LANE, LANE - (this.#top - AXIS) / Math.max(1, lanes.size)); // as high as the logs if possible
-    this.#lanes = new Map([...lanes.keys()].map((id, index) => [id, this.#top + (index + 0.5) * this.#lane]));
-  }
+  // Scrolling and clicking
 
-  /** Describe the names of the lanes. */
-  #names() {
-    const { servers } = this.session.frame;
-    const middle = (AXIS + this.#top) / 2;
-    const clients = markup`<div title="clients" data-long="true" style="top:${middle - 9}px">clients</div>`;
-    const names = [...this.#lanes].map(([id, y]) => {
-      const [name, top] = [shortName(servers, id), `top:${y - 9}px`];
-      return markup`<div title=${id} data-about=${id} data-long=${name.length > 4} style=${top}>${name}</div>`;
-    });
-    return [this.#top > AXIS && clients, ...names];
-  }
-
-  /** @param {number} depth */
-  #x(depth) {
-    return this.#xs[depth] ?? this.#xs.at(-1) ?? 0;
-  }
-
-  /** Scroll until the current step is visible. */
-  #reveal() {
-    const x = this.#x(this.#cursor);
-    const room = this.width - 60;
-    const left = this.#scroll.scrollLeft;
-    if (x < left + 2 * STEP || x > left + room - 3 * STEP) this.#scroll.scrollLeft = Math.max(0, x - room * 0.72);
-  }
-
-  /** Return the first step at or after an x, or the last one. @param {number} x */
-  #depthAt(x) {
-    return this.#xs.slice(0, -2).filter((before) => before < x).length;
-  }
-
-  /** @returns {Set<number> | null} the steps to highlight, or null for all */
-  #chosen() {
-    if (this.#mode === "all") return null;
-    const cursor = this.#cursor;
-    if (this.#mode === "focus") return this.#causality.around(cursor);
-    const chosen = new Set();
-    for (let depth = cursor; depth >= 0 && chosen.size < CONTEXT; depth -= 1) {
-      if (this.#beats || !this.#causality.events[depth]?.quiet) chosen.add(depth);
-    }
-    return chosen;
+  /** Scroll if the current step is not visible, or is close to an edge. */
+  #scrollToCursor() {
+    const x = this.#x(this.#cursorDepth);
+    const visibleWidth = this.width - NAMES_WIDTH;
+    const left = this.#scroller.scrollLeft;
+    const isWellVisible = x >= left + 2 * STEP_WIDTH && x <= left + visibleWidth - 3 * STEP_WIDTH;
+    if (!isWellVisible) this.#scroller.scrollLeft = Math.max(0, x - visibleWidth * CURSOR_POSITION);
   }
 
   #onScroll() {
-    if (Math.floor(this.#scroll.scrollLeft / BLOCK) !== this.#block) this.#draw();
+    if (Math.floor(this.#scroller.scrollLeft / BLOCK_WIDTH) !== this.#drawnBlock) this.#paintDiagram();
   }
 
-  #draw() {
-    const left = this.#scroll.scrollLeft;
-    this.#block = Math.floor(left / BLOCK);
-    const low = Math.max(0, this.#depthAt((this.#block - 2) * BLOCK) - 1);
-    const high = this.#depthAt((this.#block + 3) * BLOCK + this.width);
-    const cursor = this.#cursor;
-    const { events, operations } = this.#causality;
-    const { tape } = this.session;
-    const bottom = this.#top + this.#lanes.size * this.#lane;
-    const width = Math.max(this.#x(events.length) + 2 * STEP, this.width - 60);
-    const [lanes, last, chosen] = [this.#lanes, events.length - 1, this.#chosen()];
-    /** @type {Ground} */
-    const ground = { x: (depth) => this.#x(depth), lanes, bottom, left, cursor, last, chosen };
-    const isNear = (/** @type {Arrow | Operation} */ { from, to }) => from <= high && (to < 0 || to >= low);
-    const spots = events.slice(low, high + 1).filter(({ quiet }) => this.#beats || !quiet);
-    const arrows = [...this.#causality.arrows.values()].filter((arrow) =>
-      isNear(arrow) && (this.#beats || !arrow.beat)
-    );
-    fill(this.#scroll)`
-      <div class="rl-st-names" aria-hidden="true">${this.#names()}</div>
-      <svg class="rl-st" role="img" aria-label="${events.length} steps on ${this.#lanes.size} lanes" width=${width}
-        height=${bottom} click=${(event) => this.#click(event)}>
-        <rect class="rl-st-now" x=${this.#x(cursor) - STEP / 2} y="0" width=${STEP} height=${bottom} />
-        <g>${this.#times(low, high)}</g>
-        <g>${this.#stretches(low, high)}</g>
-        <g>${operations.filter(isNear).map((operation) => barPart(operation, ground))}</g>
-        <g>${arrows.map((arrow) => arrowPart(arrow, ground))}</g>
-        <g>${spots.map((event) => spotPart(event, ground, tape.step(event.id).sentence, tape.frame(event.id)))}</g>
-      </svg>`;
-  }
-
-  /** Return the roles and terms along each lane. @param {number} low @param {number} high */
-  #stretches(low, high) {
-    const end = this.#causality.events.length;
-    return [...this.#causality.lanes].map(([id, stretches]) =>
-      stretches.map(({ from, role, term }, index) => {
-        const to = stretches[index + 1]?.from ?? end;
-        if (to < low || from > high) return null;
-        const height = role === "leader" ? 14 : role === "crashed" ? 1 : 7;
-        const [x, y] = [from ? this.#x(from) : 0, (this.#lanes.get(id) ?? 0) - height / 2];
-        const width = Math.max(1, this.#x(to) - x).toFixed(1);
-        return markup`
-          <rect class="rl-st-stretch" data-hue=${hueOf(term)} data-role=${role}
-            x=${x.toFixed(1)} y=${y} width=${width} height=${height} />`;
-      })
-    );
-  }
-
-  /** @param {number} low @param {number} high */
-  #times(low, high) {
-    const { tape } = this.session;
-    const times = [];
-    let [last, shown] = [-Infinity, -1];
-    for (let depth = low; depth <= high; depth += 1) {
-      const x = this.#x(depth);
-      const time = depth % 4 || x - last < 80 ? shown : tape.frame(tape.branch[depth] ?? 0).time_us;
-      if (time === shown) continue;
-      times.push(markup`<text class="rl-st-time" x=${Math.max(26, x).toFixed(1)} y="12">${clockText(time)}</text>`);
-      [last, shown] = [x, time];
-    }
-    return times;
-  }
-
-  /** Go to the step at which a clicked message arrives, or else to the step at the position of the click. @param {any} event */
-  #click(event) {
-    const { session } = this;
-    const arrow = this.#causality.arrows.get(event.target.closest("[data-arrow]")?.getAttribute("data-arrow"));
+  /**
+   * Go to the step at the position of a click. For a click on a message, go to its arrival or, if it is still in
+   * flight, to its sending.
+   * @param {any} event
+   */
+  #onClick(event) {
+    const messageId = event.target.closest("[data-arrow]")?.getAttribute("data-arrow");
+    const arrow = this.#causality.arrows.get(messageId);
     const x = event.clientX - event.currentTarget.getBoundingClientRect().x;
-    const depth = arrow ? Math.max(arrow.from, arrow.to) : this.#depthAt(x - STEP / 2);
-    session.visit(session.tape.branch[depth] ?? -1);
+    let depth = this.#depthAt(x - STEP_WIDTH / 2);
+    if (arrow) depth = arrow.to === NOT_YET ? arrow.from : arrow.to;
+    this.session.visit(this.session.tape.branch[depth] ?? NO_STEP);
   }
+}
+
+/**
+ * Does something that lasts from one depth to another reach into a range?
+ * @param {{from: number, to: number}} span
+ * @param {DepthRange} range
+ */
+function touches({ from, to }, { low, high }) {
+  return from <= high && (to === NOT_YET || to >= low);
 }

@@ -1,12 +1,17 @@
-import { consume, fill, followWidth, make, markup, show } from "../common/dom.js";
+/** The tabs beside the ring. Only the open tab is painted, and the tab that the user chose last opens next time. */
+
+import { fill, followWidth, make, markup, setVisible, uniqueId } from "../common/dom.js";
+import { consume, horizontalDirection } from "../common/keyboard.js";
+import { wrappingAt } from "../common/numbers.js";
 import { Fields } from "./fields.js";
 import { Logs } from "./logs.js";
 import { SpaceTime } from "./spacetime.js";
 import { StoreView } from "./store.js";
 
-/** The tabs beside the ring. Only the open tab is painted, and the tab that the user chose last opens next time. */
-
-/** Every tab, from left to right. The browser remembers a tab by its name. @type {{name: string, label: string, View: new (session: Session) => View}[]} */
+/**
+ * Every tab, from left to right. The browser remembers a tab by its name.
+ * @type {{name: string, label: string, View: new (session: Session) => View}[]}
+ */
 const TABS = [
   { name: "logs", label: "Logs", View: Logs },
   { name: "space-time", label: "Space-time", View: SpaceTime },
@@ -14,98 +19,139 @@ const TABS = [
   { name: "store", label: "Store", View: StoreView },
 ];
 export const TAB_NAMES = TABS.map(({ name }) => name);
-const FIRST = "logs";
-const REMEMBERED = "raft_lab view";
+const DEFAULT_TAB = "logs";
+/** Under this key, the browser stores the tab that the user chose last. */
+const STORAGE_KEY = "raft_lab view";
 
 export class Tabs {
-  #current;
-  /** @type {Parameters<View["update"]> | undefined} the step on screen */
-  #step;
-  #id = `rl-${Math.random().toString(36).slice(2)}`;
   element = make("section", { class: "rl-views" });
+  #id = uniqueId("rl");
+  /** The name of the open tab. */
+  #current;
+  /**
+   * The step on screen, as the arguments for a view's `update`.
+   * @type {Parameters<View["update"]> | undefined}
+   */
+  #step;
 
-  /** @param {Session} session @param {Parts} parts */
+  /**
+   * @param {Session} session
+   * @param {Parts} parts
+   */
   constructor(session, parts) {
     this.parts = parts;
-    this.#current = parts.open ? recall() : FIRST;
+    this.#current = parts.showsAll ? rememberedTab() : DEFAULT_TAB;
     this.views = new Map(TABS.map(({ name, View }) => [name, new View(session)]));
     this.element.addEventListener("keydown", (event) => this.#onKey(event));
     this.close = followWidth(this.element, (width) => {
       for (const view of this.views.values()) view.width = width;
-      this.repaint();
+      this.repaintView();
     });
   }
 
-  /** Show a step in the open tab. @param {Parameters<View["update"]>} step */
-  update(...step) {
-    this.#step = step;
+  /**
+   * Show a step in the open tab.
+   * @param {Frame} frame
+   * @param {Frame | undefined} before
+   * @param {ChangedFields} changed
+   */
+  update(frame, before, changed) {
+    this.#step = [frame, before, changed];
     this.#paint();
   }
 
-  /** Show the same step again, because the branch has grown beyond it, or the room has changed. */
-  repaint() {
+  /** Show the same step again, because the branch has grown beyond it, or the width has changed. */
+  repaintView() {
     if (this.#step && !this.element.hidden) this.views.get(this.#current)?.update(...this.#step);
   }
 
-  /** The names of the tabs that can be opened at this step. */
-  get #offered() {
+  /** Return the names of the tabs that the notebook chose and that have something to show at this step. */
+  #availableTabs() {
     const [frame] = this.#step ?? [];
-    const fits = (/** @type {string} */ name) => !frame || (this.views.get(name)?.fits?.(frame) ?? true);
-    return TAB_NAMES.filter((name) => this.parts.has(name) && fits(name));
+    return TAB_NAMES.filter((name) => this.parts.has(name)).filter((name) => {
+      const view = this.views.get(name);
+      return frame && view?.fits ? view.fits(frame) : true;
+    });
   }
 
   #paint() {
-    const offered = this.#offered;
-    if (!offered.includes(this.#current)) this.#current = offered[0] ?? FIRST;
-    const current = this.#current;
-    const tabs = TABS.map(({ name, label }) =>
-      markup`
-      <button class="rl-tab" role="tab" id="${this.#id}-${name}-tab" aria-controls="${this.#id}-${name}" data-view=${name}
-        hidden=${!offered.includes(name)} aria-selected="${name === current}"
-        tabindex=${name === current ? 0 : -1} click=${() => this.#choose(name)}>${label}</button>`
-    );
-    const panels = [...this.views].map(([name, view]) =>
-      markup`
-      <div class="rl-panel" role="tabpanel" id="${this.#id}-${name}" aria-labelledby="${this.#id}-${name}-tab"
-        hidden=${name !== current}>${view.element}</div>`
-    );
-    show(this.element, offered.length > 0);
+    const available = this.#availableTabs();
+    if (!available.includes(this.#current)) this.#current = available[0] ?? DEFAULT_TAB;
+    const buttons = TABS.map(({ name, label }) => this.#buttonPart(name, label, available.includes(name)));
+    const panels = [...this.views].map(([name, view]) => this.#panelPart(name, view));
+    setVisible(this.element, available.length > 0);
     fill(this.element)`
-      <div class="rl-tabs" hidden=${offered.length < 2}>
-        <div class="rl-tablist" role="tablist" aria-label="Views of the run">${tabs}</div>
-        <div class="rl-tab-tools">${this.views.get(current)?.tools}</div>
+      <div class="rl-tabs" hidden=${available.length < 2}>
+        <div class="rl-tablist" role="tablist" aria-label="Views of the run">${buttons}</div>
+        <div class="rl-tab-tools">${this.views.get(this.#current)?.tools}</div>
       </div>
       ${panels}`;
-    this.repaint();
+    this.repaintView();
   }
 
-  /** Open the tab that the user chose, and remember the choice. @param {string} name */
-  #choose(name) {
+  /**
+   * @param {string} name
+   * @param {string} label
+   * @param {boolean} isAvailable
+   */
+  #buttonPart(name, label, isAvailable) {
+    const isOpen = name === this.#current;
+    return markup`
+      <button class="rl-tab" role="tab" id="${this.#id}-${name}-tab" aria-controls="${this.#id}-${name}" data-view=${name}
+        hidden=${!isAvailable} aria-selected="${isOpen}" tabindex=${isOpen ? 0 : -1}
+        click=${() => this.#open(name)}>${label}</button>`;
+  }
+
+  /**
+   * @param {string} name
+   * @param {View} view
+   */
+  #panelPart(name, view) {
+    return markup`
+      <div class="rl-panel" role="tabpanel" id="${this.#id}-${name}" aria-labelledby="${this.#id}-${name}-tab"
+        hidden=${name !== this.#current}>${view.element}</div>`;
+  }
+
+  /**
+   * Open the tab that the user chose.
+   * @param {string} name
+   */
+  #open(name) {
     this.#current = name;
     this.#paint();
-    try {
-      localStorage.setItem(REMEMBERED, name);
-    } catch {
-      // without browser storage, the choice is forgotten
-    }
+    rememberTab(name);
   }
 
-  /** Choose a tab with the left and right arrow keys, as in every list of tabs. @param {KeyboardEvent} event */
+  /**
+   * Choose a tab with the left and right arrow keys, as in every list of tabs.
+   * @param {KeyboardEvent} event
+   */
   #onKey(event) {
-    const way = event.key === "ArrowRight" ? 1 : event.key === "ArrowLeft" ? -1 : 0;
-    if (!way || !(/** @type {Element} */ (event.target).matches("[role=tab]"))) return;
-    const names = this.#offered;
-    this.#choose(names[(names.indexOf(this.#current) + way + names.length) % names.length] ?? FIRST);
-    /** @type {HTMLElement | null} */ (this.element.querySelector("[aria-selected=true]"))?.focus();
+    const direction = horizontalDirection(event);
+    const target = /** @type {Element} */ (event.target);
+    if (!direction || !target.matches("[role=tab]")) return;
+    const available = this.#availableTabs();
+    this.#open(wrappingAt(available, available.indexOf(this.#current) + direction) ?? DEFAULT_TAB);
+    /** @type {HTMLElement | null} */
+    const openButton = this.element.querySelector("[aria-selected=true]");
+    openButton?.focus();
     consume(event);
   }
 }
 
-/** @returns {string} the name of the tab that was chosen last */
-function recall() {
+/** @param {string} name */
+function rememberTab(name) {
   try {
-    return TAB_NAMES.find((name) => name === localStorage.getItem(REMEMBERED)) ?? FIRST;
+    localStorage.setItem(STORAGE_KEY, name);
   } catch {
-    return FIRST;
+    // Without browser storage, the choice is forgotten.
+  }
+}
+
+function rememberedTab() {
+  try {
+    return TAB_NAMES.find((name) => name === localStorage.getItem(STORAGE_KEY)) ?? DEFAULT_TAB;
+  } catch {
+    return DEFAULT_TAB;
   }
 }

@@ -1,0 +1,32 @@
+/** Small pieces of markup that several widgets use. */
+
+import { markup } from "./dom.js";
+
+/** A text between asterisks. It neither begins nor ends with a space, so that "2 * 3 * 4" stays as it is. */
+const EMPHASIS = /(?<!\w)\*([^\s*](?:[^*]*[^\s*])?)\*(?!\w)/;
+
+/**
+ * Describe a drop-down menu.
+ * @param {string} label what screen readers call it
+ * @param {Iterable<[value: string, name: string]>} options
+ * @param {string | number} selected
+ * @param {(value: string) => void} onChoose
+ */
+export function selectPart(label, options, selected, onChoose) {
+  const items = [...options].map(([value, name]) => markup`<option value=${value}>${name}</option>`);
+  return markup`
+    <select class="rl-speed" aria-label=${label} value=${selected} change=${(event) => onChoose(event.target.value)}>
+      ${items}
+    </select>`;
+}
+
+/**
+ * Describe a text in which *asterisks* mark emphasis, as in Markdown. The text is never parsed as HTML.
+ * @param {string} text
+ */
+export function emphasised(text) {
+  return text.split(EMPHASIS).map((piece, position) => {
+    const wasBetweenAsterisks = position % 2 === 1;
+    return wasBetweenAsterisks ? markup`<em>${piece}</em>` : piece;
+  });
+}

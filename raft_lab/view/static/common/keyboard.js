@@ -1,0 +1,78 @@
+/** Share the keyboard between a widget and the notebook around it, which has a shortcut on almost every key. */
+
+/**
+ * Keep an event from the browser and the notebook, because it was handled here.
+ * @param {Event} event
+ */
+export function consume(event) {
+  event.preventDefault();
+  event.stopPropagation();
+}
+
+/**
+ * Return -1 for the left arrow key, 1 for the right one, and 0 for any other key.
+ * @param {KeyboardEvent} event
+ */
+export function horizontalDirection({ key }) {
+  if (key === "ArrowLeft") return -1;
+  return key === "ArrowRight" ? 1 : 0;
+}
+
+/**
+ * Return -1 for the up arrow key, 1 for the down one, and 0 for any other key.
+ * @param {KeyboardEvent} event
+ */
+export function verticalDirection({ key }) {
+  if (key === "ArrowUp") return -1;
+  return key === "ArrowDown" ? 1 : 0;
+}
+
+/**
+ * Handle keys while the focus is in a widget. Its fields and buttons keep their own keys, and the notebook gets the
+ * keys that the widget does not use.
+ * @param {HTMLElement} root
+ * @param {(event: KeyboardEvent) => boolean} runShortcut handles a key, and returns whether the widget uses it
+ */
+export function handleShortcuts(root, runShortcut) {
+  leaveWithShiftEnter(root);
+  root.addEventListener("keydown", (event) => {
+    const target = /** @type {HTMLElement} */ (event.target);
+    if (target.matches("input[type=text], input[type=number]")) return event.stopPropagation();
+    if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return;
+    if (operatesControl(event.key, target)) return event.stopPropagation();
+    if (runShortcut(event)) consume(event);
+  });
+}
+
+/**
+ * Does the browser use this key to operate the control that has the focus?
+ * @param {string} key
+ * @param {HTMLElement} control
+ */
+function operatesControl(key, control) {
+  const isPress = key === " " || key === "Enter";
+  if (control.matches("select")) return isPress || key.startsWith("Arrow");
+  return isPress && control.matches("button, summary");
+}
+
+/**
+ * Keep a key from the notebook's shortcuts. Tab and Escape pass, so that users can leave the widget.
+ * @param {KeyboardEvent} event
+ */
+export function keepFromNotebook(event) {
+  if (event.key !== "Tab" && event.key !== "Escape") event.stopPropagation();
+}
+
+/**
+ * Let Shift+Enter move the focus from a widget to the next cell, where the same keys run cells again.
+ * @param {HTMLElement} root
+ */
+export function leaveWithShiftEnter(root) {
+  root.addEventListener("keydown", (event) => {
+    if (event.key !== "Enter" || !event.shiftKey) return;
+    const nextCell = root.closest(".jp-Cell")?.nextElementSibling;
+    if (!(nextCell instanceof HTMLElement)) return;
+    consume(event);
+    nextCell.focus();
+  }, { capture: true });
+}

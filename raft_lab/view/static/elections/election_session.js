@@ -1,0 +1,353 @@
+/**
+ * The session of an election: its history, the time on screen, and the conversation with the kernel.
+ *
+ * Looking back needs no kernel. To go beyond the end of the history, we ask the kernel to run the cluster, and then
+ * show its news as a short film.
+ */
+
+import { clamp, US_PER_MS, US_PER_SECOND } from "../common/numbers.js";
+import { prefersReducedMotion } from "../common/theme.js";
+import { Film } from "./film.js";
+import { ElectionHistory, REQUEST_US } from "./history.js";
+import { routeOf } from "./routes.js";
+import { overlapWords } from "./situation.js";
+
+/** While playing, we show or request this much time at once. */
+const PLAY_SLICE_MS = 500;
+/** How long a request takes for each leg of its path: normally, and if the user follows it. */
+const LEG_MS = { passing: 240, followed: 1000 };
+/** How long a film lasts: a fixed part, a part that grows with the time that it shows, and a limit. */
+const FILM = { baseMs: 350, clusterUsPerMs: 6000, longestMs: 1800 };
+const ANSWER_WITHIN_MS = 4000;
+const UNANSWERED =
+  "The kernel has not answered yet. Either a cell is still running, or the connection to Jupyter is lost.";
+
+/** How much time the timeline can show, by the label of the button that chooses it. */
+export const WINDOWS_US = { "20 s": 20e6, "1 min": 60e6, "3 min": 180e6 };
+
+export class ElectionSession {
+  /** The time on screen. */
+  shownUs = 0;
+  /** Does the picture follow the newest time? */
+  followsNow = true;
+  /** How much time the timeline shows at most. */
+  windowUs = WINDOWS_US["1 min"];
+  /** Is the kernel's answer to a request still missing? */
+  isWaiting = false;
+  hasNoKernel = false;
+  /** What to show instead of the latest event: the followed request, a result, or why something was refused. */
+  notice = { text: "", isRefusal: false };
+  /** The run as a line of text, if the user has asked for it since the run changed. */
+  shareLine = "";
+  /**
+   * The film that is running.
+   * @type {Film | undefined}
+   */
+  film;
+  /**
+   * Where the request of that film is, during its slow motion.
+   * @type {Travel | undefined}
+   */
+  travel;
+
+  /** Do we keep asking the kernel to run? */
+  #isPlaying = false;
+  /** Should we follow the first request in the kernel's next answer? */
+  #wantsNextRequest = false;
+  #answerTimer = 0;
+  #animationFrame = 0;
+
+  /**
+   * @param {Model} model
+   * @param {{repaint: () => void, isDisconnected: () => boolean}} view
+   */
+  constructor(model, view) {
+    this.model = model;
+    this.view = view;
+    this.history = new ElectionHistory(model.get("picture"));
+    this.shownUs = this.history.nowUs;
+    this.#announce(this.history.picture.result || this.#firstDoubleWork());
+  }
+
+  /** Is time passing now, in a live cluster or because we keep asking the kernel to run? */
+  get isRunning() {
+    const { live } = this.history.picture;
+    return live ? !live.paused : this.#isPlaying;
+  }
+
+  /** Has the user gone back to an earlier time? */
+  get showsPast() {
+    return !this.followsNow && this.shownUs < this.history.nowUs;
+  }
+
+  close() {
+    cancelAnimationFrame(this.#animationFrame);
+    clearTimeout(this.#answerTimer);
+    this.#isPlaying = false;
+  }
+
+  // What users can do
+
+  /**
+   * Show another time. The pods are not affected.
+   * @param {number} timeUs
+   */
+  lookAt(timeUs) {
+    this.#setNotice("");
+    this.shownUs = clamp(timeUs, 0, this.history.nowUs);
+    this.followsNow = this.shownUs >= this.history.nowUs;
+    this.#stop();
+  }
+
+  playOrPause() {
+    if (this.history.picture.live) return this.send({ do: "live", paused: this.isRunning, quiet: true });
+    if (this.#isPlaying) return this.#stop();
+    this.#isPlaying = true;
+    this.#playNextSlice();
+  }
+
+  /**
+   * Go on from the time on screen.
+   * @param {number} seconds
+   */
+  runFor(seconds) {
+    const targetUs = this.shownUs + seconds * US_PER_SECOND;
+    const secondsBeyondHistory = this.followsNow ? seconds : (targetUs - this.history.nowUs) / US_PER_SECOND;
+    this.#replayOrRequest(targetUs, { do: "run", seconds: secondsBeyondHistory });
+  }
+
+  runToNextLeader() {
+    this.#replayOrRequest(this.history.nextLeaderUs(this.shownUs), { do: "until_leader" });
+  }
+
+  /**
+   * Follow the next request: the next one in the history or, at its end, the next one that a pod will send. If one is
+   * on its way, skip to its end.
+   */
+  followNextRequest() {
+    if (this.film?.route) return this.lookAt(this.film.toUs);
+    const [recorded] = this.history.attempts(this.shownUs, this.history.nowUs);
+    if (recorded) return this.follow(recorded);
+    this.#wantsNextRequest = true;
+    this.stopAndSend({ do: "next_request" });
+  }
+
+  /**
+   * Show a request in slow motion, and explain each leg of its path.
+   * @param {Mark} mark
+   */
+  follow(mark) {
+    this.#stop();
+    this.followsNow = mark.at >= this.history.nowUs;
+    const fromUs = this.shownUs < mark.at ? this.shownUs : mark.at - REQUEST_US;
+    this.#showStretch(fromUs, mark.at, mark);
+  }
+
+  // The kernel
+
+  /** @param {ElectionRequest} request */
+  stopAndSend(request) {
+    this.#isPlaying = false;
+    this.send(request);
+  }
+
+  /**
+   * Send a request to the kernel. Unless it is `quiet`, it ends the notice on screen.
+   * @param {ElectionRequest} request
+   */
+  send(request) {
+    if (this.isWaiting && request.do === "run") return; // clicks on "Run" must not pile up
+    const expectsAnswer = request.do !== "hello" && request.do !== "all";
+    if (expectsAnswer && !request.quiet) this.#setNotice("");
+    try {
+      this.model.send(request);
+      this.hasNoKernel = this.view.isDisconnected();
+      if (expectsAnswer) this.#waitForAnswer();
+    } catch {
+      this.hasNoKernel = true;
+      this.#isPlaying = false;
+    }
+    this.view.repaint();
+  }
+
+  /**
+   * Handle a message from the kernel.
+   * @param {{type?: string, text?: string, news?: Picture}} content
+   */
+  receive({ type, text = "", news }) {
+    const followsRequest = this.#wantsNextRequest;
+    this.#wantsNextRequest = false;
+    this.isWaiting = false;
+    clearTimeout(this.#answerTimer);
+    if (this.notice.text === UNANSWERED) this.#setNotice("");
+
+    if (type === "share") this.shareLine = text;
+    if (type === "refused") {
+      this.#isPlaying = false;
+      this.notice = { text, isRefusal: true };
+    }
+    if (news) this.#showNews(news, followsRequest);
+    else this.view.repaint();
+  }
+
+  /**
+   * Wait for an answer. If none comes, it may be lost: then let the buttons work again, and ask for the whole picture.
+   */
+  #waitForAnswer() {
+    this.isWaiting = true;
+    clearTimeout(this.#answerTimer);
+    this.#answerTimer = setTimeout(() => {
+      this.isWaiting = false;
+      this.#setNotice(UNANSWERED);
+      this.send({ do: "all" });
+    }, ANSWER_WITHIN_MS);
+  }
+
+  /**
+   * Add news to the history, and move on to the newest time.
+   * @param {Picture} news
+   * @param {boolean} followsRequest whether to follow their first request
+   */
+  #showNews(news, followsRequest) {
+    const previous = this.history;
+    this.history = previous.with(news);
+    const { nowUs, picture } = this.history;
+    const isAtOtherStep = picture.step !== previous.picture.step;
+    Object.assign(this.model.get("picture"), picture); // for the notebook file and for new views
+    if (picture.live) this.#isPlaying = false; // its time passes without our requests
+    if (news.replaces) this.#announce(picture.result);
+    if (isAtOtherStep) this.shareLine = "";
+
+    if (!this.followsNow && !isAtOtherStep) return this.view.repaint(); // nothing has happened: stay at the earlier time
+    if (picture.live && this.film) return this.film.extend(nowUs, filmLengthMs(previous.nowUs, nowUs));
+    this.followsNow = true;
+    const followed = followsRequest ? this.history.attempts(previous.nowUs, nowUs)[0] : undefined;
+    this.#showStretch(news.replaces ? nowUs : this.shownUs, nowUs, followed);
+  }
+
+  // Notices
+
+  /** @param {string} text */
+  #setNotice(text) {
+    this.notice = { text, isRefusal: false };
+  }
+
+  /**
+   * Show the result of a run, if there is one, and widen the timeline to the whole run.
+   * @param {string | undefined} result
+   */
+  #announce(result) {
+    if (!result) return;
+    this.#setNotice(result);
+    this.windowUs = Object.values(WINDOWS_US).find((windowUs) => windowUs >= this.history.nowUs) ?? this.windowUs;
+  }
+
+  /** Describe the first time that several pods worked at once, if that is over. */
+  #firstDoubleWork() {
+    const { overlaps, nowUs } = this.history;
+    const overlap = overlaps.find(({ what, to }) => what === "works" && to < nowUs);
+    return overlap && overlapWords(overlap);
+  }
+
+  // Motion
+
+  #stop() {
+    this.#isPlaying = false;
+    this.film = undefined;
+    this.travel = undefined;
+    cancelAnimationFrame(this.#animationFrame);
+    this.view.repaint();
+  }
+
+  /**
+   * Go on to a time: show it again if it is in the history, and otherwise ask the kernel.
+   * @param {number | undefined} targetUs undefined if it is not known
+   * @param {ElectionRequest} request
+   */
+  #replayOrRequest(targetUs, request) {
+    const isRecorded = !this.followsNow && targetUs !== undefined && targetUs <= this.history.nowUs;
+    if (!isRecorded) return this.stopAndSend(request);
+    this.#stop();
+    this.#showStretch(this.shownUs, targetUs);
+  }
+
+  /**
+   * While playing, show the next slice of time, or ask the kernel for it. Without a kernel, start over when the run
+   * ends.
+   */
+  #playNextSlice() {
+    if (!this.#isPlaying || this.isWaiting) return;
+    const { nowUs } = this.history;
+    const sliceUs = PLAY_SLICE_MS * US_PER_MS;
+    if (this.hasNoKernel && this.shownUs >= nowUs) this.shownUs = 0;
+    if (this.shownUs < nowUs) this.#showStretch(this.shownUs, Math.min(nowUs, this.shownUs + sliceUs));
+    else this.send({ do: "run", seconds: sliceUs / US_PER_SECOND, quiet: true });
+  }
+
+  /**
+   * Move the picture from one time to another, with one request in slow motion.
+   * @param {number} fromUs
+   * @param {number} toUs
+   * @param {Mark} [followed] the request that the user wants explained
+   */
+  #showStretch(fromUs, toUs, followed) {
+    cancelAnimationFrame(this.#animationFrame);
+    if (toUs > fromUs && !this.notice.isRefusal) this.#setNotice("");
+    const request = followed ?? mostInteresting(this.history.attempts(fromUs, toUs));
+    const hasMotion = toUs > fromUs || request !== undefined;
+    const wantsMotion = followed !== undefined || !prefersReducedMotion();
+    if (!hasMotion || !wantsMotion || document.hidden) return this.#jumpTo(toUs);
+
+    const lengthMs = this.#isPlaying ? PLAY_SLICE_MS : filmLengthMs(fromUs, toUs);
+    const route = request && routeOf(request, this.history);
+    const film = new Film(fromUs, toUs, lengthMs, route, followed ? LEG_MS.followed : LEG_MS.passing);
+    this.#runFilm(film, { explainsLegs: followed !== undefined });
+  }
+
+  /** @param {number} timeUs */
+  #jumpTo(timeUs) {
+    this.shownUs = timeUs;
+    this.view.repaint();
+    if (this.#isPlaying) setTimeout(() => this.#playNextSlice(), PLAY_SLICE_MS);
+  }
+
+  /**
+   * @param {Film} film
+   * @param {{explainsLegs: boolean}} how
+   */
+  #runFilm(film, { explainsLegs }) {
+    /** @type {number | undefined} */
+    let startMs;
+    /** @param {number} nowMs */
+    const showMoment = (nowMs) => {
+      startMs ??= nowMs;
+      const { timeUs, travel, isOver } = film.momentAt(nowMs - startMs);
+      this.shownUs = timeUs;
+      this.travel = travel;
+      if (explainsLegs) this.#setNotice(travel?.leg.words ?? this.notice.text);
+      if (isOver) this.film = undefined;
+      this.view.repaint();
+      if (isOver) this.#playNextSlice();
+      else this.#animationFrame = requestAnimationFrame(showMoment);
+    };
+    this.film = film;
+    this.#animationFrame = requestAnimationFrame(showMoment);
+  }
+}
+
+/**
+ * Choose the request to show: the last one that is not just a renewal, or else the last renewal.
+ * @param {Mark[]} attempts
+ */
+function mostInteresting(attempts) {
+  return attempts.findLast(({ what }) => what !== "update") ?? attempts.at(-1);
+}
+
+/**
+ * Return how long the picture takes to move from one time to another.
+ * @param {number} fromUs
+ * @param {number} toUs
+ */
+function filmLengthMs(fromUs, toUs) {
+  return Math.min(FILM.longestMs, FILM.baseMs + (toUs - fromUs) / FILM.clusterUsPerMs);
+}

@@ -1,0 +1,143 @@
+/** The controls for time above the picture of an election, and their keys. */
+
+import { markup } from "../common/dom.js";
+import { iconPart } from "../common/icons.js";
+import { secondsText } from "../common/words.js";
+import { WINDOWS_US } from "./election_session.js";
+
+const USUAL_PAUSE_SECONDS = 20;
+/** The lines of Python that only move in time. Undo skips them. */
+const MOVES_IN_TIME = /^electors\.(run|goto)\(/;
+
+export class TimeBar {
+  /** Are the rarely used controls shown? */
+  showsMore = false;
+  /** What the user has typed as the length of a pause. */
+  #pauseText = String(USUAL_PAUSE_SECONDS);
+  /** The ways to let time run, with a button and a key for each. */
+  #runButtons = [
+    { label: "Run 1 s", key: ".", run: () => this.session.runFor(1) },
+    { label: "Run 10 s", key: "t", run: () => this.session.runFor(10) },
+    { label: "Next leader", key: "l", run: () => this.session.runToNextLeader() },
+    { label: "Next request", key: "r", run: () => this.session.followNextRequest() },
+  ];
+
+  /**
+   * @param {ElectionSession} session
+   * @param {() => void} repaint
+   */
+  constructor(session, repaint) {
+    this.session = session;
+    this.repaint = repaint;
+  }
+
+  get pauseSeconds() {
+    return Number(this.#pauseText) || USUAL_PAUSE_SECONDS;
+  }
+
+  /**
+   * @param {string} key
+   * @returns {boolean} whether the picture uses this key
+   */
+  runShortcut(key) {
+    const { session } = this;
+    const { history, shownUs } = session;
+    const runButton = this.#runButtons.find((button) => button.key === key);
+    if (runButton) runButton.run();
+    else if (key === " ") session.playOrPause();
+    else if (key === "u" && this.#undoableAction()) session.stopAndSend({ do: "undo" });
+    else if (key === "ArrowLeft") session.lookAt(history.previousMarkUs(shownUs));
+    else if (key === "ArrowRight") session.lookAt(history.nextMarkUs(shownUs));
+    else if (key === "Home") session.lookAt(0);
+    else if (key === "End") session.lookAt(history.nowUs);
+    else return false;
+    return true;
+  }
+
+  describe() {
+    const { session } = this;
+    const { history, shownUs, isRunning, hasNoKernel } = session;
+    const { nowUs } = history;
+    const runButtons = this.#runButtons.map(({ label, key, run }) =>
+      markup`<button class="rl-button" title="${label} (${key})" disabled=${hasNoKernel} click=${run}>${label}</button>`
+    );
+    const toggleMore = () => {
+      this.showsMore = !this.showsMore;
+      this.repaint();
+    };
+    return markup`
+      <div class="el-bar-row" role="group" aria-label="Time">
+        <button class="rl-button el-play" title="Run in real time (Space)" click=${() => session.playOrPause()}>
+          ${iconPart(isRunning ? "pause" : "play")}${isRunning ? "Pause" : "Play"}
+        </button>
+        ${runButtons}
+        ${this.#undoButton()}
+        <span class="rl-when">${secondsText(shownUs)}${shownUs < nowUs && ` of ${secondsText(nowUs)}`}</span>
+        <button class="rl-mode" hidden=${session.followsNow} click=${() => session.lookAt(nowUs)}>Now</button>
+        ${this.#runChooser()}
+        <button class="rl-button el-open" aria-expanded="${this.showsMore}" click=${toggleMore}>More</button>
+        <div class="el-rare el-more">${this.#pauseField()}${this.#windowChooser()}</div>
+      </div>`;
+  }
+
+  /**
+   * Return the user's latest action as a line of Python, or undefined. The start of a pod is part of how the run began,
+   * so it cannot be undone.
+   */
+  #undoableAction() {
+    const lines = this.session.history.picture.script.split("\n");
+    const action = lines.findLast((line) => line.startsWith("electors.") && !MOVES_IN_TIME.test(line));
+    return action?.startsWith("electors.start(") ? undefined : action;
+  }
+
+  #undoButton() {
+    const { session } = this;
+    const action = this.#undoableAction();
+    const isLive = Boolean(session.history.picture.live);
+    return markup`
+      <button class="rl-button" title=${action && `Take back ${action} (u)`} hidden=${isLive} aria-disabled=${!action}
+        disabled=${session.hasNoKernel} click=${() => session.stopAndSend({ do: "undo" })}>Undo</button>`;
+  }
+
+  /** Describe a button for each run. They are hidden while there is no other run to go to. */
+  #runChooser() {
+    const { session } = this;
+    const { runs, run: currentTip } = session.history.picture;
+    const buttons = runs.map(({ tip, title }, index) =>
+      markup`
+        <button class="rl-mode" title=${title} aria-pressed="${tip === currentTip}"
+          click=${() => session.stopAndSend({ do: "visit", step: tip })}>Run ${index + 1}</button>`
+    );
+    const hasChoice = !session.hasNoKernel && runs.some(({ tip }) => tip !== currentTip);
+    return markup`<span class="el-runs" role="group" aria-label="Runs" hidden=${!hasChoice}>${buttons}</span>`;
+  }
+
+  #pauseField() {
+    /** @param {any} event */
+    const onInput = (event) => {
+      this.#pauseText = event.target.value;
+      this.repaint();
+    };
+    return markup`
+      <label>
+        a pause lasts <input type="number" min="1" max="600" class="el-number"
+          aria-label="How long a pause lasts, in seconds" value=${this.#pauseText} input=${onInput} /> s
+      </label>`;
+  }
+
+  #windowChooser() {
+    const { session } = this;
+    const buttons = Object.entries(WINDOWS_US).map(([label, windowUs]) => {
+      const choose = () => {
+        session.windowUs = windowUs;
+        this.repaint();
+      };
+      return markup`<button class="rl-mode" aria-pressed="${
+        windowUs === session.windowUs
+      }" click=${choose}>${label}</button>`;
+    });
+    return markup`
+      <span>the timeline shows:</span>
+      <div class="rl-st-modes" role="group" aria-label="How much time the timeline shows">${buttons}</div>`;
+  }
+}

@@ -1,0 +1,178 @@
+/**
+ * The controls for the whole cluster: propose to the leader, draw a partition, heal all links, change the members. The
+ * other parts of the lab perform their actions through this one, because it knows the command that "Propose" sends.
+ */
+
+import { fill, make, markup } from "../common/dom.js";
+import { leaderOf } from "../run/cluster.js";
+import { canReconfigure } from "./actions.js";
+import { Members } from "./members.js";
+import { Partition } from "./partition.js";
+
+const NO_LEADER = "There is no leader now. To send a command to another server, open its menu.";
+
+export class ClusterControls {
+  element = make("div", { class: "rl-faults", role: "group", "aria-label": "Actions on the whole cluster" });
+  /**
+   * The form for which the user is choosing servers, if one is open.
+   * @type {ServerForm | null}
+   */
+  #form = null;
+  /**
+   * What the user has typed as a command, if anything.
+   * @type {string | undefined}
+   */
+  #typedCommand;
+  /** The value that the default command writes. It grows with each proposal, so that the entries differ. */
+  #nextValue = 1;
+
+  /**
+   * @param {Session} session
+   * @param {Parts} parts
+   * @param {(servers: Set<string> | null) => void} markServers shows on the ring which servers were chosen; null ends
+   *   the choice
+   */
+  constructor(session, parts, markServers) {
+    this.session = session;
+    this.parts = parts;
+    this.markServers = markServers;
+  }
+
+  /** Return the command that "Propose" sends. */
+  command() {
+    return this.#typedCommand?.trim() || this.#defaultCommand();
+  }
+
+  /**
+   * Ask the kernel to act on the cluster.
+   * @param {...Call} calls
+   */
+  perform(...calls) {
+    for (const { verb, args } of calls) this.session.request({ do: "act", verb, args });
+    if (calls.some(({ verb }) => verb === "propose")) {
+      this.#nextValue += 1;
+      this.update();
+    }
+  }
+
+  /**
+   * Pass a click on a server to the open form.
+   * @param {string} id
+   * @returns {boolean} false if no form is open
+   */
+  chooseServer(id) {
+    if (!this.#form) return false;
+    this.#form.choose(id, this.session.frame);
+    this.update();
+    return true;
+  }
+
+  /**
+   * Close the open form, and give the focus back to the button that opened it.
+   * @returns {boolean} false if no form is open
+   */
+  cancel() {
+    /** @type {HTMLElement | null} */
+    const opener = this.element.querySelector("[aria-pressed=true]");
+    if (!opener) return false;
+    opener.click();
+    opener.focus();
+    return true;
+  }
+
+  update() {
+    const { parts } = this;
+    const { frame, isReadOnly } = this.session;
+    if (isReadOnly) this.#form = null;
+    const form = this.#form;
+    fill(this.element)`
+      ${parts.has("commands") && this.#proposePart()}
+      ${parts.has("network") && this.#formButton("Partition…", Partition)}
+      ${parts.has("members") && canReconfigure(frame) && this.#formButton("Members…", Members)}
+      ${parts.has("network") && this.#healButton()}
+      ${form && this.#formPart(form)}`;
+    this.markServers(form ? form.markedServers(frame) : null);
+  }
+
+  #defaultCommand() {
+    const verb = this.session.frame.store ? "put" : "set";
+    return `${verb} x ${this.#nextValue}`;
+  }
+
+  /** Describe the field and the button that propose a command to the leader. */
+  #proposePart() {
+    const leader = leaderOf(this.session.frame);
+    const refusal = this.#refusalToPropose(leader);
+    /** @param {Event} event */
+    const propose = (event) => {
+      event.preventDefault();
+      if (!refusal) this.perform({ verb: "propose", args: [leader, this.command()] });
+    };
+    /** @param {any} event */
+    const rememberCommand = (event) => {
+      this.#typedCommand = event.target.value;
+    };
+    return markup`
+      <form class="rl-propose" submit=${propose}>
+        <input type="text" class="rl-input" aria-label="Command to propose" spellcheck="false"
+          value=${this.#typedCommand ?? this.#defaultCommand()} input=${rememberCommand} />
+        <button type="submit" class="rl-button" aria-disabled=${refusal !== ""}
+          title=${refusal || `Send this command to ${leader}, the leader.`}>Propose</button>
+      </form>`;
+  }
+
+  /**
+   * Return why nothing can be proposed now, or "".
+   * @param {string} leader its id, or ""
+   */
+  #refusalToPropose(leader) {
+    const { frame, readOnlyReason } = this.session;
+    if (readOnlyReason) return readOnlyReason;
+    if (!leader) return NO_LEADER;
+    return frame.servers[leader].can.propose ?? "";
+  }
+
+  #healButton() {
+    const { frame, isReadOnly, readOnlyReason } = this.session;
+    const hasCuts = Object.keys(frame.cuts).length > 0;
+    const hint = hasCuts ? "Make all links work again." : "No link is cut.";
+    return markup`
+      <button class="rl-button" data-idle=${!hasCuts} aria-disabled=${!hasCuts || isReadOnly}
+        title=${readOnlyReason || hint} click=${() => this.perform({ verb: "heal", args: [] })}>Heal all</button>`;
+  }
+
+  /**
+   * Describe the button that opens and closes a form.
+   * @param {string} label
+   * @param {new () => ServerForm} Form
+   */
+  #formButton(label, Form) {
+    const { isReadOnly, readOnlyReason } = this.session;
+    const isOpen = this.#form instanceof Form;
+    const toggle = () => this.#showForm(isOpen ? null : new Form());
+    return markup`
+      <button class="rl-button" aria-pressed="${isOpen}" aria-disabled=${isReadOnly} title=${readOnlyReason || null}
+        click=${toggle}>${label}</button>`;
+  }
+
+  /** @param {ServerForm} form */
+  #formPart(form) {
+    /** @type {FormHost} */
+    const host = {
+      perform: (...calls) => this.perform(...calls),
+      repaint: () => this.update(),
+      close: () => this.#showForm(null),
+    };
+    return markup`
+      <div class=${form.className} role="group" aria-label=${form.label}>
+        ${form.describe(this.session.frame, host)}
+        <button class="rl-button" click=${() => this.cancel()}>Cancel</button>
+      </div>`;
+  }
+
+  /** @param {ServerForm | null} form */
+  #showForm(form) {
+    this.#form = form;
+    this.update();
+  }
+}

@@ -1,0 +1,179 @@
+/**
+ * Count how close each decision is to its majority: the votes of an election, the copies of an entry, and the answers
+ * for a read.
+ */
+
+import { counted } from "../common/words.js";
+import { configurationOf, isCampaigning, isJoint } from "./cluster.js";
+
+/** @type {Record<Tally["unit"], string>} */
+const PLURALS = { vote: "votes", "pre-vote": "pre-votes", answer: "answers", copy: "copies" };
+
+/**
+ * Return what a server needs a majority for: a candidate for its votes, and a leader for its newest entry until every
+ * member has it.
+ * @param {Frame} frame
+ * @param {string} id
+ * @returns {Tally | undefined}
+ */
+export function tallyOf(frame, id) {
+  const server = frame.servers[id];
+  if (!server || server.crashed) return undefined;
+  if (isCampaigning(server)) return campaignTally(frame, id);
+  if (server.role !== "leader" || !Object.keys(server.progress).length) return undefined;
+  // Copies of an entry from an earlier term do not commit it (§5.4.2), so they are not worth counting.
+  if (server.log[server.last_index]?.term !== server.term) return undefined;
+  return victoryTally(frame, id) ?? copyTally(frame, id);
+}
+
+/**
+ * Return the tallies that do not fit beside a server: those for reads, and all those of a joint configuration.
+ * @param {Frame} frame
+ * @returns {Tally[]}
+ */
+export function largeTallies(frame) {
+  const tallies = [];
+  for (const [id, server] of Object.entries(frame.servers)) {
+    if (!server.crashed) tallies.push(readTally(frame, id), jointTally(frame, id));
+  }
+  return tallies.filter((tally) => tally !== undefined);
+}
+
+/**
+ * Describe a tally in words: "2 votes of 5, 3 needed: S1, S3".
+ * @param {Tally} tally
+ */
+export function tallyWords(tally) {
+  const words = tally.counts.map((count) => countWords(count, tally)).join("; ");
+  const subjectIsObvious = tally.about.endsWith("votes");
+  return subjectIsObvious ? words : `${tally.about}: ${words}`;
+}
+
+/**
+ * @param {Count} count
+ * @param {Tally} tally
+ */
+function countWords({ name, members, have, need }, { unit, anonymous }) {
+  let words = `${counted(have, unit, PLURALS[unit])} of ${members.length}, ${need} needed`;
+  if (name) words = `${name} members: ${words}`;
+  const supporters = members.filter((member) => member.counts).map(({ id }) => id);
+  if (supporters.length && !anonymous) words += `: ${supporters.join(", ")}`;
+  return words;
+}
+
+/**
+ * @param {Frame} frame
+ * @param {string} id of a candidate or pre-candidate
+ * @returns {Tally}
+ */
+function campaignTally(frame, id) {
+  const { role, votes } = frame.servers[id];
+  const unit = role === "candidate" ? "vote" : "pre-vote";
+  const counts = countMajorities(configurationOf(frame, id), (voter) => Boolean(votes[voter]));
+  return { about: PLURALS[unit], unit, counts };
+}
+
+/**
+ * Return the votes that elected a leader, as long as no follower has confirmed anything to it. A leader does not keep
+ * its votes, so we work them out from the voters.
+ * @param {Frame} frame
+ * @param {string} id of a leader
+ * @returns {Tally | undefined}
+ */
+function victoryTally(frame, id) {
+  const { log, last_index, progress, term } = frame.servers[id];
+  const isNewlyElected = log[last_index].kind === "no-op" && Object.values(progress).every((peer) => !peer.match_index);
+  if (!isNewlyElected) return undefined;
+
+  const replies = Object.values(frame.messages).filter(({ kind, dst }) => kind === "RequestVoteReply" && dst === id);
+  const stillInFlight = new Set(replies.map(({ src }) => src));
+  const counts = countMajorities(configurationOf(frame, id), (voter) => {
+    const server = frame.servers[voter];
+    return server?.voted_for === id && server.term === term && !stillInFlight.has(voter);
+  });
+  if (counts.some(({ have, need }) => have < need)) return undefined;
+  return { about: "votes", unit: "vote", counts: counts.map(withoutSurplus), anonymous: true };
+}
+
+/**
+ * Leave out the votes that arrived after the majority, because a leader ignores them. We do not know which ones they
+ * were.
+ * @param {Count} count
+ * @returns {Count}
+ */
+function withoutSurplus(count) {
+  const members = count.members.map(({ id, counts }, position) => ({ id, counts: counts && position < count.need }));
+  return { ...count, members, have: Math.min(count.have, count.need) };
+}
+
+/**
+ * Count the copies of a leader's newest entry, unless every member has it.
+ * @param {Frame} frame
+ * @param {string} id of a leader
+ * @returns {Tally | undefined}
+ */
+function copyTally(frame, id) {
+  const { last_index, durable_index, progress } = frame.servers[id];
+  const counts = countMajorities(configurationOf(frame, id), (voter) => {
+    if (voter === id) return (durable_index ?? last_index) >= last_index;
+    return (progress[voter]?.match_index ?? 0) >= last_index;
+  });
+  const isEverywhere = counts.every(({ have, members }) => have === members.length);
+  return isEverywhere ? undefined : { about: `entry ${last_index}`, unit: "copy", counts };
+}
+
+/**
+ * Count the answers to the round of heartbeats that a leader's oldest read waits for.
+ * @param {Frame} frame
+ * @param {string} id
+ * @returns {Tally | undefined}
+ */
+function readTally(frame, id) {
+  const { role, reads, progress } = frame.servers[id];
+  const rounds = Object.values(reads ?? {});
+  if (role !== "leader" || !rounds.length) return undefined;
+  const round = Math.min(...rounds);
+  const counts = countMajorities(configurationOf(frame, id), (voter) => {
+    return voter === id || (progress[voter]?.acked_round ?? 0) >= round;
+  });
+  return { about: `read at ${id}, round ${round}`, unit: "answer", counts };
+}
+
+/**
+ * Return a server's tally with its name in the title, if its configuration is joint.
+ * @param {Frame} frame
+ * @param {string} id
+ * @returns {Tally | undefined}
+ */
+function jointTally(frame, id) {
+  if (!isJoint(configurationOf(frame, id))) return undefined;
+  const tally = tallyOf(frame, id);
+  if (!tally) return undefined;
+  const about = tally.unit === "copy" ? `${tally.about} at ${id}` : `${tally.about} for ${id}`;
+  return { ...tally, about };
+}
+
+/**
+ * Count each majority that a configuration needs.
+ * @param {Configuration} configuration
+ * @param {(id: string) => boolean} supports
+ * @returns {Count[]}
+ */
+function countMajorities(configuration, supports) {
+  const { old, voters } = configuration;
+  if (!isJoint(configuration)) return [countMajority("", voters, supports)];
+  return [countMajority("old", old, supports), countMajority("new", voters, supports)];
+}
+
+/**
+ * @param {string} name
+ * @param {string[]} voters
+ * @param {(id: string) => boolean} supports
+ * @returns {Count}
+ */
+function countMajority(name, voters, supports) {
+  const supporters = voters.filter(supports).map((id) => ({ id, counts: true }));
+  const others = voters.filter((id) => !supports(id)).map((id) => ({ id, counts: false }));
+  const need = Math.floor(voters.length / 2) + 1;
+  return { name, members: [...supporters, ...others], have: supporters.length, need };
+}
