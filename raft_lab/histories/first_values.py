@@ -35,14 +35,20 @@ def starting_anyhow(history: History, name: str) -> Model:
         """Return whether an operation changes nothing. A read that shows a first value does change what is known."""
         if not model.reads(operation):
             return False
+        if operation.unknown:  # without an answer, it shows no value
+            return True
         keys = model.keys(operation) or ()
-        return operation.unknown or all(key in known_after and known_after[key] < operation.called for key in keys)
+        return all(key in known_after and known_after[key] < operation.called for key in keys)
 
     return replace(model, reads=reads)
 
 
 def values_observed(operation: Operation) -> Iterator[tuple[Any, Any]]:
-    """Yield each key whose value an operation shows, with the value that it had just before the operation."""
+    """Yield each key whose value an operation shows, with the value that it had just before the operation.
+
+    If an operation shows only that the key existed, or only its version, a placeholder stands for the value. No later
+    operation can see the placeholder, because this operation deletes or overwrites it.
+    """
     may_have_succeeded = operation.unknown or operation.result
     match operation:
         case Operation(kind="txn", returned=int(), failed=False):
@@ -54,7 +60,7 @@ def values_observed(operation: Operation) -> Iterator[tuple[Any, Any]]:
         case Operation(kind="cas", argument=(old, _)) if may_have_succeeded:
             yield operation.key, old
         case Operation(kind="delete") if operation.result is not False:
-            yield operation.key, "anything"  # the key existed, and its value does not matter any more
+            yield operation.key, "anything"
         # The value of a versioned register is `(version, value)`.
         case Operation(kind="read (versioned)", result=(int(), _)):
             yield operation.key, operation.result
@@ -95,6 +101,7 @@ def _store_with_unknown_data() -> Model:
         before = _data_seen_by(operation, known)
         fits, after = store.step(before, operation)
         observed_keys = [key for key, _ in values_observed(operation)]
+        # The store leaves out keys that were deleted, or were read and did not exist. Remember that they are known.
         absent = {key: _ABSENT for key in [*before, *observed_keys] if key not in after}
         return fits, FrozenMap({**known, **after, **absent})
 
@@ -119,7 +126,8 @@ def _with_unknown_value(model: Model) -> Model:
 
     def step(state: Any, operation: Operation) -> tuple[bool, Any]:
         if state is None:
-            state = next((value for _, value in values_observed(operation)), model.initial)
+            observed = [value for _, value in values_observed(operation)]
+            state = observed[0] if observed else model.initial
         if state is None:  # a read of nil has shown nothing
             return True, None
         return model.step(state, operation)

@@ -33,7 +33,7 @@ def independent_groups(operations: Iterable[Operation], model: Model) -> list[li
 
     group_of_key: dict[Any, _Group] = {}
     for operation, keys in zip(relevant, touched_keys, strict=True):
-        _add(operation, keys or (None,), group_of_key)
+        _add(operation, keys or (None,), group_of_key)  # operations without any key share the group of the key None
     distinct_groups = dict.fromkeys(group_of_key.values())
     return sorted((group.operations for group in distinct_groups), key=len)
 
@@ -54,8 +54,11 @@ def _add(operation: Operation, keys: tuple[Any, ...], group_of_key: dict[Any, _G
     merged = max(existing, key=lambda group: len(group.keys)) if existing else _Group()
     merged.operations.append(operation)
     for key in keys:
-        group = group_of_key.get(key) or _Group(keys=[key])
-        if group is not merged:
+        group = group_of_key.get(key)
+        if group is None:
+            merged.keys.append(key)
+            group_of_key[key] = merged
+        elif group is not merged:
             merged.operations += group.operations
             merged.keys += group.keys
             group_of_key.update(dict.fromkeys(group.keys, merged))

@@ -55,8 +55,10 @@ class SetOrder:
         order = self._order(answered)
         if order is not None:
             return answered, order
-        # Bisect for the first count that has no order. The counts start at 1, so its index is the count before it.
-        explained = bisect_left(range(1, answered), True, key=lambda count: self._order(count) is None)
+        # If some results have an order, fewer results have one, too. So a binary search finds the limit.
+        counts = range(answered)
+        first_without_order = bisect_left(counts, True, lo=1, key=lambda count: self._order(count) is None)
+        explained = first_without_order - 1
         return explained, self._order(explained) or []
 
     def _order(self, count: int) -> list[int] | None:
@@ -75,12 +77,15 @@ class SetOrder:
         present: frozenset[Any] = frozenset()
         now = 0  # the moment of the latest read so far
         for elements, reads in self._reads_by_result(count):
+            if not present <= elements:
+                return None  # an element has disappeared
             new_elements = elements - present
-            if not present <= elements or not new_elements <= self._adds.keys():
-                return None
+            if not new_elements <= self._adds.keys():
+                return None  # an element was never added
             placements += [self._place(add, now, len(elements)) for add in self._adds_to_place(new_elements, count)]
             for element in new_elements:  # the reads must wait until each new element has been added once
-                now = max(now, self._called(self._adds[element][0]))
+                earliest_add = self._adds[element][0]
+                now = max(now, self._called(earliest_add))
             for read in reads:
                 if len(self.operations[read].result or ()) > len(elements):
                     return None  # the result contains an element twice
@@ -88,6 +93,7 @@ class SetOrder:
                 placements.append(_Placement(now, len(elements), read))
             present = elements
 
+        # The remaining adds must come after all reads, or a read would contain their elements.
         larger_than_any_set = len(self._adds) + 1
         placements += [self._place(add, now, larger_than_any_set) for add in self._adds_never_read(present, count)]
         return placements

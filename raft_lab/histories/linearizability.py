@@ -170,22 +170,35 @@ def _search_all(groups: list[list[Operation]], model: Model, budget: int) -> lis
     searches = [Search(group, model) for group in groups]
     equal_share = budget // max(1, len(searches))
     first_failure = inf  # the moment at which the earliest impossible operation returned
-    for share in (equal_share, budget):
-        for index, search in enumerate(searches):
-            if share == budget and first_failure < inf:
-                return searches
-            if search.found_order is not None:
-                continue
-            steps_left = budget - sum(other.steps for other in searches)
-            search.run(min(share, steps_left), until=first_failure)
-            if search.failed:
-                searches[index] = _locate_failure(search, until=first_failure)
-                first_failure = min(first_failure, _moment_of_failure(searches[index]))
+    for index, search in enumerate(searches):
+        if search.found_order:
+            continue
+        search.run(min(equal_share, _steps_left(budget, searches)), until=first_failure)
+        if search.failed:
+            searches[index] = _locate_failure(search, until=first_failure)
+            first_failure = min(first_failure, _moment_of_failure(searches[index]))
+    if first_failure < inf:
+        return searches
+
+    for index, search in enumerate(searches):
+        if search.found_order:
+            continue
+        search.run(_steps_left(budget, searches))
+        if search.failed:
+            searches[index] = _locate_failure(search)
+            break
     return searches
 
 
-def _locate_failure(search: Search, until: float) -> Search:
-    """Repeat a failed search without looking ahead: only such a search finds out how far an order can get."""
+def _steps_left(budget: int, searches: list[Search]) -> int:
+    return budget - sum(search.steps for search in searches)
+
+
+def _locate_failure(search: Search, until: float = inf) -> Search:
+    """Return a failed search whose `furthest` is the impossible operation. Look no further than the moment `until`.
+
+    A search that looks ahead gives up before it reaches that operation, so it is repeated without looking ahead.
+    """
     if not search.looks_ahead:
         return search
     repeated = Search(search.operations, replace(search.model, effect=None, too_late=None))
@@ -237,6 +250,7 @@ def _verdict(history: History, model: Model, searches: list[Search] | list[SetOr
 
 
 def _best_order(search: Search | SetOrder) -> list[_Placed]:
+    """Return the longest order that a search has found. Its points never decrease, so that orders can be merged."""
     order = []
     point = 0
     for number in search.best_order:

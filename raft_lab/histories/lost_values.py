@@ -22,7 +22,7 @@ class LostValues:
         self._operations = operations
         self._model = model
         self._writers: dict[Any, int] = {}  # for each effect (see `Model.effect`), the operations that have it
-        self._observers = 0
+        self._observers = 0  # the operations whose results show the key's value
         self._sources: dict[Any, int] = {}  # the results of `_sources_of`
         for number, operation in enumerate(operations):
             effect = model.effect(operation)
@@ -34,8 +34,10 @@ class LostValues:
     @staticmethod
     def can_be_noticed(operations: Sequence[Operation], model: Model) -> bool:
         """Return whether the model knows the effects of operations, and all of these touch the same single key."""
+        if model.effect is None:
+            return False
         distinct_keys = {model.keys(operation) for operation in operations}
-        if model.effect is None or len(distinct_keys) != 1:
+        if len(distinct_keys) != 1:
             return False
         keys = distinct_keys.pop()
         return keys is not None and len(keys) == 1
@@ -45,13 +47,15 @@ class LostValues:
         assert self._model.reply is not None
         observers = self._observers & unplaced
         for _ in range(min(LOOKAHEAD, observers.bit_count())):
-            lowest_bit = observers & -observers
+            lowest_bit = observers & -observers  # take the observer with the lowest number out of the mask
             observers ^= lowest_bit
             observer = self._operations[lowest_bit.bit_length() - 1]
-            if self._can_become(self._model.reply(state, observer), observer.result):
+            result_now = self._model.reply(state, observer)
+            if self._can_become(result_now, observer.result):
                 continue  # the present value explains it
             observed = observer.argument[0] if observer.kind == "cas" else observer.result
-            if not self._sources_of(observed) & unplaced:
+            can_still_be_written = self._sources_of(observed) & unplaced
+            if not can_still_be_written:
                 return True
         return False
 
@@ -74,7 +78,9 @@ class LostValues:
             return False
         if not value:  # the key is missing or empty
             return True
-        return isinstance(value, str | tuple) and type(value) is type(goal) and goal[: len(value)] == value
+        if not isinstance(value, str | tuple) or type(value) is not type(goal):
+            return False
+        return bool(goal[: len(value)] == value)
 
 
 def _observes_a_value(operation: Operation) -> bool:

@@ -66,15 +66,17 @@ def _judge_with_initial(history: History, model: Model, initial: str, budget: in
     if model.name not in _MODELS_WITH_FIRST_VALUES:
         raise HistoryError(f"a {model.name} always starts empty: leave out --initial")
     if initial == "as-read":
+        # Try the usual first value first. If it explains the history, no other one is needed.
         verdict = check_linearizable(history, model, budget=budget)
         if verdict.linearizable is not False:
             return verdict
         return check_linearizable(history, starting_anyhow(history, model.name), budget=budget)
-    if model.name != _VERSIONED:
-        model = MODELS[model.name](_first_value(history, initial))
-    elif initial != "nil":
-        raise HistoryError("a versioned register starts with a version and a value: use --initial as-read")
-    return check_linearizable(history, model, budget=budget)
+    if model.name == _VERSIONED:
+        if initial != "nil":
+            raise HistoryError("a versioned register starts with a version and a value: use --initial as-read")
+        return check_linearizable(history, model, budget=budget)  # it starts without a value anyway
+    make_model = MODELS[model.name]
+    return check_linearizable(history, make_model(_first_value(history, initial)), budget=budget)
 
 
 def _first_value(history: History, typed: str) -> Any:
@@ -139,6 +141,7 @@ def _refused_write(verdict: Linearizability) -> Operation | None:
         return None
     for key, value in values_observed(read):
         for write in verdict.history.operations:
-            if write.failed and (write.key, write.argument) == (key, value) and write.called <= read.returned:
+            is_refused_source = write.failed and (write.key, write.argument) == (key, value)
+            if is_refused_source and write.called <= read.returned:
                 return write
     return None

@@ -93,6 +93,7 @@ class _Explanation:
             if operation.returned is None or operation.returned >= self.impossible.called:
                 continue
             keys = self.model.keys(operation)
+            # An operation that names no keys may touch any of them.
             if not own_keys or keys is None or own_keys.intersection(keys):
                 yield operation
 
@@ -135,4 +136,5 @@ def _text_that_looks_like_another_value(history: History) -> str:
             continue
         for value in (operation.key, operation.argument, operation.result):
             words.update(_QUOTED_STRING_OR_WORD.findall(value_text(value, quotes=True)))
-    return min((word for word in words if f'"{word}"' in words), default="")
+    also_in_quotes = [word for word in words if f'"{word}"' in words]
+    return min(also_in_quotes, default="")

@@ -16,6 +16,8 @@ from raft_lab.sim.actions import Action, Crash, Cut, Heal, Mend, Partition, Prop
 EARLIER = "earlier"
 """The client of the commands that are already in the logs when the run begins."""
 
+_NO_INDEX = 0  # in the answers of servers that are external programs, whose logs the lab cannot see
+
 
 def history_of(cluster: Cluster) -> History:
     """Return the requests that clients sent to a cluster and the answers that they got, up to the present step.
@@ -128,9 +130,11 @@ class Recorder:
         machine = start.ghosts.machine(commit_index)
         self._first_data = machine.data
         self._latest_seq = {client: session.seq for client, session in machine.sessions.items()}
+        # Uncommitted commands in the first logs may still be applied, so they count as sent and not yet answered.
         for command in _commands_after(commit_index, start):
             if not _opens_session(command.client, command.seq):
-                self._request_for(command.op, command.client, command.seq).attempts = 1
+                request = self._request_for(command.op, command.client, command.seq)
+                request.attempts = 1
 
     def record(self, before: World, action: Action, done: Transition) -> None:
         """Record the requests and answers of the action that changed `before` into `done.world`."""
@@ -160,7 +164,8 @@ class Recorder:
     def _request_for(self, op: Any, client: str, seq: int) -> _Request:
         """Return the request to which a command belongs. It is a new one, unless a session repeats the command."""
         if not client:
-            return self._new_command(EARLIER if self.moment == 0 else "", op)
+            name = EARLIER if self.moment == 0 else ""  # `operations` names the clients that have no name yet
+            return self._new_command(name, op)
         request = self._session_commands.get((client, seq, op))
         if request is None:
             request = self._new_command(client, op)
@@ -179,10 +184,11 @@ class Recorder:
     def _record_proposal(self, proposal: Propose, reply: Accepted | Rejected | None, before: World) -> None:
         request = self._request_for(proposal.op, proposal.client, proposal.seq)
         client_has_moved_on = proposal.seq < self._latest_seq.get(proposal.client, 0)
-        is_late_copy = client_has_moved_on and request.returned is not None and not request.failed
+        was_answered = request.returned is not None and not request.failed
+        is_late_copy = client_has_moved_on and was_answered  # no client waits for the answer to such a copy
         if not is_late_copy:
             self._record_attempt(request, proposal.server, reply)
-        # Servers that are programs address their answers to a client, and any of them may answer.
+        # Only servers that are external programs have `client_of`. They answer to that name, from any server.
         if client_of := getattr(before.behaviour, "client_of", None):
             self._waiting_for_programs[client_of(before.servers[proposal.server])] = request
 
@@ -195,7 +201,7 @@ class Recorder:
                 request.refuse(self.moment)
             return
         if not request.attempts:
-            request.called = self.moment
+            request.called = self.moment  # earlier attempts were refused, so it cannot have happened before
         request.attempts += 1
         request.reopen()
         if isinstance(reply, Accepted):
@@ -211,13 +217,15 @@ class Recorder:
 
     def _forget_requests_at(self, server: str) -> None:
         """Record that a server has lost its connections to clients, so that it will never answer them."""
-        self._waiting_commands = {key: request for key, request in self._waiting_commands.items() if key[0] != server}
-        self._waiting_reads = {key: request for key, request in self._waiting_reads.items() if key[0] != server}
+        self._waiting_commands = _without_server(self._waiting_commands, server)
+        self._waiting_reads = _without_server(self._waiting_reads, server)
 
     def _record_answer(self, answer: Answer, server: str, before: World, after: World) -> None:
         match answer:
-            case Applied(0, Command(client=client), reply) if client in self._waiting_for_programs:
-                self._waiting_for_programs.pop(client).answer(self.moment, reply)  # programs do not name an index
+            case Applied(index, Command(client=client), reply) if (
+                index == _NO_INDEX and client in self._waiting_for_programs
+            ):
+                self._waiting_for_programs.pop(client).answer(self.moment, reply)
             case Applied(index, _, reply):
                 term = _term_of_applied_entry(server, index, before, after)
                 if request := self._waiting_commands.pop((server, index, term), None):
@@ -227,11 +235,17 @@ class Recorder:
                     request.answer(self.moment, data)
 
     def _record_reply_to_command(self, request: _Request, reply: Any) -> None:
+        """Record a result. The replies `EXPIRED` and `ANSWERED` only say that this attempt was not applied."""
         is_about_the_session = bool(request.client) and reply in (EXPIRED, ANSWERED)
         if not is_about_the_session:
             request.answer(self.moment, reply)
         elif reply == EXPIRED and request.attempts == 1:  # with several attempts, another one may have been applied
             request.refuse(self.moment)
+
+
+def _without_server(waiting: dict[Any, _Request], server: str) -> dict[Any, _Request]:
+    """Return the requests that wait at other servers. Each key of `waiting` begins with the server's name."""
+    return {key: request for key, request in waiting.items() if key[0] != server}
 
 
 def _opens_session(client: str, seq: int) -> bool:
@@ -264,7 +278,7 @@ def _term_of_applied_entry(server: str, index: int, before: World, after: World)
         log = world.servers[server].log
         if log.snapshot.last_included_index <= index <= log.last_index:
             return log.term(index)
-    return 0
+    return 0  # neither log has the entry; no request waits for term 0
 
 
 def _marks(before: World, action: Action, after: World) -> Iterator[tuple[str, str]]:

@@ -6,13 +6,13 @@ is still to be placed. If none fits, it backtracks. It never enters the same sit
 Answered operations are numbered in order of return, and the unanswered ones come after them. The model's states are
 numbered in the order in which the search finds them. For speed, a situation of the search is four integers:
 
-    base     the lowest number that is not placed; all operations before it are placed
-    ahead    a bit mask of the answered operations that are placed after it: bit i is operation `base + i`
-    extra    a bit mask of the unanswered operations that are placed: bit i is the i-th unanswered operation
-    state    the number of the model's state after all placed operations
+    base                the lowest number that is not placed; all operations before it are placed
+    placed_answered     a bit mask of the answered operations that are placed after it: bit i is operation `base + i`
+    placed_unanswered   a bit mask of the unanswered operations that are placed: bit i is the i-th of them
+    state               the number of the model's state after all placed operations
 
-For example, if operations 0, 1 and 3 are placed, `base` is 2 and `ahead` is 0b10. Placing operation 2 sets bit 0, which
-gives 0b11. Then `base` moves past both operations to 4, and `ahead` becomes 0.
+For example, if operations 0, 1 and 3 are placed, `base` is 2 and `placed_answered` is 0b10. Placing operation 2 sets
+bit 0, which gives 0b11. Then `base` moves past both operations to 4, and `placed_answered` becomes 0.
 
 `mask & -mask` is the lowest bit that is set in a mask, and `bit.bit_length() - 1` is the position of that bit.
 """
@@ -37,14 +37,14 @@ class _Situation:
     The module's docstring explains the first four fields.
 
     Attributes:
-        untried_answered: a mask like `ahead`.
-        untried_unanswered: a mask like `extra`.
+        untried_answered: a mask like `placed_answered`.
+        untried_unanswered: a mask like `placed_unanswered`.
         order_length: how many operations are placed.
     """
 
     base: int
-    ahead: int
-    extra: int
+    placed_answered: int
+    placed_unanswered: int
     state: int
     untried_answered: int
     untried_unanswered: int
@@ -81,24 +81,28 @@ class Search:
         self._answered_count = len(answered)
         self._all_operations = (1 << len(operations)) - 1
 
-        # For each value of `base`, the operations that can be placed next, as masks like `ahead` and `extra`
+        # The operations that can be placed next, as one mask for each value of `base`. An operation can be next only
+        # if it was called before operation `base` returned. The shift makes bit 0 stand for operation `base`.
         reads = sum(1 << number for number, operation in enumerate(answered) if model.reads(operation))
         candidates = self._called_before_each_return(answered)
         self._next_reads = [(mask & reads) >> base for base, mask in enumerate(candidates)]
         self._next_writes = [(mask & ~reads) >> base for base, mask in enumerate(candidates)]
         self._next_unanswered = self._called_before_each_return(unanswered)
 
+        # The model's states and their numbers, and for each operation, which state it turns into which
         self._states: list[Any] = [model.initial]
         self._state_numbers: dict[Any, int] = {model.initial: 0}
-        self._next_states: list[dict[int, int]] = [{} for _ in self.operations]  # the results of `_state_after`
+        self._next_states: list[dict[int, int]] = [{} for _ in self.operations]
+
         self._lost_values: LostValues | None = None
         if LostValues.can_be_noticed(operations, model):
             self._lost_values = LostValues(self.operations, model)
 
-        self._visited: dict[tuple[int, int, int], list[int]] = {}  # for `base`, `ahead` and `state`, each `extra`
-        self._order: list[int] = []
-        self._stack: list[_Situation] = []
-        self._enter(base=0, ahead=0, extra=0, state=0)
+        # For each `(base, placed_answered, state)` that the search has reached, the `placed_unanswered` of each visit
+        self._visited: dict[tuple[int, int, int], list[int]] = {}
+        self._order: list[int] = []  # the numbers of the placed operations
+        self._stack: list[_Situation] = []  # the situations to which the search can backtrack
+        self._enter(base=0, placed_answered=0, placed_unanswered=0, state=0)
 
     @property
     def looks_ahead(self) -> bool:
@@ -124,8 +128,11 @@ class Search:
         """Return the model's states in all visited situations in which this answered operation could be placed next."""
         earliest_base = bisect_left(self.returns, self.operations[number].called)
         states = set()
-        for base, ahead, state in self._visited:
-            if earliest_base <= base <= number and not ahead & (1 << (number - base)):
+        for base, placed_answered, state in self._visited:
+            if not earliest_base <= base <= number:
+                continue
+            is_placed = placed_answered & (1 << (number - base))
+            if not is_placed:
                 states.add(state)
         return [self._states[state] for state in sorted(states)]
 
@@ -143,96 +150,111 @@ class Search:
     def _state_after(self, number: int, state: int) -> int:
         """Return the state after an operation, or `_DOES_NOT_FIT` if it cannot have had its result in `state`."""
         next_state = self._next_states[number].get(state)
-        if next_state is None:
-            fits, value = self.model.step(self._states[state], self.operations[number])
-            next_state = self._state_numbers.setdefault(value, len(self._states)) if fits else _DOES_NOT_FIT
-            if next_state == len(self._states):  # the search has not seen this state before
-                self._states.append(value)
-            self._next_states[number][state] = next_state
+        if next_state is not None:
+            return next_state
+        fits, model_state = self.model.step(self._states[state], self.operations[number])
+        next_state = self._number_of(model_state) if fits else _DOES_NOT_FIT
+        self._next_states[number][state] = next_state
         return next_state
+
+    def _number_of(self, model_state: Any) -> int:
+        """Return the number of a state of the model. A new state gets the next free number."""
+        free_number = len(self._states)
+        number = self._state_numbers.setdefault(model_state, free_number)
+        if number == free_number:
+            self._states.append(model_state)
+        return number
 
     def _try_next_operation(self, situation: _Situation) -> None:
         """Try to place one more operation. Answered ones come first, and of those, the one that returns first."""
-        del self._order[situation.order_length :]
+        del self._order[situation.order_length :]  # undo what earlier attempts from this situation have placed
         self.steps += 1
-        ahead, extra = situation.ahead, situation.extra
+        placed_answered = situation.placed_answered
+        placed_unanswered = situation.placed_unanswered
         if situation.untried_answered:
             bit = situation.untried_answered & -situation.untried_answered
             situation.untried_answered ^= bit
-            ahead |= bit
+            placed_answered |= bit
             number = situation.base + bit.bit_length() - 1
         else:
             bit = situation.untried_unanswered & -situation.untried_unanswered
             situation.untried_unanswered ^= bit
-            extra |= bit
+            placed_unanswered |= bit
             number = self._answered_count + bit.bit_length() - 1
 
         state = self._state_after(number, situation.state)
         if state == _DOES_NOT_FIT:
             return
-        if number >= self._answered_count and state == situation.state:
+        is_unanswered = number >= self._answered_count
+        if is_unanswered and state == situation.state:
             return  # an unanswered operation that changes nothing explains nothing
         self._order.append(number)
-        self._enter(situation.base, ahead, extra, state)
+        self._enter(situation.base, placed_answered, placed_unanswered, state)
 
-    def _enter(self, base: int, ahead: int, extra: int, state: int) -> None:
+    def _enter(self, base: int, placed_answered: int, placed_unanswered: int, state: int) -> None:
         """Put a situation on the stack, unless it completes the order, is a dead end, or has been visited before."""
-        base, ahead = self._place_fitting_reads(base, ahead, state)
+        base, placed_answered = self._place_fitting_reads(base, placed_answered, state)
         if base > self.furthest:
             self.furthest = base
             self.best_order = self._order.copy()
         if base == self._answered_count:
             self.found_order = True
             return
-        if self._is_dead_end(base, ahead, extra, state):
+        if self._is_dead_end(base, placed_answered, placed_unanswered, state):
             return
 
-        # A visit that had used up only some of these unanswered operations could do all that this one can.
-        earlier_extras = self._visited.setdefault((base, ahead, state), [])
-        for earlier in earlier_extras:
-            if earlier & extra == earlier:
+        # An earlier visit that had placed a subset of these unanswered operations had every choice that this one has.
+        earlier_visits = self._visited.setdefault((base, placed_answered, state), [])
+        for placed_earlier in earlier_visits:
+            is_subset = placed_earlier & placed_unanswered == placed_earlier
+            if is_subset:
                 return
-        earlier_extras.append(extra)
+        earlier_visits.append(placed_unanswered)
 
-        untried_answered = self._next_writes[base] & ~ahead
-        untried_unanswered = self._next_unanswered[base] & ~extra
-        situation = _Situation(base, ahead, extra, state, untried_answered, untried_unanswered, len(self._order))
+        untried_answered = self._next_writes[base] & ~placed_answered
+        untried_unanswered = self._next_unanswered[base] & ~placed_unanswered
+        situation = _Situation(
+            base, placed_answered, placed_unanswered, state, untried_answered, untried_unanswered, len(self._order)
+        )
         self._stack.append(situation)
 
-    def _place_fitting_reads(self, base: int, ahead: int, state: int) -> tuple[int, int]:
-        """Place all reads that fit the state, and return the new `base` and `ahead`.
+    def _place_fitting_reads(self, base: int, placed_answered: int, state: int) -> tuple[int, int]:
+        """Place all reads that fit the state, and return the new `base` and `placed_answered`.
 
         Reads change nothing, so it is never better to place one later.
         """
         while base < self._answered_count:
-            reads = self._next_reads[base] & ~ahead
+            reads = self._next_reads[base] & ~placed_answered
             while reads:
                 bit = reads & -reads
                 reads ^= bit
                 number = base + bit.bit_length() - 1
                 self.steps += 1
                 if self._state_after(number, state) != _DOES_NOT_FIT:
-                    ahead |= bit
+                    placed_answered |= bit
                     self._order.append(number)
-            if not ahead & 1:  # operation `base` is still not placed
+            if not placed_answered & 1:  # operation `base` is still not placed
                 break
             # Move `base` to the next operation that is not placed. That can allow more reads.
-            lowest_unset_bit = ~ahead & (ahead + 1)
+            lowest_unset_bit = ~placed_answered & (placed_answered + 1)
             distance = lowest_unset_bit.bit_length() - 1
             base += distance
-            ahead >>= distance
-        return base, ahead
+            placed_answered >>= distance
+        return base, placed_answered
 
-    def _is_dead_end(self, base: int, ahead: int, extra: int, state: int) -> bool:
-        """Return whether a look at the next operations shows that no order from here can explain them."""
+    def _is_dead_end(self, base: int, placed_answered: int, placed_unanswered: int, state: int) -> bool:
+        """Return whether one of the next operations can never have its result from here.
+
+        There are two ways to notice that: the model's `too_late`, and a value that is overwritten before it is read.
+        """
         too_late = self.model.too_late
         if too_late is not None:
             for number in range(base, min(base + LOOKAHEAD, self._answered_count)):
-                is_placed = ahead & (1 << (number - base))
+                is_placed = placed_answered & (1 << (number - base))
                 if not is_placed and too_late(self._states[state], self.operations[number]):
                     return True
         if self._lost_values is None:
             return False
         before_base = (1 << base) - 1
-        placed = before_base | (ahead << base) | (extra << self._answered_count)
+        placed = before_base | (placed_answered << base) | (placed_unanswered << self._answered_count)
         return self._lost_values.is_dead_end(self._states[state], self._all_operations & ~placed)

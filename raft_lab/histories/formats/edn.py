@@ -40,9 +40,17 @@ class _Collection(NamedTuple):
     line: int
     items: list[Any]
 
+    @property
+    def is_map(self) -> bool:
+        return self.bracket == "{"
+
 
 def read_values(text: str, tokens: re.Pattern[str]) -> Iterator[tuple[int, Any]]:
-    """Yield the values of a text, each after the number of its first line. For an outermost list, yield its items."""
+    """Yield `(line, value)` for each value in a text, where `line` is the number of the line in which it begins.
+
+    A file can have its records one after another, or in one list. So the items of an outermost list are yielded one by
+    one, and the list itself is not.
+    """
     unclosed: list[_Collection] = []
     atoms: dict[str, Any] = {}  # most words occur many times
     for line, word in _words(text, tokens):
@@ -52,7 +60,7 @@ def read_values(text: str, tokens: re.Pattern[str]) -> Iterator[tuple[int, Any]]
 
         if word in _CLOSING_BRACKETS:
             collection = _close(unclosed, word, line)
-            if not unclosed and collection.bracket != "{":
+            if not unclosed and not collection.is_map:
                 continue  # the outermost list has ended, and its items have been yielded
             first_line, value = collection.line, _value_of(collection)
         else:
@@ -60,7 +68,7 @@ def read_values(text: str, tokens: re.Pattern[str]) -> Iterator[tuple[int, Any]]
                 atoms[word] = atom(word, line)
             first_line, value = line, atoms[word]
 
-        in_outermost_list = len(unclosed) == 1 and unclosed[0].bracket != "{"
+        in_outermost_list = len(unclosed) == 1 and not unclosed[0].is_map
         if not unclosed or in_outermost_list:
             yield first_line, value
         else:
@@ -73,7 +81,7 @@ def read_values(text: str, tokens: re.Pattern[str]) -> Iterator[tuple[int, Any]]
 
 
 def _words(text: str, tokens: re.Pattern[str]) -> Iterator[tuple[int, str]]:
-    """Yield the brackets and atoms of a text, each after the number of its line. Skip space, comments and tags."""
+    """Yield `(line, word)` for each bracket and atom of a text. Skip space, comments and tags."""
     line = 1
     for token in tokens.finditer(text):
         if word := token["word"]:
@@ -96,7 +104,7 @@ def _close(unclosed: list[_Collection], bracket: str, line: int) -> _Collection:
 
 
 def _value_of(collection: _Collection) -> list[Any] | dict[Any, Any]:
-    if collection.bracket != "{":
+    if not collection.is_map:
         return collection.items
     keys = collection.items[::2]
     values = collection.items[1::2]
@@ -124,7 +132,7 @@ def atom(word: str, line: int = 0) -> Any:
     if word == "nil":
         return None
     number = _NUMBER.fullmatch(word)
-    with contextlib.suppress(ValueError):
+    with contextlib.suppress(ValueError):  # numbers, strings, `true` and `false` are written as in JSON
         return _JSON.decode(number["digits"] if number else word)
     if not _SYMBOL.fullmatch(word):
         raise WrongFile(f"{word[:30]!r} is not understood", line)

@@ -7,29 +7,34 @@ from collections.abc import Sequence
 from typing import Any
 
 from raft_lab.histories.errors import HistoryError
-from raft_lab.histories.formats.records import Fields
+from raft_lab.histories.formats.records import ClientCall, Fields
 from raft_lab.histories.operation import Operation
 from raft_lab.histories.transactions import ETCD_TXN, Comparison, EtcdResult, Part, Txn, kind_of_part
 
 
-def read_request(client: str, request: Fields, response: Fields) -> Operation | None:
-    """Return a request as an operation without times, or None if its answer does not depend on the newest data."""
+def read_request(call: ClientCall, request: Fields, response: Fields) -> Operation | None:
+    """Return a request and its response as an operation, or None if such requests are not checked."""
     txn = _as_transaction(request)
     if txn is None:
         return None
     if response.get("Error") or response.get("Persisted") or response.get("PartialResponse"):
-        # The client got no complete answer, so nobody knows whether the request happened.
-        return Operation(client, ETCD_TXN, argument=tuple(txn), returned=None)
+        # Each of these fields means that the client got no complete answer.
+        return call.unanswered().operation(ETCD_TXN, argument=tuple(txn))
 
-    holds = not (response.get("Txn") or {}).get("Failure", False)
+    txn_response = response.get("Txn") or {}
+    holds = not txn_response.get("Failure")
     answered_parts = zip(txn.branch(holds), _responses_to_parts(request, response), strict=False)
     replies = tuple(_reply(part, fields) for part, fields in answered_parts)
     result = EtcdResult(response["Revision"], holds, replies)
-    return Operation(client, ETCD_TXN, argument=tuple(txn), returned=0, result=tuple(result))
+    return call.operation(ETCD_TXN, argument=tuple(txn), result=tuple(result))
 
 
 def _as_transaction(request: Fields) -> Txn | None:
-    """Return the transaction that does the same as a request, or None if the request is not checked."""
+    """Return the transaction that does the same as a request, or None if the request is not checked.
+
+    Reads of an old revision or of keys without values are not checked. Nor are requests that change no keys, such as
+    a compaction or the grant of a lease.
+    """
     match request["type"]:
         case "range":
             fields = request["range"]

@@ -50,7 +50,9 @@ def _answer_writes_that_were_read(operations: list[Operation]) -> list[Operation
                 raise HistoryError(f"no request in the file wrote {value!r} to {key!r}, but {_ADVICE}")
             writer, *other_writers = writers[key, value]
             write = settled[writer.position]
-            if write.unknown and write.called <= read_returned and not other_writers:
+            if other_writers:
+                continue  # the read does not show which of them has happened
+            if write.unknown and write.called <= read_returned:
                 settled[writer.position] = _with_answer(write, writer.if_comparisons_hold, revision, read_returned)
     return settled
 
@@ -68,7 +70,7 @@ def _writers_by_key_and_value(operations: list[Operation]) -> dict[tuple[str, st
 
 
 def _in_order_of_return(operations: list[Operation]) -> list[tuple[int, Operation]]:
-    """Return the answered operations, each after the time of its return."""
+    """Return `(returned, operation)` for each answered operation, the earliest return first."""
     answered = [(operation.returned, operation) for operation in operations if operation.returned is not None]
     return sorted(answered, key=lambda pair: pair[0])
 
@@ -98,7 +100,8 @@ def _free_revisions(operations: list[Operation]) -> tuple[int, ...]:
     newest = max(map(_revision_after, answered), default=_FIRST_REVISION)
     explained = {_revision_after(operation) for operation in answered if _has_changed_data(operation)}
     unexplained = [revision for revision in range(_FIRST_REVISION + 1, newest + 1) if revision not in explained]
-    if len(unexplained) > sum(map(_may_have_changed_data, operations)):
+    possible_writers = sum(map(_may_have_changed_data, operations))  # each of them creates at most one revision
+    if len(unexplained) > possible_writers:
         raise HistoryError(f"the file has {len(explained):,} of {newest - _FIRST_REVISION:,} changes, but {_ADVICE}")
     return (*unexplained, newest + 1)
 
@@ -117,5 +120,8 @@ def _has_changed_data(operation: Operation) -> bool:
 
 
 def _may_have_changed_data(operation: Operation) -> bool:
-    """Return whether a request leaves open if it changed data. The answer to a revoke does not show deleted keys."""
+    """Return whether nobody knows if a request changed data: it has no answer, or it revokes a lease.
+
+    The answer to a revoke does not show whether the lease had any keys.
+    """
     return operation.unknown or any(kind_of_part(part) == "revoke" for part in Txn.of(operation.argument).then)

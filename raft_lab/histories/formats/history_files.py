@@ -14,7 +14,7 @@ from raft_lab.histories.formats.records import Contents, Record, fields_of
 
 _BYTE_ORDER_MARK = "\ufeff"  # some editors begin a file with it
 _FIRST_CHARACTER = re.compile(r"^\s*([^\s;])", flags=re.MULTILINE)  # in EDN, a semicolon begins a comment
-_START_OF_JSON = re.compile(r"\s*\[?\s*\{\s*(\"|$)")
+_START_OF_JSON = re.compile(r"\s*\[?\s*\{\s*(\"|$)")  # `{"` or `[{"`; in EDN, a map's keys are not in quotes
 _STARTS_OF_EDN = ("{", "[", "(", "#")
 
 
@@ -30,7 +30,7 @@ def opened(path: str | PathLike[str]) -> Iterator[OpenedFile]:
     """Read a file, a pipe, or "-" for the standard input. Add its name to any `HistoryError` within the block."""
     file = file_named(path)
     is_input = str(file) == "-"
-    remark = ""
+    remark = ""  # it says if the encoding was only guessed, which may be the cause of an error
     try:
         text, remark = _decode(read_bytes(file, pipes=True))
         source = "standard input" if is_input else file.name

@@ -120,6 +120,7 @@ class _Joiner:
             self.operations[call.index] = replace(operation, returned=moment, result=result)
 
     def _call_ended_by(self, event: Event) -> _OpenCall:
+        """Return the open call of the event's process. The event must have the same kind, and the same key or none."""
         call = self.open_calls.get(event.process)
         if call is None or call.event.kind != event.kind or event.key not in (None, call.event.key):
             raise WrongFile(f"process {event.process} completes :{event.kind}, but never started it", event.line)
@@ -186,14 +187,21 @@ def _result(call: Event, end: Event, is_versioned: bool) -> Any:
         return end.version, end.value
     if end.kind in ("cas", "acquire", "release"):  # successful, unless the value says otherwise
         return end.value is not False
-    if end.kind in ("write", "put", "append"):
+    if end.kind in ("write", "put", "append"):  # the value at their end is ignored
         return None
-    if end.kind in KINDS_WITHOUT_RESULT and end.value is None:
+    if end.kind in KINDS_WITHOUT_RESULT:  # such as `add` or `enqueue`, whose end may repeat the argument
+        if end.value is not None:
+            _check_that_value_is_repeated(call, end)
         return None
+    _check_that_value_is_repeated(call, end)
+    return end.value
+
+
+def _check_that_value_is_repeated(call: Event, end: Event) -> None:
+    """Refuse an operation that begins with one value and ends with another. The first one is probably a key."""
     if call.value not in (None, end.value):
         before, after = value_text(call.value), value_text(end.value)
         raise WrongFile(f":value is {before}, then {after}: if {before} is a key, write it as :key", call.line)
-    return None if end.kind in KINDS_WITHOUT_RESULT else end.value
 
 
 def _result_of_transaction(call: Event, end: Event) -> Any:

@@ -85,6 +85,7 @@ def _read_event(record: Record) -> Event:
     line, fields = record
     value = freeze(fields.get("value"))
     parts = _parts_of_transaction(value)
+    # A transaction is recognized by its value, so it needs no :f.
     required = ("type", "process") if parts else ("type", "f", "process")
     for name in required:
         if name not in fields:
@@ -95,7 +96,7 @@ def _read_event(record: Record) -> Event:
         raise WrongFile(f":type must be :invoke, :ok, :fail or :info, not {value_text(fields['type'])}", line) from None
 
     function = _name_of(fields.get("f", "txn"))
-    if function == "cas" and _is_triple(value):
+    if function == "cas" and _is_triple(value):  # [key old new] means the same as [key [old new]]
         key, old, new = value
         value = (key, (old, new))
     time_ns = fields.get("time")
@@ -153,10 +154,12 @@ def _is_plain_call(event: Event) -> bool:
 
 def _move_first_item(event: Event, field: Literal["key", "version"]) -> Event:
     """Return the event with the first item of its value moved to `field`."""
-    if event.parts or event.type in (EventType.FAIL, EventType.INFO):
-        return event
+    if event.parts:
+        return event  # the parts of a transaction name their own keys
+    if event.type in (EventType.FAIL, EventType.INFO):
+        return event  # it has no result, so its value can have any form
     if event.value is None and event.kind in KINDS_WITHOUT_RESULT:
-        return event
+        return event  # the end of a write need not repeat its value
     if not is_pair(event.value):
         raise WrongFile(f"its value is not [{field} value] like the others", event.line)
     first, value = event.value

@@ -19,6 +19,7 @@ from raft_lab.histories.formats.etcd_requests import read_request
 from raft_lab.histories.formats.etcd_unanswered import settle
 from raft_lab.histories.formats.records import (
     KINDS_WITHOUT_RESULT,
+    ClientCall,
     Contents,
     Fields,
     Record,
@@ -50,7 +51,7 @@ def read(records: list[Record]) -> Contents:
     operations, times_us = _replace_times_with_moments(operations)
     return Contents(
         tuple(operations),
-        times_us=() if are_events else times_us,
+        times_us=() if are_events else times_us,  # events have an order, but no real times
         start=0 if all(map(_is_from_porcupines_example, requests)) else None,
     )
 
@@ -82,25 +83,22 @@ def _join_events(events: list[Record]) -> list[Record]:
 
 
 def _read_operations(records: list[Record], requests: list[Fields]) -> list[Operation]:
-    """Return the operations with the file's times. `requests` has the fields of each record's input.
-
-    The readers of single requests know no times. They set `returned` to 0 if the outcome is known, and to None if not.
-    """
+    """Return the operations with the file's times. `requests` has the fields of each record's input."""
     values_are_objects = any(isinstance(request.get("value"), dict) for request in requests)
     operations: list[Operation] = []
     for (line, fields), request in zip(records, requests, strict=True):
         _check_fields(fields, line)
         called, returned = _times(fields, line)
-        client = client_name(fields.get("clientid", len(operations)))
+        client = fields.get("clientid", len(operations))  # without an id, each operation has a client of its own
+        call = ClientCall(client_name(client), called, returned)
         output = fields.get("output")
-        if "type" in request:
-            operation = read_request(client, request, output or {})
+        if "type" in request:  # only etcd's requests have a type
+            if operation := read_request(call, request, output or {}):
+                operations.append(operation)
         elif "version" in request:
-            operation = _read_versioned(client, request, fields_of(output or {}, line), line)
+            operations.append(_read_versioned(call, request, fields_of(output or {}, line), line))
         else:
-            operation = _read_plain(client, request, output, values_are_objects, line)
-        if operation is not None:
-            operations.append(replace(operation, called=called, returned=None if operation.unknown else returned))
+            operations.append(_read_plain(call, request, output, values_are_objects, line))
     return operations
 
 
@@ -127,10 +125,14 @@ def _times(fields: Fields, line: int) -> tuple[int, int | None]:
     return called, returned
 
 
-def _read_plain(client: str, request: Fields, output: Any, values_are_objects: bool, line: int) -> Operation:
-    """Return an operation of a register, a key-value store or another object."""
+def _read_plain(call: ClientCall, request: Fields, output: Any, values_are_objects: bool, line: int) -> Operation:
+    """Return an operation of a register, a key-value store or another object.
+
+    Go programs often wrap a result in a struct, as in `{"value": 1}`. But if the clients write JSON objects
+    (`values_are_objects`), an object in the output is the result itself.
+    """
     unknown_fields = request.keys() - {"op", "key", "value"}
-    if isinstance(output, dict) and not values_are_objects:  # a Go struct that wraps the result
+    if isinstance(output, dict) and not values_are_objects:
         wrapper = fields_of(output, line)
         unknown_fields |= wrapper.keys() - {"value"}
         output = wrapper.get("value")
@@ -144,7 +146,7 @@ def _read_plain(client: str, request: Fields, output: Any, values_are_objects: b
 
     kind = kind_named(op)
     argument = None if kind in _READS else freeze(value)
-    return Operation(client, kind, freeze(request.get("key")), argument, returned=0, result=_result(kind, output))
+    return call.operation(kind, freeze(request.get("key")), argument, _result(kind, output))
 
 
 def _kind_for_code(op: int, value: Any, output: Any, line: int) -> str | None:
@@ -166,21 +168,23 @@ def _result(kind: str, output: Any) -> Any:
     return None if kind in KINDS_WITHOUT_RESULT else freeze(output)
 
 
-def _read_versioned(client: str, request: Fields, output: Fields, line: int) -> Operation:
+def _read_versioned(call: ClientCall, request: Fields, output: Fields, line: int) -> Operation:
     """Return an operation of a store that counts the changes of each key. A put names the version that it expects."""
     key = request.get("key")
     error = output.get("err")
     match request.get("op"):
         case 0 | "get" | "Get":
             version = output.get("version", 0)
-            value = output.get("value") if version else None
-            returned = 0 if error in (None, "", "OK", "ErrNoKey") else None
-            return Operation(client, "read (versioned)", key, returned=returned, result=(version, value))
+            value = output.get("value") if version else None  # version 0 means that the key does not exist
+            if error not in (None, "", "OK", "ErrNoKey"):
+                call = call.unanswered()
+            return call.operation("read (versioned)", key, result=(version, value))
         case 1 | "put" | "Put":
-            matched = _VERSION_MATCHED.get(str(error))  # None after ErrMaybe: the put may have happened, or still may
-            returned = None if matched is None else 0
+            matched = _VERSION_MATCHED.get(str(error))
+            if matched is None:  # for example after ErrMaybe: the put may have happened, or still may
+                call = call.unanswered()
             argument = (request["version"], request.get("value"))
-            return Operation(client, "put (versioned)", key, argument, returned=returned, result=matched)
+            return call.operation("put (versioned)", key, argument, result=matched)
     raise WrongFile(f'with a version, "op" must be 0 (get) or 1 (put), not {request.get("op")!r}', line)
 
 
@@ -196,9 +200,9 @@ def _replace_times_with_moments(operations: list[Operation]) -> tuple[list[Opera
     """Return the operations with moments 0, 1, 2, … instead of times, and the time of each moment in microseconds."""
     instants = []
     for index, operation in enumerate(operations):
-        instants.append(_Instant(operation.called, False, index))
+        instants.append(_Instant(operation.called, is_return=False, operation_index=index))
         if operation.returned is not None:
-            instants.append(_Instant(operation.returned, True, index))
+            instants.append(_Instant(operation.returned, is_return=True, operation_index=index))
     instants.sort()
 
     called: dict[int, int] = {}

@@ -23,6 +23,22 @@ class Record(NamedTuple):
     fields: Fields
 
 
+class ClientCall(NamedTuple):
+    """The client and the times of a record. `returned` is None if nobody knows whether the request happened."""
+
+    client: str
+    called: int
+    returned: int | None
+
+    def unanswered(self) -> "ClientCall":
+        """Return this call without its return, for a response that leaves open whether the request happened."""
+        return self._replace(returned=None)
+
+    def operation(self, kind: str, key: Any = None, argument: Any = None, result: Any = None) -> Operation:
+        """Return the operation that has this client and these times."""
+        return Operation(self.client, kind, key, argument, self.called, self.returned, result)
+
+
 class Contents(Value):
     """What a reader has found in a file. The fields mean the same as those of `History`."""
 

@@ -28,14 +28,16 @@ def model_for(history: History) -> Model:
 
     values_read = _values_read(history)
     adds = [operation for operation in history.operations if operation.kind == "add"]
-    if adds and kinds <= {"add", "read"} and all(add.result is None for add in adds):
+    adds_return_nothing = all(add.result is None for add in adds)  # in the lab's state machine, they return a value
+    if adds and adds_return_nothing and kinds <= {"add", "read"}:
         # A counter and a set have the same operations. Only their values tell them apart.
         values = values_read | {add.argument for add in adds}
         return counter() if all(isinstance(value, int | float) for value in values) else growing_set()
 
     name = _first_model_that_knows(kinds)
-    if name in ("register", "key-value store") and "" in values_read and None not in values_read:
-        return MODELS[name]("")  # stores written in Go return "" for a missing key
+    missing_keys_are_empty = "" in values_read and None not in values_read  # as in many stores written in Go
+    if name in ("register", "key-value store") and missing_keys_are_empty:
+        return MODELS[name]("")
     return MODELS[name]()
 
 

@@ -57,7 +57,7 @@ def _apply(state: _State, operation: Operation) -> tuple[_State, Any]:
         replies.append(reply)
     revision = old_revision if data is old_data else old_revision + 1
     if operation.unknown and not _can_have_created(operation, revision):
-        return state, None
+        return state, None  # it cannot have happened here, so it counts as if it had never happened
     return (revision, data), (revision, holds, tuple(replies))
 
 
@@ -86,14 +86,15 @@ def _apply_part(data: _Data, part: Part, next_revision: int) -> tuple[_Data, Any
             return data, 0
         case "revoke", lease if any(item.lease == lease for item in data.values()):
             return FrozenMap({key: item for key, item in data.items() if item.lease != lease}), None
-    return data, None
+    return data, None  # a get of a missing key, or the revoke of a lease without keys
 
 
 def _can_have_created(unanswered: Operation, revision: int) -> bool:
     """Return whether an unanswered request can have created this revision.
 
-    In place of a result, it can have the revisions that no answered request has created, in ascending order. All
-    revisions after the last of these are free, too. See `formats/etcd_unanswered.py`.
+    An unanswered request has no result, so `formats/etcd_unanswered.py` uses that field for the free revisions: those
+    that no answered request has created, in ascending order. All revisions after the last of these are free, too. If
+    the field is empty, any revision is possible.
     """
     free_revisions = unanswered.result
     return not free_revisions or revision in free_revisions or revision > free_revisions[-1]

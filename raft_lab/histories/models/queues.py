@@ -62,12 +62,12 @@ def _drain_one(state: _Queue, operation: Operation, ordered: bool) -> tuple[bool
 
 def _dequeue(state: _Queue, operation: Operation, ordered: bool) -> tuple[bool, _Queue]:
     elements, drains, maybe_taken = state
-    if operation.unknown and ordered:
-        return True, _Queue(elements[1:], drains, 0)
-    if operation.unknown:
+    if operation.unknown and ordered:  # it can only have taken the oldest element
+        return True, _Queue(elements[1:], drains, maybe_taken=0)
+    if operation.unknown:  # it may have taken any element, so all of them stay, and it is only counted
         return True, _Queue(elements, drains, min(maybe_taken + 1, len(elements)))
     if operation.result is None:  # the queue was empty, so all remaining elements must have been taken
-        return len(elements) <= maybe_taken, _Queue((), drains, 0)
+        return len(elements) <= maybe_taken, _Queue((), drains, maybe_taken=0)
 
     available = elements[:1] if ordered else elements
     if operation.result not in available:

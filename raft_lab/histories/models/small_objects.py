@@ -18,7 +18,7 @@ def lock(owned: bool = True) -> Model:
     """
 
     def apply(holder: str | None, operation: Operation) -> tuple[str | None, bool]:
-        client = operation.client if owned else "somebody"
+        client = operation.client if owned else "somebody"  # for a mutex, all clients count as the same one
         if operation.kind == "acquire" and holder is None:
             return client, True
         if operation.kind == "release" and holder == client:
@@ -54,7 +54,7 @@ def _step_of_versioned_register(state: _Versioned, operation: Operation) -> tupl
         next_state = (version + 1, new) if matches else state
         return operation.unknown or operation.result == matches, next_state
 
-    reported_version, reported_value = operation.result or (None, None)
+    reported_version, reported_value = operation.result or (None, None)  # an unanswered operation reports nothing
     if operation.kind == "read (versioned)":
         return reported_value == value and reported_version in (None, version), state
 

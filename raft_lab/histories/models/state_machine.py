@@ -31,12 +31,13 @@ def machine(server: type[Server] = Server, start: Any = None) -> Model:
     def keys(operation: Operation) -> tuple[Any, ...] | None:
         if has_own_commands or operation.kind in _READS_OF_ALL_DATA:
             return None
-        return () if operation.kind == "command" else (operation.key,)
+        if operation.kind == "command":  # the standard state machine ignores commands that it does not know
+            return ()
+        return (operation.key,)
 
     def reads(operation: Operation) -> bool:
         if operation.kind in _READS_OF_ALL_DATA:
             return True
-        # The standard state machine ignores commands that it does not know.
         return not has_own_commands and operation.kind in ("get", "command")
 
     return deterministic_model(
