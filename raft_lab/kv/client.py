@@ -73,7 +73,7 @@ class KV:
     def __init__(self, cluster: Cluster, *, name: str = "kv", member: str | None = None) -> None:
         if not isinstance(cluster, Cluster):
             raise TypeError(f'KV takes a Cluster, not {cluster!r}; for a real etcd: KV.connect("127.0.0.1:2379")')
-        behaviour = cluster.world.behaviour
+        behaviour = cluster.world.behaviour  # the servers' class; `base` returns it without any switched rules
         if not (isinstance(behaviour, type) and issubclass(base(behaviour), KVServer)):
             raise ActionRefused("these servers hold no key-value store of etcd's: Cluster(3, server=KVServer)")
         if member is not None:
@@ -484,7 +484,7 @@ class KV:
                 yield turn
         finally:
             lease.let_go()  # so that the lock becomes free even if no server answers now
-        lease.revoke()
+        lease.revoke()  # after an error, this is skipped, and the lease expires by itself
 
     def election(self, name: str | bytes, lease: LeaseHandle | None = None, *, ttl: int = 60) -> Election:
         """Return this client's part in an election. It becomes a candidate when it calls `campaign`; see `Election`.

@@ -106,7 +106,8 @@ class KVServer(Server):
 
     def on_heartbeat_timeout(self) -> None:
         """As a leader, also propose to end expired leases. No server ends a lease by its own clock."""
-        if isinstance(self.role, Leader) and self.role.transferee is None and self.has_leases_due():
+        may_append = isinstance(self.role, Leader) and self.role.transferee is None  # not during a leadership transfer
+        if may_append and self.has_leases_due():
             self.log = self.log.append(Entry(self.current_term, Command(etcd.LeaseExpire(), time_us=self.now)))
         super().on_heartbeat_timeout()
 

@@ -97,6 +97,18 @@ def test_a_watch_that_began_later_goes_on_from_here(clients: Clients) -> None:
     assert [event.kv.value for event in watch] == [b"1"]
 
 
+def test_asking_for_a_watch_waits_for_its_events_and_survives_going_back() -> None:
+    cluster = Cluster(3, server=KVServer)
+    store = KV(cluster)
+    watch = store.watch("x")
+    store.put("x", "1")
+    [response] = store.ask(watch)
+    assert [event.kv.value for event in response.events] == [b"1"]
+    store.wait(0.1)
+    cluster.back(1)
+    assert watch.hand_over() == ()  # the repeated program has received the response again
+
+
 def test_a_program_that_asks_for_something_else_the_second_time_is_ended_with_the_reason() -> None:
     numbers = iter(range(100))
 

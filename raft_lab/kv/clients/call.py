@@ -169,7 +169,7 @@ class Caller:
             may_be_stale = isinstance(call.request, Range) and call.request.serializable
             return Read(self.target, self._new_read_id(), "local" if may_be_stale else "read-index")
         if not self._session_is_open:
-            return Propose(self.target, RegisterClient(), self.session, 0)
+            return Propose(self.target, RegisterClient(), self.session, seq=0)
         return Propose(self.target, call.request, self.session, call.seq)
 
     def _new_read_id(self) -> str:
@@ -193,6 +193,7 @@ class Caller:
         return call.begun_us + self.patience.deadline_us
 
     def _outcome_after_deadline(self, call: Call) -> Outcome:
+        """Return the error for a call without an answer. Only a write that is in some log may still happen."""
         if call.is_read:
             return TIMED_OUT
         if call.accepted:
@@ -216,7 +217,7 @@ class Caller:
                 case Rejected(leader) if self._is_own_request(action):
                     self._on_rejected(leader, now_us)
                 case Accepted() if self._is_own_request(action) and self._session_is_open:
-                    call.accepted += 1
+                    call.accepted += 1  # before the session is open, the accepted command is the one that opens it
                 case ReadDone(read_id, _, store) if read_id == self._read_id and call.is_read:
                     self._finish_read(call, store, now_us)
                 case Applied(_, command, reply) if command.client == self.session:

@@ -3,10 +3,9 @@
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
-from raft_lab.base.values import Value
 from raft_lab.kv.clients.call import USUAL, Caller, Patience
 from raft_lab.kv.clients.forwarding import ForwardingCaller
-from raft_lab.kv.clients.process import Pause, Process, Program, one_request, starter
+from raft_lab.kv.clients.process import Pause, Process, Program, Starter, TimedCall, program_from, starter
 from raft_lab.kv.clients.processes import Processes
 from raft_lab.kv.clients.watch import Watch
 from raft_lab.kv.protocol.requests import WatchCreate
@@ -78,6 +77,7 @@ class Clients(Processes):
         self.catch_up()
 
     def start_over(self, heard: Step) -> None:
+        """Forget what all clients have done, and begin after the step `heard`."""
         super().start_over(heard)
         for caller in self.callers.values():
             if _is_true_beginning(heard):
@@ -107,13 +107,7 @@ class Clients(Processes):
             member: the server that gets all its requests. By default, the client finds the leader itself.
         """
         taken = self.callers.keys() | self._known_sessions()  # the name identifies the session
-        stem = name or "c"
-        name = name or "c1"
-        number = 1
-        while name in taken:
-            number += 1
-            name = f"{stem}{number}"
-        return self._add_caller(name, member)
+        return self._add_caller(_free_name(name, taken), member)
 
     def _known_sessions(self) -> set[str]:
         """Return the sessions in the servers' state machines and logs. A loaded run has some without a caller."""
@@ -200,7 +194,11 @@ class Clients(Processes):
             return handle
 
     def _carry_out(self, instruction: Instruct, handle: Any) -> Any:
-        """Carry out an instruction, and return its handle. When it is repeated, `handle` is the earlier one."""
+        """Carry out an instruction, and return its handle: the process, watch or electors that it starts, if any.
+
+        If the instruction is repeated after going back, `handle` is the earlier handle, which is used again. Electors
+        are a group of Kubernetes pods that elect a leader. They carry out their own instructions, once they exist.
+        """
         name, arguments = instruction.client, instruction.how.by_place
         if name in self.elections and instruction.what != "elect":
             return self.elections[name].obey(instruction.what, instruction.how)
@@ -224,10 +222,10 @@ class Clients(Processes):
                 return self.elections[name]
         return None
 
-    def _start_process(self, name: str, process: Process | None, start: Any, member: str | None = None) -> Process:
-        """Start a program, in a new process or again in the given one. `start` is what `starter` has returned."""
+    def _start_process(self, name: str, process: Process | None, start: Starter, member: str | None = None) -> Process:
+        """Start a program as the client `name`, in a new process or again in the given one."""
         caller = self.callers.get(name) or self._add_caller(name, member)
-        program = one_request(start) if isinstance(start, Value) else start()
+        program = program_from(start)
         if process is None:
             process = Process(caller, program)
         else:
@@ -240,9 +238,9 @@ class Clients(Processes):
     # Time
 
     def next(self) -> tuple[int, Action] | None:
-        """Return the next step that a client needs, after its time. It is a request, or a `Wait` until a client is due.
+        """Return `(due_us, action)` for the next step that a client needs, or None if no client will act by itself.
 
-        Return None if no client will act by itself.
+        The action is a request to a server, or a `Wait` until a client is due.
         """
         self._catch_up_or_refuse()
         turn = self.act_now()
@@ -272,7 +270,10 @@ class Clients(Processes):
     def next_process(self) -> Process | None:
         """Return the process that is due first, or None if no process will act by itself."""
         self._catch_up_or_refuse()
-        process, _ = self._first_due()
+        first = self._first_due()
+        if first is None:
+            return None
+        process, _ = first
         return process
 
     def advance(self, process: Process) -> None:
@@ -302,10 +303,12 @@ class Clients(Processes):
                 # Time has just run up to the end of its pause, so the process has already taken this turn by itself.
                 process.woken_at = None
                 return
-            was_calling = process.asked is not None
+            was_pausing = process.asked is None
             if process.sends is None:
                 self._give_early_turn(process)
-            if was_calling and process.sends is not None:
+            if was_pausing:
+                return  # its turn was to end the pause; sending a request is its next turn
+            if process.sends is not None:
                 self.cluster.perform(process.sends)
                 self.catch_up()
 
@@ -382,16 +385,18 @@ class Clients(Processes):
                     "the beginning of this run was deleted, and later answers cannot be checked without it: start the "
                     "live cluster with a larger `keep`"
                 )
-            # Some of the other requests come from programs that could not repeat them after going back. One call can
-            # have sent several requests, and must count only once.
-            lost_calls = [self.sent[step.id] for step in self.others if step.id in self.sent]
-            distinct_lost_calls = {id(call): call for call in lost_calls}.values()
-            without_call = [step for step in self.others if step.id not in self.sent]
-            return history_of([*self.asked, *distinct_lost_calls], without_call, path)
+            requests_without_call = [step for step in self.others if step.id not in self.sent]
+            return history_of([*self.asked, *self._calls_not_repeated()], requests_without_call, path)
+
+    def _calls_not_repeated(self) -> list[TimedCall]:
+        """Return the calls that are on the tape, although their programs could not repeat them after going back."""
+        calls = [self.sent[step.id] for step in self.others if step.id in self.sent]
+        distinct_calls = {id(call): call for call in calls}  # one call can have sent several requests
+        return list(distinct_calls.values())
 
     def let_go(self, start: Step) -> None:
         """Forget everything before the step `start`, because the cluster deletes that part of its run."""
-        self.asked = [asked for asked in self.asked if asked.call.outcome is None or (asked.returned or 0) >= start.id]
+        self.asked = [asked for asked in self.asked if _lasts_until(asked, start)]
         self.others = [step for step in self.others if step.id > start.id]
         self.sent = {step_id: call for step_id, call in self.sent.items() if step_id > start.id}
         self._handles = {step_id: handle for step_id, handle in self._handles.items() if step_id >= start.id}
@@ -407,7 +412,7 @@ class Clients(Processes):
         if new_steps is None:
             self._repeat_run_up_to(now)
         else:
-            self._process(new_steps)
+            self._hear_steps(new_steps)
 
     def _catch_up_or_refuse(self) -> None:
         """Go to the cluster's present step, or raise an error that says why that is impossible."""
@@ -421,9 +426,11 @@ class Clients(Processes):
         start, *steps = now.path()
         if _is_true_beginning(start):
             self.start_over(start)
-            self._process(steps)
+            self._hear_steps(steps)
         elif self.elections:
-            return  # without the beginning, the pods cannot repeat what they did, so they wait for the cluster's return
+            # Without the beginning, the pods cannot repeat what they did. So all clients stay as they are, until the
+            # cluster comes back to their step.
+            return
         else:  # without the beginning, programs cannot repeat what they did, so they are lost
             self.start_over(start)
             self.heard = now
@@ -432,13 +439,14 @@ class Clients(Processes):
             if isinstance(handle, Watch) and handle not in self.watches:
                 self.add_watch(handle.request, watch=handle)
 
-    def _process(self, steps: list[Step]) -> None:
+    def _hear_steps(self, steps: list[Step]) -> None:
         """Let the clients hear these steps, and repeat the instructions among them."""
         for step in steps:
             is_new = step.id > self._newest_step_id
             if is_new:
                 self._newest_step_id = step.id
             try:
+                # `instruct` has already carried out the instruction that it is recording.
                 if isinstance(step.action, Instruct) and step.action != self._being_recorded:
                     self._handles[step.id] = self._carry_out(step.action, self._handles.get(step.id))
                 self.hear(step)
@@ -447,9 +455,27 @@ class Clients(Processes):
                     raise
 
 
+def _free_name(wanted: str, taken: set[str]) -> str:
+    """Return the first name that is not taken: `wanted`, or else `wanted` with 2, 3 and so on. For "", begin at c1."""
+    stem = wanted or "c"
+    name = wanted or "c1"
+    number = 1
+    while name in taken:
+        number += 1
+        name = f"{stem}{number}"
+    return name
+
+
 def _is_true_beginning(step: Step) -> bool:
     """Return whether the run began with this step. A live cluster deletes old steps, so its tape can start later."""
     return step.id == 0
+
+
+def _lasts_until(asked: TimedCall, step: Step) -> bool:
+    """Return whether a call is still under way, or has returned at this step or later."""
+    if asked.call.outcome is None:
+        return True
+    return (asked.returned or 0) >= step.id  # a call whose outcome is unknown has no `returned`
 
 
 def _steps_between(earlier: Step, later: Step) -> list[Step] | None:

@@ -51,7 +51,7 @@ def acquire(name: str | bytes, lease: int, value: str | bytes = b"") -> Program:
     put_own_key = etcd.Put(key, etcd.as_bytes(value), lease)
     get_first_key = _first_in(queue)
     response = yield etcd.Txn(
-        compare=(_was_created_at(key, 0),),
+        compare=(_was_created_at(key, 0),),  # the key does not exist yet
         success=(put_own_key, get_first_key),
         failure=(etcd.Range(key), get_first_key),
     )
@@ -66,7 +66,7 @@ def acquire(name: str | bytes, lease: int, value: str | bytes = b"") -> Program:
     is_first = not first_key.kvs or first_key.kvs[0].create_revision == own_revision
     if not is_first:
         yield from wait_for_earlier_keys(queue, own_revision)
-        own_key = yield etcd.Range(key)
+        own_key = yield etcd.Range(key)  # the lease may have ended during the wait
         if not own_key.kvs or own_key.kvs[0].create_revision != own_revision:
             raise SessionExpired(f"lease {lease:x} was over before it was the turn of {key.decode()}")
     return Turn(key, own_revision)

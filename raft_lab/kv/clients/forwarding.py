@@ -29,7 +29,7 @@ class _EntryId(NamedTuple):
     term: int
 
 
-_LOST = _EntryId(0, 0)  # for a write that is in no log, although the member cannot know that
+_LOST = _EntryId(0, 0)  # No entry has this id. The client waits for it in vain, because it cannot know of the loss.
 
 
 class ForwardingCaller(Caller):
@@ -43,7 +43,7 @@ class ForwardingCaller(Caller):
     """
 
     def __init__(self, name: str, member: str | None = None, served: bool = True) -> None:
-        super().__init__(name, (member or "",), PATIENCE)
+        super().__init__(name, (member or "",), PATIENCE)  # so `target` is the member, or "", which is no server
         self.member = member
         self.served = served
 
@@ -58,9 +58,9 @@ class ForwardingCaller(Caller):
     def _forget_call(self) -> None:
         self._last_sent: Action | None = None
         self._read_id = ""
-        self._paused_leader: str | None = None  # if the member has forwarded the write to one
-        self._entry: _EntryId | None = None  # of the write, once a leader has accepted it
-        self._reply: Outcome | None = None  # to the write, once the leader has applied it
+        self._paused_leader: str | None = None  # the paused leader to which the write was forwarded, if any
+        self._entry: _EntryId | None = None  # the write's log entry, once a leader has accepted it
+        self._reply: Outcome | None = None  # the reply to the write, once the leader has applied it
 
     def send(self, world: World, now_us: int) -> Action | None:
         call = self.call
@@ -69,17 +69,19 @@ class ForwardingCaller(Caller):
             self._finish(call, self._outcome_after_deadline(call))
             return None
 
-        is_unsent_write = not call.is_read and self._entry is None
-        if is_unsent_write and self.served and is_lost(world, self.target, call.request):
-            self._wait_for_entry(call, _LOST)
-            return None
-        if is_unsent_write and self._waits_at_paused_leader(world):
-            call.accepted = 1  # the leader will append it when it continues
-            self._continue_in(self.patience.pause_us, call, now_us)
-            return None
-        if self._entry is not None:
+        if self._entry is not None:  # a write is never sent twice
             self._finish_if_member_has_applied(call, world, now_us)
             return None
+
+        if not call.is_read:
+            if self.served and is_lost(world, self.target, call.request):
+                self._wait_for_entry(call, _LOST)
+                return None
+            self._paused_leader = self._paused_leader or _paused_leader_of(world, self.target)
+            if self._paused_leader in world.paused:
+                call.accepted = 1  # the leader will append the write when it continues
+                self._continue_in(self.patience.pause_us, call, now_us)
+                return None
 
         action = self._next_action(call, world)
         if action is None or action.refusal(world) is not None:
@@ -101,7 +103,7 @@ class ForwardingCaller(Caller):
                     self.due_us = now_us + self.patience.pause_us
                 case Accepted(index, term) if action is self._last_sent:
                     self._wait_for_entry(call, _EntryId(index, term))
-                case Applied(index, _, reply) if self._entry == (index, done.world.ghosts.committed.term(index)):
+                case Applied(index, _, reply) if self._entry == _committed_entry(done.world, index):
                     self._reply = reply
                     self._finish_if_member_has_applied(call, done.world, now_us)
                 case ReadDone(read_id, _, store) if read_id == self._read_id and call.is_read:
@@ -112,16 +114,10 @@ class ForwardingCaller(Caller):
         self.due_us = min(now_us + delay_us, self._deadline_us(call))
 
     def _wait_for_entry(self, call: Call, entry: _EntryId) -> None:
+        """Note that the write has been sent, and wait until this entry is applied or the deadline passes."""
         call.accepted = 1
         self._entry = entry
         self.due_us = self._deadline_us(call)
-
-    def _waits_at_paused_leader(self, world: World) -> bool:
-        """Note whether the member forwards the write to a paused leader. Return whether that one is still paused."""
-        member = world.servers.get(self.target)
-        if self._paused_leader is None and member is not None and member.leader_id in world.paused:
-            self._paused_leader = member.leader_id
-        return self._paused_leader in world.paused
 
     def _finish_if_member_has_applied(self, call: Call, world: World, now_us: int) -> None:
         """End the call, or go on waiting. The leader applies the entry first, and the member some time later."""
@@ -130,6 +126,7 @@ class ForwardingCaller(Caller):
             self.due_us = self._deadline_us(call)
             return
         member = world.servers.get(self.member or "")
+        # A client without a member has nothing more to wait for.
         if member is None or member.last_applied >= self._entry.log_index:
             self._finish(call, self._reply)
         else:
@@ -161,6 +158,10 @@ class ForwardingCaller(Caller):
         return next((name for name in world.servers if name not in world.crashed), None)
 
 
+def _committed_entry(world: World, index: int) -> _EntryId:
+    return _EntryId(index, world.ghosts.committed.term(index))
+
+
 def how_to_read(request: Request) -> str:
     """Return "local" for reads that may be stale and, as in etcd, for empty transactions; otherwise "read-index"."""
     match request:
@@ -184,6 +185,14 @@ def leader_for(world: World, member: str | None) -> str | None:
     if leader is None or leader not in world.servers or not reaches(world, member, leader):
         return None
     return leader
+
+
+def _paused_leader_of(world: World, member: str) -> str | None:
+    """Return the leader that a member knows, if that leader is paused."""
+    if member not in world.servers:
+        return None
+    leader = world.servers[member].leader_id
+    return leader if leader in world.paused else None
 
 
 def reaches(world: World, one: str, other: str) -> bool:

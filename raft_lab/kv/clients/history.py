@@ -34,7 +34,7 @@ def history_of(calls: Sequence[TimedCall], other_requests: Sequence[Step], path:
     """
     steps_by_moment = []
     for step in path:
-        steps_by_moment += [step, step]
+        steps_by_moment += [step, step]  # each step has two moments
     return History(
         (*_calls_of_programs(calls, path), *_other_writes(other_requests, path), *_expiries_of_leases(path)),
         source=f"{len(path[-1].world.servers)} servers, {len(calls)} requests",
@@ -61,18 +61,19 @@ def _calls_of_programs(calls: Sequence[TimedCall], path: Sequence[Step]) -> Iter
             continue
         called = _moment_after(position_of[timed.called])
         if timed.returned is None or timed.returned not in position_of or isinstance(outcome, Unknown):
-            yield Operation(timed.client, REQUEST, None, request, called)
+            # It has no answer, or got one only on another branch of the run.
+            yield Operation(timed.client, REQUEST, argument=request, called=called)
             continue
         returned = _moment_of(position_of[timed.returned])
-        if outcome is NO_LEADER or outcome is TIMED_OUT:
-            yield Operation(timed.client, REQUEST, None, request, called, returned, failed=True)
+        if outcome is NO_LEADER or outcome is TIMED_OUT:  # no server has carried it out
+            yield Operation(timed.client, REQUEST, argument=request, called=called, returned=returned, failed=True)
         else:
-            yield Operation(timed.client, REQUEST, None, request, called, returned, result=outcome)
+            yield Operation(timed.client, REQUEST, argument=request, called=called, returned=returned, result=outcome)
 
 
 def _other_writes(steps: Sequence[Step], path: Sequence[Step]) -> Iterator[Operation]:
     """Yield the writes that these steps proposed, for example with `cluster.propose`, if they changed the store."""
-    world = path[-1].world
+    world = path[-1].world  # its `ghosts` know every committed entry, and the reply to it
     for step in steps:
         for answer in step.transition.answers:
             if not isinstance(answer, Accepted) or not _has_changed_store(answer, world):
@@ -117,8 +118,14 @@ def _expiries_of_leases(path: Sequence[Step]) -> Iterator[Operation]:
         reply = world.ghosts.reply(index, world.behaviour)
         if not (isinstance(reply, LeaseExpireResponse) and reply.expired):
             continue
+        # The command has the time at which the leader proposed it. These are positions in `path`.
         proposed_at = bisect_left(path, command.time_us, key=lambda step: step.schedule.now_us)
         committed_at = max(proposed_at, _position_of_commit(index, path))
         yield Operation(
-            "time", LEASES_END, None, reply.expired, _moment_of(proposed_at), _moment_of(committed_at), reply
+            client="time",
+            kind=LEASES_END,
+            argument=reply.expired,
+            called=_moment_of(proposed_at),
+            returned=_moment_of(committed_at),
+            result=reply,
         )

@@ -61,7 +61,7 @@ def _matches(request: api.Request, expected: Any, actual: Any) -> bool:
         case api.LeaseLeases():
             return sorted(expected.leases) == sorted(actual.leases)
         case api.LeaseKeepAlive():
-            return bool(actual.ttl in (expected.ttl, 0))
+            return bool(actual.ttl in (expected.ttl, 0))  # 0 means that the renewal came too late
     return bool(expected == actual)
 
 

@@ -50,6 +50,9 @@ Instruction: TypeAlias = Request | Pause | Until | WatchCreate | Watch
 Program: TypeAlias = Generator[Any, Any, Any]
 """A generator that yields instructions, receives their outcomes, and returns a result."""
 
+Starter: TypeAlias = Instruction | Callable[[], Program]
+"""What the tape records to start a program again: its only instruction, or a function that returns the program."""
+
 NOBODY = Caller("", [""])
 """The client of programs that only wait, and never send a request."""
 
@@ -113,7 +116,7 @@ class Process:
         self.watch: Watch | None = None
         self.wakes_us: int | None = None
         self.woken_at: Step | None = None
-        self._pause_us = 0  # the length of its last pause
+        self._pause_us = 0  # the length of its last pause, for `wakes_by`
 
     @property
     def name(self) -> str:
@@ -133,11 +136,11 @@ class Process:
         self.wakes_us = now_us + us
 
     def wakes(self, us: int | None) -> None:
-        """Let the program continue at the time `us`. With None, it does not continue by itself."""
+        """Set `wakes_us`, the time at which the pause ends. With None, the program does not continue by itself."""
         self.wakes_us = us
 
     def wakes_by(self, now_us: int) -> None:
-        """Shorten the pause, so that from `now_us` on it is no longer than the program asked for."""
+        """Restart the current pause at the time `now_us`, but only if it then ends earlier."""
         if self.wakes_us is not None:
             self.wakes_us = min(self.wakes_us, now_us + self._pause_us)
 
@@ -149,8 +152,8 @@ class Process:
         return f"<{self.name}: waits>"
 
 
-def starter(program: Program) -> Any:
-    """Return a way to start a program again and again: its request if it only makes one, and otherwise a function.
+def starter(program: Program) -> Starter:
+    """Return what is needed to start a program again after going back in time. `program_from` does the opposite.
 
     A generator cannot be copied. But until it first runs, it is only a function and its arguments, and these can be
     taken from it.
@@ -158,11 +161,17 @@ def starter(program: Program) -> Any:
     generator: Any = program  # the type `Generator` does not declare what `inspect` needs
     function = _function_of(program)
     if function is None or inspect.getgeneratorstate(generator) != inspect.GEN_CREATED:
-        return partial(_run_only_once, [program])
+        return partial(_run_only_once, _SingleUse(program))  # the call that created it cannot be repeated
     arguments = dict(inspect.getgeneratorlocals(generator))
     if function is one_request:
-        return arguments["request"]
+        request: Instruction = arguments["request"]
+        return request  # unlike a function, a request can be shown in the lab and saved in a file
     return _bind(function, arguments)
+
+
+def program_from(start: Starter) -> Program:
+    """Return a new program from what `starter` has returned."""
+    return start() if callable(start) else one_request(start)
 
 
 def _function_of(program: Program) -> FunctionType | None:
@@ -183,8 +192,17 @@ def _bind(function: FunctionType, arguments: dict[str, Any]) -> Callable[[], Pro
     return partial(function, *positional, **keywords)
 
 
-def _run_only_once(unused: list[Program]) -> Program:
-    """Run the program in the list, and remove it, so that a second start fails."""
-    if not unused:
+@dataclass(eq=False)
+class _SingleUse:
+    """A program that cannot be started again, usually because it had already begun to run."""
+
+    program: Program
+    was_started: bool = False
+
+
+def _run_only_once(single_use: _SingleUse) -> Program:
+    """Run the program the first time, and fail every later time."""
+    if single_use.was_started:
         raise ActionRefused("this program was running already when it became a client, so it cannot go back in time")
-    return (yield from unused.pop())
+    single_use.was_started = True
+    return (yield from single_use.program)

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from dataclasses import replace
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.clients.call import Unknown
@@ -13,6 +13,18 @@ from raft_lab.kv.protocol.requests import WatchCreate
 from raft_lab.sim import ActionRefused, Step
 from raft_lab.sim.actions import Action, Crash, Propose, Read
 from raft_lab.sim.world import Transition
+
+
+class NextTurn(NamedTuple):
+    """What the clients need from the cluster next.
+
+    Attributes:
+        due_us: when they need it.
+        request: the request to send then, or None if only the time has to pass.
+    """
+
+    due_us: int
+    request: Action | None
 
 
 class Processes:
@@ -70,6 +82,7 @@ class Processes:
         world = self.heard.world
         if watch is None:
             servers = tuple(world.servers)
+            # The number of calls so far varies from watch to watch, but is the same whenever a run is repeated.
             first_server = server or servers[len(self.asked) % len(servers)]
             watch = Watch(request, servers, world, first_server)
         else:
@@ -103,7 +116,7 @@ class Processes:
             self._end_diverged_process(action.client)
 
     def _end_diverged_process(self, session: str) -> None:
-        """End the process of a session, because the tape has a command of that session that it does not send now."""
+        """End a session's process, because it does not repeat a command that it sent before the cluster went back."""
         for process in self.processes:
             if process.caller.session == session:
                 why = "this program asks for something else when it runs again, so it cannot go back in time"
@@ -124,27 +137,25 @@ class Processes:
         for process in watching:
             self._resume_if_watch_has_news(process)
 
-    def act_now(self) -> tuple[int, Action | None] | None:
+    def act_now(self) -> NextTurn | None:
         """Give a turn to each process that is due, until one of them needs a server.
 
-        Returns:
-            The present time and the request, if a process wants to send one. Otherwise, the time at which the next
-            process is due, and None. If no process will ever act by itself, only None.
+        Return what the clients need next, or None if no process will ever act by itself.
         """
         world, now_us = self.heard.world, self.now_us
-        while True:
-            process, due_us = self._first_due()
-            if process is None:
-                return None
+        while first := self._first_due():
+            process, due_us = first
             if due_us > now_us:
-                return due_us, None
+                return NextTurn(due_us, request=None)
             if process.sends is not None and process.sends.refusal(world) is None:
-                return now_us, process.sends
-            if process.asked is None:
+                return NextTurn(now_us, process.sends)
+            pause_has_ended = process.asked is None
+            if pause_has_ended:
                 process.woken_at = self.heard
             self._take_turn(process)
+        return None
 
-    def _first_due(self) -> tuple[Process | None, int]:
+    def _first_due(self) -> tuple[Process, int] | None:
         """Return the process that is due first, and its time. Every step needs this, and `min` would be slower."""
         first = None
         first_due_us = 0
@@ -153,12 +164,12 @@ class Processes:
             if due_us is not None and (first is None or due_us < first_due_us):
                 first = process
                 first_due_us = due_us
-        return first, first_due_us
+        return None if first is None else (first, first_due_us)
 
     def _take_turn(self, process: Process) -> None:
         """End the pause of a process, or let it choose what it sends next."""
         if process.asked is None:
-            process.wakes(None)
+            process.wakes_us = None
             self._resume(process, None)
         else:  # this may replace an earlier choice, if that server has just crashed
             process.sends = process.caller.send(self.heard.world, self.now_us)
@@ -197,15 +208,15 @@ class Processes:
     def _begin_waiting(self, process: Process, instruction: Instruction) -> None:
         match instruction:
             case Pause(us):
-                process.sleep(max(us, 1), self.now_us)
+                process.sleep(max(us, 1), self.now_us)  # some time must pass, or a loop of pauses would never end
             case Until(us):
                 process.sleep(us - self.now_us, self.now_us)
-            case WatchCreate():
+            case WatchCreate():  # the program gets its watch at once
                 self._resume(process, self.add_watch(instruction))
             case Watch():
                 process.watch = instruction
                 self._resume_if_watch_has_news(process)
-            case _:
+            case _:  # a request
                 call = process.caller.ask(instruction, self.now_us)
                 process.asked = TimedCall(process.name, call, called=self.heard.id)
                 self.asked.append(process.asked)

@@ -76,7 +76,7 @@ class BaseWatch:
 
     def _move_past(self, response: WatchResponse) -> None:
         """Advance `next_revision` past everything that a response has reported."""
-        if response.created and not self.next_revision:
+        if response.created and not self.next_revision:  # a watch "from now on" learns where it begins
             self.next_revision = response.revision + 1
         if response.events:
             self.next_revision = max(self.next_revision, response.events[-1].kv.mod_revision + 1)

@@ -56,8 +56,10 @@ class Checked(Message):
         request_class: Any = type(self)
         for name, annotation, simple_type in _declarations(request_class):
             value = getattr(self, name)
-            if type(value) is simple_type and (simple_type is not int or -LARGEST <= value <= LARGEST):
-                continue
+            if type(value) is simple_type:
+                is_too_large = simple_type is int and abs(value) > LARGEST
+                if not is_too_large:
+                    continue
             if type(value) is str and simple_type is bytes:
                 value = value.encode()
             else:

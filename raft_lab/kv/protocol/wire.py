@@ -36,6 +36,7 @@ _RESPONSE_OP_FIELDS: dict[Any, str] = {
 }
 # The operand of a `Compare` is a union, too, with one field for each target.
 _OPERAND_FIELDS: dict[int, str] = {target: etcd.field_of(target) for target in etcd.CompareTarget}
+_ANY_NUMBER_FIELD = "version"  # carries a number if the target is unknown, or is not compared with numbers
 
 
 def message_class(name: str) -> Any:
@@ -54,15 +55,16 @@ def message_name(value: Any) -> str:
 def to_message(value: Any) -> Any:
     """Convert one of our values to a message."""
     name = message_name(value)
-    content = {
-        _ETCD_FIELD_NAMES.get(field, field): _field_to_message(getattr(value, field))
-        for field in value.__dataclass_fields__
-    }
-    if name.endswith("Response"):
+    content = {}
+    for field in value.__dataclass_fields__:
+        etcd_field = _ETCD_FIELD_NAMES.get(field, field)
+        content[etcd_field] = _field_to_message(getattr(value, field))
+
+    if name.endswith("Response"):  # etcd has the revision in a header
         content["header"] = {"revision": content.pop("revision")}
-    if isinstance(value, etcd.LeaseLeasesResponse):
+    if isinstance(value, etcd.LeaseLeasesResponse):  # etcd wraps each id in a message
         content["leases"] = [{"ID": lease_id} for lease_id in value.leases]
-    elif isinstance(value, etcd.Compare):
+    if isinstance(value, etcd.Compare):  # etcd has a separate field for each kind of operand
         content[_operand_field(value)] = content.pop("value")
     return message_class(name)(**content)
 
@@ -75,7 +77,7 @@ def _field_to_message(content: Any) -> Any:
 
 def _item_to_message(item: Any) -> Any:
     """Convert an item of a list. If it is an operation of a transaction or its response, wrap it in its union."""
-    if item is None:
+    if item is None:  # an empty operation
         return message_class("RequestOp")()
     if field := _REQUEST_OP_FIELDS.get(type(item)):
         return message_class("RequestOp")(**{field: to_message(item)})
@@ -89,8 +91,8 @@ def _operand_field(compare: etcd.Compare) -> str:
     if isinstance(compare.value, bytes):
         return "value"
     if compare.target == etcd.CompareTarget.VALUE:
-        return "version"
-    return _OPERAND_FIELDS.get(compare.target, "version")
+        return _ANY_NUMBER_FIELD
+    return _OPERAND_FIELDS.get(compare.target, _ANY_NUMBER_FIELD)
 
 
 def to_value(message: Any) -> Any:
@@ -101,7 +103,7 @@ def to_value(message: Any) -> Any:
             return _unwrap(message, "request")
         case "ResponseOp":
             return _unwrap(message, "response")
-        case "LeaseStatus":
+        case "LeaseStatus":  # it only wraps the id of a lease
             return message.ID
     value_class = _VALUE_CLASSES[name.removesuffix("Request")]
     return value_class(**{field.name: _field_to_value(message, name, field.name) for field in fields(value_class)})
@@ -125,7 +127,7 @@ def _field_to_value(message: Any, name: str, field: str) -> Any:
     etcd_field = _ETCD_FIELD_NAMES.get(field, field)
     descriptor = message.DESCRIPTOR.fields_by_name[etcd_field]
     content = getattr(message, etcd_field)
-    if descriptor.message_type is None:
+    if descriptor.message_type is None:  # the field has numbers, bytes or the like, and no messages
         return tuple(content) if descriptor.is_repeated else content
     if descriptor.is_repeated:
         return tuple(map(to_value, content))
@@ -134,7 +136,7 @@ def _field_to_value(message: Any, name: str, field: str) -> Any:
 
 def _operand(message: Any) -> int | bytes:
     """Return the operand of a condition, or 0 or empty if the message has an operand of the wrong kind."""
-    field = _OPERAND_FIELDS.get(message.target, "version")
+    field = _OPERAND_FIELDS.get(message.target, _ANY_NUMBER_FIELD)
     if message.WhichOneof("target_union") == field:
         operand: int | bytes = getattr(message, field)
         return operand

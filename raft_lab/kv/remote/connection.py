@@ -114,8 +114,9 @@ class RemoteConnection:
                     return outcome
                 if self._is_final(outcome):
                     raise outcome
-                if not can_repeat and not failures.member_cannot_serve(outcome):
-                    self._current = (index + 1) % len(self.channels)
+                may_have_happened = not failures.member_cannot_serve(outcome)
+                if may_have_happened and not can_repeat:
+                    self._current = (index + 1) % len(self.channels)  # the next request avoids this member
                     raise self._unknown_outcome(request, outcome, time.monotonic() - started_s)
                 errors.append(outcome)
             if not can_repeat or time.monotonic() - started_s > self.timeout_s:
@@ -135,10 +136,13 @@ class RemoteConnection:
 
     def _is_final(self, error: EtcdError) -> bool:
         """Return whether an error is etcd's answer to the request, so that it is useless to ask again."""
+        if failures.leaves_outcome_open(error):
+            return False
         another_member_may_serve = failures.member_cannot_serve(error) and len(self.channels) > 1
-        return not failures.has_code_of_doubt(error) and not another_member_may_serve
+        return not another_member_may_serve
 
     def _unknown_outcome(self, request: Request, error: EtcdError, waited_s: float) -> Unknown:
+        """Return the error for a write without an answer. It shows the wait rounded, from 0.1 s up to the timeout."""
         shown_s = min(self.timeout_s, max(0.1, round(waited_s, 1)))
         why = "" if failures.is_our_timeout(error) else failures.short_reason(error)
         return Unknown(request, round(shown_s * 1e6), why)
@@ -256,7 +260,7 @@ class RemoteConnection:
             status = self.call(channel, "Maintenance/Status", wire.message_class("StatusRequest")())
         except grpc.RpcError as grpc_error:
             error = wire.error_of(grpc_error)
-            if failures.is_from_etcd(error) and not failures.has_code_of_doubt(error):
+            if failures.is_from_etcd(error) and not failures.leaves_outcome_open(error):
                 raise error from None  # the member answers, but refuses the user
             self._latest_failure = failures.short_reason(error)
             empty_status = wire.message_class("StatusResponse")()

@@ -11,7 +11,7 @@ RETRY_PAUSE_S = 0.1
 """How long a client waits before it tries the members again."""
 
 _ETCD_PREFIX = "etcdserver: "
-_CODES_OF_DOUBT = ("UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "UNKNOWN")
+_INCONCLUSIVE_CODES = ("UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "UNKNOWN")
 _CANNOT_SERVE = (
     "failed to connect",  # from gRPC, if no server listens
     "rpc not supported for learner",  # its code is UNAVAILABLE before etcd 3.6, and FAILED_PRECONDITION since then
@@ -29,9 +29,9 @@ def is_from_etcd(error: EtcdError) -> bool:
     return error.text.startswith(_ETCD_PREFIX)
 
 
-def has_code_of_doubt(error: EtcdError) -> bool:
-    """Return whether the error's code leaves open if the request was carried out."""
-    return error.code in _CODES_OF_DOUBT
+def leaves_outcome_open(error: EtcdError) -> bool:
+    """Return whether the error's code leaves open whether the request was carried out."""
+    return error.code in _INCONCLUSIVE_CODES
 
 
 def member_cannot_serve(error: EtcdError) -> bool:

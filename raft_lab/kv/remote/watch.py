@@ -81,7 +81,8 @@ class RemoteWatch(BaseWatch):
         if self._connection.credentials.user:
             self._connection.revision(channel)  # any call renews the token; a watch without one would be canceled
         call = wire.callable_of(channel, "Watch/Watch")
-        self._stream = call(iter(requests.get, None), metadata=(_REQUIRE_LEADER, *self._connection.token))
+        outgoing = iter(requests.get, None)  # yields what is put into the queue, until that is None
+        self._stream = call(outgoing, metadata=(_REQUIRE_LEADER, *self._connection.token))
         if self.ended:  # it was canceled before the stream existed
             self._stream.cancel()
         return self._stream

@@ -3,7 +3,7 @@
 protobuf is an optional dependency, and the store needs only one message, so this module encodes it by hand.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 
 from raft_lab.kv.protocol import errors
 from raft_lab.kv.protocol.requests import Compare, DeleteRange, Event, HashKVResponse, KeyValue, Operation, Put, Txn
@@ -13,8 +13,11 @@ Record = tuple[bytes, bytes]  # a key and a value in etcd's database
 
 # The byte that begins each field of a `mvccpb.KeyValue`. It combines the field's number and its type.
 _TAGS = {"key": 0x0A, "create_revision": 0x10, "mod_revision": 0x18, "version": 0x20, "value": 0x2A, "lease": 0x30}
-_TAG_BYTES = 1  # for fields with numbers up to 15. Higher numbers take one byte more.
+_TAG_BYTES = 1  # for fields with numbers up to 15
+_EXTRA_TAG_BYTE = 1  # for fields with higher numbers: the header of a log entry, and a condition's `range_end`
 _REQUEST_ID_BYTES = 10
+_EVENT_OVERHEAD = 4  # the approximate bytes of tags and lengths for each event
+_KV_OVERHEAD = 5  # the same for each `KeyValue` in an event
 _BUCKET_NAME = b"key"  # the part of etcd's database that has the records
 _TOMBSTONE = b"t"  # ends the database key of a deletion
 
@@ -45,8 +48,8 @@ def varint(number: int) -> bytes:
 
 
 def event_size(event: Event) -> int:
-    """Return the approximate size of an event in a response, in bytes. The constants allow for tags and lengths."""
-    return 4 + sum(5 + len(encode_kv(kv)) for kv in (event.kv, event.prev_kv) if kv)
+    """Return the approximate size of an event in a response, in bytes."""
+    return _EVENT_OVERHEAD + sum(_KV_OVERHEAD + len(encode_kv(kv)) for kv in (event.kv, event.prev_kv) if kv)
 
 
 def request_size(op: Put | DeleteRange | Txn) -> int:
@@ -55,7 +58,7 @@ def request_size(op: Put | DeleteRange | Txn) -> int:
     The log entry also has a header with a request id of up to 10 bytes. If a real member's id needs only 9, its limit
     is one byte higher.
     """
-    header_size = _nested_size(_TAG_BYTES + _REQUEST_ID_BYTES) + 1  # the header's field has a high number
+    header_size = _EXTRA_TAG_BYTE + _nested_size(_TAG_BYTES + _REQUEST_ID_BYTES)
     return header_size + _message_size(op)
 
 
@@ -66,23 +69,27 @@ def _nested_size(content_size: int) -> int:
 
 def _message_size(op: Operation | Compare) -> int:
     """Return the size of a message as a field of another one."""
-    if op is None:
-        return 0
-    if isinstance(op, Txn):
-        conditions = sum(map(_message_size, op.compare))
-        # Each operation is wrapped in one more message, a union.
-        operations = sum(_nested_size(_message_size(part)) for part in (*op.success, *op.failure))
-        return _nested_size(conditions + operations)
+    match op:
+        case None:  # an empty operation
+            return 0
+        case Txn():
+            conditions = sum(map(_message_size, op.compare))
+            # Each operation is wrapped in one more message, a union.
+            operations = sum(_nested_size(_message_size(part)) for part in (*op.success, *op.failure))
+            return _nested_size(conditions + operations)
+        case Compare():
+            size = _size_of_fields([op.key, op.target, op.result])
+            size += _field_size(op.value)  # it is in a union, so protobuf writes it even if it is zero or empty
+            if op.range_end:
+                size += _EXTRA_TAG_BYTE + _field_size(op.range_end)
+            return _nested_size(size)
+        case _:
+            return _nested_size(_size_of_fields([getattr(op, name) for name in op.__dataclass_fields__]))
 
-    size = 0
-    for name in op.__dataclass_fields__:
-        content = getattr(op, name)
-        is_operand = isinstance(op, Compare) and name == "value"
-        if content or is_operand:  # protobuf leaves out empty fields, except in a union
-            size += _field_size(content)
-    if isinstance(op, Compare) and op.range_end:
-        size += 1  # this field has a high number
-    return _nested_size(size)
+
+def _size_of_fields(contents: list[bytes | int]) -> int:
+    """Return the size of these fields. Protobuf leaves out those that are zero or empty."""
+    return sum(_field_size(content) for content in contents if content)
 
 
 def _field_size(content: bytes | int) -> int:
@@ -94,25 +101,30 @@ def _field_size(content: bytes | int) -> int:
 def hash_kv(store: Store, revision: int = 0) -> HashKVResponse:
     """Return etcd's checksum of everything that was written up to `revision` (0: now) and is not compacted.
 
-    It is the CRC-32C of the database's records in order. Of the records at or below the compacted revision, only the
-    keys that are unchanged at `revision` count. If no key exists then, all remaining records count.
+    It is the CRC-32C of the database's records in order. The result must equal etcd's, so this copies three of etcd's
+    quirks:
+
+    - A record at or below the compacted revision counts only if its key is still unchanged at `revision`.
+    - But if the store has no keys at `revision`, all of these records count.
+    - A negative revision is no error. No record is that old, so the checksum covers none.
     """
     if 0 < revision <= store.compacted:
         raise errors.COMPACTED
     if revision > store.revision:
         raise errors.FUTURE_REVISION
     crc = crc32c(_BUCKET_NAME)
-    if revision < 0:  # no record is that old
-        return HashKVResponse(store.revision, crc, store.compacted)
-
-    keys = store.at(revision)
-
-    def counts(kv: KeyValue) -> bool:
-        return len(keys) == 0 or keys.get(kv.key) == kv
-
-    for key, value in records(store, revision or store.revision, keep=counts):
+    for key, value in _records_to_hash(store, revision or store.revision):
         crc = crc32c(key + value, crc)
     return HashKVResponse(store.revision, crc, store.compacted)
+
+
+def _records_to_hash(store: Store, revision: int) -> Iterable[Record]:
+    if revision < 0:
+        return ()
+    keys = store.at(revision)
+    if len(keys) == 0:
+        return records(store, revision)
+    return records(store, revision, keep=lambda kv: keys.get(kv.key) == kv)
 
 
 def records(store: Store, upto: int, keep: Callable[[KeyValue], bool] = lambda _: True) -> Iterator[Record]:

@@ -212,7 +212,7 @@ def compact(store: Store, op: etcd.Compaction) -> tuple[Store, etcd.CompactionRe
         raise errors.COMPACTED
     if op.revision > store.revision:
         raise errors.FUTURE_REVISION
-    base_revision = max(op.revision, 1)
+    base_revision = max(op.revision, 1)  # a compaction at 0 is allowed, but the history begins at revision 1
     changes = extend(None, store._changes_after(base_revision))
     compacted = Store(store.at(base_revision), base_revision, changes, op.revision, store.leases)
     return compacted, etcd.CompactionResponse(store.revision)

@@ -25,7 +25,7 @@ _RELATIONS: dict[int, Callable[[Any, Any], bool]] = {
 def check(op: etcd.Operation) -> None:
     """Refuse malformed operations, and transactions that could write a key twice, whichever branches they take."""
     check_request(op)
-    if isinstance(op, etcd.Txn):
+    if isinstance(op, etcd.Txn):  # only the checks matter here, not the writes that they return
         _checked_writes(op.success)
         _checked_writes(op.failure)
 
@@ -86,7 +86,10 @@ def _add_put(writes: _Writes, key: bytes) -> None:
 
 
 def _deletes(deletion: etcd.DeleteRange, key: bytes) -> bool:
-    """Return whether a deletion covers a key. Like etcd, this takes the `range_end` `FROM_KEY` for an empty range."""
+    """Return whether a deletion covers a key.
+
+    Like etcd's check, this overlooks that `FROM_KEY` means a range without an end. Such a deletion covers no key here.
+    """
     if not deletion.range_end:
         return key == deletion.key
     return deletion.key <= key < deletion.range_end
@@ -97,7 +100,7 @@ def carry_out(store: Store, op: etcd.Operation) -> tuple[Store, etcd.Response]:
     if isinstance(op, etcd.Txn):
         _check_possible(store, list(_chosen_operations(store.keys, op)))
     elif isinstance(op, etcd.Put):
-        _check_lease_exists(store, op)
+        _check_lease_exists(store, op)  # for a single put, etcd checks the lease before it looks for the key
     writing = Writing(store)
     response = _execute(writing, op)
     if isinstance(op, etcd.Txn):  # only the outermost transaction reports a revision
@@ -172,11 +175,12 @@ def holds(keys: KeySpace, compare: etcd.Compare) -> bool:
 def _holds_for(kv: etcd.KeyValue, compare: etcd.Compare) -> bool:
     """Return whether a condition holds for one key. Malformed conditions get the same answers as in etcd."""
     relation = _RELATIONS.get(compare.result)
-    if relation is None:
+    if relation is None:  # an unknown relation always holds
         return True
     field = _COMPARED_FIELDS.get(compare.target)
     if field is None:  # an unknown property counts as equal
         return relation(0, 0)
+    # An operand of the wrong type counts as empty, or as 0.
     if compare.target == etcd.CompareTarget.VALUE:
         return relation(kv.value, compare.value if isinstance(compare.value, bytes) else b"")
     return relation(getattr(kv, field), compare.value if isinstance(compare.value, int) else 0)

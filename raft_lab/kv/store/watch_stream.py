@@ -60,8 +60,8 @@ class WatchStream(Value):
 def create(stream: WatchStream, store: Store, request: WatchCreate) -> tuple[WatchStream, WatchResponse]:
     """Add a watcher to the stream. If the request is refused, the response says both "created" and "canceled".
 
-    A watcher with a negative start receives nothing from the past. If the store was compacted, it ends, since its start
-    is lower. (etcd 3.6 refuses it immediately.)
+    A watcher with a negative `start_revision` receives nothing from the past. If that number is below the compacted
+    revision, `poll` cancels the watcher. (etcd 3.6 refuses it immediately.)
     """
     key = request.key or FIRST_KEY
     used_ids = {*stream.ended, *(watcher.id for watcher in stream.watchers)}
@@ -142,6 +142,7 @@ def _new_responses(watcher: Watcher, store: Store) -> Iterator[WatchResponse]:
         events = _as_requested(batch, watcher.request, store)
         if not events:
             continue
+        # As in etcd, a watcher that is still catching up is told the store's revision, and not that of the events.
         revision = events[0].kv.mod_revision if watcher.synced else store.revision
         response = WatchResponse(revision, watcher.id, events=events)
         if watcher.request.fragment:
@@ -152,7 +153,7 @@ def _new_responses(watcher: Watcher, store: Store) -> Iterator[WatchResponse]:
 
 def _unreported_revisions(watcher: Watcher, store: Store) -> list[list[Event]]:
     """Return the events in the watcher's range, as one list for each unreported revision that has any."""
-    if watcher.next_revision <= 0:
+    if watcher.next_revision <= 0:  # it was created with a negative start; see `create`
         return []
     numbers = range(max(watcher.next_revision, store.base_revision), store.revision + 1)
     revisions = (events_in_range(store, number, watcher.begin, watcher.end) for number in numbers)
