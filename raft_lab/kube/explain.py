@@ -95,6 +95,7 @@ def _meanings(record: LeaderElectionRecord, transitions_field: str) -> dict[str,
     since = ""
     if record.acquire_time_us is not None and record.renew_time_us is not None:
         since = _WORDS["since"].format(after=(record.renew_time_us - record.acquire_time_us) / 1e6)
+    # The sidecar writes an annotation, and resets its number of transitions to 0 with every renewal.
     may_be_from_sidecar = transitions_field == TRANSITIONS_IN_ANNOTATION and record.leader_transitions == 0
     return {
         "holderIdentity": _WORDS["holderIdentity"] if record.holder_identity else _WORDS["no_holder"],

@@ -76,9 +76,9 @@ def lease_trial(
     else:
         electors.run(2 * lease_duration)
 
-    patience_s = 2 * (renew_deadline + retry_period) / min(1, clock) + lease_duration
-    _run_until_it_renews_or_stops(electors, leader, patience_s)
-    electors.run(duration_us(retry_period) / SECOND)
+    gives_up_after_s = (renew_deadline + retry_period) / min(1, clock)  # a slow clock makes this longer
+    _run_until_it_renews_or_stops(electors, leader, patience_s=2 * gives_up_after_s + lease_duration)
+    electors.run(duration_us(retry_period) / SECOND)  # so that the picture shows a little of what follows
     return electors
 
 

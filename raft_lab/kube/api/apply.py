@@ -48,6 +48,7 @@ def apply(kind: Kind, before: Object | None, patch: Any, manager: str, force: bo
     for path in owned_before - still_owned:
         after = without(after, path)
 
+    # If kubectl has also applied this object on the client side, keep its record of the last apply up to date.
     if manager == "kubectl" and after.get("metadata", {}).get("annotations", {}).get(LAST_APPLIED):
         after = _with_last_applied(after, patch)
     return after, frozenset(applied)
@@ -55,8 +56,7 @@ def apply(kind: Kind, before: Object | None, patch: Any, manager: str, force: bo
 
 def _applied_values(kind: Kind, patch: Object) -> dict[Path, Any]:
     """Check a patch, and return the fields that it sets, with their canonical values."""
-    unknown: list[str] = []
-    canonical_patch = canonical(kind.name, patch, unknown)
+    canonical_patch, unknown = canonical(kind.name, patch)
     meta = canonical_patch["metadata"]
     if meta.get("managedFields"):
         raise bad_request("metadata.managedFields must be nil")
@@ -70,6 +70,7 @@ def _applied_values(kind: Kind, patch: Object) -> dict[Path, Any]:
 
 
 def _conflicts(kind: Kind, live: Object, applied: Mapping[Path, Any], manager: str, others: Owners) -> list[_Conflict]:
+    """Return the fields that the patch would change, and that other managers own."""
     live_values = dict(leaves(live))
     changed = {path for path, value in applied.items() if live_values.get(path) != value}
     if manager == "kubectl":

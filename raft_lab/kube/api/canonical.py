@@ -27,68 +27,80 @@ class _WrongType(Exception):
     """A value has the wrong type. The message is that of Go's JSON decoder."""
 
 
-def canonical(kind: str, given: dict[str, Any], unknown: list[str] | None = None) -> dict[str, Any]:
-    """Return an object in canonical form, without its apiVersion and kind, or raise an `ApiError`.
+class Canonical(NamedTuple):
+    """An object in canonical form, and the paths of the fields that were dropped because its kind lacks them."""
 
-    The paths of the dropped unknown fields are appended to `unknown`.
-    """
+    object: dict[str, Any]
+    unknown_fields: tuple[str, ...]
+
+
+def canonical(kind: str, given: dict[str, Any]) -> Canonical:
+    """Return an object in canonical form, without its apiVersion and kind, or raise an `ApiError`."""
+    decoder = _Decoder()
     try:
-        return _struct(kind, given, _Place(kind, ""), [] if unknown is None else unknown)
+        obj = decoder.struct(kind, given, _Place(kind, ""))
     except _WrongType as error:
         raise bad_request(f'{kind} in version "v1" cannot be handled as a {kind}: {error}') from None
+    return Canonical(obj, tuple(decoder.unknown_fields))
 
 
-def _value(go_type: str, given: Any, place: _Place, unknown: list[str]) -> Any:
-    if go_type in STRUCTS:
-        return _struct(go_type, given, place, unknown)
-    if go_type in SCALARS:
-        return _scalar(go_type, given, place)
-    if go_type.startswith("[]"):
-        return _list(go_type, given, place, unknown)
-    return _map(go_type, given, place, unknown)
+class _Decoder:
+    """Brings values into canonical form by their Go types, and collects the paths of the unknown fields in them."""
 
+    def __init__(self) -> None:
+        self.unknown_fields: list[str] = []
 
-def _struct(go_type: str, given: Any, place: _Place, unknown: list[str]) -> dict[str, Any]:
-    _check_type(given, dict, go_type, place)
-    fields = STRUCTS[go_type]
-    prefix = f"{place.path}." if place.path else ""
-    unknown.extend(prefix + name for name in given if name not in fields and prefix + name not in _NOT_STORED)
-    struct = {}
-    for name, field in fields.items():
-        value = given.get(name)
-        if value is None:
-            if not field.required:
-                continue
-            value = _zero_value(field.type)
-        value = _value(field.type, value, _Place(go_type, prefix + name), unknown)
-        if value or field.pointer or field.required:
-            struct[name] = value
-    return struct
+    def struct(self, go_type: str, given: Any, place: _Place) -> dict[str, Any]:
+        """Return a struct with its known fields, in Kubernetes' order."""
+        _check_type(given, dict, go_type, place)
+        fields = STRUCTS[go_type]
+        prefix = f"{place.path}." if place.path else ""
+        unknown = [prefix + name for name in given if name not in fields]
+        self.unknown_fields += [path for path in unknown if path not in _NOT_STORED]
+        struct = {}
+        for name, field in fields.items():
+            value = given.get(name)
+            if value is None:
+                if not field.required:
+                    continue
+                value = _zero_value(field.type)
+            value = self._value(field.type, value, _Place(go_type, prefix + name))
+            keeps_empty_value = field.pointer or field.required  # Go omits other fields if they are empty
+            if value or keeps_empty_value:
+                struct[name] = value
+        return struct
+
+    def _value(self, go_type: str, given: Any, place: _Place) -> Any:
+        if go_type in STRUCTS:
+            return self.struct(go_type, given, place)
+        if go_type in SCALARS:
+            return _scalar(go_type, given, place)
+        if go_type.startswith("[]"):
+            return self._list(go_type, given, place)
+        return self._map(go_type, given, place)
+
+    def _list(self, go_type: str, given: Any, place: _Place) -> list[Any]:
+        _check_type(given, list, go_type, place)
+        item_type = go_type.removeprefix("[]")
+        return [
+            self._value(item_type, item, _Place(place.struct, f"{place.path}[{index}]"))
+            for index, item in enumerate(given)
+        ]
+
+    def _map(self, go_type: str, given: Any, place: _Place) -> dict[str, Any]:
+        _check_type(given, dict, go_type, place)
+        value_type = go_type.removeprefix("map[string]")
+        entries = {}
+        for key in sorted(given):
+            value = "" if given[key] is None else given[key]  # Go reads null as the empty value
+            entries[key] = self._value(value_type, value, place)
+        return entries
 
 
 def _zero_value(go_type: str) -> object:
     if go_type in STRUCTS:
         return {}
     return 0 if go_type in _INTEGER_LIMITS else ""
-
-
-def _list(go_type: str, given: Any, place: _Place, unknown: list[str]) -> list[Any]:
-    _check_type(given, list, go_type, place)
-    item_type = go_type.removeprefix("[]")
-    return [
-        _value(item_type, item, _Place(place.struct, f"{place.path}[{index}]"), unknown)
-        for index, item in enumerate(given)
-    ]
-
-
-def _map(go_type: str, given: Any, place: _Place, unknown: list[str]) -> dict[str, Any]:
-    _check_type(given, dict, go_type, place)
-    value_type = go_type.removeprefix("map[string]")
-    entries = {}
-    for key in sorted(given):
-        value = "" if given[key] is None else given[key]
-        entries[key] = _value(value_type, value, place, unknown)
-    return entries
 
 
 def _scalar(go_type: str, given: Any, place: _Place) -> Any:

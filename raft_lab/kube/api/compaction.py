@@ -21,12 +21,12 @@ def compact(version: int = 0, revision: int = 0) -> Program:
     Returns:
         A program that returns `(version, revision)` for the next call.
     """
-    is_next = Compare(KEY, CompareTarget.VERSION, CompareResult.EQUAL, version)
-    response = yield Txn((is_next,), (Put(KEY, str(revision).encode()),), (Range(KEY),))
+    is_unchanged = Compare(KEY, CompareTarget.VERSION, CompareResult.EQUAL, version)
+    response = yield Txn((is_unchanged,), success=(Put(KEY, str(revision).encode()),), failure=(Range(KEY),))
     if not response.succeeded:  # another API server was first
         kvs = response.responses[0].kvs
         current_version = kvs[0].version if kvs else 0
         return current_version, response.revision
-    if revision:
+    if revision:  # the first call only learns the revision
         yield Compaction(revision)
     return version + 1, response.revision

@@ -38,8 +38,9 @@ def leaves(obj: Any, path: Path = ()) -> Iterator[tuple[Path, Any]]:
 def without(obj: Any, path: Path) -> Any:
     """Return the object without the value at this path."""
     first, *rest = path
-    if isinstance(obj, list):  # its items are owner references, which have a uid, or strings
-        return [item for item in obj if first not in (_item_element(item, "uid"), _item_element(item, ""))]
+    if isinstance(obj, list):
+        merge_key = "uid" if first.startswith("k:") else ""  # the items are owner references, or strings
+        return [item for item in obj if _item_element(item, merge_key) != first]
     name = first.removeprefix("f:")
     if not isinstance(obj, dict) or name not in obj:
         return obj

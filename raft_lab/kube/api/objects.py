@@ -3,7 +3,7 @@
 import json
 from typing import Any
 
-from raft_lab.kube.api.canonical import canonical
+from raft_lab.kube.api.canonical import Canonical, canonical
 from raft_lab.kube.api.errors import ApiError, bad_request, store_failed
 from raft_lab.kube.api.fields import STRUCTS
 from raft_lab.kube.api.kinds import KINDS, Kind
@@ -18,13 +18,14 @@ def kind_of(resource: str) -> Kind:
     return KINDS[resource]
 
 
-def read_object(kind: Kind, given: Any, unknown: list[str] | None = None) -> Object:
-    """Return a client's object in canonical form, or raise an `ApiError`. `unknown` collects the dropped fields."""
+def read_object(kind: Kind, given: Any) -> Canonical:
+    """Return a client's object in canonical form, and the unknown fields that it had. Or raise an `ApiError`."""
     if not isinstance(given, dict):
         raise bad_request(f"a {kind.name} is an object, not {json.dumps(given, default=str)[:40]}")
     _check_matches("API version", given.get("apiVersion"), kind.api_version)
     _check_matches("kind", given.get("kind"), kind.name)
-    return {"kind": kind.name, "apiVersion": kind.api_version, **canonical(kind.name, given, unknown)}
+    fields, unknown_fields = canonical(kind.name, given)
+    return Canonical({"kind": kind.name, "apiVersion": kind.api_version, **fields}, unknown_fields)
 
 
 def _check_matches(what: str, given: object, expected: str) -> None:

@@ -69,8 +69,9 @@ def key_range(request: List | Watch) -> tuple[bytes, bytes]:
     """Return the first key and the range end of a list or watch: a whole kind, one namespace, or a single object."""
     kind = kind_of(request.resource)
     name = _selected_name(request.field_selector)
-    if name is not None and (request.namespace or not kind.namespaced):
-        return kind.key(request.namespace, name), b""
+    spans_namespaces = kind.namespaced and not request.namespace  # then several objects can have that name
+    if name is not None and not spans_namespaces:
+        return kind.key(request.namespace, name), b""  # without an end, the range is this one key
     prefix = kind.key(request.namespace)
     return prefix, prefix_end(prefix)
 
@@ -92,13 +93,13 @@ def list_objects(request: List) -> Program:
     first_key, end = key_range(request)
     position = _first_position(request, first_key, prefix)
     # A list that continues after its revision was compacted has no common revision. Each read shows the newest state.
-    is_consistent = not request.continue_ or position.revision != 0
+    has_lost_revision = bool(request.continue_) and position.revision == 0
 
     # Selectors drop objects after they are read, so one page may need several reads.
     items: list[Object] = []
     while True:
-        limit = request.limit - len(items) if request.limit else 0
-        keys = Range(position.key, end, limit, position.revision)
+        limit = request.limit - len(items) if request.limit else 0  # 0 means no limit
+        keys = Range(position.key, end, limit=limit, revision=position.revision)
         response: RangeResponse = yield from _read_part(request, keys, prefix)
         items += _selected_objects(response, is_selected)
         revision = position.revision or response.revision
@@ -107,7 +108,7 @@ def list_objects(request: List) -> Program:
         next_key = response.kvs[-1].key + b"\0"
         if request.limit and len(items) >= request.limit:
             return _as_list(kind, items, _page_metadata(request, response, _Position(revision, next_key), prefix))
-        position = _Position(revision if is_consistent else 0, next_key)
+        position = _Position(0 if has_lost_revision else revision, next_key)
 
 
 def _check_version_match(request: List) -> None:
@@ -143,7 +144,7 @@ def _first_position(request: List, first_key: bytes, prefix: bytes) -> _Position
 def _read_part(request: List, keys: Range, prefix: bytes) -> Program:
     """Read some keys of a list, and turn the store's complaints about the revision into errors of the API."""
     try:
-        if keys.revision or request.continue_:
+        if keys.revision or request.continue_:  # the revision is settled, so the resourceVersion no longer matters
             return (yield keys)
         return (yield from read(keys, request.resource_version))
     except EtcdError as error:
@@ -199,8 +200,10 @@ def _parse_continue_token(token: str, prefix: bytes) -> _Position:
         padding = "=" * (-len(token) % 4)
         fields = json.loads(base64.urlsafe_b64decode(token + padding))
         revision, start = fields["rv"], fields["start"]
-        if fields["v"] != _TOKEN_VERSION or type(revision) is not int or not start or ".." in start.split("/"):
+        if fields["v"] != _TOKEN_VERSION or type(revision) is not int:
+            raise ValueError
+        if not start or ".." in start.split("/"):  # like Kubernetes, refuse a path that leads out of the list
             raise ValueError
     except (ValueError, KeyError, TypeError, AttributeError):
         raise errors.bad_request("continue key is not valid: give it as an earlier list has given it") from None
-    return _Position(max(revision, 0), prefix + start.encode())
+    return _Position(max(revision, 0), prefix + start.encode())  # the token has -1 where we have 0

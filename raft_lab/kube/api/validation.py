@@ -200,6 +200,7 @@ def _immutable(config: Object, before: Object) -> Iterator[Cause]:
 
 
 def _event(event: Object) -> Iterator[Cause]:
+    """Check that an Event is in the namespace of its object, or in "default" if that object has none."""
     involved_namespace = event["involvedObject"].get("namespace", "")
     if (involved_namespace or "default") != event["metadata"].get("namespace"):
         yield invalid_value("involvedObject.namespace", involved_namespace, "does not match event.namespace")

@@ -85,6 +85,7 @@ def _event_for(event: Event, is_selected: Selector) -> Object | None:
     revision = event.kv.mod_revision
     after = from_store(event.kv) if event.type == "PUT" else None
     before = from_store(event.prev_kv, revision) if event.prev_kv is not None else None
+    # Unless this event created the key, there was a previous value. If the store omits it, it was compacted.
     is_previous_compacted = before is None and event.kv.create_revision != revision
     if is_previous_compacted:
         if after is None:

@@ -55,12 +55,15 @@ def _insert(kind: Kind, request: Create | Update | Patch, draft: _Draft, clock: 
     name = obj["metadata"]["name"]
     key = kind.key(namespace, name)
 
-    conditions = [etcd.Compare(key, etcd.CompareTarget.MOD, etcd.CompareResult.EQUAL, 0)]
+    # In a comparison, a key that does not exist has the revision 0.
+    is_new = etcd.Compare(key, etcd.CompareTarget.MOD, etcd.CompareResult.EQUAL, 0)
+    conditions = [is_new]
     on_failure = []
     needs_namespace = namespace not in ("", *SYSTEM_NAMESPACES)
     if needs_namespace:
         namespace_key = KINDS["namespaces"].key("", namespace)
-        conditions.append(etcd.Compare(namespace_key, etcd.CompareTarget.MOD, etcd.CompareResult.GREATER, 0))
+        namespace_exists = etcd.Compare(namespace_key, etcd.CompareTarget.MOD, etcd.CompareResult.GREATER, 0)
+        conditions.append(namespace_exists)
         on_failure.append(etcd.Range(namespace_key, count_only=True))  # shows which of the two conditions failed
     on_success = []
     if not request.dry_run:
@@ -98,7 +101,7 @@ def _prepare_for_create(kind: Kind, obj: Object, now_us: int) -> Object:
     meta |= {field: given[field] for field in _CLIENT_METADATA if field in given}
     obj = with_defaults(kind, {**obj, "metadata": meta})
     validate(kind, obj)
-    return read_object(kind, obj)
+    return read_object(kind, obj).object
 
 
 def _generated_name(prefix: str, random_bytes: bytes) -> str:
@@ -139,13 +142,12 @@ def patch(request: Patch, clock: Clock) -> Program:
             after, applied = apply(kind, before, request.patch, request.manager, request.force)
         else:
             after = patched(before or {}, request.patch, request.how)
-        unknown: list[str] = []
-        obj = read_object(kind, after, unknown)
+        obj, unknown = read_object(kind, after)
         if unknown and request.strict:
             cause = errors.invalid_value("patch", str(request.patch), _strict_decoding_error(unknown))
             raise errors.invalid_patch(cause)
-        _check_address(kind, obj, request.namespace, request.name)
-        return _Draft(obj, tuple(unknown), applied)
+        obj = _with_address(kind, obj, request.namespace, request.name)
+        return _Draft(obj, unknown, applied)
 
     return (yield from _write(kind, request, change, clock))
 
@@ -177,7 +179,8 @@ def _write(kind: Kind, request: Update | Patch, change: Callable[[Object | None]
         response = yield _if_unchanged(kv, (write,))
         if response.succeeded:
             return ApiResponse(200, with_resource_version(after, response.revision), draft.unknown_fields)
-        current = response.responses[0]
+        current = response.responses[0]  # the failed transaction has read the key again
+    # The object does not exist. Unless this request may create it, `change` raises NotFound.
     return (yield from _insert(kind, request, change(None), clock))
 
 
@@ -199,7 +202,7 @@ def _prepare_for_update(kind: Kind, obj: Object, before: Object) -> Object:
     meta |= {field: stored[field] for field in SERVER_OWNED if field in stored}
     obj = with_defaults(kind, {**obj, "metadata": meta})
     validate(kind, obj, before)
-    return read_object(kind, obj)
+    return read_object(kind, obj).object
 
 
 # --- Delete ---
@@ -228,7 +231,7 @@ def delete(request: Delete, clock: Clock) -> Program:
             response = yield _if_unchanged(kv, _deletes(kind, request.name, key))
         if response.succeeded:
             return ApiResponse(200, body)
-        current = response.responses[0]
+        current = response.responses[0]  # the failed transaction has read the key again
     raise errors.not_found(kind, request.name)
 
 
@@ -252,7 +255,7 @@ def _marked_for_deletion(kind: Kind, before: Object, now_us: int) -> Object:
     """Return the object with a deletionTimestamp. It stays until its finalizers are removed."""
     since = before["metadata"].get("deletionTimestamp", print_time(now_us))
     meta = {**before["metadata"], "deletionTimestamp": since, "deletionGracePeriodSeconds": 0}
-    return read_object(kind, {**before, "metadata": meta})
+    return read_object(kind, {**before, "metadata": meta}).object
 
 
 def _deletes(kind: Kind, name: str, key: bytes) -> tuple[etcd.DeleteRange, ...]:
@@ -276,9 +279,9 @@ def _if_unchanged(kv: etcd.KeyValue, writes: tuple[etcd.Put | etcd.DeleteRange, 
     return etcd.Txn((is_unchanged,), writes, (etcd.Range(kv.key),))
 
 
-def _check_address(kind: Kind, obj: Object, namespace: str, name: str = "") -> None:
-    """Check that the object has the namespace and the name of the request, and add them if they are missing."""
-    meta = obj["metadata"]
+def _with_address(kind: Kind, obj: Object, namespace: str, name: str) -> Object:
+    """Return the object with the request's namespace and name, or refuse it if it has others. A create has no name."""
+    meta = dict(obj["metadata"])
     if kind.namespaced:
         if meta.setdefault("namespace", namespace) != namespace:
             why = "the namespace of the provided object does not match the namespace sent on the request"
@@ -287,17 +290,17 @@ def _check_address(kind: Kind, obj: Object, namespace: str, name: str = "") -> N
         meta.pop("namespace", None)
     if name and meta.setdefault("name", name) != name:
         raise errors.bad_request(f"the name of the object ({meta['name']}) does not match the name on the URL ({name})")
+    return {**obj, "metadata": meta}
 
 
 def _draft_in(request: Create | Update, kind: Kind, name: str = "") -> _Draft:
     """Check the object in a request, and return it in canonical form."""
-    unknown: list[str] = []
-    obj = read_object(kind, request.object, unknown)
+    obj, unknown = read_object(kind, request.object)
     if unknown and request.strict:
         raise errors.bad_request(_strict_decoding_error(unknown))
-    _check_address(kind, obj, request.namespace, name)
-    return _Draft(obj, tuple(unknown))
+    obj = _with_address(kind, obj, request.namespace, name)
+    return _Draft(obj, unknown)
 
 
-def _strict_decoding_error(unknown: list[str]) -> str:
+def _strict_decoding_error(unknown: tuple[str, ...]) -> str:
     return "strict decoding error: " + ", ".join(f'unknown field "{path}"' for path in unknown)

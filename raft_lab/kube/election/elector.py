@@ -192,7 +192,7 @@ class LeaderElector:
 
         # 1. The leader assumes that nobody has written since its last write.
         if self.is_leader and self.is_lease_valid(now_us):
-            record = self._following(self.observed_record, record)
+            record = self._as_successor_of(self.observed_record, record)
             if (yield from self._write(self.lock.update(context, record), record)):
                 return True
 
@@ -212,7 +212,7 @@ class LeaderElector:
             return False
 
         # 4. Write it.
-        record = self._following(old, record)
+        record = self._as_successor_of(old, record)
         return (yield from self._write(self.lock.update(context, record), record))
 
     def _new_record(self) -> LeaderElectionRecord:
@@ -224,8 +224,8 @@ class LeaderElector:
             renew_time_us=wall_us,
         )
 
-    def _following(self, old: LeaderElectionRecord, new: LeaderElectionRecord) -> LeaderElectionRecord:
-        """Return `new` as it follows `old`. A renewal keeps the acquire time and the number of transitions."""
+    def _as_successor_of(self, old: LeaderElectionRecord, new: LeaderElectionRecord) -> LeaderElectionRecord:
+        """Return `new`, adjusted to replace `old`: a renewal keeps the acquire time, a takeover counts a transition."""
         if self.is_leader:
             return replace(new, acquire_time_us=old.acquire_time_us, leader_transitions=old.leader_transitions)
         return replace(new, leader_transitions=old.leader_transitions + 1)

@@ -141,7 +141,7 @@ class MultiLock:
         try:
             yield from self.secondary.get(context)
         except ApiError as error:
-            if error.reason == "NotFound":
+            if error.reason == "NotFound":  # like client-go, try the update after every other error
                 yield from self.secondary.create(context, record)
                 return
         yield from self.secondary.update(context, record)

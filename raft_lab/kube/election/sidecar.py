@@ -25,6 +25,7 @@ class SidecarElector(LeaderElector):
     """
 
     def acquire(self, context: Context) -> Program:
+        """Try to become the leader. A pod that was asked to stop during its last attempt does not begin to lead."""
         return (yield from super().acquire(context)) and not context.done
 
     def renew(self, context: Context) -> Program:
@@ -46,7 +47,7 @@ class SidecarElector(LeaderElector):
             yield Sleep(min(period_us, max(rest_us, 0)), context)
             if (yield from self.try_acquire_or_renew(context)):
                 return True
-            if rest_us <= period_us:
+            if rest_us <= period_us:  # that was the last attempt, at the deadline
                 return False
         return False
 
@@ -95,8 +96,10 @@ class Sidecar:
         self.name = ""  # the leader, as far as the sidecar knows
         self._on_started_leading = on_started_leading
         self.lock = lock
-        callbacks = LeaderCallbacks(self._started, lambda: None, self._now_leads)
-        config = LeaderElectionConfig(self.lock, callbacks, ttl_us, ttl_us // 2, ttl_us // 4)
+        callbacks = LeaderCallbacks(self._started, on_stopped_leading=lambda: None, on_new_leader=self._on_new_leader)
+        config = LeaderElectionConfig(
+            self.lock, callbacks, lease_duration_us=ttl_us, renew_deadline_us=ttl_us // 2, retry_period_us=ttl_us // 4
+        )
         self.elector = SidecarElector(config, clock, jitter)
 
     def answer(self) -> str:
@@ -110,7 +113,7 @@ class Sidecar:
             self.name = yield from self._read_leader(context)
         except FAILURES as error:
             return f"failed to create election: {error}"
-        while not context.done:
+        while not context.done:  # a sidecar that has lost the lease becomes a candidate again
             yield from self.elector.run(context)
             try:
                 self.name = yield from self._read_leader(context)
@@ -141,5 +144,5 @@ class Sidecar:
         self.name = self.lock.identity
         self._on_started_leading(context)
 
-    def _now_leads(self, identity: str) -> None:
+    def _on_new_leader(self, identity: str) -> None:
         self.name = identity

@@ -132,7 +132,8 @@ class Electors(PodHistory):
         number = len(clients.elections) + 1
         self._join(clients, "electors" if number == 1 else f"electors{number}")
 
-        # Beginning the election is a step on the tape, which calls `begin` with the arguments.
+        # Beginning the election is a step on the tape, which calls `begin` with the arguments. That sets the
+        # attributes. The step leaves out arguments that have their defaults, so that shared runs stay short.
         arguments = {
             "election": election,
             "namespace": namespace,
@@ -293,7 +294,7 @@ class Electors(PodHistory):
         """
         if self[name].lives:
             raise ActionRefused(f"{name} is still running; call electors.crash({name!r}) first")
-        return self._start_process(name, "", settings)
+        return self._start_process(name, identity="", changes=settings)
 
     @_action
     def pause(self, name: str, seconds: float) -> None:
@@ -598,7 +599,7 @@ class Electors(PodHistory):
     def __getitem__(self, name: str) -> Pod:
         if isinstance(name, Pod):
             raise UnknownName(f"give the pod's name, {name.name!r}, instead of the pod itself")
-        if name is None and self.pods and self.leader is None:
+        if name is None and self.pods and self.leader is None:  # as in electors.crash(electors.leader)
             raise UnknownName("no pod leads now; call electors.run_until(lambda: electors.leader) first")
         if not isinstance(name, str) or name not in self.pods:
             raise UnknownName(f"there is no pod {name!r}; the pods are: {', '.join(self.pods) or 'none yet'}")

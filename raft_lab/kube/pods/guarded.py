@@ -73,6 +73,7 @@ class Guarded:
             return put
         # "~" sorts after the space, so all values with the same token are smaller than this one.
         has_newer_token = Compare(key, CompareTarget.VALUE, CompareResult.GREATER, f"{token:020}~".encode())
+        # So the write is in the failure branch. A rejected write reads the key, to learn the newer token.
         return Txn((has_newer_token,), success=(Range(key),), failure=(put,))
 
     def record_write(self, value: bytes, revision: int) -> None:
@@ -86,12 +87,12 @@ class Guarded:
     def token_of(self, request: Any) -> int:
         """Return the token of a write, even if no token is required."""
         put: Any = request.failure[0] if isinstance(request, Txn) else request
-        return _parse_write(put.value, 0).token
+        return _token_in(put.value)
 
     def newest_token(self, refusal: TxnResponse) -> int:
         """Return the newest token that the store had seen when it rejected a write."""
         read: Any = refusal.responses[0]
-        return _parse_write(read.kvs[0].value, 0).token
+        return _token_in(read.kvs[0].value)
 
     def record_answer(self, request: Any, response: Any) -> None:
         """Record the write if the store rejected it."""
@@ -108,6 +109,11 @@ class Guarded:
                 late_writes.append(write)
             newest_turn = max(newest_turn, write.turn)
         return late_writes
+
+
+def _token_in(value: bytes) -> int:
+    token, _, _ = value.partition(b" ")
+    return int(token)
 
 
 def _parse_write(value: bytes, revision: int) -> Write:

@@ -80,7 +80,10 @@ class PodHistory(PodLifecycle):
         return steps
 
     def _steps(self, since: Step | None = None) -> list[Step]:
-        """Return the steps after `since`, up to the present one; by default, those after the election began."""
+        """Return the steps after `since`, up to the present one.
+
+        If `since` is None or on another branch, return the steps after the one that began the election.
+        """
         path = self.cluster.history
         if since is not None and since in path:
             return path[path.index(since) + 1 :]
@@ -193,7 +196,7 @@ class PodHistory(PodLifecycle):
 
 
 def is_chosen(step: Step) -> bool:
-    """Return whether a user did something, and did not only let time pass."""
+    """Return whether a user chose this step, such as a crash, and did not only let time pass."""
     return not step.timed and not isinstance(step.action, Wait)
 
 

@@ -1,7 +1,7 @@
 """The processes of pods: how they start, run and end, and what the timeline records about them."""
 
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab.kube.election.context import DEADLINE_EXCEEDED, Ask, Context, NoAnswer, Sleep, Wait
 from raft_lab.kube.election.settings import Settings, duration_us, new_candidate, to_us
@@ -14,6 +14,13 @@ from raft_lab.kv.client import KV
 from raft_lab.kv.clients.clients import Clients
 from raft_lab.kv.clients.process import NOBODY, Process, Program, Until
 from raft_lab.sim import Cluster
+
+
+class _EndOfWait(NamedTuple):
+    """When a thread's wait ends, unless something changes before that."""
+
+    due_us: int  # in the cluster's time
+    is_answered: bool  # whether the answer to its request came in time
 
 
 class PodLifecycle:
@@ -82,7 +89,10 @@ class PodLifecycle:
     # Processes
 
     def _start_process(self, name: str, identity: str, changes: Mapping[str, Any]) -> Pod:
-        """Start a pod's first process, or the next one. It inherits the settings and the cuts of the previous one."""
+        """Start a pod's first process, or the next one. It inherits the settings and the cuts of the previous one.
+
+        If `identity` is empty, the process gets a unique one, that of the previous process, or the pod's name.
+        """
         previous = self.pods.get(name)
         starts = previous.starts + 1 if previous else 1
         inherited = previous.settings if previous else self.settings
@@ -124,7 +134,7 @@ class PodLifecycle:
             self._start_thread(pod, work(self.guarded, pod.turn, to_us(pod.settings.work_every), work_context))
 
     def _start_thread(self, pod: Pod, program: Program) -> None:
-        thread = Process(NOBODY, program)
+        thread = Process(NOBODY, program)  # `_run_thread` needs the thread, so the program is wrapped afterwards
         thread.program = self._run_thread(pod, thread, program)
         thread.wakes_us = self.now_us
         pod.threads.append(thread)
@@ -132,18 +142,18 @@ class PodLifecycle:
 
     def _run_thread(self, pod: Pod, thread: Process, program: Program) -> Program:
         """Run a pod's program, which yields `Ask` and `Sleep`, as a program of the cluster's clients."""
-        result: Any = None
+        outcome: Any = None  # of the last wait: an answer, an error, or None after a sleep
         while True:
             try:
-                wait = program.throw(result) if isinstance(result, Exception) else program.send(result)
+                wait = program.throw(outcome) if isinstance(outcome, Exception) else program.send(outcome)
             except StopIteration as end:
                 self._thread_ended(pod, thread, reason=end.value)
                 return
             call = None
-            if isinstance(wait, Ask) and not wait.context.done:
+            if isinstance(wait, Ask) and not wait.context.done:  # otherwise the request fails without being sent
                 call = self.network.send(pod, wait.request)
             self._changed(pod)
-            result = yield from self._wait(pod, wait, call)
+            outcome = yield from self._wait(pod, wait, call)
 
     def _thread_ended(self, pod: Pod, thread: Process, reason: str | None) -> None:
         """Remove a thread. If it was the candidate, the whole process ends."""
@@ -157,27 +167,33 @@ class PodLifecycle:
     def _wait(self, pod: Pod, wait: Wait, call: Call | None) -> Program:
         """Wait until a pod's program can go on. Return the answer or the error of a request, and None after a sleep."""
         limit_us = _limit_us(wait, pod.clock)
-        is_answered = False
-        due_us = FOREVER_US
+        end = self._end_of_wait(pod, wait, call, limit_us)
         try:
-            # Every change of the pod wakes this thread, so the loop notices answers, pauses and a new clock speed.
-            while due_us > self.now_us or pod.state != RUNNING:
-                due_us = FOREVER_US if limit_us is None else pod.clock.real_us(limit_us)
-                if call is not None and call.received_us is not None:
-                    # An answer counts if it came before the deadline, even if the pod was paused then.
-                    is_answered = call.received_us <= due_us
-                    due_us = min(due_us, call.received_us)
-                if wait.context.canceled:
-                    due_us = self.now_us
-                yield Until(pod.alarm_us(due_us))
+            while True:
+                yield Until(pod.alarm_us(end.due_us))
+                if end.due_us <= self.now_us and pod.state == RUNNING:
+                    break
+                # A change of the pod has woken the thread early: an answer, a pause, a new clock speed or a stop.
+                end = self._end_of_wait(pod, wait, call, limit_us)
         finally:  # also if the process is killed while it waits
-            if call is not None and not is_answered:
+            if call is not None and not end.is_answered:
                 call.given_up = True
         if isinstance(wait, Sleep):
             return None
-        if call is not None and is_answered:
+        if call is not None and end.is_answered:
             return call.outcome
         return wait.context.error or NoAnswer(DEADLINE_EXCEEDED)
+
+    def _end_of_wait(self, pod: Pod, wait: Wait, call: Call | None, limit_us: int | None) -> _EndOfWait:
+        """Return when a wait ends: now if it is canceled, otherwise with the answer, or at the pod's `limit_us`."""
+        due_us = FOREVER_US if limit_us is None else pod.clock.real_us(limit_us)
+        is_answered = False
+        if call is not None and call.received_us is not None:
+            is_answered = call.received_us <= due_us  # it counts even if the pod was paused when it came
+            due_us = min(due_us, call.received_us)
+        if wait.context.canceled:
+            due_us = self.now_us
+        return _EndOfWait(due_us, is_answered)
 
     def _end(self, pod: Pod, state: str, event: str) -> None:
         """End a pod's process, and plan the next one if its settings say so."""
@@ -191,11 +207,13 @@ class PodLifecycle:
         self._changed(pod, event)
 
     def _restart(self, pod: Pod) -> None:
+        """Perform a planned restart, unless the user has restarted or deleted the pod in the meantime."""
         is_replaced = self.pods[pod.name] is not pod
         if not is_replaced and pod.state != DELETED:
-            self._start_process(pod.name, "", {})
+            self._start_process(pod.name, identity="", changes={})
 
     def _resume(self, pod: Pod) -> None:
+        """End a pause, unless it has already ended, or a second pause has made it longer."""
         if pod.state == PAUSED and self.now_us >= pod.paused_until_us:
             pod.state = RUNNING
             self._changed(pod, "resumes")
@@ -213,7 +231,8 @@ class PodLifecycle:
 
         seen = view(pod)
         self._latest_views[pod.name] = seen
-        self.views.append((self._clients.heard.id, tuple(self._latest_views.values())))
+        step = self._clients.heard  # the latest step of the cluster that the pods know of
+        self.views.append((step.id, tuple(self._latest_views.values())))
 
         is_paused = seen.state == PAUSED
         facts = {

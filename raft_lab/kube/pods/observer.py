@@ -110,6 +110,7 @@ class Observer:
         return ""
 
     def _lease_expired(self, revision: int, holder: str) -> None:
+        """Record that the lease of this revision has expired, unless a later write has replaced it."""
         if self.leases[-1].revision == revision:
             self.timeline.mark(self.clients.now_us, holder, MAY, False)
 
@@ -123,6 +124,7 @@ def _watch_key(key: bytes, on_event: Callable[[Event], None]) -> Program:
 
 
 def _record_in(stored: Object) -> LeaderElectionRecord | None:
+    """Return the record in a Lease or in an annotation; None if there is no valid one."""
     try:
         if "spec" in stored:
             return of_spec(stored["spec"])

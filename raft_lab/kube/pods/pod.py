@@ -143,17 +143,20 @@ class Pod:
     stuck: list[Call] = field(default_factory=list)
 
     def alarm_us(self, due_us: int) -> int:
-        """Return when to wake a thread that is due at `due_us`.
+        """Return the time for the alarm (`Process.wakes_us`) of a thread that is due at `due_us`.
 
-        A paused process must not wake, but its threads must keep their order for the time after the pause. So their
-        alarms move beyond the end of time, and `wake` moves them back.
+        While the process is paused, no alarm may ring. But after the pause, the thread that was due first must run
+        first. So a paused process adds `FOREVER_US` to each time, and `wake` removes it again.
         """
-        return due_us if self.state == RUNNING else due_us + FOREVER_US
+        if self.state == RUNNING:
+            return due_us
+        return FOREVER_US + due_us
 
     def wake(self, now_us: int) -> None:
-        """Let its threads find out whether they can go on now. After a pause, the one that was due first is first."""
+        """Let its threads check whether they can go on now. Overdue threads keep their times, and so their order."""
         for thread in self.threads:
-            due_us = (thread.wakes_us or 0) % FOREVER_US  # the reverse of `alarm_us`
+            alarm_us = thread.wakes_us or 0  # a thread that is running has no alarm
+            due_us = alarm_us % FOREVER_US  # without what `alarm_us` adds during a pause
             thread.wakes_us = min(now_us, due_us)
 
     @property
@@ -223,7 +226,7 @@ class PodView(Value):
 
 def view(pod: Pod) -> PodView:
     """Return the current state of a pod."""
-    observed_us = pod.elector.observed_time_us
+    observed_us = pod.elector.observed_time_us  # by the pod's clock; negative if it has seen no record yet
     return PodView(
         name=pod.name,
         identity=pod.identity,

@@ -97,7 +97,7 @@ class Timeline:
             self._open.setdefault(key, us)
         elif key in self._open:
             begin_us = self._open.pop(key)
-            if begin_us < us:
+            if begin_us < us:  # an interval without a length is not recorded
                 self._closed.append(Interval(who, what, begin_us, us))
 
     def now(self, what: str) -> tuple[str, ...]:
@@ -126,7 +126,7 @@ class Timeline:
     def overlaps(self, what: str, now_us: int) -> list[Overlap]:
         """Return the periods up to `now_us` during which `what` was true for two pods."""
         overlaps = []
-        for first, second in combinations(self.intervals(what), 2):
+        for first, second in combinations(self.intervals(what), 2):  # `first` never begins after `second`
             end_us = min(first.until_us(now_us), second.until_us(now_us))
             if second.begin_us < end_us and first.who != second.who:
                 overlaps.append(Overlap(first.who, second.who, second.begin_us, end_us))

@@ -180,7 +180,8 @@ def can_two_work(
 
 # --- From the arguments to questions ---
 def _check_like_client_go(durations: _Durations) -> None:
-    lock = new_lock("leases", "", "", PODS[0])
+    """Raise `BadConfig` if client-go refuses these durations. The lock and the callbacks are never used."""
+    lock = new_lock("leases", namespace="", name="", identity=PODS[0])
     no_callbacks = LeaderCallbacks(lambda _: None, lambda: None)
     LeaderElectionConfig(lock, no_callbacks, durations.lease_us, durations.deadline_us, durations.retry_us).check()
 
@@ -200,7 +201,10 @@ def _listed(counts: dict[Verb, int]) -> tuple[Verb, ...]:
 
 
 def _units_us(durations: _Durations) -> list[int]:
-    """Return the units of time to search with. The longest comes first, since it has the fewest situations."""
+    """Return the units of time to search with. The longest comes first, since it has the fewest situations.
+
+    If that is several seconds, search with one second, too: faults can also begin between the multiples of the unit.
+    """
     longest_us = gcd(*durations)
     if durations.lease_us > MOST_UNITS * longest_us:
         raise ValueError("the search needs rounder durations, such as 15, 10 and 2")
@@ -210,6 +214,7 @@ def _units_us(durations: _Durations) -> list[int]:
 
 
 def _as_function(fence: str | Fence | None) -> Fence | None:
+    """Return the function that decides which writes the resource accepts; None if there is no fence."""
     if fence is None:
         return None
     if callable(fence):
@@ -230,7 +235,7 @@ def _accept_unless_older(newest: int | None, token: int) -> tuple[bool, int]:
 def _rules(durations: _Durations, unit_us: int, may_take_over: MayTakeOver | None) -> Rules:
     lease = durations.lease_us // unit_us
     if may_take_over is None:
-        takes = tuple(waited == lease for waited in range(lease + 1))
+        takes = tuple(waited >= lease for waited in range(lease + 1))
     else:
         takes = takeover_table(may_take_over, lease, unit_us)
     return Rules(lease, durations.deadline_us // unit_us, durations.retry_us // unit_us, takes)
@@ -260,22 +265,27 @@ def _answer(
     unconfirmed = None
     proven_safe: dict[Question, int] = {}  # the complete searches that found no run, and how much they visited
     for question in questions:
-        search = Search(question)
-        run = search.run(most)
-        visited = max(visited, search.visited)
-        if run is None:
+        result = Search(question).run(most)
+        visited = max(visited, result.visited)
+        if result.is_proven_safe:
+            proven_safe[question] = result.visited
+        if result.run is None:
             continue
-        if not run:
-            proven_safe[question] = search.visited
-            continue
-        answer = _try_in_the_lab(run, question, may_take_over, fencing, visited)
+        answer = _try_in_the_lab(result.run, question, may_take_over, fencing, visited)
         if answer.possible:
             return answer
+        # Keep an unconfirmed run only if it has the shortest unit of time, which is closest to the lab.
         if unconfirmed is None and question.unit_us == whole.unit_us:
             unconfirmed = answer
     if unconfirmed is not None:
         return unconfirmed
+    return _answer_without_run(whole, proven_safe, visited, limits)
 
+
+def _answer_without_run(
+    whole: Question, proven_safe: dict[Question, int], visited: int, limits: list[str]
+) -> ElectionAnswer:
+    """Answer "never" if the search of the whole question was complete, and otherwise "not found"."""
     listed_limits = "\n".join(f"  - {limit}" for limit in limits)
     if whole in proven_safe:
         fact = "No late write is accepted" if whole.fence else "No two pods work at the same time"
@@ -288,7 +298,7 @@ def _answer(
 def _partial_result(proven_safe: dict[Question, int]) -> str:
     """Return a sentence about a search with a longer unit of time that was complete, or ""."""
     for question in proven_safe:
-        if question.races:
+        if question.races:  # only then it had all faults, and left out no run
             return f" If all times are multiples of {question.unit_us / SECOND:g} s, it never happens."
     return ""
 
@@ -298,7 +308,7 @@ def _try_in_the_lab(
 ) -> ElectionAnswer:
     """Repeat a run with the lab's pods. The answer is "yes" if they do the same harm, and otherwise "perhaps"."""
     elector = LeaderElector
-    pods_ahead: list[str | None] = [None]
+    pods_ahead: list[str | None] = [None]  # for each replay, the pod whose wall clock is ahead, if any
     if may_take_over is not None:
         # A student's function may trust the times in the record, so try a wrong clock on each pod.
         elector = elector_with(may_take_over)

@@ -94,7 +94,7 @@ class Elector(NamedTuple):
 
     def step(self, reply: ApiReply | None, rules: Rules) -> Elector:
         """Handle a reply, or None if its sleep or its timeout is over."""
-        if reply is None and self.gives_up_in == 0:
+        if reply is None and self.gives_up_in == 0:  # the renew deadline has passed
             return Elector(phase=Phase.ENDED)
         match self.phase, reply:
             case Phase.NOT_STARTED | Phase.SLEEPING, _:
@@ -103,9 +103,9 @@ class Elector(NamedTuple):
                 return self._after_write(reply.turn, rules)
             case Phase.RENEWING, _:  # another client has written, or no reply came
                 return self._send(Phase.READING_AGAIN, rules)
-            case Phase.READING, ApiReply(Outcome.MISSING):
+            case Phase.READING, ApiReply(Outcome.MISSING):  # a new Lease counts from 0
                 return self._replace(transitions=0)._send(Phase.CREATING, rules)
-            case Phase.READING_AGAIN, ApiReply(Outcome.MISSING):
+            case Phase.READING_AGAIN, ApiReply(Outcome.MISSING):  # the leader keeps the number of its failed renewal
                 return self._send(Phase.CREATING, rules)
             case Phase.READING | Phase.READING_AGAIN, ApiReply(Outcome.RECORD):
                 return self._after_read(reply, rules)
@@ -122,14 +122,16 @@ class Elector(NamedTuple):
 
         Each counter stops where further seconds make no difference, which keeps the number of situations finite.
         """
+        longest_overdue = self.longest_delay(rules) + 1
         return self._replace(
             record_age=min(self.record_age + 1, len(rules.takes) - 1),
-            wakes_in=max(self.wakes_in, -self.longest_delay(rules)) - 1,
+            wakes_in=max(self.wakes_in - 1, -longest_overdue),
             retries_in=max(self.retries_in - 1, 0),
             gives_up_in=self.gives_up_in - 1 if self.gives_up_in > 0 else self.gives_up_in,
         )
 
     def _begin_attempt(self, rules: Rules) -> Elector:
+        """Send the first request of an attempt: a write if its own lease is still valid, and otherwise a read."""
         elector = self._replace(age_at_attempt=self.record_age)
         if self.turn:
             gives_up_in = rules.deadline if self.gives_up_in == NO_DEADLINE else self.gives_up_in
@@ -155,6 +157,7 @@ class Elector(NamedTuple):
         return leader._replace(turn=new_turn)._begin_attempt(rules)  # a new leader renews at once
 
     def _after_read(self, reply: ApiReply, rules: Rules) -> Elector:
+        """Write the Lease if it is its own, or if it has not changed for long enough. Otherwise the attempt fails."""
         elector = self
         if reply.changed:
             elector = self._replace(leads=reply.names_me, record_age=0, age_at_attempt=0)

@@ -112,7 +112,8 @@ class Pod(NamedTuple):
         elector = self.elector
         if elector.phase in (Phase.NOT_STARTED, Phase.ENDED):
             return self
-        must_wake = not self.paused and elector.wakes_in <= -elector.longest_delay(rules)
+        overslept = -elector.wakes_in
+        must_wake = not self.paused and overslept >= elector.longest_delay(rules)
         if self.is_asking or must_wake:
             return None
         if self.clock is ClockState.SLOW_FIRST_HALF:
@@ -172,6 +173,7 @@ class Pod(NamedTuple):
             return Move(Verb.ANSWER, self._with_reply(self._reply_to_read(lease)))
         if self.has_written:  # the same record again changes nothing, not even the resourceVersion
             return Move(Verb.ANSWER, self._with_reply(ApiReply(Outcome.WRITTEN)))
+        # A create needs a missing Lease, and an update needs the present resourceVersion.
         is_refused = lease.exists if self.elector.phase is Phase.CREATING else not self.knows_version
         if is_refused:
             return Move(Verb.ANSWER, self._with_reply(ApiReply(Outcome.REFUSED)))
@@ -204,6 +206,7 @@ class Pod(NamedTuple):
         elector = self.elector.step(reply, rules)
         if elector.phase is Phase.ENDED:
             return Pod(elector, delayed_write=self.delayed_write)
+        # These two phases continue an attempt, which sends the same record again. A new attempt has a new record.
         is_same_attempt = elector.phase in (Phase.READING_AGAIN, Phase.TAKING)
         pod = self._replace(
             elector=elector,

@@ -85,7 +85,10 @@ def _sleeping_as_in(run: list[Step], question: Question, elector: type[LeaderEle
 
 
 def _jitters(run: list[Step], pod: int, retry: int) -> list[float]:
-    """Return the random numbers that a candidate must draw to sleep as long between its attempts as in the run."""
+    """Return the random numbers that a candidate must draw to sleep as long between its attempts as in the run.
+
+    A candidate that draws the number `jitter` sleeps `jitter * JITTER_FACTOR * retry` longer than the retry period.
+    """
     jitters = []
     for step in run:
         elector = step.before[pod].elector
@@ -112,11 +115,12 @@ def _follow(run: list[Step], electors: Electors, unit_us: int, pod_ahead: str | 
             due_us += _MESSAGE_US
         elif step.verb in _EVENTS:
             at_us = due_us - _EARLY_US if step.verb in (Verb.MEND, Verb.RESUME) else due_us
-            electors.run(max(at_us - electors.now_us, 1) / SECOND)
+            electors.run(max(at_us - electors.now_us, 1) / SECOND)  # `run` needs a positive time
             _cause(step.verb, electors, pod, rest_of_run_s=unit_us / SECOND * (ticks_left + 1))
         if step.verb in _CHANGE_THE_LEASE:
             lease_versions += 1
             _wait_for_versions(electors, lease_versions, patience_s)
+            # Count from the real time of the write. Half a message later, the reply is still on its way.
             due_us = electors.now_us + _MESSAGE_US // 2
 
 

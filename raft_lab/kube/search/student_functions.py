@@ -3,6 +3,7 @@
 import sys
 from collections.abc import Callable
 from contextlib import redirect_stdout
+from functools import partial
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
@@ -24,12 +25,14 @@ def checked(function: Callable[..., Any], result_type: type, expected: str) -> C
     """
     name = getattr(function, "__name__", "your function")
     output = FirstLines(sys.stdout)
+    with_work_limit = partial(limited, function, "your function", function)  # stops an endless loop
 
     def call(*arguments: object) -> object:
         with redirect_stdout(output):
-            result = explained(f"{name} fails", limited, function, "your function", function, *arguments)
+            result = explained(f"{name} fails", with_work_limit, *arguments)
         if not isinstance(result, result_type):
             raise HandlerError(f"{name} must return {expected}, but yours returned {result!r:.60}.")
+        # What a fence remembers becomes part of a situation, and the search keeps situations in a dict.
         explained(f"{name} must remember something that cannot change", hash, result)
         return result
 

@@ -58,6 +58,7 @@ def negotiate(accept: str, include: str, kind: Kind) -> ResponseFormat:
     for choice in (accept.strip() or "*/*").split(","):
         name = _format_name(choice)
         if name is not None:
+            # One format serves single objects and lists, since `metadata_only` can tell them apart.
             return ResponseFormat(kind, name.removesuffix("List"), include)
     raise ApiError(406, "NotAcceptable", "only the following media types are accepted: application/json")
 
@@ -107,6 +108,7 @@ def _column(name: str) -> Object:
 def _cell(obj: Object, column: str, path: str, now_us: int) -> str | int:
     match column:
         case "Age" | "Last Seen":
+            # An Event may lack its lastTimestamp, but have one of these other times.
             time = field_of(obj, path) or obj.get("eventTime") or obj.get("firstTimestamp")
             return human_duration(now_us - parse_time(time)) if time else "<unknown>"
         case "Endpoints":
@@ -172,6 +174,6 @@ def human_duration(us: int) -> str:
     text = ""
     for unit in units:
         count, rest = divmod(rest, unit.seconds)
-        if count or not text:
+        if count or not text:  # "5m" rather than "5m0s", but "0s" rather than nothing
             text += f"{count}{unit.letter}"
     return text

@@ -50,7 +50,7 @@ async def read_body(http: web.Request, empty: Any = None) -> Any:
 
 def _json(data: bytes) -> Any:
     try:
-        value = json.loads(data, parse_constant=_no_number)
+        value = json.loads(data, parse_constant=_refuse_constant)
         if b"\\ud" in data.lower():  # half of a surrogate pair is not a character, so replace it with "?"
             value = json.loads(json.dumps(value, ensure_ascii=False).encode("utf-8", "replace"))
         return value
@@ -58,7 +58,8 @@ def _json(data: bytes) -> Any:
         raise bad_request(f"the body of the request is not JSON: {error}") from None
 
 
-def _no_number(text: str) -> Any:
+def _refuse_constant(text: str) -> Any:
+    """Refuse NaN and Infinity. Python's decoder accepts them, but they are not JSON."""
     raise ValueError(f"{text} is not a number")
 
 

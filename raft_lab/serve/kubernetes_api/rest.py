@@ -63,9 +63,9 @@ def parse_path(path: str) -> Target | None:
         return None
     target = Target(kind, match["namespace"] or "", match["name"] or "")
     if target.namespace and not kind.namespaced:
-        return None
+        return None  # objects of this kind belong to no namespace
     if target.name and target.spans_namespaces:
-        return None
+        return None  # a name is only unique within a namespace
     return target
 
 
@@ -118,7 +118,7 @@ class Rest:
             return await self._watch(http, request, response_format)
 
         client = parsing.client_of(http)
-        if isinstance(request, Delete) and not request.name:
+        if isinstance(request, Delete) and not request.name:  # it deletes a whole collection
             selection = parsing.list_request(request.resource, request.namespace, http.query)
             result = await _within(timeout_s, self._delete_all(selection, request, client))
         else:
@@ -127,6 +127,7 @@ class Rest:
         response = _json(http, result.code, response_format.answer(result.body, now_us()))
         if http.query.get("fieldValidation", "Warn") == "Warn":
             for field in result.unknown_fields:
+                # 299 is the code of a general warning, and "-" stands for its sender (RFC 7234).
                 response.headers.add("Warning", "299 - " + json.dumps(f'unknown field "{field}"'))
         return response
 

@@ -41,7 +41,7 @@ class EtcdWatch:
 
     def __init__(self, storage: EtcdStorage, request: WatchCreate, on_responses: Tell) -> None:
         self.revision = 0  # the watch has reported every change up to this revision
-        self._starting = storage.pool.submit(storage.kv.connection.watch, request, None)
+        self._starting = storage.pool.submit(storage.kv.connection.watch, request, None)  # at any member
         self._task = storage.loop.create_task(self._forward(storage, on_responses))
 
     async def _forward(self, storage: EtcdStorage, on_responses: Tell) -> None:

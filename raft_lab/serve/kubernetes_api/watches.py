@@ -78,7 +78,11 @@ async def _changes(
     clock = asyncio.get_running_loop().time
     end = clock() + seconds
     last_bookmark_at = end - LAST_BOOKMARK_SECONDS
-    bookmark_at = min(clock() + BOOKMARK_SECONDS, last_bookmark_at) if request.bookmarks else inf
+
+    def next_bookmark_at() -> float:
+        return min(clock() + BOOKMARK_SECONDS, last_bookmark_at)
+
+    bookmark_at = next_bookmark_at() if request.bookmarks else inf  # inf means never
     revision = start.create.start_revision - 1  # the client knows everything up to this revision
     yield start.events
     while clock() < end:
@@ -95,7 +99,7 @@ async def _changes(
         if clock() >= bookmark_at:
             yield (bookmark(request, revision),)
             was_the_last = clock() >= last_bookmark_at
-            bookmark_at = inf if was_the_last else min(clock() + BOOKMARK_SECONDS, last_bookmark_at)
+            bookmark_at = inf if was_the_last else next_bookmark_at()
 
 
 async def _next_response(queue: asyncio.Queue[WatchResponse], until: float) -> WatchResponse | None:
