@@ -66,7 +66,9 @@ def _is_text_of_a_log(path: Path) -> bool:
     except ValueError:  # it contains a character that no name can have
         return True
     except OSError as error:
-        return error.errno == errno.ENAMETOOLONG or "\n" in name or '":' in name
+        has_several_lines = "\n" in name
+        has_json_field = '":' in name
+        return error.errno == errno.ENAMETOOLONG or has_several_lines or has_json_field
     return False
 
 

@@ -27,14 +27,14 @@ def behaviour_of(lines: Sequence[Seen], servers: Sequence[str], members: frozens
         return recorded(knows_logs=False)
     if obstacle := _why_majorities_are_unknown(lines, servers, members, size):
         note = f"{obstacle} Majorities were not checked: they need the logs of all servers, in order."
-        return recorded(True, note=note)
+        return recorded(knows_logs=True, note=note)
 
     majority_rules = []
     if show_vote == set(servers):
         majority_rules.append(MAJORITY)
     if show_log == set(servers):
         majority_rules.append(COMMIT_RULE)
-    return recorded(True, tuple(majority_rules))
+    return recorded(knows_logs=True, majorities=tuple(majority_rules))
 
 
 def _why_majorities_are_unknown(
@@ -45,19 +45,25 @@ def _why_majorities_are_unknown(
     without_lines = expected - {line.server for line in lines if not line.is_hearsay}
     if without_lines:
         return f"These logs have no lines from {names(in_natural_order(without_lines))}."
-    is_unusual_size = len(servers) == 1 or len(servers) % 2 == 0
-    if size > len(servers) or (size == 0 and is_unusual_size):
+    if _may_lack_servers(len(servers), size):
         return f"These logs name only {names(servers)}."
     if not times_show_order(lines):
         return "The times of these logs do not show the order of lines in different files."
     return ""
 
 
+def _may_lack_servers(named: int, size: int) -> bool:
+    """Return whether the cluster may have more servers than the logs name. `size` is 0 if no line gives it."""
+    if size:
+        return size > named
+    return named == 1 or named % 2 == 0  # clusters usually have 3, 5 or 7 servers
+
+
 def _gaps_in_numbering(servers: Sequence[str]) -> list[str]:
     """Return the names that are missing between these: if there are S0, S3 and S4, then S1 and S2 probably exist."""
     numbers = {int(name[1:]) for name in servers if _NUMBERED_SERVER.fullmatch(name)}
     if len(numbers) < len(servers):
-        return []
+        return []  # some names are not numbered
     if max(numbers) - min(numbers) >= 2 * len(numbers):
         return []  # numbers that are this far apart are not consecutive; they may be ports
     return [f"S{number}" for number in range(min(numbers), max(numbers)) if number not in numbers]

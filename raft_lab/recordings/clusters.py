@@ -20,20 +20,24 @@ def clusters_in(logs: Logs) -> list[Logs]:
             groups.join(member, line.writer)
     if not _have_rival_leaders(logs, groups):
         return [logs]
+    return _split_by_group(logs, groups)
 
+
+def _split_by_group(logs: Logs, groups: "_Groups") -> list[Logs]:
+    """Return the logs of each group, the latest first. Logs that show no server's state are added to the latest."""
     by_group: dict[str, Logs] = defaultdict(list)
     for log in logs:
         if log:
             by_group[groups.representative(log[0].writer)].append(log)
     clusters = []
-    of_unknown_writers: Logs = []
+    without_states: Logs = []
     for group in by_group.values():
         if any(line.says for line in chain.from_iterable(group)):
             clusters.append(group)
         else:
-            of_unknown_writers += group
+            without_states += group
     latest, *earlier = sorted(clusters, key=_begin_us, reverse=True)
-    return [latest + of_unknown_writers, *earlier]
+    return [latest + without_states, *earlier]
 
 
 class _Groups:

@@ -108,16 +108,24 @@ class EtcdLine(LogLine):
 
 def parse(line: LogLine) -> EtcdLine | None:
     """Return what a line reports about elections or trouble, or None if it reports neither."""
-    common = (line.text, line.fields, line.source, line.time_us, line.stream)
-    if _MAY_MATTER.search(line.text) and _GROUP_FIELDS.isdisjoint(line.fields):
-        text = line.text
-        if text == "starting local member":  # in JSON, the id has a field of its own
-            text += f" {line.fields.get('local-member-id')}"
-        for kind, pattern in _PATTERNS.items():
-            if match := pattern.search(text):
-                parts = match.groupdict(default="")
-                term = int(parts["term"]) if "term" in parts else None
-                return EtcdLine(*common, kind, parts["member"], term, parts)
+    if about_elections := _parse_election_line(line):
+        return about_elections
     if signs := signs_in(line):
-        return EtcdLine(*common, LineKind.TROUBLE, signs=signs)
+        return EtcdLine(line.text, line.fields, line.source, line.time_us, line.stream, LineKind.TROUBLE, signs=signs)
+    return None
+
+
+def _parse_election_line(line: LogLine) -> EtcdLine | None:
+    names_a_group = not _GROUP_FIELDS.isdisjoint(line.fields)
+    if names_a_group or not _MAY_MATTER.search(line.text):
+        return None
+    text = line.text
+    if text == "starting local member":  # in JSON, the id has a field of its own
+        text += f" {line.fields.get('local-member-id')}"
+    for kind, pattern in _PATTERNS.items():
+        if match := pattern.search(text):
+            parts = match.groupdict(default="")
+            member = parts["member"]
+            term = int(parts["term"]) if "term" in parts else None
+            return EtcdLine(line.text, line.fields, line.source, line.time_us, line.stream, kind, member, term, parts)
     return None

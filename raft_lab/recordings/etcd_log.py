@@ -17,6 +17,7 @@ __all__ = ["parse", "read_logs"]
 _VOTE = "vote"
 _REFUSAL = "refusal"
 _LEADS = "leads"
+_EVERYONE = ""  # the receiver of "leads"
 
 _SENT_BY_LEADERS = ("MsgApp", "MsgHeartbeat", "MsgSnap")
 _SAME_TIME_US = 1_000_000  # some logs have whole seconds only
@@ -79,12 +80,13 @@ class _HeardByOthers:
 
 
 def _what_others_heard(lines: Sequence[EtcdLine]) -> dict[str, _HeardByOthers]:
+    """Return, for each member, in which of its terms its messages have reached another member."""
     heard_of: dict[str, _HeardByOthers] = defaultdict(_HeardByOthers)
     for line in lines:
         if line.term is None:
             continue
         match line.kind:
-            case LineKind.GOT_ANSWER if line.other != line.member:
+            case LineKind.GOT_ANSWER if line.other != line.member:  # both the request and the answer have arrived
                 heard_of[line.member].add(line.term, line, asked_for_votes=True)
                 heard_of[line.other].add(line.term, line)
             case LineKind.VOTED:
@@ -143,18 +145,22 @@ class _MemberLog:
     # --- Starts ---
 
     def _read_start(self, start: EtcdLine, next_lines: list[EtcdLine]) -> None:
-        """Read the line in which the member starts, and says which term is on its disk."""
+        """Read the line in which the member starts, and says which term is on its disk.
+
+        `next_lines` are the two lines after it, which show whether it founds a new cluster.
+        """
         assert start.term is not None
+        has_run_before = any(seen.says and seen.run == self._run for seen in self._seen)
+        begins_new_run = has_run_before and _begins_new_cluster(start, next_lines)
         signs = {SignKind.STARTS: Clue()}
-        restarts = any(seen.says and seen.run == self._run for seen in self._seen)
-        if restarts and _begins_new_cluster(start, next_lines):
+        if begins_new_run:
             self._run += 1
-            restarts = False
-        elif start.term < self._term:
+        elif start.term < self._term:  # either its disk has lost a term, or the term never reached the disk
             if self._had_saved_term_after(start.term, start):
                 signs[SignKind.BACKWARDS] = Clue()
             else:
                 self._forget_terms_after(start.term)
+        restarts = has_run_before and not begins_new_run
         self._seen.append(self._about(self._member, start, Says(term=start.term, restarts=restarts), signs=signs))
         self._enter_term(start.term, start)
         self._starts_without_data = False
@@ -162,12 +168,13 @@ class _MemberLog:
     def _had_saved_term_after(self, term: int, start: EtcdLine) -> bool:
         """Return whether a later term was certainly on the disk before this start, and not only in a log line."""
         if self._starts_without_data:
-            return True
+            return True  # it has lost its whole disk
         # Only these lines are certainly from before the start. Other lines may be from the new process.
         old_lines = (seen for seen in self._seen if seen.says or SignKind.STOPS in seen.signs)
         ran_until_us = max((seen.sort_time_us for seen in old_lines), default=0)
         if ran_until_us - self._term_began_us >= _SAVED_AFTER_US:
             return True
+        # Otherwise, another member must have heard of such a term before the start.
         return any(
             term < heard_term <= self._term and heard_us < (start.time_us or 0)
             for heard_term, heard_us in self._heard_by_others.first_heard_us.items()
@@ -182,10 +189,11 @@ class _MemberLog:
     # --- All other lines ---
 
     def _read_line(self, line: EtcdLine) -> Seen | None:
+        """Return what a line says, or None if it adds nothing to the run."""
         member = self._member
         match line.kind:
             case LineKind.TROUBLE:
-                return self._about("", line, signs=line.signs)
+                return self._about(server="", line=line, signs=line.signs)
             case LineKind.HAS_NO_DATA:
                 self._starts_without_data = True
                 return None
@@ -194,7 +202,7 @@ class _MemberLog:
                 return self._about(member, line, signs={SignKind.LOST: Clue()})
             case LineKind.STARTS_ELECTION:
                 return self._about(member, line, signs={SignKind.TRIES: Clue()})
-        assert line.term is not None
+        assert line.term is not None  # all other kinds of lines name the term
         match line.kind:
             case LineKind.BECAME:
                 return self._read_new_role(line, line.term)
@@ -214,7 +222,7 @@ class _MemberLog:
         member = self._member
         match line.parts["role"]:
             case "leader":
-                return self._about(member, line, _leads(term), sent=self._message(_LEADS, member, "", term))
+                return self._about(member, line, _leads(term), sent=self._message(_LEADS, member, _EVERYONE, term))
             case "candidate":
                 self._last_change = _TermChange(term - 1, term, line.time_us or 0)
                 has_saved_vote = term in self._heard_by_others.elections
@@ -264,11 +272,14 @@ class _MemberLog:
 
     def _read_new_leader(self, line: EtcdLine, term: int) -> Seen:
         self._last_change = _NO_CHANGE
-        news = self._message(_LEADS, line.other, "", term)
+        news = self._message(_LEADS, line.other, _EVERYONE, term)
         return self._about(line.other, line, _leads(term), received=news, is_hearsay=True)
 
     def _read_lost_leader(self, line: EtcdLine) -> Seen:
-        """Read that the leader is lost. The line names only the term after the loss, not the leader's term."""
+        """Read that the leader is lost. The line names only the term after the loss, not the leader's term.
+
+        If the member has just changed to that term, we know the term before, and so the term in which the leader led.
+        """
         leader = line.other
         signs = {SignKind.LEADERLESS: Clue(detail=leader)}
         change = self._last_change
@@ -296,7 +307,7 @@ class _MemberLog:
         signs: dict[SignKind, Clue] | None = None,
         is_hearsay: bool = False,
     ) -> Seen:
-        """Return a `Seen` for a line in this member's log. `server` is the member whose state it describes."""
+        """Return a `Seen` for a line in this member's log. `server` is the member whose state it describes, or ""."""
         return Seen(
             server,
             line.source,

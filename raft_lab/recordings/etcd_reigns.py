@@ -89,19 +89,21 @@ class _Succession:
         line = sign.line
         if sign.kind is SignKind.STARTS and line.run in self._current:
             self._current[line.run].lost_by.setdefault(line.writer, line)  # until it finds the leader again
-        if sign.kind not in _NAME_A_LEADER:
-            return
+        if sign.kind in _NAME_A_LEADER:
+            self._add_news_of_leader(sign)
 
+    def _add_news_of_leader(self, sign: Sign) -> None:
+        line = sign.line
         leader = sign.detail
         reign = self._advance(leader, line)
         if sign.kind is SignKind.LEADS:
-            reign.lost_by.pop(line.writer, None)
+            reign.lost_by.pop(line.writer, None)  # the writer has a leader again
         if reign.leader != leader:
             return  # the line is about an earlier reign
         if sign.kind is SignKind.LEADERLESS:
             reign.lost_by.setdefault(line.writer, line)
         elif _is_leaders_own_line(line) and not reign.is_exact:
-            reign.begins = line
+            reign.begins = line  # this is more exact than the line of a follower
 
     def _advance(self, leader: str, line: Seen) -> Reign:
         """Begin a new reign if the line shows one, and return the current reign."""
@@ -126,6 +128,7 @@ class _Succession:
 
 def _reason_for_end(reign: Reign, next_reign: Reign | None, leaders_signs: list[Sign]) -> Sign | None:
     """Return the sign that proves why a reign ended, if there is one."""
+    # The reign ends when the next one begins, or earlier if the leader itself says that it no longer leads.
     end_us = math.inf
     if next_reign:
         end_us = next_reign.begins.sort_time_us
@@ -159,29 +162,44 @@ class _Evidence:
 
     def add(self, sign: Sign) -> None:
         """Take the next sign about the leader."""
-        reasons = self._reasons
-        is_after_end = sign.time_us > self._end_us
-        is_well_after_end = sign.time_us > self._end_us + _TOLERANCE_US
-        is_own_line = sign.writer == self._leader
+        if sign.kind in (SignKind.LATE, SignKind.LEADS):
+            self._add_indirect_reason(sign)
+        elif self._is_best_of_its_kind(sign):
+            self._reasons[sign.kind] = sign
+        shows_that_leader_runs = sign.writer == self._leader and sign.kind in _SHOW_THAT_WRITER_RUNS
+        if shows_that_leader_runs and sign.time_us > self._end_us:
+            self._back_us = min(self._back_us, sign.time_us)
+
+    def _is_best_of_its_kind(self, sign: Sign) -> bool:
+        """Return whether a sign can explain the end, and does so better than earlier signs of its kind."""
+        is_first = sign.kind not in self._reasons
         match sign.kind:
             case SignKind.STOPS | SignKind.HANDOVER | SignKind.REMOVED:
-                if sign.member == self._leader and not is_well_after_end:
-                    reasons.setdefault(sign.kind, sign)
+                return is_first and sign.member == self._leader and not self._is_well_after_end(sign)
             case SignKind.CUT_OFF:
-                reasons.setdefault(sign.kind, sign)
-            case SignKind.OUTBID if not is_after_end:
-                reasons[sign.kind] = sign
-            case SignKind.UNREACHED if sign.detail or sign.kind not in reasons:  # prefer a line that names the error
-                reasons[sign.kind] = sign
-            case SignKind.KILLED if self._back_us == math.inf:
-                reasons[sign.kind] = sign
-            case SignKind.LATE if self._ended_during(sign):
-                reasons.setdefault(SignKind.PAUSED, replace(sign, kind=SignKind.PAUSED))
-            case SignKind.LEADS if is_own_line and is_well_after_end and sign.detail != self._leader:
-                silence_s = (sign.time_us - self._end_us) / 1e6
-                reasons.setdefault(SignKind.SILENT, Sign(SignKind.SILENT, self._leader, f"{silence_s:.1f}s", sign.line))
-        if is_after_end and is_own_line and sign.kind in _SHOW_THAT_WRITER_RUNS:
-            self._back_us = min(self._back_us, sign.time_us)
+                return is_first
+            case SignKind.OUTBID:
+                return sign.time_us <= self._end_us  # the last one before the end counts
+            case SignKind.UNREACHED:
+                return is_first or bool(sign.detail)  # prefer a line that names the error
+            case SignKind.KILLED:
+                return self._back_us == math.inf  # if it still ran after the end, it was killed only later
+        return False
+
+    def _add_indirect_reason(self, sign: Sign) -> None:
+        """Conclude from late heartbeats that the leader was paused, or from late news that it had noticed nothing."""
+        if sign.kind is SignKind.LATE:
+            if self._ended_during(sign):
+                self._reasons.setdefault(SignKind.PAUSED, replace(sign, kind=SignKind.PAUSED))
+            return
+        learns_of_successor = sign.writer == self._leader and sign.detail != self._leader
+        if learns_of_successor and self._is_well_after_end(sign):
+            silence_s = (sign.time_us - self._end_us) / 1e6
+            silent = Sign(SignKind.SILENT, self._leader, f"{silence_s:.1f}s", sign.line)
+            self._reasons.setdefault(SignKind.SILENT, silent)
+
+    def _is_well_after_end(self, sign: Sign) -> bool:
+        return sign.time_us > self._end_us + _TOLERANCE_US
 
     def _ended_during(self, delay: Sign) -> bool:
         """Return whether the reign ended during a delay of heartbeats that was long enough to cause an election."""

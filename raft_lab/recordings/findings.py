@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from raft_lab.recordings.finding_rules import FINDING_RULES, Severity, Subject
+from raft_lab.recordings.finding_rules import FINDING_RULES, FindingRule, Severity, Subject
 from raft_lab.recordings.sign_kinds import SignKind
 from raft_lab.recordings.signs import Sign, is_member_id
 
@@ -74,27 +74,35 @@ def _recognize_outage(unsolved: _SignsByKind, signs: Sequence[Sign]) -> None:
 
 
 def _findings(unsolved: _SignsByKind) -> list[Finding]:
+    """Turn the unsolved signs into findings, in the order of `FINDING_RULES`."""
     findings = []
     failed_members: set[str] = set()  # members whose failure a more important finding has explained
     for kind, rule in FINDING_RULES.items():
         if any(unsolved.get(other) for other in rule.unless):
             continue
-        by_member = unsolved[kind]
-        if rule.subject is not Subject.CLUSTER:
-            by_member = _without_anonymous_repeats(by_member)
-        by_member = {member: signs for member, signs in by_member.items() if len(signs) > rule.usual_count}
+        by_member = _unusual_signs(unsolved[kind], rule)
         if rule.is_member_failure:
             by_member = {member: signs for member, signs in by_member.items() if member not in failed_members}
             failed_members.update(by_member)
-        if not by_member:
-            continue
-
-        if rule.subject is Subject.EACH_MEMBER:
-            in_order_of_time = sorted(by_member.values(), key=lambda signs: signs[0].time_us)
-            findings += [Finding(kind, signs) for signs in in_order_of_time]
-        else:
-            findings.append(Finding(kind, [sign for signs in by_member.values() for sign in signs]))
+        findings += _as_findings(kind, rule.subject, by_member)
     return findings
+
+
+def _unusual_signs(by_member: _SignsByMember, rule: FindingRule) -> _SignsByMember:
+    """Keep the members that show a sign more often than healthy ones do."""
+    if rule.subject is not Subject.CLUSTER:
+        by_member = _without_anonymous_repeats(by_member)
+    return {member: signs for member, signs in by_member.items() if len(signs) > rule.usual_count}
+
+
+def _as_findings(kind: SignKind, subject: Subject, by_member: _SignsByMember) -> list[Finding]:
+    """Return one finding for each member, or one for all of them."""
+    if not by_member:
+        return []
+    if subject is Subject.EACH_MEMBER:
+        in_order_of_time = sorted(by_member.values(), key=lambda signs: signs[0].time_us)
+        return [Finding(kind, signs) for signs in in_order_of_time]
+    return [Finding(kind, [sign for signs in by_member.values() for sign in signs])]
 
 
 def _without_anonymous_repeats(by_member: _SignsByMember) -> _SignsByMember:
@@ -126,7 +134,7 @@ class _Trouble:
         """Take the next sign."""
         solved_kinds = self._drop_solved_by(sign)
         self._update_members(sign, solved_kinds)
-        is_harmless = self._is_harmless(sign)
+        is_harmless = self._is_harmless(sign)  # it compares with the previous time, so record the new one afterwards
         self._last_time_us[sign.kind, sign.writer, sign.member] = sign.time_us
         if is_harmless or sign.kind in _ONLY_AS_REASONS or self._is_already_over(sign):
             return
@@ -155,12 +163,13 @@ class _Trouble:
                     self._awaits_replacement = True
             case SignKind.STARTS:
                 self._down.discard(sign.writer)
-                if sign.line.says.term == 0:
+                if sign.line.says.term == 0:  # it has no data
                     self._newcomers.add(sign.writer)
             case SignKind.STOPS | SignKind.REMOVED:
                 self._down.add(sign.writer)
 
     def _note_leader(self, election: Sign) -> None:
+        """Record a new leader. If a newcomer finds it after a damaged member was removed, the cluster is repaired."""
         self._leader = election.detail
         for kind in _ENDED_BY_LEADING:
             self.unsolved[kind].pop(self._leader, None)
@@ -194,7 +203,7 @@ class _Trouble:
         """Return whether what solves this sign has come before it."""
         if sign.kind in _ENDED_BY_LEADING:
             return sign.member == self._leader
-        return sign.member in self._gone and sign.kind is not SignKind.REMOVED
+        return sign.member in self._gone and sign.kind is not SignKind.REMOVED  # the removal itself is reported
 
 
 def _solves(end: Sign, trouble: Sign) -> bool:

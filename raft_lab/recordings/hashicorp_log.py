@@ -106,6 +106,7 @@ class HashicorpLog:
         return Says(term=term, role=LoggedRole.CANDIDATE, asks_for_votes=True)
 
     def _read_leader(self, server: str, now_us: int) -> Says:
+        """Return that a server leads: in which term, if the recent lines agree on one, and otherwise without a term."""
         recent_terms = set()
         for election in (self._last_started.get(server), self._last_with_votes):
             if election and now_us - election.time_us < _ELECTION_TIMEOUT_US:

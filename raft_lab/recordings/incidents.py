@@ -90,6 +90,7 @@ class Incidents:
         return None
 
     def _when_leader_changed(self) -> str:
+        """Return the time from the first sign of a change of leader to the last election."""
         first, second = self._reigns[:2]
         signs_of_change = [second.begins, *first.lost_by.values()]
         if first.reason and first.reason.kind is SignKind.STOPS:
@@ -99,12 +100,15 @@ class Incidents:
         return since if since == until else f"{since} to {until}"
 
     def _how_leader_changed(self) -> str:
+        """Return the middle of the sentence about the changes of leader: how many there were, or who took over."""
         if len(self._reasons) > 1:
             if all(reign.is_exact for reign in self._reigns[1:]):
                 return f"the leader changed {_times(len(self._reasons))}"
             return f"the leader changed at least {_times(len(self._reasons))}"
         old, new = self._reigns
-        if self._reasons[0].kind in _LEAVE_NO_LEADER and new.leader in old.lost_by and new.is_exact:
+        # The successor's own log must show when it lost the old leader, and when it was elected.
+        shows_whole_gap = new.leader in old.lost_by and new.is_exact
+        if shows_whole_gap and self._reasons[0].kind in _LEAVE_NO_LEADER:
             return "no leader"
         if old.leader == new.leader:
             return f"{self._name(new.leader)} was elected again"
@@ -159,9 +163,10 @@ class Incidents:
         if Severity.DAMAGE in severities:
             return "This needs repair."
         ends_well = bool(self._reigns) and not self._reigns[-1].lost_by and not self._down
-        if not ends_well or severities - {Severity.OVER}:
+        is_all_over = all(severity is Severity.OVER for severity in severities)
+        if not (ends_well and is_all_over):
             return ""
-        if self._reasons:
+        if self._reasons:  # the leader has changed
             return "These logs show nothing that needs repair."
         return "These logs show no trouble."
 

@@ -138,6 +138,7 @@ def _role(value: object) -> LoggedRole | None:
 
 
 def _as_word(value: object) -> str | None:
+    """Return a text or a number as text, and None for every other value."""
     return str(value) if isinstance(value, str | int) and value != "" else None
 
 
@@ -198,21 +199,29 @@ def _read_entries(server: str, written: list[Any]) -> tuple[list[Entry], bool]:
     """Return the entries, and whether they have terms. The first one needs no term, because it may be a dummy."""
     last = _LAST_LOGS.get(server, _CachedLog([], []))
     if written == last.written:
-        return last.entries, True
+        return last.entries, True  # only logs with terms are cached
     extends_last = written[: len(last.written)] == last.written
     known = last.entries if extends_last else []
     entries = known + [_entry(entry) for entry in written[len(known) :]]
-    first_to_check = max(1, len(known))
-    if any(entry.term == 0 for entry in entries[first_to_check:]):
-        return entries, False
+
+    first_to_check = max(1, len(known))  # skip the first entry, and those that were checked before
+    has_terms = all(entry.term != 0 for entry in entries[first_to_check:])
+    if has_terms:
+        _cache_log(server, _CachedLog(written, entries))
+    return entries, has_terms
+
+
+def _cache_log(server: str, log: _CachedLog) -> None:
     if len(_LAST_LOGS) >= _MOST_CACHED_LOGS:
         _LAST_LOGS.clear()
-    _LAST_LOGS[server] = _CachedLog(written, entries)
-    return entries, True
+    _LAST_LOGS[server] = log
 
 
 def _entry(written: object) -> Entry:
-    """Return a log entry that is written as an object, as [term, command], or as its term alone."""
+    """Return a log entry that is written as an object, as [term, command], or as its term alone.
+
+    If it has no term, it gets term 0.
+    """
     term, command = _term_and_command(written)
     return Entry(_number(term) or 0, _command(command))
 

@@ -100,13 +100,21 @@ class Judge:
                 self.doubts.append(Doubt(violation.invariant, question, line.source))
             else:
                 certain.append(violation)
-        has_run_before = line.server in self._first_terms
-        if step.action.restarts and has_run_before and line.server in self._cannot_tell_instances:
-            self._may_run_twice.add(line.server)
+        if step.action.restarts:
+            self._note_restart(line.server)
         return tuple(certain)
 
+    def _note_restart(self, server: str) -> None:
+        """Remember that later lines of a restarted server may be from its old instance, unless they say otherwise."""
+        has_run_before = server in self._first_terms
+        if has_run_before and server in self._cannot_tell_instances:
+            self._may_run_twice.add(server)
+
     def newly_broken(self, step: Step) -> tuple[Violation, ...]:
-        """Return the violations in a step that are new, and that no gap in the logs explains."""
+        """Return the violations in a step that are new, and that no gap in the logs explains.
+
+        If the step shows that a server had not saved its last term, remember that, since it also excuses later steps.
+        """
         assert step.parent
         assert isinstance(step.action, Record)
         server = step.action.actor
@@ -128,15 +136,16 @@ class Judge:
         server, term = state.id, state.current_term
         all_servers = self._lines_to_come.keys()
         excused = set()
-        if (server, term + 1) in self._unsaved_terms:
+        if (server, term + 1) in self._unsaved_terms:  # it has gone back from a term that it never saved
             excused.add("Terms Only Grow")
-        if (server, term) in self._unsaved_terms:
+        if (server, term) in self._unsaved_terms:  # its first vote in this term was never saved
             excused.add("One Vote")
         if term == 0:  # nobody leads in term 0, so the lines must have left out the term
             excused.add("Election Safety")
-        if not self._knows_order:
+        if not self._knows_order:  # the entry may have been committed only after the election
             excused.add("Leader Completeness")
-        if state.voted_for != server or any(self._may_have_voted(voter, term, server) for voter in all_servers):
+        shows_own_vote = state.voted_for == server  # if not, the lines leave out votes
+        if not shows_own_vote or any(self._may_have_voted(voter, term, server) for voter in all_servers):
             excused.add(MAJORITY)
         if any(other not in self._first_terms for other in all_servers):  # that server's first lines may be missing
             excused.add(COMMIT_RULE)
@@ -150,7 +159,10 @@ class Judge:
         return log_begins_later or self._possible_votes.get((voter, term)) == candidate
 
     def _question_about(self, violation: Violation, line: Seen, step: Step) -> str:
-        """Return what else may explain a violation, as a question that settles it. Return '' if nothing else can."""
+        """Return what else may explain a violation, as a question that settles it. Return '' if nothing else can.
+
+        If the explanation is a second instance of a server, give up judging: no later line can be trusted.
+        """
         is_about_majority = violation.invariant in (MAJORITY, COMMIT_RULE)
         if is_about_majority and (late_line := self._line_that_completes_majority(violation, line, step)):
             return _LATE_LINE.format(violation=violation, source=late_line.source)

@@ -8,7 +8,7 @@ import zlib
 from collections.abc import Iterator
 from itertools import chain, islice
 from pathlib import Path
-from typing import Any
+from typing import Any, BinaryIO
 
 from raft_lab.recordings.seen import ReplayError
 
@@ -28,12 +28,16 @@ def lines_of(path: Path, name: str) -> Iterator[str]:
         ReplayError: the file cannot be read.
     """
     try:
-        with sys.stdin.buffer if str(path) == STANDARD_INPUT else path.open("rb") as file, _as_text(file) as text:
+        with _open(path) as file, _as_text(file) as text:
             yield from _without_cut_off_numbers(text)
     except (EOFError, zlib.error):
         raise ReplayError(f"{name} cannot be read: the compressed file is damaged or incomplete") from None
     except OSError as error:
         raise ReplayError(f"{path} cannot be read: {error.strerror or error}") from None
+
+
+def _open(path: Path) -> BinaryIO:
+    return sys.stdin.buffer if str(path) == STANDARD_INPUT else path.open("rb")
 
 
 def _as_text(file: Any) -> io.TextIOWrapper:
@@ -58,7 +62,11 @@ def _without_cut_off_numbers(lines: Iterator[str]) -> Iterator[str]:
 
 
 def _terminal_width(lines: list[str]) -> int | None:
-    """Return the length at which the lines were cut off, if they were: then several different lines are the longest."""
+    """Return the length at which the lines were cut off, or None if they were not.
+
+    Lines that differ only in their numbers and ids are often equally long. But if three lines with different words are
+    all the longest, a terminal has cut them off.
+    """
     longest = max(map(len, lines), default=0)
     different_wordings = {re.sub(r"[\da-f]+", "", line) for line in lines if len(line) == longest}
     return longest if len(different_wordings) > 2 else None

@@ -23,7 +23,7 @@ def names_of(signs: Sequence[Sign]) -> dict[str, str]:
     """Return the members' names by their ids, and also by the streams that only one member wrote."""
     known = _names_by_address(signs) | _stated_names(signs)
     lifetimes = _lifetimes(signs)
-    names = {stream: name for stream, name in known.items() if name and not is_member_id(stream)}
+    names = {stream: name for stream, name in known.items() if name and not is_member_id(stream)}  # ids follow below
 
     ids_by_name: dict[str, list[str]] = defaultdict(list)
     for member in sorted(filter(is_member_id, known), key=lambda member: lifetimes.get(member, _NO_LINES)):
@@ -67,7 +67,7 @@ def _names_by_address(signs: Sequence[Sign]) -> dict[str, str]:
 
 
 def _lifetimes(signs: Sequence[Sign]) -> dict[str, _Lifetime]:
-    first_us = {sign.writer: sign.time_us for sign in reversed(signs)}
+    first_us = {sign.writer: sign.time_us for sign in reversed(signs)}  # backwards, so that the first time stays
     last_us = {sign.writer: sign.time_us for sign in signs}
     return {writer: _Lifetime(first_us[writer], last_us[writer]) for writer in first_us}
 

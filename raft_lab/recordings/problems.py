@@ -60,8 +60,10 @@ def problems_in(cluster: Cluster) -> list[Problem]:
         assert isinstance(action, Record | Arrive)
         actor = action.actor
         for violation in step.violations:
-            earlier = last_changed_in.get(_contradicted(violation, actor, step.world.servers), action.source)
-            sources = (action.source,) if earlier == action.source else (earlier, action.source)
+            earlier = last_changed_in.get(_contradicted(violation, actor, step.world.servers))
+            sources: tuple[str, ...] = (action.source,)
+            if earlier is not None and earlier != action.source:
+                sources = (earlier, action.source)
             what = str(violation)
             problems.setdefault(what, Problem(what, sources, step.id, violation.invariant))
         for part in _changed_parts(step.parent.world.servers[actor], step.world.servers[actor]):
@@ -71,10 +73,11 @@ def problems_in(cluster: Cluster) -> list[Problem]:
 
 def _contradicted(violation: Violation, actor: str, servers: Iterable[str]) -> tuple[str, _Part]:
     """Return the server and the part of its state that the actor's step contradicts."""
-    if "lastApplied went" in violation.reason:
+    if "lastApplied went" in violation.reason:  # only the reason tells this case from others of the same rule
         return actor, _Part.LAST_APPLIED
     part = _SHOWN_BY.get(violation.invariant, _Part.LOG)
     if part in (_Part.ROLE, _Part.LOG):  # these rules compare two servers, and the reason names the other one
+        # A name may be an address, such as [::1]:8300, and a colon may follow it.
         words = {word.rstrip(":") for word in re.findall(r"[\w.:\[\]-]+", violation.reason)}
         for server in servers:
             if server in words and server != actor:

@@ -78,7 +78,7 @@ class _Servers:
     def __init__(self, lines: Sequence[Seen]) -> None:
         self.with_logs = {line.server for line in lines if line.says and not line.is_hearsay}
         self.named = {line.server for line in lines if line.says}
-        self.named |= {line.says.vote or line.server for line in lines}
+        self.named |= {line.says.vote or line.server for line in lines}  # also servers that only get votes
         self.named.discard("")
         self.terms: Counter[str] = Counter()
         self.votes: defaultdict[int, dict[str, str]] = defaultdict(dict)
@@ -95,9 +95,9 @@ class _Servers:
         """Take the next line."""
         says, server = line.says, line.server
         if not says or SignKind.LEADERLESS in line.signs:
-            return
+            return  # a line about a lost leader names it as the leader, but only of the past
         if line.is_hearsay and server in self.with_logs:
-            return
+            return  # its own log is more up to date
         if says.leader:  # the line does not name the term, so assume the latest one
             self.terms[says.leader] = max(self.terms.values(), default=0)
             self._note_leader(says.leader)
@@ -167,6 +167,7 @@ class _LeaderlessTime:
 
     @property
     def elections(self) -> int:
+        """The number of requests for votes if the program logs them, and otherwise the number of terms."""
         return self.requests or len(self.terms)
 
     @property
@@ -191,15 +192,16 @@ def _leaderless_times(lines: Sequence[Seen], servers: _Servers) -> Iterator[_Lea
     current: _LeaderlessTime | None = None
     previous = lines[0]
     for line in lines:
+        # First, the time since the previous line: it counts only if a candidate was waiting all along.
         if current:
             candidates = servers.candidates()
-            lines_are_missing = not line.says.is_from_own_program and _between_us(previous, line) >= _MISSING_LINES_US
-            if candidates and not lines_are_missing:
+            if candidates and not _are_lines_missing(previous, line):
                 current.extend(previous, line, candidates[0])
             elif _between_us(current.end, line) >= _LONG_US:  # there may have been a leader since then
                 yield current
                 current = None
 
+        # Then the line itself: a leader ends the time, and an election begins or continues it.
         old_commit_index = servers.commit_index
         servers.add(line)
         has_committed = servers.commit_index > old_commit_index  # this proves a leader, even if its log is missing
@@ -215,6 +217,11 @@ def _leaderless_times(lines: Sequence[Seen], servers: _Servers) -> Iterator[_Lea
         yield current
 
 
+def _are_lines_missing(previous: Seen, line: Seen) -> bool:
+    """Return whether a gap is too long for a candidate of etcd or Consul. A user's own program may really be stuck."""
+    return not line.says.is_from_own_program and _between_us(previous, line) >= _MISSING_LINES_US
+
+
 class _Outage(NamedTuple):
     """A time without a leader that is worth a report."""
 
@@ -223,11 +230,12 @@ class _Outage(NamedTuple):
 
 
 def _outages(lines: Sequence[Seen]) -> Iterator[_Outage]:
+    """Yield the times without a leader that were long, had many elections, or made a test fail."""
     servers = _Servers(lines)
     had_leader = any(line.says.role is LoggedRole.LEADER for line in lines)
     test_failed = any("FAIL" in line.test_marker or "timed out" in line.error for line in lines)
     has_all_logs = servers.named == servers.with_logs
-    for time in _leaderless_times(lines, servers):
+    for time in _leaderless_times(lines, servers):  # `servers` then knows the votes up to the end of this time
         if time.length_us >= _LONG_US or time.elections >= _MANY_ELECTIONS:
             yield _Outage(time.length_us, " ".join(_describe(time, servers)))
         elif test_failed and has_all_logs and not had_leader:
@@ -245,7 +253,8 @@ def _describe(time: _LeaderlessTime, servers: _Servers) -> Iterator[str]:
     else:  # the lines have no times
         yield f"These logs show no leader after {time.begin.source}: {elections}."
 
-    if time.elections >= _MANY_ELECTIONS and 0 < time.length_us < time.elections * _SHORTEST_TIMEOUT_US:
+    are_elections_hasty = 0 < time.length_us < time.elections * _SHORTEST_TIMEOUT_US
+    if time.elections >= _MANY_ELECTIONS and are_elections_hasty:
         yield "Is the election timeout shorter than a round trip?"
     silence = time.longest_silence
     if time.begin.says.is_from_own_program and silence.length_us >= _LONG_US:

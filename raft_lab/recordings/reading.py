@@ -158,7 +158,7 @@ def _read_object(
 ) -> list[Seen | _Accepted]:
     """Return what a JSON object says. `text` is the whole line that contains it."""
     event = data.get("event")
-    if isinstance(event, dict) and "nid" in event:
+    if isinstance(event, dict) and "nid" in event:  # a state trace of etcd-io/raft
         try:
             return [read_trace(event, source, time_of(data.get("ts")))]
         except (KeyError, TypeError, ValueError, AttributeError):
@@ -169,7 +169,7 @@ def _read_object(
     time_us = time_of(fields.get("time", text_before_json))
     if results := _read_wrapped_line(data, source, stream, time_us):
         return results
-    if message := str(data.get("msg", data.get("@message", ""))):
+    if message := str(data.get("msg", data.get("@message", ""))):  # as etcd and Consul name it
         accepted = _offer_to_readers(LogLine(message, data, source, time_us, stream), wrapper_time_us)
         if accepted:
             return [accepted]

@@ -86,6 +86,7 @@ def _tests_in_all(runs: list[list[Seen]]) -> list[TestRun]:
 def _replay_best_test(tests: list[TestRun], file_names: list[str]) -> Replay:
     """Replay a test that broke a rule. If none did, replay the first that failed or did not end, or else the last."""
     reports_outcomes = any(test.outcome is not Outcome.UNKNOWN for test in tests)
+    # If the logs report outcomes, a test without one did not end. If they report none, that means nothing.
     unremarkable = Outcome.PASSED if reports_outcomes else Outcome.UNKNOWN
     failed = [test for test in tests if test.outcome is Outcome.FAILED]
     unfinished = [test for test in tests if test.outcome not in (Outcome.FAILED, unremarkable)]
@@ -102,6 +103,7 @@ def _replay_best_test(tests: list[TestRun], file_names: list[str]) -> Replay:
         except ReplayError as error:
             errors.append(error)
             continue
+        # A failed or unfinished test is only replaced by one that broke a rule. Others give way to any later test.
         if candidate.violations or shown.outcome is unremarkable:
             shown, result = test, candidate
     result.test = _about_tests(tests, shown, errors)
@@ -142,6 +144,7 @@ def _in_run(lines: list[Seen], run: int) -> list[Seen]:
 
 
 def _lines_about_servers(lines: list[Seen]) -> list[Seen]:
+    """Return the lines that show a server's state or its messages. If no line shows a state, those with signs."""
     if any(_shows_raft_state(line.says) for line in lines):
         return [line for line in lines if line.says or line.sent or line.received]
     # Some logs of etcd do not mention elections, but say what is wrong.
@@ -168,7 +171,10 @@ def _check_lines(about_servers: list[Seen], file_names: list[str]) -> None:
 
 
 def _read_vote_0_as_nobody(about_servers: list[Seen]) -> None:
-    """Read a vote for 0 as no vote, unless S0 exists. An even number of servers suggests that its log is missing."""
+    """Read a vote for 0 as no vote, since many programs write it so, unless there may be a server S0.
+
+    Clusters usually have an odd size. So if an even number of servers have logs, that of S0 may be missing.
+    """
     servers = {line.server for line in about_servers}
     if "S0" in servers or len(servers) % 2 == 0:
         return

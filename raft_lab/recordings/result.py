@@ -167,15 +167,16 @@ class Replay:
     __repr__ = __str__
 
     def _about_leaders(self) -> list[str]:
-        reigns = self.reigns() or [(0, leader, source) for leader, source in self._leaders_without_term.items()]
-        if not reigns:
-            return ["These logs do not show a leader."]
         sentences = []
-        for term, leader, source in reigns:
+        for term, leader, source in self.reigns():
             if term:
                 sentences.append(f"Term {term}: {leader} led ({source}).")
-            else:
-                sentences.append(f"{leader} led ({source}). No line names the term.")
+            else:  # nobody leads in term 0, so the line has left out the term
+                sentences.append(_led_in_unknown_term(leader, source))
+        if not sentences:
+            sentences = [_led_in_unknown_term(leader, source) for leader, source in self._leaders_without_term.items()]
+        if not sentences:
+            return ["These logs do not show a leader."]
         left_out = len(sentences) - 2 * _TERMS_AT_EACH_END
         if left_out > 0:
             sentences[_TERMS_AT_EACH_END:-_TERMS_AT_EACH_END] = [f"… {left_out} more terms …"]
@@ -186,6 +187,7 @@ class Replay:
         behaviour = cast(type[Recorded], self.cluster.world.behaviour)
         checked = len(behaviour.promises)
         broken = {problem.invariant for problem in self.violations}
+        # The report shows only the first doubt, and none about a rule that is certainly broken elsewhere.
         doubt = next((doubt for doubt in self._doubts if doubt.invariant not in broken), None)
 
         if self.violations:
@@ -212,3 +214,7 @@ class Replay:
         if other in self._other_clusters:
             heading += " Its members never mention those above. Are they another cluster?"
         return f"{heading}\n{other}"
+
+
+def _led_in_unknown_term(leader: str, source: str) -> str:
+    return f"{leader} led ({source}). No line names the term."

@@ -72,6 +72,7 @@ class _RunBuilder:
             queues = [queue for queue in queues if queue]
 
     def _best_queue(self, queues: list[deque[Seen]]) -> deque[Seen]:
+        """Return the first queue whose next line can come now. If there is none, or no choice, return the first."""
         if len(queues) > 1:
             for queue in queues:
                 if self._can_come_next(queue[0]):
@@ -86,7 +87,10 @@ class _RunBuilder:
         if record is None:
             return True
         cluster = self.cluster
-        trial_step = cluster._after(cluster.now, record, True, cluster.schedule.now_us, len(cluster.tape))
+        # The step is only computed, and not added to the run.
+        trial_step = cluster._after(
+            cluster.now, record, timed=True, now_us=cluster.schedule.now_us, number=len(cluster.tape)
+        )
         return not self.judge.newly_broken(trial_step)
 
     def _add(self, line: Seen) -> None:
@@ -115,8 +119,10 @@ class _RunBuilder:
         """Return the action that a line adds to the run, or None if it adds nothing."""
         world = self.cluster.world
         old = world.servers[line.server]
-        if line.is_hearsay and (line.server in self._with_own_lines or line.says.term_or(0) < old.current_term):
-            return None
+        if line.is_hearsay and line.server in self._with_own_lines:
+            return None  # the server's own log is more reliable
+        if line.is_hearsay and line.says.term_or(0) < old.current_term:
+            return None  # the news is out of date
         if self.judge.expects_sound_log(line.server):
             check_log(old, line)
 

@@ -180,6 +180,7 @@ def _new_beginnings(lines: Sequence[Seen]) -> Iterator[int]:
 
 
 def _begins_again(says: Says, before: _Reached) -> bool:
+    """Return whether a server is back in term 0, or has an empty log although it had come further."""
     term = says.term_or(before.term)
     if term == 0:
         return True
@@ -193,9 +194,11 @@ def _all_begin_again(coming: Sequence[Seen], reached: dict[str, _Reached]) -> bo
     """Return whether each known server begins again in its next line. If only one of several does, it lost its data."""
     next_says: dict[str, Says] = {}
     for line in coming:
-        if line.server in reached and (line.says.term is not None or line.says.log is not None):
+        shows_progress = line.says.term is not None or line.says.log is not None
+        if line.server in reached and shows_progress:
             next_says.setdefault(line.server, line.says)
     if not all(_begins_again(says, reached[server]) for server, says in next_says.items()):
         return False
-    is_only_server = len(reached) == 1
-    return len(next_says) > 1 or (is_only_server and coming[0].says.term == 0)
+    if len(reached) == 1:
+        return coming[0].says.term == 0  # with a single server, only term 0 is clear enough
+    return len(next_says) > 1

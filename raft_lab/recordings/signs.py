@@ -68,10 +68,11 @@ def while_running(lines: Iterable[Seen]) -> Iterator[Seen]:
         if SignKind.BEGINS in line.signs or SignKind.STARTS in line.signs:
             stopping_since_us.pop(line.writer, None)
         since_us = stopping_since_us.get(line.writer)
+        is_shutting_down = since_us is not None and line.sort_time_us - since_us <= _LONGEST_SHUTDOWN_US
         if not FINAL_SIGNS.isdisjoint(line.signs):
             stopping_since_us[line.writer] = line.sort_time_us
             yield line
-        elif since_us is None or line.sort_time_us - since_us > _LONGEST_SHUTDOWN_US:
+        elif not is_shutting_down:
             yield line
 
 
@@ -137,6 +138,7 @@ class _Restarts:
         return start.writer in self._has_started or start.sort_time_us - election.time_us > _SHORTEST_RESTART_US
 
     def _signs_of_restart(self, start: Seen, before: Seen) -> Iterator[Sign]:
+        """Yield whether a member was killed, and whether it has lost data since the line `before`."""
         if self._has_announced_stop.isdisjoint((start.writer, start.source.file)):
             yield Sign(SignKind.KILLED, start.writer, "", start)
         term = start.says.term
@@ -147,6 +149,7 @@ class _Restarts:
 
 
 def _signs_in_one_line(line: Seen) -> Iterator[Sign]:
+    """Yield the signs that the reader has found in a line, and those that follow from its messages and its role."""
     writer = line.writer
     for kind, clue in line.signs.items():
         if kind is SignKind.BACKWARDS:
@@ -159,6 +162,7 @@ def _signs_in_one_line(line: Seen) -> Iterator[Sign]:
         if message.name == VOTE_REQUEST and message.sender:
             yield Sign(SignKind.UNANSWERED, message.sender, message.receiver, line)
 
+    # A line about another member shows that the writer has heard from it, unless it says that this leader is lost.
     has_lost_leader = SignKind.LEADERLESS in line.signs
     senders = {message.sender for message in line.received if message.sender}
     if line.is_hearsay and not has_lost_leader:
@@ -167,5 +171,5 @@ def _signs_in_one_line(line: Seen) -> Iterator[Sign]:
         yield Sign(SignKind.HEARS, writer, sender, line)
 
     if line.says.role is LoggedRole.LEADER and not has_lost_leader:
-        is_election = bool(line.sent or line.received)
+        is_election = bool(line.sent or line.received)  # it sends or receives the news of an election
         yield Sign(SignKind.LEADS if is_election else SignKind.LED, writer, line.server, line)

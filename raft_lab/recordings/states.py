@@ -20,6 +20,13 @@ class NextState(NamedTuple):
     restarts: bool
 
 
+class _NextLog(NamedTuple):
+    """A server's log after a line."""
+
+    log: Log
+    snapshot_index: int = 0  # where the line says that a snapshot ends; 0 if it says nothing about one
+
+
 def next_state(old: State, says: Says, world: World) -> NextState:
     """Return a server's state after a line. What the line does not mention stays as it was, as far as Raft allows."""
     term = says.term_or(old.current_term)
@@ -65,26 +72,26 @@ def _next_role(old: State, says: Says, term: int, restarts: bool, world: World) 
 # --- Logs ---
 
 
-def _next_log(old: State, says: Says, commit_index: int, world: World) -> tuple[Log, int]:
-    """Return the log after a line, and the index at which the line says that a snapshot ends (0 if it does not)."""
+def _next_log(old: State, says: Says, commit_index: int, world: World) -> _NextLog:
+    """Return the log after a line, which may show its changed end, all of it, only its length, or nothing."""
     if says.log is not None:
         if says.log.keeps_earlier and says.log.first_index <= old.log.last_index + 1:
-            return with_end(old.log, says.log.first_index, says.log.entries), 0
+            return _NextLog(with_end(old.log, says.log.first_index, says.log.entries))
         return _whole_log(old.log, says.log, commit_index, world)
     if says.last_index is not None:  # the entries are unknown, so a snapshot takes their place
         members = Configuration(says.members or old.configuration.voters)
-        return Log(Snapshot(members, says.last_index)), 0
-    return old.log, 0
+        return _NextLog(Log(Snapshot(members, says.last_index)))
+    return _NextLog(old.log)
 
 
-def _whole_log(old: Log, logged: LoggedEntries, commit_index: int, world: World) -> tuple[Log, int]:
+def _whole_log(old: Log, logged: LoggedEntries, commit_index: int, world: World) -> _NextLog:
     """Return the log that has these entries after a snapshot, and the index at which the snapshot ends."""
     first_index, entries = logged.first_index, logged.entries
     if first_index > 1 and entries and _stands_for_snapshot(entries[0], first_index, commit_index, world):
         beginning = _log_in_snapshot(old, first_index, entries[0].term, world)
-        return with_end(beginning, first_index + 1, entries[1:]), first_index
-    beginning = _log_in_snapshot(old, first_index - 1, None, world)
-    return with_end(beginning, first_index, entries), first_index - 1
+        return _NextLog(with_end(beginning, first_index + 1, entries[1:]), snapshot_index=first_index)
+    beginning = _log_in_snapshot(old, first_index - 1, term=None, world=world)
+    return _NextLog(with_end(beginning, first_index, entries), snapshot_index=first_index - 1)
 
 
 def _stands_for_snapshot(entry: Entry, index: int, commit_index: int, world: World) -> bool:
@@ -98,7 +105,7 @@ def _stands_for_snapshot(entry: Entry, index: int, commit_index: int, world: Wor
     for log in (world.ghosts.committed, *(server.log for server in world.servers.values())):
         if log.first_index <= index <= log.last_index and log.term(index) == entry.term:
             return log.entry(index) != entry
-    return index <= commit_index
+    return index <= commit_index  # no log has this entry, but a snapshot contains only committed ones
 
 
 def _log_in_snapshot(own: Log, index: int, term: int | None, world: World) -> Log:
@@ -113,8 +120,9 @@ def _log_in_snapshot(own: Log, index: int, term: int | None, world: World) -> Lo
     for log in best_first:
         reaches_index = log.snapshot.last_included_index <= index <= log.last_index
         if reaches_index and (term is None or term == log.term(index)):
+            # Its own later entries stay, so that `with_end` can reuse those that have not changed.
             return own if log is own else log.truncate(index + 1)
-    return Log(Snapshot(own.configuration, index, term or 0))
+    return Log(Snapshot(own.configuration, index, term or 0))  # no log has these entries
 
 
 def with_end(log: Log, first_index: int, entries: list[Entry]) -> Log:
@@ -141,8 +149,10 @@ def check_log(old: State, line: Seen) -> None:
             snapshot, and no rule of Raft is broken.
     """
     says = line.says
-    if says.log is None or says.log.first_index != 1 or old.commit_index == 0 or old.log.first_index > 1:
+    if says.log is None or says.log.first_index != 1:
         return
+    if old.commit_index == 0 or old.log.first_index > 1:
+        return  # we know no committed entry 1 to compare with
     entries = says.log.entries
     if not entries and says.commit_index == 0 and not says.restarts:
         raise ReplayError(
@@ -151,7 +161,9 @@ def check_log(old: State, line: Seen) -> None:
         )
     if not entries or not old.log.last_index or entries[0] == old.log.entry(1):
         return
-    if entries[0].value == Noop() or entries[0] in old.log.after(0, old.commit_index):
+    may_stand_for_snapshot = entries[0].value == Noop()
+    was_later_in_log = entries[0] in old.log.after(0, old.commit_index)
+    if may_stand_for_snapshot or was_later_in_log:
         raise ReplayError(
             f"{line.source}: the log of {old.id} no longer begins at index 1. After a snapshot, also write the index "
             'of the first entry in "log" as "from".'
