@@ -3,7 +3,6 @@
 This package and installed libraries are left out, unless the definition itself belongs to such a library.
 """
 
-import contextlib
 import dis
 import functools
 import sys
@@ -34,7 +33,7 @@ class StudentCode(Value):
 
     Attributes:
         functions: the functions that it defines or uses by name.
-        codes: their code objects, inner functions included, each under a readable name.
+        codes: their code objects, inner functions included, with keys as in `nested_code`.
         bindings: the names that they use, with their values.
         uses_numpy: whether it uses numpy or pandas, whose numbers and truth values are not Python's own.
     """
@@ -59,10 +58,12 @@ class StudentCode(Value):
 
 def student_code(definition: Any) -> StudentCode:
     """Return the code that can run when `definition`, a class, a function or another callable, is used."""
-    if definition.__hash__ is None:  # the cache cannot hold it. An instance of a dataclass is an example.
+    try:
+        hash(definition)
+    except TypeError:  # the cache cannot hold this object, such as an instance of a dataclass. Its class has the code.
         definition = type(definition)
     code = _examine(definition)
-    if not code.is_current():
+    if not code.is_current():  # a cell has given a name another value since the code was examined
         _examine.cache_clear()
         code = _examine(definition)
     return code
@@ -101,6 +102,7 @@ def _reachable_from(definition: Any) -> Iterator[tuple[Any, list[Binding]]]:
 
 
 def _is_written_by_student(value: Any, own_package: str) -> bool:
+    """Return whether to look inside a value. `own_package` is where the examined class or function comes from."""
     if isinstance(value, FunctionType) and value.__code__.co_filename == "<string>":
         return False  # a method that `dataclass` generated
     package = package_of(value)
@@ -124,9 +126,9 @@ def _bindings_of(value: Any) -> list[Binding]:
 
 
 def _bindings_of_function(function: FunctionType) -> list[Binding]:
-    notebook, enclosing = function.__globals__, enclosing_variables(function)
+    notebook, enclosing = function.__globals__, _EnclosingVariables(function)
     bindings = [Binding(notebook, name, notebook.get(name)) for name in global_names(function.__code__)]
-    bindings += [Binding(enclosing, name, value) for name, value in enclosing.items()]
+    bindings += [Binding(enclosing, name, enclosing.get(name)) for name in enclosing.cells]
     modules = [binding.value for binding in bindings if isinstance(binding.value, ModuleType)]
     for module in modules:
         if not _is_library(package_of(module)):
@@ -186,9 +188,9 @@ def functions_in(value: Any) -> tuple[FunctionType, ...]:
 def nested_code(code: CodeType, name: str) -> dict[str, CodeType]:
     """Return `code` and all code inside it: inner functions, lambdas and generator expressions.
 
-    The keys begin with `name`, and go on with the line number and the name of the inner code.
+    The keys begin with `name` and a colon. The rest is the code's `id`, because one line can have several lambdas.
     """
-    codes = {f"{name}:{code.co_firstlineno}:{code.co_name}": code}
+    codes = {f"{name}:{id(code)}": code}
     for constant in code.co_consts:
         if isinstance(constant, CodeType):
             codes |= nested_code(constant, name)
@@ -222,9 +224,28 @@ def outside_values(function: FunctionType) -> dict[str, Any]:
 
 def enclosing_variables(function: FunctionType) -> dict[str, Any]:
     """Return the variables of enclosing functions that `function` uses."""
-    variables = {}
-    for name, cell in zip(function.__code__.co_freevars, function.__closure__ or (), strict=False):
-        if name != "__class__":  # Python adds this one for `super()`
-            with contextlib.suppress(ValueError):  # the variable has no value yet
-                variables[name] = cell.cell_contents
-    return variables
+    return dict(_EnclosingVariables(function))
+
+
+class _EnclosingVariables(Mapping[str, Any]):
+    """The variables of enclosing functions that a function uses. Like its `__globals__`, this shows later changes.
+
+    Attributes:
+        cells: where Python keeps each variable, by name. This includes variables that have no value yet.
+    """
+
+    def __init__(self, function: FunctionType) -> None:
+        self.cells = dict(zip(function.__code__.co_freevars, function.__closure__ or (), strict=False))
+        self.cells.pop("__class__", None)  # Python adds this one for `super()`
+
+    def __getitem__(self, name: str) -> Any:
+        try:
+            return self.cells[name].cell_contents
+        except ValueError:  # the variable has no value yet
+            raise KeyError(name) from None
+
+    def __iter__(self) -> Iterator[str]:
+        return (name for name in self.cells if name in self)
+
+    def __len__(self) -> int:
+        return sum(1 for _ in self)
