@@ -77,7 +77,7 @@ def read_bytes(path: str | PathLike[str], pipes: bool = False) -> bytes:
 
 
 def _read_file(file: Path) -> bytes:
-    size = file.stat().st_size
+    size = file.stat().st_size  # first, so that a missing file raises FileNotFoundError
     if file.is_dir():
         raise Unreadable("it is a folder")
     if not file.is_file():

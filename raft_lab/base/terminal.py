@@ -43,6 +43,7 @@ def _for_powershell(word: str) -> str:
 
 
 def _quoted(word: str) -> str:
+    """Return a word with the simplest quotes that keep it unchanged in all shells of this system."""
     if _PLAIN.fullmatch(word):
         return word
     if os.name == "nt" or not _SPECIAL.search(word):

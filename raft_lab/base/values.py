@@ -153,7 +153,8 @@ class Chain(Generic[T]):
     def begins_like(self, other: Chain[T], length: int) -> bool:
         """Return whether the first `length` items of both are equal.
 
-        If so, a chain of exactly this length then shares the other's list, which makes the next comparison quick.
+        If they are, and one chain has only these items, it uses the other's list from now on. Its items stay the same,
+        but the next comparison is quick.
         """
         if self.shared is other.shared:
             return True

@@ -48,7 +48,7 @@ class Clients(Reconfiguration):
             if clock - session.active_us > self.session_timeout_us:  # the clock is in the log, so all servers agree
                 sessions = sessions.without(client)
         self.machine = replace(self.machine, sessions=sessions, clock_us=clock)
-        if not command.client:
+        if not command.client:  # without a session, a repeated command cannot be recognized
             data, reply = self.apply(self.machine.data, command.op)
             self.machine = replace(self.machine, data=data)
             return reply
@@ -134,24 +134,29 @@ class Clients(Reconfiguration):
         self.answer_reads()  # a leader that is the only voter needs no answers
 
     def answer_reads(self) -> None:
-        """Leaders: answer each confirmed read once the server that answers it has the entries that it needs (6.4)."""
+        """Leaders: answer the reads that are ready (6.4).
+
+        A read is ready when it has a readIndex, a quorum has confirmed the leader since the read arrived, and the
+        server that will answer has reached the readIndex. That server is the leader, or a follower that passed it on.
+        """
         if not isinstance(self.role, Leader) or not self.role.reads:
             return
         if self.may_take_read_index():  # a read that has no readIndex yet gets the commit index
             noted = tuple(replace(read, index=read.index or self.commit_index) for read in self.role.reads)
             self.role = replace(self.role, reads=noted)
-        confirmed = self.quorum_min(self.acked_round)
-        left = []
+        confirmed_round = self.quorum_min(self.acked_round)
+        still_waiting = []
         for read in self.role.reads:
+            has_read_index = read.index != 0
             reached = self.match_index(read.follower) if read.follower else self.last_applied
             needed = max(read.index, self.log.first_index - 1)  # a follower that needs a snapshot gets it first
-            if not read.index or not self.is_confirmed(read, confirmed) or reached < needed:
-                left.append(read)
+            if not has_read_index or not self.is_confirmed(read, confirmed_round) or reached < needed:
+                still_waiting.append(read)
             elif read.follower:  # a heartbeat tells the follower that it can answer
                 self.send(self._entries_message(read.follower, reached, (), reads=(read.id,)))
             else:
                 self.answer(ReadDone(read.id, self.last_applied, self.machine.data))
-        self.role = replace(self.role, reads=tuple(left))
+        self.role = replace(self.role, reads=tuple(still_waiting))
 
     def may_take_read_index(self) -> bool:
         """Return whether the leader knows which entries are committed: after a commit in its own term (6.4)."""
@@ -177,7 +182,10 @@ class Clients(Reconfiguration):
         return self.is_sticky() and self.has_committed_in_its_term() and self.has_lease()
 
     def has_lease(self) -> bool:
-        """Return whether a quorum heard from this leader too recently to have elected another one (6.4.1)."""
+        """Return whether a quorum heard from this leader too recently to have elected another one (6.4.1).
+
+        A leader that has asked a successor to take over has no lease, because voters do not ignore that successor.
+        """
         if not isinstance(self.role, Leader) or self.role.asked_over:
             return False
         progress = self.role.progress

@@ -41,11 +41,12 @@ class Core:
         self._timer_reset = False
         self._answers: list[Answer] = []
         for name, initial in (*self.durable.items(), *self.volatile.items()):
-            kept = state.extra[name] if name in state.extra else freeze(initial)
-            for mutable in (list, set, dict):  # so that handlers can change it in place; `_outcome` freezes it again
-                if isinstance(initial, mutable):
-                    kept = mutable(kept)
-            self.__dict__[name] = kept
+            value = state.extra[name] if name in state.extra else freeze(initial)
+            # A field that was declared as a list, set or dict becomes one again, so that handlers can change it.
+            for mutable_type in (list, set, dict):
+                if isinstance(initial, mutable_type):
+                    value = mutable_type(value)
+            self.__dict__[name] = value
 
     def __init_subclass__(cls) -> None:
         """Combine the fields that this class and its base classes declare."""
@@ -80,7 +81,8 @@ class Core:
         extra = {name: state.extra.get(name, freeze(value)) for name, value in cls.durable.items()}
         extra |= {name: freeze(value) for name, value in cls.volatile.items()}
         disk = state.on_disk
-        applied, machine = disk.log.snapshot.last_included_index, disk.log.snapshot.machine  # and committed
+        # The snapshot is all that the server still knows to be committed, and all that it has applied.
+        applied, machine = disk.log.snapshot.last_included_index, disk.log.snapshot.machine
         fields = (state.id, disk.current_term, disk.voted_for, disk.log, applied, applied, machine)
         return State(*fields, extra=FrozenMap(extra))
 
@@ -97,6 +99,7 @@ class Core:
         extra = FrozenMap({name: freeze(self.__dict__[name]) for name in names}) if names else before.extra
         waiting: tuple[Message, ...]
         if self.writes_at_once() or self._on_disk == Disk(self.current_term, self.voted_for, self.log):
+            # Everything is on disk, so no message has to wait.
             disk, waiting, sent = None, (), self._released + self._waiting + tuple(self._outbox)
         else:
             disk = self._on_disk
@@ -104,6 +107,7 @@ class Core:
             sent = self._released + tuple(m for m in self._outbox if not self.waits_for_disk(m))
         fields = (self.id, self.current_term, self.voted_for, self.log, self.commit_index, self.last_applied)
         after = State(*fields, self.machine, self.role, disk, waiting, extra)
+        # An unchanged state stays the same object, so that callers can compare states quickly, with `is`.
         return Outcome(before if after == before else after, sent, self._timer_reset, tuple(self._answers))
 
     # What handlers can use

@@ -33,8 +33,8 @@ class Election(Core):
         """Return whether this server is a voter, or was one before a change that is not committed yet (4.2.2)."""
         if self.configuration.is_voter(self.id):
             return True
-        latest = self.log.configuration_index
-        return latest > self.commit_index and self.log.configuration_at(latest - 1).is_voter(self.id)
+        change_index = self.log.configuration_index
+        return change_index > self.commit_index and self.log.configuration_at(change_index - 1).is_voter(self.id)
 
     def campaign(self, disrupt: bool = False) -> None:
         """Start a new term, vote for this server, and ask the other voters for their votes (section 5.2).
@@ -44,7 +44,7 @@ class Election(Core):
         """
         self.current_term += 1
         self.voted_for = self.id
-        # with a slow disk, `on_disk_written` counts its own vote
+        # Its own vote counts only once it is on disk. With a slow disk, `on_disk_written` adds it later.
         self.role = Candidate(frozenset({self.id}) if self.writes_at_once() else frozenset())
         self.reset_election_timer()
         last_index, last_term = self.log.last_index, self.log.last_term

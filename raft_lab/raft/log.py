@@ -117,11 +117,12 @@ class Log:
     __slots__ = ("_configurations", "_entries", "last_index", "last_term", "snapshot")
 
     def __init__(self, snapshot: Snapshot, entries: Iterable[Entry] = ()) -> None:
-        self._become(snapshot, None, ())
+        self._become(snapshot, None, ())  # start empty, so that `append` can find the entries with configurations
         grown = self.append(*entries)
         self._become(snapshot, grown._entries, grown._configurations)
 
     def _become(self, snapshot: Snapshot, entries: Chain[Entry] | None, configurations: tuple[int, ...]) -> Log:
+        """Set all fields of a log that is being created, and return it."""
         self.snapshot = snapshot
         self._entries = entries
         self._configurations = configurations  # the indexes of the entries that contain a configuration
@@ -130,6 +131,7 @@ class Log:
         return self
 
     def _with(self, entries: Chain[Entry] | None, configurations: tuple[int, ...]) -> Log:
+        """Return a new log with the same snapshot. It skips `__init__`, which would go through all entries."""
         return Log.__new__(Log)._become(self.snapshot, entries, configurations)
 
     @property
@@ -138,7 +140,7 @@ class Log:
         return self.snapshot.last_included_index + 1
 
     def _upto(self, index: int) -> int:
-        """Return how many entries there are after the snapshot, up to `index`."""
+        """Return how many entries follow the snapshot, up to `index`. Raise an `IndexError` outside the log."""
         if not self.snapshot.last_included_index <= index <= self.last_index:
             raise IndexError(f"the log holds entries {self.first_index} to {self.last_index}, not {index}")
         return index - self.snapshot.last_included_index
@@ -307,8 +309,8 @@ class Log:
         Args:
             other: the other log.
         """
-        index, least = min(self.last_index, other.last_index), self.snapshot.last_included_index
-        while index > least and not self.same_prefix(other, index):
+        index = min(self.last_index, other.last_index)
+        while index > self.snapshot.last_included_index and not self.same_prefix(other, index):
             index -= 1
         return index
 
@@ -321,14 +323,15 @@ class Log:
         """
         if index > min(self.last_index, other.last_index):
             return False
-        low, high = sorted((self.snapshot.last_included_index, other.snapshot.last_included_index))
-        if index <= low:
+        earlier_end, later_end = sorted((self.snapshot.last_included_index, other.snapshot.last_included_index))
+        if index <= earlier_end:
             return True  # both snapshots cover it, so it is committed
-        if low == high and self._entries and other._entries:  # the same as the last line, but quicker
-            return self._entries.begins_like(other._entries, index - high)
-        if index <= high:  # only the end of a snapshot can be compared
-            return index < high or self.term(index) == other.term(index)
-        return self.after(high, index - high) == other.after(high, index - high)
+        count = index - later_end  # how many entries up to `index` are in neither snapshot
+        if earlier_end == later_end and self._entries and other._entries:  # the same as the last line, but quicker
+            return self._entries.begins_like(other._entries, count)
+        if index <= later_end:  # one snapshot covers it. That knows only the term of its last entry.
+            return index < later_end or self.term(index) == other.term(index)
+        return self.after(later_end, count) == other.after(later_end, count)
 
     def __iter__(self) -> Iterator[tuple[int, Entry]]:
         return enumerate(self.after(self.snapshot.last_included_index), start=self.first_index)

@@ -67,8 +67,9 @@ class Configuration(Value):
         """
         if not self.voters:
             return 0
-        halves = (sorted(map(value, half)) for half in (self.voters, self.old) if half)
-        return min(ranked[(len(ranked) - 1) // 2] for ranked in halves)  # what a majority of each half has reached
+        # In a sorted list, a majority has at least the middle value, or the lower one of two middle values.
+        sorted_groups = (sorted(map(value, group)) for group in (self.voters, self.old) if group)
+        return min(values[(len(values) - 1) // 2] for values in sorted_groups)
 
     def has_quorum(self, servers: Iterable[str]) -> bool:
         """Return whether `servers` include a majority of `voters` and, if joint, also of `old`.
@@ -77,6 +78,7 @@ class Configuration(Value):
             servers: names of servers. Those that are no voters do not count.
         """
         agreed = frozenset(servers)
+        # Give these servers 1 and all others 0. They are a quorum if a quorum has 1.
         return self.quorum_min(lambda server: int(server in agreed)) == 1
 
     def __repr__(self) -> str:

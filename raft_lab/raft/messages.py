@@ -121,7 +121,7 @@ class AppendEntries(Envelope):
     leader_commit: int
     round: int = 0
     sent_at: int = 0
-    reads: tuple[str, ...] = field(default=(), metadata={"later": True})
+    reads: tuple[str, ...] = field(default=(), metadata={"later": True})  # older saved files lack it
 
     def __post_init__(self) -> None:
         if type(self.entries) is not tuple:

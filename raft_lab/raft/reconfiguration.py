@@ -50,7 +50,10 @@ class Reconfiguration(Leadership):
         return self.log.configuration_index <= self.commit_index and not self.configuration.is_joint
 
     def may_change_one(self) -> bool:
-        """Return whether the leader has committed an entry of its own term. 4.1 lacks this check (raft-dev, 2015)."""
+        """Return whether a single-server change may start: only after a commit in the leader's own term.
+
+        Section 4.1 lacks this check. Ongaro added it in 2015, on the mailing list raft-dev.
+        """
         return self.has_committed_in_its_term()
 
     def has_committed_in_its_term(self) -> bool:
@@ -58,12 +61,15 @@ class Reconfiguration(Leadership):
         return self.log.matches(self.commit_index, self.current_term)
 
     def has_caught_up(self, server: str) -> bool:
-        """Return whether the learner `server` has finished a catch-up round. 4.2.1 also requires a short last round."""
+        """Return whether the learner `server` has finished a catch-up round (4.2.1), however long that took."""
         known = self.role.progress.get(server) if isinstance(self.role, Leader) else None
         return known is not None and known.rounds > 0
 
     def note_match(self, peer: str, match_index: int) -> None:
-        """Leaders: when `peer` has stored the log up to `match_index`, also count its catch-up rounds (4.2.1)."""
+        """Leaders: when `peer` has stored the log up to `match_index`, also count its catch-up rounds (4.2.1).
+
+        A learner finishes a round when it has the entry at `round_end`. The next round ends with the next new entry.
+        """
         assert isinstance(self.role, Leader)
         known = self.role.progress[peer]
         if peer in self.configuration.learners and max(known.match_index, match_index) >= known.round_end:

@@ -129,9 +129,10 @@ class Replication(Election):
         return m.prev_log_index + len(m.entries)
 
     def refuse_term(self, m: AppendEntries) -> None:
-        """Reject an old leader. Leave out `round`, in case that server leads the current term by now.
+        """Reject an AppendEntries from an earlier term (5.1).
 
-        It would count heartbeat rounds from 0 again, so the old number could confirm a read too early (6.4).
+        The reply does not repeat `m.round`. The sender may have won the current term by now, and then counts its
+        heartbeat rounds from 0 again. The old number could confirm one of its new reads too early (6.4).
         """
         self.send(AppendEntriesReply(self.id, m.src, self.current_term, success=False))
 
@@ -157,7 +158,11 @@ class Replication(Election):
         self.send(AppendEntriesReply(self.id, m.src, self.current_term, success, match_index, **echoed, **conflict))
 
     def holds_on_from(self, m: AppendEntries | InstallSnapshot) -> int:
-        """Return the time from which the leader may count its lease. NEVER if this server is not sticky (6.4.1)."""
+        """Return the `sent_at` for the reply to `m`: the time from which the leader may count its lease (6.4.1).
+
+        With leader stickiness, this server ignores candidates for a while after `m`, so the lease may begin when `m`
+        was sent. Without that rule, it promises nothing, and the result is `NEVER`.
+        """
         return m.sent_at if self.is_sticky() else NEVER
 
     # What the leader learns from answers
@@ -171,13 +176,18 @@ class Replication(Election):
             self.note_match(m.src, m.match_index)
         # Ignore a rejection of an earlier request, or of entries that the follower has already confirmed.
         elif m.prev_log_index == known.next_index - 1 and m.prev_log_index > known.match_index:
+            # Go back by at least one entry, but not to entries that the follower has confirmed.
             next_index = max(known.match_index + 1, min(self.retry_from(m), m.prev_log_index))
             self.note_progress(m.src, replace(known, next_index=next_index))
             self.send_append_entries(m.src)
         self.answer_reads()  # this answer may complete a heartbeat round (6.4)
 
     def hear(self, m: AppendEntriesReply | InstallSnapshotReply) -> Progress | None:
-        """Record that a member has answered, and return its progress. Return None if the answer does not count."""
+        """Leaders: record that the sender of `m` has answered, for reads, leases and check-quorum (6.2, 6.4).
+
+        Return the sender's updated `Progress`. Return None if the reply must be ignored: this server is not the
+        leader, the reply is from another term, or its sender is no longer a member.
+        """
         if not isinstance(self.role, Leader) or m.term != self.current_term or m.src not in self.role.progress:
             return None
         known = self.role.progress[m.src]
@@ -191,14 +201,15 @@ class Replication(Election):
         """Record that `peer` has the leader's entries up to `match_index`. Then commit, and send what it lacks."""
         assert isinstance(self.role, Leader)
         known = self.role.progress[peer]
-        grown = match_index > known.match_index
+        has_advanced = match_index > known.match_index
         match_index = max(known.match_index, match_index)
         next_index = max(known.next_index, match_index + 1)
         self.note_progress(peer, replace(known, next_index=next_index, match_index=match_index))
         committed_before = self.commit_index
         self.advance_commit_index()  # a committed configuration can remove `peer`, or end this server's leadership
-        if grown and isinstance(self.role, Leader) and peer in self.role.progress:
-            missed_notice = self.announces_commits() and match_index <= committed_before  # committed without `peer`
+        if has_advanced and isinstance(self.role, Leader) and peer in self.role.progress:
+            # If these entries were committed without `peer`, it was left out when the commit was announced.
+            missed_notice = self.announces_commits() and match_index <= committed_before
             if match_index < self.log.last_index or missed_notice:
                 self.send_append_entries(peer)
             self.hand_over_when_ready()

@@ -71,7 +71,9 @@ class Server(Clients):
         Args:
             state: the server's state.
         """
-        server, role, wanted = cls(state), state.role, []
+        server = cls(state)
+        role = state.role
+        wanted = []
         if isinstance(role, Leader):
             wanted.append("heartbeat")
             if server.checks_quorum() or role.transferee is not None:
@@ -85,9 +87,10 @@ class Server(Clients):
         return tuple(wanted)
 
     def _handle(self, event: Any) -> None:
+        """Call the handler of an event. For a message, first adopt its term if that is higher."""
         if not isinstance(event, Receive):
             handler = getattr(self, _handler_of(type(event).__name__))
-            if event.__dataclass_fields__:
+            if event.__dataclass_fields__:  # only an event with data is passed to its handler
                 handler(event)
             else:  # such as ElectionTimeout
                 handler()

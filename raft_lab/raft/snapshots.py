@@ -23,7 +23,7 @@ class Snapshots(Replication):
     def on_compact(self) -> None:
         """Replace the applied entries of the log with a snapshot of the state machine (section 7)."""
         index = self.last_applied
-        # if a rule is off, the log may have lost applied entries
+        # There must be something new to compact. And if a rule is off, the log may have lost applied entries.
         if self.log.snapshot.last_included_index < index <= self.log.last_index:
             configuration = self.log.configuration_at(index)
             self.log = self.log.compact(Snapshot(configuration, index, self.log.term(index), self.machine))

@@ -100,7 +100,7 @@ def turned(server: type[Server], name: str, on: bool) -> type[Server]:
     if rule(name).holds(server) == on:
         raise RaftLabError(f"{name!r} is already {'on' if on else 'off'}")
     switches = [*server.rules_on, *server.rules_off]  # the rules that differ from their default
-    if name in switches:
+    if name in switches:  # back to the default
         switches.remove(name)
     else:
         switches.append(name)
@@ -108,6 +108,7 @@ def turned(server: type[Server], name: str, on: bool) -> type[Server]:
     needed = [other for other in switches if not rule(other).optional]
     result = switched(base(server), on=optional, off=needed)
     if result.rules_on == server.rules_on and result.rules_off == server.rules_off:
+        # The switch is still there, so the student's class has inherited it from a class with switched rules.
         raise RaftLabError(f"{base(server).__name__} itself was written with {name!r} {'off' if on else 'on'}")
     return result
 
@@ -127,6 +128,7 @@ class _Switched(type):
 
 
 def _pickled(server: type[Server]) -> Any:
+    """Tell pickle how to create a class again: by its name, or by a function and its arguments."""
     if base(server) is server:  # a subclass of a switched class: found by its name, like any other class
         return server.__qualname__
     return functools.partial(switched, off=server.rules_off, on=server.rules_on), (server.switched_from,)

@@ -10,13 +10,6 @@ from raft_lab.raft import Server
 from raft_lab.sim.actions.requests import MOST_SERVERS, misnamed
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.external import is_program
-from raft_lab.sim.saved.server_classes import servers_by_name as servers_by_name
-from raft_lab.sim.start import (
-    EntryLike as EntryLike,
-    check_handlers as check_handlers,
-    first_world as first_world,
-    origin_code as origin_code,
-)
 from raft_lab.sim.timing import Timing
 
 _LONGEST_SHOWN = 100  # characters of a wrong argument in an error message
@@ -152,6 +145,7 @@ def check_timing(timing: Timing, names: Sequence[str]) -> None:
                 "This has no effect unless you add a server of that name later."
             )
     shortest_latency_us, _ = timing.latency_us
+    # Heartbeats less than a millisecond apart make sense only in a network that is about as fast.
     if timing.heartbeat_us < 1000 and timing.heartbeat_us * 10 < shortest_latency_us:
         warn(
             f"heartbeat_us={timing.heartbeat_us} is in microseconds, so the leader will flood the network. "

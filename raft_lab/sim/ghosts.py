@@ -71,16 +71,24 @@ class Ghosts(Value):
         server: Any = getattr(behaviour, "behaviour", behaviour)  # a search wraps the class, to remember its steps
         is_class = isinstance(server, type) and issubclass(server, Server)
         reference = _with_standard_sessions(server) if is_class else Server
-        return reference(State("", 0, None, self.committed, machine=self.machine(index)))
+        # It only applies commands, so its name, term and vote do not matter.
+        return reference(State(id="", current_term=0, voted_for=None, log=self.committed, machine=self.machine(index)))
 
     # What the world reports
 
     def observe(self, after: State, behaviour: Behaviour, logs: Iterable[Log] = ()) -> Ghosts:
-        """Return the ghosts after one server has reached the state `after`. Before that, the servers had `logs`."""
+        """Return the ghosts after one server has changed: with its vote, its leadership and its new commits.
+
+        Args:
+            after: the server's new state.
+            behaviour: the class whose state machine applies the committed entries.
+            logs: the logs of all servers before the step. They may have entries that `after` has only in its snapshot.
+        """
         ghosts = self._note_election(after)
-        commit_index = min(after.commit_index, after.log.last_index)
+        commit_index = min(after.commit_index, after.log.last_index)  # wrong handlers can commit beyond the log
         if commit_index <= ghosts.committed.last_index:
             return ghosts
+        # First note the new commits that are already in the server's snapshot, and then those in its log.
         snapshot = after.log.snapshot
         if ghosts.committed.last_index < snapshot.last_included_index <= commit_index:
             ghosts = ghosts._note_snapshot(snapshot, after.current_term, behaviour, logs)
@@ -166,7 +174,7 @@ class Ghosts(Value):
 
 @functools.cache
 def _with_standard_sessions(server: Any) -> type[Server]:
-    """Return `server` with the standard handling of sessions, to compute what a log means."""
+    """Return `server` with its own state machine, but with Raft's sessions, which apply each command only once."""
     names = ("apply_command", "apply_in_session", "was_applied", "remember")
     return type("Reference", (server,), {name: getattr(Server, name) for name in names})
 

@@ -45,7 +45,7 @@ class Draws:
         return low + self.draw(purpose) % (high - low + 1)
 
     def happens(self, purpose: str, probability: float) -> bool:
-        """Return True with this probability. For what never happens, no number is used up."""
+        """Return True with this probability. If that is 0, no random number is drawn."""
         return probability > 0 and self.draw(purpose) < probability * DRAWS
 
 
@@ -142,6 +142,7 @@ class Schedule(Value):
         after = done.world
         for name, state in after.servers.items():
             restarted = _restarted_timers(name, action, done)
+            # To save time, skip the servers whose timers cannot have changed.
             has_changed = state is not before.servers.get(name) or after.crashed is not before.crashed
             if has_changed or restarted or action.verb in TIMERS:
                 draft.update_timers(after, name, restarted)
@@ -204,7 +205,7 @@ def _restarted_timers(server: str, action: act.Action, done: Transition) -> tupl
 
 
 class _Draft(Draws):
-    """A schedule that can be changed until it is `done`."""
+    """A working copy of a schedule. Its methods change it, and `done` turns it into a `Schedule` again."""
 
     def __init__(self, schedule: Schedule) -> None:
         super().__init__(schedule.seed, schedule.drawn)
@@ -236,7 +237,7 @@ class _Draft(Draws):
                 self.flights = [flight for flight in self.flights if flight is not gone]
             case act.Duplicate(message):
                 self._change(self.old.first_flight(message), twin=False)
-                self.send([message], may_fail=False)
+                self.send([message], may_fail=False)  # the new copy is neither lost nor duplicated again
             case act.Hold(message):
                 self._change(self.old.first_flight(message), held=True)
             case act.Release(message):
@@ -247,7 +248,7 @@ class _Draft(Draws):
                 self._change(flight, due_us=max(flight.due_us, now_us) + us)
             case act.SetLatency():
                 latencies = {link: us for link, us in self.latencies.items() if link not in action.links}
-                if action.us:
+                if action.us:  # 0 gives the links their usual time again
                     latencies |= dict.fromkeys(action.links, action.us)
                 self.latencies = FrozenMap(latencies)
 

@@ -76,13 +76,14 @@ def _check_terms_never_decrease(logs: Mapping[str, Log]) -> None:
 
 
 def _check_log_matching(logs: Mapping[str, Log]) -> None:
+    """Refuse two logs that differ up to the last index at which they have the same term (Log Matching, 5.3)."""
     for a, b in combinations(logs, 2):
         shared_indexes = range(1, min(logs[a].last_index, logs[b].last_index) + 1)
         index = max((n for n in shared_indexes if logs[a].term(n) == logs[b].term(n)), default=0)
         if not logs[a].same_prefix(logs[b], index):
             raise ValueError(
                 f"no run can produce these logs: entry {index} has the same term in {a} and {b}, "
-                "so all entries before it must be the same, too"
+                "so this entry and all entries before it must be the same, too"
             )
 
 

@@ -15,6 +15,7 @@ from raft_lab.sim.tape import Step
 from raft_lab.sim.world import World
 
 _NEVER_US = 10**18  # how long a message takes if it cannot arrive
+_ANY_TIME_US = _NEVER_US - 1  # long enough for every message that can arrive at all
 _WHOLE_LOG = 10**18  # an index beyond the end of every log
 
 
@@ -25,7 +26,7 @@ def why_stuck(step: Step) -> str:
         return ""
     leaders = [state for state in running if state.is_leader]
     # A leader waits for answers however long they take. A candidate waits only until its next election.
-    patience_us = _NEVER_US - 1 if leaders else _longest_timeout_us(step, running)
+    patience_us = _ANY_TIME_US if leaders else _longest_timeout_us(step, running)
     outlook = _Outlook(step, leaders, patience_us)
     if any(outlook.may_make_progress(state) for state in running):
         return ""
@@ -54,8 +55,9 @@ def _can_judge(world: World, running: list[State]) -> bool:
     """Return whether we know these servers' handlers well enough to be certain that they are stuck."""
     behaviour = world.behaviour
     rules_off = getattr(behaviour, "rules_off", ())
-    needs_majorities = getattr(behaviour, "promises", True) and "separate majorities" not in rules_off
-    if not needs_majorities:
+    if not getattr(behaviour, "promises", True):  # servers that promise no invariant, such as `Copy`, need no majority
+        return False
+    if "separate majorities" in rules_off:  # then `has_quorum` asks for more than the servers do
         return False
     if not rules_off and isinstance(behaviour, type) and is_all_ours(behaviour):
         return True
@@ -107,7 +109,10 @@ def _why_no_election(step: Step, running: list[State]) -> str:
 
 
 def _missing_servers(world: World, configuration: Configuration, counted: Collection[str], leader: str = "") -> str:
-    """Name the servers that a majority needs besides `counted`, as in "one of S2 and S3, which are down"."""
+    """Name the servers that a majority needs besides `counted`, as in "one of S2 and S3, which are down".
+
+    Servers that are running are described as cut off from `leader`. It can be left out if all of those are counted.
+    """
 
     def shortfall(voters: frozenset[str]) -> int:
         return len(voters) // 2 + 1 - len(voters.intersection(counted))
@@ -150,13 +155,17 @@ class _Outlook:
 
     def may_make_progress(self, server: State) -> bool:
         """Return whether a running server may still win an election or commit something."""
-        leaders = [leader for leader in self._leaders if _one_way_us(self._step, leader.id, server.id) < _NEVER_US]
-        confirmed_by = partial(self._confirmed_index, server, hears_a_leader=bool(leaders))
+        heard_leaders = [leader for leader in self._leaders if self._can_reach(leader, server)]
+        confirmed_by = partial(self._confirmed_index, server, hears_a_leader=bool(heard_leaders))
         committed = self._step.world.ghosts.committed.last_index
-        for state in (server, *leaders):  # a leader can send the server its own configuration
+        # It makes progress if a quorum confirms more than is committed. A leader may send it another configuration.
+        for state in (server, *heard_leaders):
             if state.configuration.quorum_min(confirmed_by) > committed:
                 return True
-        return self._gets_late_entries(server, {leader.id for leader in leaders})
+        return self._gets_late_entries(server, {leader.id for leader in heard_leaders})
+
+    def _can_reach(self, sender: State, receiver: State) -> bool:
+        return _one_way_us(self._step, sender.id, receiver.id) < _NEVER_US
 
     def _confirmed_index(self, server: State, peer: str, hears_a_leader: bool) -> int:
         """Return how much of the server's log `peer` may confirm. A vote confirms all of it."""
@@ -165,7 +174,7 @@ class _Outlook:
             would_vote = hears_a_leader or _log_rank(server) >= _log_rank(self._step.world.servers[peer])
             if would_vote:
                 return _WHOLE_LOG
-        match server.role:
+        match server.role:  # no new answer will help, so only what the peer has already answered counts
             case Leader(progress) if peer in progress:
                 return progress[peer].match_index
             case Candidate(votes) if peer in votes:

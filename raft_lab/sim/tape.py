@@ -77,7 +77,7 @@ class Step(Value):
     def modified(self) -> str:
         """How the servers differed from standard Raft at any time up to here, in words, or ''."""
         at_present = modified(self.world.behaviour)
-        earlier: dict[str, str] = {}
+        earlier: dict[str, str] = {}  # by modification, so that each is named once, with the last step that ended it
         for step in self.path():
             if step.parent is not None and isinstance(step.action, Swap):
                 before = modified(step.parent.world.behaviour)
@@ -95,6 +95,7 @@ class Step(Value):
     @property
     def is_by_servers(self) -> bool:
         """Whether the servers alone would do this again: it was due, and no client caused it."""
+        # If one of these three actions was due, it was due for a client: servers have no timers for them.
         return self.timed and not isinstance(self.action, Wait | Propose | Read)
 
     def moves(self, with_clients: bool = False) -> Iterator["Step | int"]:
@@ -138,7 +139,9 @@ class Tape:
     """
 
     def __init__(self, world: World, schedule: Schedule) -> None:
-        self.steps = [Step(0, None, None, False, Transition(world), schedule)]
+        self.steps = [
+            Step(id=0, parent=None, action=None, timed=False, transition=Transition(world), schedule=schedule)
+        ]
         self.first = 0
         self.names: dict[int, str] = {}
         self._children: dict[int, list[Step]] = {}

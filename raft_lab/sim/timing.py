@@ -13,7 +13,7 @@ _ELECTION_TIMEOUT_US = (150_000, 300_000)
 _HEARTBEAT_US = 50_000
 _LATENCY_US = (5_000, 15_000)
 _DISK_US = (1_000, 5_000)
-_NOBODY: FrozenMap[str, Any] = FrozenMap()
+_NO_SERVERS: FrozenMap[str, Any] = FrozenMap()
 
 
 class Timing(Value):
@@ -71,9 +71,9 @@ class Timing(Value):
         loss: float = 0.0,
         duplication: float = 0.0,
         disk_us: tuple[int, int] = _DISK_US,
-        speeds: Mapping[str, float] = _NOBODY,
+        speeds: Mapping[str, float] = _NO_SERVERS,
         answer_us: tuple[int, int] | None = None,
-        regions: Mapping[str, str] = _NOBODY,
+        regions: Mapping[str, str] = _NO_SERVERS,
         *,
         election_timeout_ms: tuple[float, float] | None = None,
         heartbeat_ms: float | None = None,
@@ -153,7 +153,7 @@ def _heartbeat(in_us: int, in_ms: float | None) -> int:
 
 
 def _refuse_both_units(name: str, in_us: object) -> None:
-    if in_us != _USUAL_US[name]:
+    if in_us != _USUAL_US[name]:  # it differs from its default, so the user has given it
         raise ValueError(f"give either {name}_ms or {name}_us, not both")
 
 

@@ -53,24 +53,24 @@ def broken_by(before: World, action: Action, done: Transition) -> list[Violation
     """
     after = done.world
     if after.servers is before.servers and after.network is before.network and not done.answers:
-        return []
-    promises = getattr(after.behaviour, "promises", None)
+        return []  # only the clock or a link has changed, or a server was paused or woken
+    promises = getattr(after.behaviour, "promises", None)  # a class can name the invariants to check; None means all
     if promises == frozenset():
         return []
     scopes = _promised(promises)
     changed = [state for state in after.servers.values() if state is not before.servers.get(state.id)]
-    violations = []
-    if check_program := getattr(after.behaviour, "broken_by", None):  # a program must do what our engine does itself
-        violations += check_program(before, action, done)
+    violations = _broken_by_program(before, action, done)
     for new in changed or _unchanged_actor(action, done):
-        if new.id in before.servers:
-            change = Change(before.servers[new.id], new, after.ghosts, action, after.behaviour, done.sent, done.answers)
+        old = before.servers.get(new.id)
+        if old is not None:  # a server that has just been added has no earlier state
+            change = Change(old, new, after.ghosts, action, after.behaviour, done.sent, done.answers)
             violations += _broken_by_change(scopes, change, after)
     for state in changed:
         violations += _broken_by_state(scopes, state, after)
-    # A new commit is news in the history of every server, not only of those that changed.
+    # A new commit can contradict any server, not only those that changed.
     has_new_commit = after.ghosts.committed is not before.ghosts.committed
-    for state in after.servers.values() if has_new_commit else changed:
+    affected = after.servers.values() if has_new_commit else changed
+    for state in affected:
         violations += _check(scopes[Scope.HISTORY], state, after.ghosts)
     violations += _check(scopes[Scope.WORLD], after)
     return _with_note_on_lost_disks(violations, after)
@@ -78,7 +78,7 @@ def broken_by(before: World, action: Action, done: Transition) -> list[Violation
 
 def broken_in(world: World) -> list[Violation]:
     """Return the invariants that do not hold in `world`, except those about steps."""
-    scopes = _promised(None)
+    scopes = _promised(promises=None)
     states = list(world.servers.values())
     violations = []
     for number, state in enumerate(states):
@@ -88,6 +88,12 @@ def broken_in(world: World) -> list[Violation]:
             violations += _check(scopes[Scope.PAIR], state, other)
     violations += _check(scopes[Scope.SERVERS] + scopes[Scope.WORLD], world)
     return _with_note_on_lost_disks(violations, world)
+
+
+def _broken_by_program(before: World, action: Action, done: Transition) -> list[Violation]:
+    """Return what the extra checks for separate programs find. They cover what `Server` does for its subclasses."""
+    check = getattr(done.world.behaviour, "broken_by", None)
+    return list(check(before, action, done)) if check else []
 
 
 def _unchanged_actor(action: Action, done: Transition) -> list[State]:
@@ -129,7 +135,7 @@ def _with_note_on_lost_disks(violations: list[Violation], world: World) -> list[
         return violations
     wiped = " and ".join(sorted(world.ghosts.wiped))
     note = f"Raft promises this only if no server loses its disk, but {wiped} did."
-    # Those about all servers are found last, but say the most.
+    # Reverse the order: violations that concern all servers are found last, but explain such a run best.
     return [Violation(violation.invariant, f"{violation.reason} {note}") for violation in reversed(violations)]
 
 

@@ -8,6 +8,7 @@ import random
 import pytest
 
 from raft_lab import Cluster, Server, Timing, TraceError
+from raft_lab.sim.saved.share_settings import TIMING_FORMATS
 
 
 class Mine(Server):
@@ -200,3 +201,9 @@ def test_every_setting_of_the_timing_survives_in_a_line():
     )
     assert timing.changes().keys() == {field.name for field in dataclasses.fields(Timing)}
     assert Cluster.from_share(Cluster(3, timing=timing).share()).schedule.timing == timing
+
+
+@pytest.mark.parametrize("setting", [field.name for field in dataclasses.fields(Timing)])
+def test_every_setting_of_a_timing_can_be_read_as_its_example_shows(setting):
+    line = f"raft-lab:1;3;{setting}={TIMING_FORMATS[setting].example}"
+    assert Cluster.from_share(line).schedule.timing.changes().keys() <= {setting}

@@ -66,7 +66,7 @@ def misspellings(server: type) -> list[str]:
         return []
     used = _used_names(server)
     if used & _LOOKUPS:
-        return []
+        return []  # the class can call any method by a computed name
     return [
         f"{cls.__name__}.{name} has no effect: it overrides nothing, and nothing uses it. Did you mean {meant}?"
         for cls, name, meant in suspects

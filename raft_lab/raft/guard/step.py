@@ -76,7 +76,7 @@ def _method_without_return(cls: type[Core], state: State, event: Event, now: int
     with suppress(*_FAILURES):
         server = cls(state, now)
         for name in _methods_with_results():
-            if not is_ours(getattr(cls, name)):
+            if not is_ours(getattr(cls, name)):  # on this one object, wrap the student's method
                 vars(server)[name] = partial(call_and_watch, server, name)
         limited(cls, state.id, server._handle, event)
     return returned_none[0] if returned_none else ""

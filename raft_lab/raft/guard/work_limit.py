@@ -67,7 +67,7 @@ class _Budget(threading.local):
         if self.left is None:
             return False
         self.left -= 1
-        if self.left == -1:
+        if self.left == -1:  # used up just now. If the handler goes on, keep the place where that happened.
             self._stop(code, offset, _ENDLESS_LOOP)
         elif self.left >= 0 and self.left % _DEPTH_CHECKED_EVERY == 0 and _is_near_recursion_limit():
             self._stop(code, offset, _ENDLESS_RECURSION)
@@ -121,7 +121,7 @@ def limited(definition: Any, where: str, call: Callable[..., Any], *arguments: A
         if _budget.left >= 0:  # ask the budget, because a handler can catch `_Exhausted` with a bare `except`
             return result
     finally:
-        _budget.spent += min(MOST_WORK, MOST_WORK - _budget.left)
+        _budget.spent += MOST_WORK - max(_budget.left, 0)
         _budget.left = outer_budget
     name = getattr(definition, "__name__", type(definition).__name__)
     raise HandlerError(
@@ -141,7 +141,7 @@ def _count_package(package: str) -> None:
         _installed.add(str(Path(file).parent))
         is_students_file.cache_clear()
         if sys.version_info >= (3, 12):
-            sys.monitoring.restart_events()
+            sys.monitoring.restart_events()  # `_on_start` may have turned off the reports for this package
 
 
 @functools.lru_cache(maxsize=8192)
@@ -189,27 +189,40 @@ if sys.version_info >= (3, 12):
         return number
 
     def _counted(call: Callable[..., Any], *arguments: Any) -> Any:
-        _tool()
+        """Make a call, and count its work."""
+        _tool()  # the first time, this starts the monitoring
         return call(*arguments)
 
 else:
-    _BACKWARD = frozenset(number for name, number in dis.opmap.items() if "JUMP_BACKWARD" in name)
-    _raise_soon = ctypes.pythonapi.PyThreadState_SetAsyncExc
-    _raise_soon.argtypes = (ctypes.c_ulong, ctypes.py_object)
-    """Raises an exception in a thread at its next jump or call. An exception of a trace function would end the tracing,
-    and a handler that catches everything could go on for ever. The trace functions below call this through `map` and
-    unpack the result, because after a direct call the exception would be raised in the trace function itself."""
+    # Python 3.11 has only `sys.settrace`. Python calls `_on_call` for every call. If that returns another trace
+    # function, Python calls this one for the instructions of the call.
+    _BACKWARD_JUMPS = frozenset(number for name, number in dis.opmap.items() if "JUMP_BACKWARD" in name)
+    _set_async_exception = ctypes.pythonapi.PyThreadState_SetAsyncExc
+    _set_async_exception.argtypes = (ctypes.c_ulong, ctypes.py_object)  # the thread, and the exception
+
+    def _interrupt_handler() -> None:
+        """Make the traced handler raise `_Exhausted` at its next jump or call.
+
+        A trace function must not raise it itself. Python would then stop tracing, and a handler that catches every
+        exception could go on for ever. So we leave the exception pending in this thread.
+
+        The trace function must return right after this, without another call or loop.
+        """
+        # Python raises a pending exception right after an ordinary call, which would be here and too early.
+        # It does not look for one after unpacking. So `map` delays the call, and unpacking the result performs it.
+        delayed_call = map(_set_async_exception, [threading.get_ident()], [_Exhausted])
+        [_] = delayed_call
 
     @functools.lru_cache(maxsize=4096)
     def _has_loop(code: CodeType) -> bool:
-        return any(step.opcode in _BACKWARD for step in dis.get_instructions(code))
+        return any(instruction.opcode in _BACKWARD_JUMPS for instruction in dis.get_instructions(code))
 
     def _on_instruction(frame: FrameType, kind: str, _: Any) -> Any:
         """Count each jump backwards, which begins a loop round."""
-        is_jump = kind == "opcode" and frame.f_code.co_code[frame.f_lasti] in _BACKWARD
+        is_jump = kind == "opcode" and frame.f_code.co_code[frame.f_lasti] in _BACKWARD_JUMPS
         if is_jump and _budget.charge(frame.f_code, frame.f_lasti):
-            [_] = map(_raise_soon, (threading.get_ident(),), (_Exhausted,))
-        return _on_instruction
+            _interrupt_handler()
+        return _on_instruction  # go on tracing this call
 
     def _on_call(frame: FrameType, *_: Any) -> Any:
         """Count a call of a student's function. If it has a loop, return the function that traces its instructions."""
@@ -222,11 +235,12 @@ else:
             frame.f_trace_opcodes = True
             tracer = _on_instruction
         if _budget.charge(code, frame.f_lasti):
-            [_] = map(_raise_soon, (threading.get_ident(),), (_Exhausted,))
+            _interrupt_handler()
         return tracer
 
     def _counted(call: Callable[..., Any], *arguments: Any) -> Any:
-        if sys.gettrace() is not None:  # a debugger, a coverage tool or an outer call of ours is tracing
+        """Make a call, and count its work. Under a debugger or a coverage tool, nothing is counted."""
+        if sys.gettrace() is not None:  # there can be only one trace function: such a tool's, or ours of an outer call
             return call(*arguments)
         sys.settrace(_on_call)
         try:

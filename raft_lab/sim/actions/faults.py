@@ -40,7 +40,7 @@ class Wipe(Restart):
 
     def perform(self, world: World, now: int = 0) -> Transition:
         ghosts = replace(world.ghosts, wiped=world.ghosts.wiped | {self.server})
-        with_empty_disk = Boot(self.server).perform(world).world
+        with_empty_disk = Boot(self.server).perform(world).world  # replaces its state with that of a new server
         return super().perform(replace(with_empty_disk, ghosts=ghosts), now)
 
 

@@ -178,7 +178,7 @@ class Swap(Action):
 
     def __str__(self) -> str:
         server: Any = self.behaviour
-        if server is base(server):
+        if server is base(server):  # no rule is switched
             return self.call(behaviour_name(server))
         arguments = []
         if base(server) is not Server:

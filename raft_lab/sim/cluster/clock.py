@@ -16,7 +16,7 @@ from raft_lab.sim.tape import Step
 
 
 class Clock(Simulation):
-    """The first group of methods leaves the clock alone; the second moves it forward."""
+    """The methods of `Cluster` that let a timer run out at once, and those that move the clock forward."""
 
     def timeout(self, server: str) -> Step:
         """Let a server's election timer run out now, so that it starts an election. The clock does not move.
@@ -155,12 +155,14 @@ class Clock(Simulation):
         due = self.next_due()
         if due is None or (until_us is not None and due.at_us > until_us):
             return False
+        # After a stall or a pause, something can be overdue. It happens now, because the clock never goes back.
         self._do(due.action, timed=True, now_us=max(due.at_us, self.schedule.now_us))
         return True
 
     def next_due(self) -> Due | None:
         """Return when something is due next, for a server or a client, and what happens then; None if nothing is."""
-        for_servers, for_clients = self.schedule.next(self.world), self._next_for_clients()
+        for_servers = self.schedule.next(self.world)
+        for_clients = self._next_for_clients()  # if both are due at the same time, the client goes first
         if for_clients is not None and (for_servers is None or for_clients.at_us <= for_servers.at_us):
             return for_clients
         return for_servers

@@ -13,7 +13,7 @@ from raft_lab.sim.tape import Step
 
 
 class Faults(Simulation):
-    """Messages are named by their two ends, and by their kind where that is not enough."""
+    """The methods of `Cluster` that deliver or disturb messages, and that break or repair servers and links."""
 
     def deliver(self, message: Message | str, dst: str | None = None, kind: str | None = None) -> Step:
         """Let a message arrive now. The clock does not move.
@@ -332,6 +332,7 @@ class Faults(Simulation):
             >>> cluster.set_latency("S1", "S2", ms=100)
             step 1: New messages between S1 and S2 take 100 ms.
         """
+        # In the action, 0 means the usual time. So a tiny latency must not be rounded down to it.
         us = 0 if ms is None else max(1, microseconds(ms, "set_latency"))
         return self.perform(actions.SetLatency(src, dst, us, bool(one_way)))
 

@@ -54,7 +54,8 @@ class Goal:
         return ""
 
     def _why_stuck(self) -> str:
-        """Return why the cluster makes no progress, or ''. To ask takes half as long as a step, so skip most steps."""
+        """Return why the cluster makes no progress, or ''."""
+        # The check takes half as long as a step. So skip it after deliveries, which are most of the steps.
         if isinstance(self.cluster.now.action, actions.Deliver):
             return ""
         return why_stuck(self.cluster.now)
@@ -133,6 +134,7 @@ class _Committed(Goal):
 
     def why_late(self) -> str:
         leaders = [state for state in self.cluster.world.servers.values() if state.is_leader]
+        # Any reason will do. `max` of texts gives one that is not empty, if there is one.
         return max((why_waiting(self.cluster.now, leader) for leader in leaders), default="")
 
     def _committed_logs(self) -> Iterator[Log]:
@@ -146,7 +148,9 @@ class _Committed(Goal):
     def _may_appear(self) -> bool:
         """Return whether a log or a message contains the command, or it may be waiting where we cannot see it."""
         world = self.cluster.world
-        if self.cluster.clients is not None or any(state.extra for state in world.servers.values()):
+        if self.cluster.clients is not None:  # a client may still send it
+            return True
+        if any(state.extra for state in world.servers.values()):  # a subclass may keep it in a field of its own
             return True
         if any(self._is_in(state.log) for state in world.servers.values()):
             return True

@@ -29,6 +29,10 @@ class Handle:
         """The server's immediate answer."""
         return self.step.transition.reply
 
+    def _was_undone(self) -> bool:
+        """Return whether the cluster has gone back to before the request, or to another branch."""
+        return self.step not in self.cluster.now.path()
+
     def _leads(self, term: int) -> bool:
         """Return whether the server still leads `term`."""
         world = self.cluster.world
@@ -70,7 +74,9 @@ class Proposal(Handle):
         reply = self.reply
         if isinstance(reply, Rejected):
             return "rejected"
-        if reply is None or self.step not in self.cluster.now.path():
+        if reply is None:
+            return "unknown"
+        if self._was_undone():
             return "unknown"
         if reply.index <= self.cluster.world.ghosts.committed.last_index:
             return "committed" if reply.term in self._terms_committed_at(reply.index) else "lost"
@@ -119,10 +125,11 @@ class Transfer(Handle):
         reply, world = self.reply, self.cluster.world
         if not isinstance(reply, Accepted):
             return "rejected"
-        if self.step not in self.cluster.now.path():
+        if self._was_undone():
             return "unknown"
-        if later := [term for term in world.ghosts.leader_of if term > reply.term]:
-            return "done" if world.ghosts.leader_of[min(later)] == self.to else "overtaken"
+        if later_terms := [term for term in world.ghosts.leader_of if term > reply.term]:
+            next_leader = world.ghosts.leader_of[min(later_terms)]
+            return "done" if next_leader == self.to else "overtaken"
         role = world.servers[self.server].role
         if not (isinstance(role, Leader) and self._leads(reply.term)):
             return "unknown"

@@ -12,7 +12,7 @@ _BLOCK = 256  # old steps are deleted in blocks of this size
 
 
 class TimeTravel(Simulation):
-    """Going back deletes nothing. An action in the past begins a new branch."""
+    """The methods of `Cluster` that move between steps. Going back deletes nothing: a new action begins a branch."""
 
     def back(self, count: int = 1) -> Step:
         """Go back in the run. Nothing is deleted: if you then do something else, it begins a new branch.
@@ -84,17 +84,18 @@ class TimeTravel(Simulation):
 
     def _step(self, step: int | Step) -> Step:
         """Return the step of this tape that a user means."""
-        first, last = self.tape.first, len(self.tape) - 1
+        if isinstance(step, Step) and self._is_of_another_cluster(step):
+            raise UnknownName(f"{step} is a step of another cluster")
         number = step.id if isinstance(step, Step) else plain_number(step)
-        is_on_tape = isinstance(number, int) and first <= number <= last
-        if isinstance(step, Step):
-            was_deleted = step.id < first
-            is_ours = is_on_tape and self.tape[step.id] is step
-            if not is_ours and not was_deleted:
-                raise UnknownName(f"{step} is a step of another cluster")
-        if not is_on_tape:
+        first, last = self.tape.first, len(self.tape) - 1
+        if not (isinstance(number, int) and first <= number <= last):
             raise UnknownName(f"there is no step {number!r}; the tape holds steps {first} to {last}")
         return self.tape[number]
+
+    def _is_of_another_cluster(self, step: Step) -> bool:
+        if step.id < self.tape.first:  # our step with this number was deleted, so we cannot compare them
+            return False
+        return step.id >= len(self.tape) or self.tape[step.id] is not step
 
     def name(self, name: str, step: int | Step | None = None) -> Step:
         """Name a branch. The lab's timeline shows the name.
@@ -172,7 +173,7 @@ class TimeTravel(Simulation):
 def step_code(step: Step) -> str:
     """Return the call that performs `step`, or '' if there is none."""
     action = step.action
-    if isinstance(action, Record):
+    if isinstance(action, Record):  # a step that was read from logs can only be visited
         return f"cluster.goto({step.id})"
     if isinstance(action, actions.Instruct):
         return ""  # clients are not part of the code, but their requests are

@@ -15,7 +15,7 @@ from raft_lab.sim.tape import Step
 
 
 class Requests(Simulation):
-    """Requests go to the leader, unless they name another server."""
+    """The methods of `Cluster` for clients and administrators. Requests go to the leader, unless they name a server."""
 
     def propose(self, op: Any, server: str | None = None, *, client: str = "", seq: int = 0) -> Proposal:
         """Send a client's command to the leader. Nothing else happens until the cluster runs.
@@ -137,6 +137,7 @@ class Requests(Simulation):
             self._refuse_unknown(new_voters | removed)
             if new_voters == present.voters and new_learners == present.learners and not present.is_joint:
                 raise ActionRefused(f"nothing would change: the configuration is {present}")
+            # Check this before new servers are started. Exactly the running leaders can send heartbeats.
             if refusal := actions.Heartbeat(target).refusal(self.world):
                 raise ActionRefused(f"only a running leader can change the configuration: {refusal}")
 

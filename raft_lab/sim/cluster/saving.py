@@ -16,6 +16,7 @@ from raft_lab.sim.saved import share, trace
 from raft_lab.sim.saved.our_classes import attach_clients
 from raft_lab.sim.saved.recorded import Reader, perform
 from raft_lab.sim.saved.server_classes import servers_by_name
+from raft_lab.sim.saved.share import Part
 from raft_lab.sim.saved.values import decode
 from raft_lab.sim.tape import Step
 
@@ -71,7 +72,7 @@ class Saving(Clock, TimeTravel):
         path = file_named(path)
         with trace.explained(path):
             text = read_whole(path)
-        if kind_of(text)[0] == SHARE_LINE:
+        if kind_of(text).description == SHARE_LINE:
             return cls.from_share(text, *servers)
         with trace.explained(path):
             content = trace.content_of(text)
@@ -84,43 +85,50 @@ class Saving(Clock, TimeTravel):
 
         If a step cannot be repeated, the run ends before it, and `differs` says why.
         """
-        read = Reader(content.get("values", []))
-        is_complete = True
-        try:
-            for step in content["steps"]:
-                self._repeat(trace.step_of(step, len(self.tape), known), read)
-        except (ActionRefused, HandlerError) as error:
-            is_complete = False
-            self.differs = f"Step {len(self.tape)} can no longer be repeated: {error}"
+        failure = self._repeat_steps(content, known)
+        names = decode(content.get("names", []), tuple[tuple[int, str], ...])
+        if failure:
+            names = [(number, name) for number, name in names if number < len(self.tape)]
+        for number, name in names:
+            self.name(name, number)
 
-        for number, name in decode(content.get("names", []), tuple[tuple[int, str], ...]):
-            if is_complete or number < len(self.tape):
-                self.name(name, number)
-
-        cursor = decode(content["cursor"], int)
-        if is_complete:
-            self.goto(cursor)
-            self.differs = trace.difference(self.world, decode(content["outcome"], str))
+        saved_at = decode(content["cursor"], int)
+        if failure:
+            self.goto(min(saved_at, len(self.tape) - 1))
+            self.differs = failure
         else:
-            self.goto(min(cursor, len(self.tape) - 1))
+            self.goto(saved_at)
+            self.differs = trace.difference(self.world, decode(content["outcome"], str))
 
         if content["version"] == trace.WITH_CLIENTS:
             self.was_live = True  # the file does not say whether it was, so assume it
             attach_clients(self)
 
+    def _repeat_steps(self, content: dict[str, Any], known: dict[str, type[Server]]) -> str:
+        """Add the steps of a file, as far as possible. Return why one could not be repeated, or '' if all could."""
+        read = Reader(content.get("values", []))
+        try:
+            for step in content["steps"]:
+                self._repeat(trace.step_of(step, len(self.tape), known), read)
+        except (ActionRefused, HandlerError) as error:
+            return f"Step {len(self.tape)} can no longer be repeated: {error}"
+        return ""
+
     def _repeat(self, recorded: trace.Recorded, read: Reader) -> None:
         """Add a step of a file: as it was recorded, or with today's handlers if the file has only its action."""
-        number, parent = len(self.tape), self.tape[recorded.parent]
+        number = len(self.tape)
+        parent = self.tape[recorded.parent]
         action = recorded.action(parent)
         if recorded.now_us < parent.schedule.now_us:
             raise UnknownName(f"time goes back at step {number}")
-        if recorded.outcome is None:
+        if recorded.outcome is None:  # a file of version 1
             self.now = parent
-            if self._do(action, timed=recorded.timed, now_us=recorded.now_us).id != number:
+            step = self._do(action, timed=recorded.timed, now_us=recorded.now_us)
+            if step.id != number:  # `_do` found this action on the tape, and added nothing
                 raise UnknownName(f"step {number} repeats another one")
             return
-        now = parent.schedule.timing.local(action.actor, recorded.now_us)
-        done = perform(parent, action, recorded.outcome, read, now)
+        local_us = parent.schedule.timing.local(action.actor, recorded.now_us)
+        done = perform(parent, action, recorded.outcome, read, local_us)
         schedule = parent.schedule.follow(parent.world, action, done, recorded.now_us)
         self.tape.add(Step(number, parent, action, recorded.timed, done, schedule, recorded.violations))
 
@@ -205,7 +213,7 @@ class Saving(Clock, TimeTravel):
             if difference := share.difference(self.now, end):
                 raise TraceError(difference)
 
-    def _do_again(self, parts: Sequence[Any]) -> None:
+    def _do_again(self, parts: Sequence[Part]) -> None:
         """Perform the parts of a share line. Each is a number of timed steps, or a function that gives an action."""
         for number, (text, move) in enumerate(parts, start=1):
             try:

@@ -259,7 +259,10 @@ class Simulation:
 
     @contextlib.contextmanager
     def as_one_change(self, told: bool = True) -> Iterator[None]:
-        """Call the listeners once for all steps in the `with` block. With `told=False`, the caller uses `tell`."""
+        """Treat all steps in the `with` block as one change, so that the listeners are called only once, at its end.
+
+        With `told=False`, they are not called even then. The caller must call `tell` itself.
+        """
         with self.lock:
             before = self.now
             self._open_changes += 1
@@ -317,7 +320,8 @@ class Simulation:
 
     def _enter(self, step: Step) -> Step:
         """Make `step` the present one."""
-        if self.driver is not None and step is not self.now and step.parent is not self.now:
+        is_time_travel = step is not self.now and step.parent is not self.now
+        if is_time_travel and self.driver is not None:
             raise ActionRefused(
                 "programs outside the lab use this cluster, and their answers cannot be taken back: look at the past "
                 "in the lab, or stop serving first"

@@ -29,7 +29,7 @@ def commits(step: ServerStep) -> list[Commit]:
     if isinstance(step.message, rpc.InstallSnapshot):
         return []  # a snapshot contains only committed entries, so there is nothing to add
     leads = step.new.is_leader or step.led_this_term_before()
-    if leads and not isinstance(step.message, rpc.AppendEntries):
+    if leads and not isinstance(step.message, rpc.AppendEntries):  # with that message, it acts as a follower
         return list(_commits_of_leader(step))
     return [Commit(_commit_of_follower(step), follows_append=True)]
 
@@ -66,7 +66,8 @@ def _commits_of_leader(step: ServerStep) -> Iterator[Commit]:
             last = min(last, _last_committed_under(step, configuration, index))
         if last >= first:
             fact = _commit_by_majority(step, Entries(first, last), configuration)
-            yield Commit(fact, follows_append=max(index, last) > step.old.log.last_index)
+            needs_new_entry = max(index, last) > step.old.log.last_index  # the configuration, or a committed entry
+            yield Commit(fact, follows_append=needs_new_entry)
             first = last + 1
 
 
@@ -77,12 +78,13 @@ def _configurations_used(step: ServerStep) -> dict[int, Configuration]:
     """
     old, new = step.old.log, step.new.log
     by_index = {}
-    if not isinstance(step.action, Reconfigure):
+    if not isinstance(step.action, Reconfigure):  # that request replaces the old one before anything is committed
         by_index[old.configuration_index] = old.configuration
     for index, entry in new:
         if index > old.last_index and isinstance(entry.value, Configuration):
             by_index[index] = entry.value
     by_index[new.configuration_index] = new.configuration
+    # Only a joint configuration can be used for a commit and then be replaced in the same step.
     return {
         index: configuration
         for index, configuration in by_index.items()

@@ -100,6 +100,7 @@ def _in_braces(group: frozenset[str]) -> str:
 
 
 def _instruction(action: actions.Instruct) -> Fact:
+    """Explain what a user has asked of a client or of pods. The texts show either the call or its first argument."""
     arguments = action.how.by_place
     request = arguments[0] if arguments else ""
     if action.what == "stop" and arguments:  # only pods are stopped by name

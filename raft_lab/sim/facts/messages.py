@@ -13,8 +13,10 @@ def message_arrives(step: ServerStep, m: rpc.Message) -> list[Fact]:
     """Explain what the server did with a message."""
     if isinstance(m, RecordedMessage):
         return [step.fact("receives", what=message_name(m)), *changes(step)]
-    if isinstance(m, rpc.RequestVote) and step.new is step.old and not step.done.sent:
+    has_no_effect = step.new is step.old and not step.done.sent
+    if isinstance(m, rpc.RequestVote) and has_no_effect:
         return _ignored_candidate(step, m)
+    # For a PreVote and a TimeoutNow, the cases below name an old term as the reason for the refusal.
     if m.term < step.old.current_term and not isinstance(m, rpc.PreVote | rpc.TimeoutNow):
         return [_old_term(step, m), *changes(step)]
     match m:
@@ -158,6 +160,7 @@ def _copied_commands(step: ServerStep, m: rpc.AppendEntries) -> list[Fact]:
 
 
 def _unused_snapshot(step: ServerStep, m: rpc.InstallSnapshot) -> list[Fact]:
+    """Say why the server has not installed a snapshot. Return nothing if it has."""
     if step.new.log != step.old.log:
         return []
     index = m.snapshot.last_included_index

@@ -53,7 +53,8 @@ class ServerStep:
         if self.new.last_applied != self.old.last_applied:
             return False
         old_data, new_data = self.old.machine.data, self.new.machine.data
-        return new_data is not old_data and not new_data == old_data  # noqa: SIM201  `!=` is wrong for maps of rpds
+        # The data may be a map of the library rpds, for which `!=` gives wrong results.
+        return new_data is not old_data and not new_data == old_data  # noqa: SIM201
 
     def outgoing(self) -> tuple[Message, ...]:
         """Return the messages of this step, including those that still wait for the disk."""

@@ -77,7 +77,7 @@ def _election_result(step: ServerStep) -> Fact:
         return step.fact(kind, term=term, votes=votes, voters=voters)
     first_votes = step.before.ghosts.votes
     voted_twice = frozenset(voter for voter in votes if first_votes.get((voter, term)) not in (None, step.name))
-    if group_without_majority(configuration, votes - voted_twice):
+    if group_without_majority(configuration, votes - voted_twice):  # it would have lost without the second votes
         return step.fact("leads_by_second_votes", term=term, votes=votes, twice=voted_twice)
     if configuration.is_joint:
         new_votes, old_votes = votes & configuration.voters, votes & configuration.old

@@ -8,7 +8,8 @@ Each invariant has a `Scope`, which says what its function looks at. All argumen
 the results. registry.py has the machinery, and violations.py does the checking.
 """
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection
+from typing import NamedTuple
 
 from raft_lab.raft import Command, Configuration, Log, Server
 from raft_lab.raft.clients import ANSWERED
@@ -45,16 +46,20 @@ def log_terms(state: State) -> Reasons:
     """Terms never decrease along a log, and none is higher than the server's own term."""
     log, snapshot = state.log, state.log.snapshot
     recent = log.after(max(snapshot.last_included_index, log.last_index - _RECENT_ENTRIES))
-    term = state.current_term
+    later_term = state.current_term  # going backwards, no entry may have a higher term than what comes after it
     for entry in reversed(recent):
-        if entry.term > term:
+        if entry.term > later_term:
             yield (
                 f"{state.id}'s log has an entry of term {entry.term}, "
-                f"but a later entry or the server is in term {term}."
+                f"but a later entry or the server is in term {later_term}."
             )
-        term = entry.term
-    if recent and len(recent) == len(log) and term < snapshot.last_included_term:
-        yield f"{state.id}'s log continues in term {term} after a snapshot of term {snapshot.last_included_term}."
+        later_term = entry.term
+    follows_snapshot = len(recent) == len(log)
+    if recent and follows_snapshot and recent[0].term < snapshot.last_included_term:
+        yield (
+            f"{state.id}'s log continues in term {recent[0].term} "
+            f"after a snapshot of term {snapshot.last_included_term}."
+        )
 
 
 @raft_invariant("Index Order", Scope.SERVER, "Figure 2")
@@ -171,7 +176,7 @@ def log_matching(a: State, b: State) -> Reasons:
     """If two logs have an entry with the same index and term, they are identical up to that entry."""
     first = max(a.log.first_index, b.log.first_index)
     index = min(a.log.last_index, b.log.last_index)
-    while index >= first and a.log.term(index) != b.log.term(index):
+    while index >= first and a.log.term(index) != b.log.term(index):  # find the last index with the same term
         index -= 1
     if index >= first and not a.log.same_prefix(b.log, index):
         other = _first_difference(a.log, b.log)
@@ -239,7 +244,7 @@ def votes_stay(change: Change) -> Reasons:
         yield f"In term {new.current_term}, {new.id} forgot its vote for {old.voted_for}."
 
 
-def _has_voted_for_good(world: World, voter: str, term: int, candidate: str) -> bool:
+def _has_durable_vote(world: World, voter: str, term: int, candidate: str) -> bool:
     """Return whether `voter` has voted for `candidate`, and cannot vote again in `term`, even after a crash."""
     if world.ghosts.votes.get((voter, term)) != candidate:
         return False
@@ -249,21 +254,22 @@ def _has_voted_for_good(world: World, voter: str, term: int, candidate: str) -> 
     return disk.current_term > term or (disk.current_term == term and disk.voted_for == candidate)
 
 
-def _counts_votes(change: Change) -> bool:
+def _is_changed_candidate(change: Change) -> bool:
+    """Return whether the server is a candidate now, and its votes, its term or its own vote have changed."""
     old, new = change.old, change.new
     if not isinstance(new.role, Candidate):
         return False
     return (new.role, new.current_term, new.voted_for) != (old.role, old.current_term, old.voted_for)
 
 
-@raft_invariant("Votes Are Real", Scope.WHOLE, "§5.2, Figure 2", matters=_counts_votes)
+@raft_invariant("Votes Are Real", Scope.WHOLE, "§5.2, Figure 2", matters=_is_changed_candidate)
 def votes_are_real(change: Change, after: World) -> Reasons:
     """Every vote that a candidate counts was given to it in its current term, and is on the voter's disk."""
     candidate, term = change.new, change.new.current_term
     if not isinstance(candidate.role, Candidate):
         return
     for voter in sorted(candidate.role.votes):
-        if _has_voted_for_good(after, voter, term, candidate.id):
+        if _has_durable_vote(after, voter, term, candidate.id):
             continue
         counted = f"{candidate.id} counts a vote from {voter} in term {term}"
         voted_for = after.ghosts.votes.get((voter, term))
@@ -275,18 +281,19 @@ def votes_are_real(change: Change, after: World) -> Reasons:
             yield f"{counted}, but {voter} has not voted in that term."
 
 
-def _may_decide(change: Change, servers: Collection[str], index: int, latest: Configuration) -> bool:
-    """Return whether `servers` may decide about the entry at `index`: they are a majority of the latest configuration.
+def _may_decide(change: Change, servers: Collection[str], latest: Configuration, earlier: Configuration) -> bool:
+    """Return whether `servers` are enough to elect a leader or to commit an entry.
 
-    A class may instead use a configuration only once it is committed, as etcd does.
+    In Raft, they must be a quorum of the `latest` configuration. But a class can override `configuration`, to use a
+    configuration only once it is committed, as etcd does. Then the committed one or an `earlier` one may decide, too.
     """
     if latest.has_quorum(servers):
         return True
-    if getattr(change.behaviour, "configuration", Server.configuration) is Server.configuration:
+    always_uses_latest = getattr(change.behaviour, "configuration", Server.configuration) is Server.configuration
+    if always_uses_latest:
         return False
     last_committed = change.new.log.configuration_at(change.old.commit_index)
-    before_the_entry = change.new.log.configuration_at(index - 1)
-    return last_committed.has_quorum(servers) or before_the_entry.has_quorum(servers)
+    return last_committed.has_quorum(servers) or earlier.has_quorum(servers)
 
 
 def _still_leads(change: Change) -> bool:
@@ -301,8 +308,8 @@ def _begins_to_lead(change: Change) -> bool:
 def elected_by_a_majority(change: Change, after: World) -> Reasons:
     """A server becomes leader of a term only with votes from a majority in that term."""
     leader, term = change.new, change.new.current_term
-    voters = [name for name in after.servers if _has_voted_for_good(after, name, term, leader.id)]
-    if not _may_decide(change, voters, index=0, latest=leader.configuration):
+    voters = [name for name in after.servers if _has_durable_vote(after, name, term, leader.id)]
+    if not _may_decide(change, voters, latest=leader.configuration, earlier=leader.log.snapshot.configuration):
         listed = ", ".join(voters) or "nobody"
         yield f"{leader.id} leads term {term} without a majority: it has votes from {listed}."
 
@@ -319,7 +326,8 @@ def leader_append_only(change: Change) -> Reasons:
 def committed_stays(change: Change) -> Reasons:
     """A running server's commitIndex and lastApplied never decrease, and committed entries stay in its log."""
     old, new, committed = change.old, change.new, change.ghosts.committed
-    if isinstance(change.action, (Crash, Restart)) or getattr(change.action, "restarts", False):
+    is_recorded_restart = getattr(change.action, "restarts", False)  # in a run that was read from logs
+    if isinstance(change.action, (Crash, Restart)) or is_recorded_restart:
         return
     if new.commit_index < old.commit_index:
         yield f"{new.id}'s commitIndex went back from {old.commit_index} to {new.commit_index}."
@@ -333,7 +341,7 @@ def committed_stays(change: Change) -> Reasons:
     # It must also keep the entries that other servers have committed without its knowledge.
     last = min(committed.last_index, old.log.last_index)
     if last == 0 or last < committed.snapshot.last_included_index:
-        return
+        return  # there are none, or a long run no longer knows them
     if old.log.same_prefix(committed, last) and not new.log.same_prefix(committed, last):
         yield f"{new.id} deleted entry {min(new.log.last_index + 1, last)}, which was committed."
 
@@ -346,16 +354,18 @@ def _commits(change: Change) -> bool:
 def commit_rule(change: Change, after: World) -> Reasons:
     """A leader commits an entry if a majority stores it and it is of its own term, or if every server stores it."""
     leader, log, last = change.new, change.new.log, change.new.commit_index
-    if not leader.is_leader or not _commits(change) or last > log.last_index:
+    if not leader.is_leader or not _commits(change):
         return
+    if last > log.last_index:
+        return  # the invariant "Index Order" reports this
     if log.term(last) != leader.current_term and not _all_voters_store(after, leader, last):
         yield f"{leader.id} committed entry {last} of term {log.term(last)}, but it leads term {leader.current_term}."
     for index, configuration in _quorums_needed(change).items():
         holders = [state.id for state in after.servers.values() if _has_on_disk(state, log, index)]
-        if _may_decide(change, holders, index, configuration):
+        if _may_decide(change, holders, latest=configuration, earlier=log.configuration_at(index - 1)):
             continue
         if index == last and _configuration_at_commit(change).has_quorum(holders):
-            continue
+            continue  # the leader appended its latest configuration only after this commit
         listed = ", ".join(holders) or "no server"
         yield f"{leader.id} committed entry {index} without a majority of {configuration}: it is on {listed}."
 
@@ -368,7 +378,8 @@ def _all_voters_store(world: World, leader: State, index: int) -> bool:
 def _quorums_needed(change: Change) -> dict[int, Configuration]:
     """Return the newly committed indexes that need a quorum, and the configuration of each quorum.
 
-    Besides the last entry, each configuration needs its own: one step can append, commit and leave a joint one.
+    The last committed entry needs one. So does each committed configuration: in a single step, a leader can commit
+    C_old,new, append C_new, and commit that, too.
     """
     log, last = change.new.log, change.new.commit_index
     needed = {last: change.new.configuration}
@@ -419,7 +430,7 @@ def crash_keeps_the_disk(change: Change) -> Reasons:
     if Disk(new.current_term, new.voted_for, new.log) != old.on_disk and not _campaigns_at_restart(change):
         yield f"After a crash, {new.id}'s term, vote or log is not what it had on disk."
     if isinstance(change.action, Restart):
-        return
+        return  # what a server forgets is checked at the crash
     # The commit index may be on disk, too, as in etcd. But it cannot have grown, or cover other entries.
     commit_is_old = new.commit_index <= old.commit_index and new.log.same_prefix(old.log, new.commit_index)
     if new.is_leader or not commit_is_old:
@@ -439,7 +450,7 @@ def message_terms(change: Change) -> Reasons:
     term = change.new.current_term
     for m in change.sent:
         if isinstance(m, PreVoteReply) and m.vote_granted:
-            continue
+            continue  # it repeats the term that the other server has proposed
         highest_allowed = term + 1 if isinstance(m, PreVote) else term
         if m.src == change.new.id and m.term > highest_allowed:
             yield f"{m.src} is in term {term}, but its {type(m).__name__} says term {m.term}."
@@ -486,46 +497,65 @@ def a_quorum_has_it(world: World) -> Reasons:
         yield f"Entry {last} is committed, but a majority does not have it: {', '.join(lacking)}."
 
 
-def _appended_configuration(change: Change) -> Iterator[tuple[int, Configuration, Configuration]]:
-    """If a leader has just appended a configuration, yield its index, the previous configuration and the new one."""
+class _Reconfiguration(NamedTuple):
+    """A configuration that a leader has just appended."""
+
+    entry_index: int
+    previous: Configuration
+    new: Configuration
+
+
+def _reconfiguration_in(change: Change) -> _Reconfiguration | None:
+    """Return the configuration that a leader has appended in this step, or None."""
     log = change.new.log
-    if _still_leads(change) and log.configuration_index > change.old.log.last_index:
-        yield log.configuration_index, log.configuration_at(log.configuration_index - 1), log.configuration
+    index = log.configuration_index
+    if _still_leads(change) and index > change.old.log.last_index:
+        return _Reconfiguration(index, previous=log.configuration_at(index - 1), new=log.configuration)
+    return None
 
 
 @raft_invariant("One Change at a Time", Scope.STEP, "dissertation 4.1, 4.3")
 def one_change_at_a_time(change: Change) -> Reasons:
     """A leader starts a change only after the last one is committed, and only C_new may follow C_old,new."""
+    appended = _reconfiguration_in(change)
+    if appended is None:
+        return
+    index, previous, new = appended
     leader = change.new
-    for index, previous, new in _appended_configuration(change):
-        previous_index = change.old.log.configuration_index
-        if previous_index > leader.commit_index:
-            yield f"{leader.id} appended {new} before the change in entry {previous_index} was committed."
-        if previous.is_joint and (new.is_joint or new.voters != previous.voters):
-            yield f"{leader.id} appended {new} as entry {index}, but {previous} must end with its new half."
+    previous_index = change.old.log.configuration_index
+    if previous_index > leader.commit_index:
+        yield f"{leader.id} appended {new} before the change in entry {previous_index} was committed."
+    if previous.is_joint and (new.is_joint or new.voters != previous.voters):
+        yield f"{leader.id} appended {new} as entry {index}, but {previous} must end with its new half."
 
 
 @raft_invariant("Configurations Overlap", Scope.STEP, "§6; dissertation 4.1")
 def configurations_overlap(change: Change) -> Reasons:
     """Every majority of a configuration overlaps with every majority of the next one."""
-    for index, previous, new in _appended_configuration(change):
-        enters_joint = new.old == previous.voters
-        differs_by_one_at_most = len(new.voters ^ previous.voters) <= 1  # also true when it leaves a joint one
-        if not enters_joint and not differs_by_one_at_most:
-            yield (
-                f"{change.new.id}'s entry {index} changes {previous} to {new} in one step: "
-                "their majorities may not overlap."
-            )
+    appended = _reconfiguration_in(change)
+    if appended is None:
+        return
+    index, previous, new = appended
+    enters_joint = new.old == previous.voters
+    differs_by_one_at_most = len(new.voters ^ previous.voters) <= 1  # also true when it leaves a joint one
+    if not enters_joint and not differs_by_one_at_most:
+        yield (
+            f"{change.new.id}'s entry {index} changes {previous} to {new} in one step: "
+            "their majorities may not overlap."
+        )
 
 
 @raft_invariant("Own Commit Before Change", Scope.STEP, "dissertation 4.1; raft-dev, July 2015")
 def own_commit_before_change(change: Change) -> Reasons:
     """A leader adds or removes a single voter only after it has committed an entry of its own term."""
+    appended = _reconfiguration_in(change)
+    if appended is None:
+        return
+    index, previous, new = appended
     old, leader = change.old, change.new
-    for index, previous, new in _appended_configuration(change):
-        is_single_change = not new.is_joint and not previous.is_joint and new.voters != previous.voters
-        if is_single_change and old.log.term(old.commit_index) != leader.current_term:
-            yield f"{leader.id} appended {new} as entry {index} before it had committed an entry of its own term."
+    is_single_change = not new.is_joint and not previous.is_joint and new.voters != previous.voters
+    if is_single_change and old.log.term(old.commit_index) != leader.current_term:
+        yield f"{leader.id} appended {new} as entry {index} before it had committed an entry of its own term."
 
 
 @raft_invariant("Fresh Reads", Scope.STEP, "§8; dissertation 6.4")
@@ -533,7 +563,7 @@ def fresh_reads(change: Change) -> Reasons:
     """A strong read returns the state at some entry, and includes everything committed before the read began."""
     name, ghosts = change.new.id, change.ghosts
     for answer in change.answers:
-        if not isinstance(answer, ReadDone) or answer.id not in ghosts.reads:
+        if not isinstance(answer, ReadDone) or answer.id not in ghosts.reads:  # a local read is allowed to be stale
             continue
         committed_before = ghosts.reads[answer.id]
         if answer.index < committed_before:

@@ -81,9 +81,9 @@ class Invariant(Value):
         section: where it is stated, such as "Figure 3, §5.2". It is '' for your own invariants.
         statement: the invariant in one sentence.
         ask: returns how the invariant is broken, or None if it holds.
-        matters: for the scopes "whole" and "servers", returns whether a step can break the invariant at all. It must
-            be true for every step that can: the explorer checks "servers" in each new situation, and then expects to
-            find the same violation when it repeats the run step by step.
+        matters: for the scopes "whole" and "servers", returns whether a step can break the invariant at all. Other
+            steps are not checked. It must never miss such a step: `explore` checks the scope "servers" without asking
+            it, and expects to find the same violation again when it repeats the run.
         reasons: the generator behind `ask`, which is quicker to call directly. It is None for your own invariants.
 
     Example:

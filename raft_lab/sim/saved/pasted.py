@@ -45,6 +45,7 @@ def _without_email_quotes(line: str, introduction: str) -> str:
 def _up_to_closing_mark(line: str, opening: str) -> str:
     """Return what is inside the quotation marks. Join neighboring strings first, as Python does with "a" "b"."""
     closing = _CLOSING_MARKS[opening]
-    # Between two strings, there may be a + or a backslash. Three marks in a row are an end, and not such a seam.
-    seam = rf"{closing}[+\\]?{opening}(?=[^{closing}])(?<!```)"
-    return re.sub(seam, "", line).partition(closing)[0]
+    between_strings = rf"{closing}[+\\]?{opening}"  # as in "a""b", "a"+"b" and "a"\"b"
+    not_three_marks = rf"(?=[^{closing}])(?<!```)"  # three marks in a row end the text instead
+    joined = re.sub(between_strings + not_three_marks, "", line)
+    return joined.partition(closing)[0]

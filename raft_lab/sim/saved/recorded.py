@@ -121,25 +121,29 @@ def pack(step: Step, write: Writer) -> list[Any]:
         return [{"new": write(after)}]
     before = world.servers[name]
     outcome = Outcome(after, done.sent, done.timer_reset == name, done.answers)
+    # The reader computes the state machine from the log, unless the changes contain it.
     if after is not before and after.machine == _machine_from_log(world.behaviour, before, after):
-        return pack_outcome(replace(before, machine=after.machine), outcome, write)  # as if it had not changed
+        with_same_machine = replace(before, machine=after.machine)  # so that it does not appear among the changes
+        return pack_outcome(with_same_machine, outcome, write)
     changes, *rest = pack_outcome(before, outcome, write)
     if changes:
-        changes["machine"] = write(after.machine)  # even if it is the same, so that the reader does not compute it
+        changes["machine"] = write(after.machine)  # even if it has not changed, because the log would give another one
     return [changes, *rest]
 
 
 def perform(before: Step, action: Action, data: Any, read: Reader, now_us: int) -> Transition:
     """Do an action again, with the outcome that `pack` turned into `data`."""
     world = before.world
-    if isinstance(action, Swap) or not data:
+    if isinstance(action, Swap) or not data:  # no handler runs, so there is nothing to play back
         return action.perform(world, now_us)
+    # For this one action, replace the handlers with ones that return what was recorded.
     playback = _Playback(world.behaviour, _unpack(world, action.actor, data, read))
     done = action.perform(replace(world, behaviour=playback), now_us)
     return replace(done, world=replace(done.world, behaviour=world.behaviour))
 
 
 def _unpack(world: World, name: str, data: Any, read: Reader) -> Outcome:
+    """Return the outcome that `pack` turned into `data`, with the state machine that it has left out."""
     changes = data[0]
     if name not in world.servers:
         return Outcome(read(changes["new"], State))

@@ -164,7 +164,8 @@ def _split(text: str, kind: str) -> tuple[list[str], str]:
     if len(text) > LONGEST:
         raise Unreadable(f"it is longer than {LONGEST} characters")
     parts = [part for part in line_in(text, f"{kind}:").split(";") if part]
-    name, _, version = parts[0].partition(":") if parts else ("", "", "")
+    first_part = parts[0] if parts else ""
+    name, _, version = first_part.partition(":")
     if name != kind or not version.isdecimal():
         raise Unreadable(_why_not_a_line(text, kind))
     if int(version) > VERSION:
@@ -177,11 +178,13 @@ def _split(text: str, kind: str) -> tuple[list[str], str]:
 def _check_end(parts: list[str], end: str, version: int) -> None:
     """Check that a line is complete. `end` is the hash of the state, and perhaps that of the line after it."""
     if version < VERSION and not end:
-        return
+        return  # a line of version 1 needs no end
     if len(end) < _HASH_LENGTH:
         raise Unreadable("it was cut short. Copy the whole line again, up to end= and the characters after that")
     state_hash, line_hash = end[:_HASH_LENGTH], end[_HASH_LENGTH:]
-    if version == VERSION and line_hash and line_hash != _hash(";".join([*parts, f"end={state_hash}"])):
+    if version < VERSION or not line_hash:
+        return  # only lines with clients have a hash of the line, and only since version 2
+    if line_hash != _hash(";".join([*parts, f"end={state_hash}"])):
         raise Unreadable("a part of it was lost or changed; copy the whole line again")
 
 
@@ -223,6 +226,7 @@ def explained(text: str) -> Iterator[None]:
 
 def difference(now: Step, end: str) -> str:
     """Say that a run leads to another situation than when it was shared with the hash `end`. Return '' if not."""
+    # The line can have no hash, the quick one (from the lab, or with clients), or that of the whole world.
     if end in ("", _quick_hash(now)) or end == _hash(now.world):
         return ""
     why = f"a character was lost, or the handlers of {behaviour_name(now.world.behaviour)} have changed since"
@@ -230,7 +234,7 @@ def difference(now: Step, end: str) -> str:
 
 
 def _quick_hash(now: Step) -> str:
-    """Return a hash of only the clock, the terms and the logs' ends. That of a whole store with pods takes seconds."""
+    """Return a hash of only the clock, the terms and the logs' ends. Hashing a large world can take seconds."""
     summaries = [
         (state.current_term, state.log.last_term, state.log.last_index, state.commit_index)
         for state in now.world.servers.values()

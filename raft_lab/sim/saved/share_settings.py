@@ -5,9 +5,9 @@
 The number of servers, or their names, comes first. Apart from the seed, settings that have their defaults are left out.
 """
 
-import dataclasses
-from collections.abc import Iterable, Sequence
-from typing import Any
+from collections.abc import Callable, Iterable, Sequence
+from functools import partial
+from typing import Any, NamedTuple
 from urllib.parse import quote_plus, unquote_plus
 
 from raft_lab.base.errors import RaftLabError, TraceError
@@ -121,7 +121,7 @@ def read_start(servers: str, settings: Settings, known: ServerClasses) -> dict[s
     """
     arguments: dict[str, Any] = {
         "servers": int(servers) if servers.isdecimal() else tuple(map(unquote_plus, servers.split(","))),
-        "seed": _read_value("seed", settings.pop("seed", "0"), example=0),
+        "seed": _read_value("seed", settings.pop("seed", "0"), _SEED),
         "timing": _read_timing(settings),
         "server": read_handlers(settings, known),
     }
@@ -138,23 +138,8 @@ def read_handlers(settings: Settings, known: ServerClasses) -> type[Server]:
     return switched(server, on=read_names(settings.pop("rules", "")), off=read_names(settings.pop("without", "")))
 
 
-def _read_timing(settings: Settings) -> Timing:
-    examples = Timing(answer_us=Timing().latency_us)  # by default, answer_us is None, which does not show its type
-    given = [field.name for field in dataclasses.fields(Timing) if field.name in settings]
-    return Timing(**{name: _read_value(name, settings.pop(name), getattr(examples, name)) for name in given})
-
-
-def _read_value(name: str, text: str, example: Any) -> Any:
-    """Return the value of a setting. It has the same type as `example`."""
-    try:
-        if isinstance(example, tuple):
-            return tuple(map(int, text.split("-")))
-        if isinstance(example, FrozenMap):
-            return _read_map(text, str if name == "regions" else float)
-        return type(example)(text)
-    except ValueError:
-        example_text = _write_value(example) or "S1:0.5"
-        raise Unreadable(f"{name} is {text!r}, which is not a number as in {name}={example_text}") from None
+def _read_range(text: str) -> tuple[int, ...]:
+    return tuple(map(int, text.split("-")))
 
 
 def _read_map(text: str, item_type: type) -> FrozenMap[str, Any]:
@@ -163,6 +148,42 @@ def _read_map(text: str, item_type: type) -> FrozenMap[str, Any]:
         server, _, item = pair.partition(":")
         items[unquote_plus(server)] = item_type(item)
     return FrozenMap(items)
+
+
+class _Format(NamedTuple):
+    """How the value of a setting is written."""
+
+    parse: Callable[[str], object]  # raises a ValueError if the text is malformed
+    example: str  # for the error message
+
+
+_SEED = _Format(int, "0")
+TIMING_FORMATS = {  # for each field of `Timing`
+    "election_timeout_us": _Format(_read_range, "150000-300000"),
+    "heartbeat_us": _Format(int, "50000"),
+    "latency_us": _Format(_read_range, "5000-15000"),
+    "loss": _Format(float, "0.0"),
+    "duplication": _Format(float, "0.0"),
+    "disk_us": _Format(_read_range, "1000-5000"),
+    "speeds": _Format(partial(_read_map, item_type=float), "S1:0.5"),
+    "answer_us": _Format(_read_range, "5000-15000"),
+    "regions": _Format(partial(_read_map, item_type=str), "S1:Tokyo"),
+}
+
+
+def _read_timing(settings: Settings) -> Timing:
+    arguments = {}
+    for name, form in TIMING_FORMATS.items():
+        if name in settings:
+            arguments[name] = _read_value(name, settings.pop(name), form)
+    return Timing(**arguments)
+
+
+def _read_value(name: str, text: str, form: _Format) -> Any:
+    try:
+        return form.parse(text)
+    except ValueError:
+        raise Unreadable(f"{name} is {text!r}, which is not a number as in {name}={form.example}") from None
 
 
 def _read_log(text: str) -> tuple[str, list[tuple[int, str]]]:

@@ -89,6 +89,7 @@ def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_
         "values": write.values,
         "names": [[numbers[step.id], tape.names[step.id]] for step in tape.steps if step.id in tape.names],
         "cursor": numbers[cursor.id],
+        # After steps were deleted, only some of the remaining ones have lost their old ghosts. So leave those out.
         "outcome": fingerprint(cursor.world.without_old_ghosts() if tape.first else cursor.world),
     }
     text = json.dumps({**content, "checksum": _checksum(content)}, separators=(",", ":"), ensure_ascii=False)
@@ -161,7 +162,7 @@ def _parse(text: str) -> object:
     try:
         return json.loads(text)
     except json.JSONDecodeError as error:
-        if kind == RUN or _BEGINNING.startswith(text):
+        if kind == RUN or _BEGINNING.startswith(text):  # it may even end within its first words
             raise Unreadable(f"it is not valid JSON (line {error.lineno}: {error.msg}); was it cut short?") from None
         return None
 

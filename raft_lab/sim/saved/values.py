@@ -116,7 +116,7 @@ def _encode_collection(value: tuple[Any, ...] | frozenset[Any] | FrozenMap[Any, 
     if isinstance(value, FrozenMap):
         pairs = [[encode(key), encode(item)] for key, item in value.items()]
         return sorted(pairs, key=lambda pair: _canonical_text(pair[0]))
-    return [encode(item) for item in value.shared[: value.length]]
+    return [encode(item) for item in value.shared[: value.length]]  # a Chain
 
 
 def _encode_dataclass(value: Any) -> dict[str, Any]:
@@ -191,7 +191,8 @@ def _decode_dataclass(data: Any, kind: type) -> object:
 
 def _choose(data: Any, hints: Sequence[Any]) -> Any:
     """Return the member of a union of types that `data` claims to be."""
-    if isinstance(data, dict) and "line" in data and AppendEntries in hints:  # a message with the line of a program
+    # The messages of a separate program have classes of their own, with one more field: the line that it wrote.
+    if isinstance(data, dict) and "line" in data and AppendEntries in hints:  # only `Message` has this member
         return message_of_a_program(data["is"])
     for hint in hints:
         if _looks_like(data, hint):
@@ -200,6 +201,7 @@ def _choose(data: Any, hints: Sequence[Any]) -> Any:
 
 
 def _looks_like(data: object, hint: Any) -> bool:
+    """Return whether `data` has the form in which `encode` writes a value of the type `hint`."""
     if isinstance(data, list):
         return typing.get_origin(hint) in (Chain, tuple)
     if not isinstance(data, dict):
@@ -210,6 +212,7 @@ def _looks_like(data: object, hint: Any) -> bool:
 
 
 def _decode_any(data: Any) -> Any:
+    """Return the value that `encode_any` turned into `data`."""
     match data:
         case None | bool() | int() | float() | str():
             return data

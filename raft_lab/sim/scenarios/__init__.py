@@ -5,6 +5,8 @@ that are impossible with these handlers, such as the arrival of a message that t
 
 Most clusters have the whole run on their tape. Starting points (`@starting_point`) begin at step 0, because the next
 move is the student's. Such a scenario is called `…_start` if another one shows the rest of the story.
+
+"The talk" is a talk on Raft and Kubernetes, whose demos are at github.com/mboye/raft-talk.
 """
 
 from raft_lab.sim.scenarios.clients import (

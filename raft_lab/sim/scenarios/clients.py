@@ -31,7 +31,7 @@ def old_reign(server: type[Server] = Server) -> Cluster:
     cluster.partition({"S1", "S2"}, {"S3", "S4", "S5"})
     director = Director(cluster).elect("S3", "S4", "S5")
     cluster.propose("set x new", "S3")
-    for follower in ("S4", "S5", "S4", "S5"):
+    for follower in ("S4", "S5", "S4", "S5"):  # first S3's no-op, and then the command
         director.ask("S3", follower, "AppendEntries")
     return cluster
 
@@ -72,7 +72,7 @@ def duplicate_command(server: type[Server] = Server) -> Cluster:
         {'x': '1'}
     """
     cluster = led_by_s1(3, server)
-    cluster.propose("hello", "S1", client="alice", seq=0)
+    cluster.propose("hello", "S1", client="alice", seq=0)  # number 0 opens the session
     cluster.propose("add x 1", "S1", client="alice", seq=1)
     cluster.deliver_all()
     cluster.propose("add x 1", "S1", client="alice", seq=1)
@@ -160,7 +160,7 @@ def answer_lost(server: type[Server] = Server) -> Cluster:
         server: the class with the servers' handlers.
     """
     cluster = led(3, server)
-    cluster.propose("hello", "S1", client="alice", seq=0)
+    cluster.propose("hello", "S1", client="alice", seq=0)  # number 0 opens the session
     cluster.deliver_all()
     cluster.propose("add x 1", "S1", client="alice", seq=1)
     cluster.deliver_all()
@@ -191,6 +191,6 @@ def with_a_session(server: type[Server] = Server) -> Cluster:
         server: the class with the servers' handlers.
     """
     cluster = led(3, server)
-    cluster.propose("hello", "S1", client="alice", seq=0)
+    cluster.propose("hello", "S1", client="alice", seq=0)  # number 0 opens the session
     cluster.propose("add x 1", "S1", client="alice", seq=1)
     return committed(cluster)

@@ -1,4 +1,7 @@
-"""Logs that differ and how a leader repairs them, and what a commit waits for."""
+"""Logs that differ and how a leader repairs them, and what a commit waits for.
+
+"The talk" is a talk on Raft and Kubernetes, whose demos are at github.com/mboye/raft-talk.
+"""
 
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Server, with_rules
@@ -104,7 +107,7 @@ def figure_8_committed(server: type[Server] = Server) -> Cluster:
         server: the class with the servers' handlers.
     """
     director = _figure_8_until_c(server)
-    _replicate(director, 3, "S2", "S3")
+    _replicate(director, 3, "S2", "S3")  # entry 3 is S1's no-op of term 4
     director.cluster.restart("S5")
     return director.elect("S5", "S2", "S3", "S4").cluster
 
@@ -147,15 +150,16 @@ def late_short_request(server: type[Server] = Server) -> Cluster:
     """
     cluster = Cluster(3, seed=1, server=server)
     director = Director(cluster).elect("S1", "S2")
-    first = next(m for m in cluster.messages if (m.src, m.dst) == ("S1", "S2"))
-    cluster.duplicate(first)
-    director.ask("S1", "S2")
+    short_request = next(m for m in cluster.messages if (m.src, m.dst) == ("S1", "S2"))  # it has only the no-op
+    cluster.duplicate(short_request)
+    director.ask("S1", "S2")  # one copy arrives now, and the other stays in flight
     cluster.propose("set x 1", "S1")
-    if newest := [m for m in cluster.messages if (m.src, m.dst) == ("S1", "S2") and m != first]:
-        cluster.deliver(newest[-1])
+    # With other handlers, the next messages may not exist.
+    if newer := [m for m in cluster.messages if (m.src, m.dst) == ("S1", "S2") and m != short_request]:
+        cluster.deliver(newer[-1])
         director.deliver("S2", "S1")
-    if first in cluster.world.network:
-        cluster.deliver(first)
+    if short_request in cluster.world.network:
+        cluster.deliver(short_request)
     return cluster
 
 
@@ -245,7 +249,7 @@ def two_commands_on_their_way(server: type[Server] = Server) -> Cluster:
     cluster.timeout("S1")
     cluster.deliver_all()
     cluster.propose("set x 1", "S1")
-    first = next(m for m in cluster.messages if m.dst == "S3")
+    with_first_command = next(m for m in cluster.messages if m.dst == "S3")
     cluster.propose("set x 2", "S1")
-    both = [m for m in cluster.messages if m.dst == "S2"][-1]
-    return Director(cluster).lose_all(lambda m: m not in (first, both)).cluster
+    with_both_commands = [m for m in cluster.messages if m.dst == "S2"][-1]
+    return Director(cluster).lose_all(lambda m: m not in (with_first_command, with_both_commands)).cluster

@@ -1,4 +1,7 @@
-"""Log compaction, and followers that need a snapshot."""
+"""Log compaction, and followers that need a snapshot.
+
+"The talk" is a talk on Raft and Kubernetes, whose demos are at github.com/mboye/raft-talk.
+"""
 
 from raft_lab.raft import Server, with_rules
 from raft_lab.sim.cluster.cluster import Cluster
