@@ -11,8 +11,9 @@ import pytest
 from check.broken import VotesTwice
 from raft_lab import INVARIANTS, Cluster, Configuration, Log, Server
 from raft_lab.check.fuzz.random_run import RandomRun
-from raft_lab.sim import invariants, scenarios
+from raft_lab.sim import scenarios
 from raft_lab.sim.actions import Restart
+from raft_lab.sim.invariants import of_raft
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.violations import broken_by, broken_in
 
@@ -307,7 +308,7 @@ def test_a_configuration_that_is_not_the_latest_in_the_log_is_seen():
 
 @pytest.mark.parametrize("invariant", INVARIANTS, ids=NAMES)
 def test_what_an_invariant_reports_is_a_sentence(invariant):
-    functions = [node for node in ast.parse(inspect.getsource(invariants)).body if isinstance(node, ast.FunctionDef)]
+    functions = [node for node in ast.parse(inspect.getsource(of_raft)).body if isinstance(node, ast.FunctionDef)]
     function = next(f for f in functions if " ".join((ast.get_docstring(f) or "").split()) == invariant.statement)
     sentences = [ast.unparse(told.value) for told in ast.walk(function) if isinstance(told, ast.Yield)]
     assert sentences
