@@ -1,7 +1,7 @@
 """Check an answer and turn the verdict into a mark. The check runs here, the answer in a process of its own."""
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, cast
 
@@ -49,10 +49,10 @@ class AnswerChecker:
         notebook: the file with the answers.
         seed: chooses the random runs.
         silence_s: how long to wait for each reply.
-        known: the marks of the student's answers so far, by their digests. The checker adds to them.
+        known: the marks of the student's answers so far, by their digests. These are not checked again.
         recorded: the program to mark instead of the cells, or ''.
         answer_count: how many answers the notebook has, according to the last description.
-        digest: identifies the answer that is being marked.
+        digest: a hash of the answer that is being marked. Copies of an answer have the same one.
         fingerprint: the code in the last description, without its names and layout.
         source: the same code as the student wrote it.
     """
@@ -61,22 +61,18 @@ class AnswerChecker:
     notebook: Notebook
     seed: int
     silence_s: float
-    known: dict[str, Mark] = field(default_factory=dict)
+    known: Mapping[str, Mark] = field(default_factory=dict)
     recorded: str = ""
     answer_count: int = field(default=1, init=False)
     digest: str = field(default="", init=False)
     fingerprint: str = field(default="", init=False)
     source: str = field(default="", init=False)
 
-    def marks(self) -> Iterator[Mark]:
-        """Yield a mark for each answer in the notebook."""
-        number = 0
-        while number < self.answer_count:
-            self.digest = f"{self.notebook.name} {number}"  # unless the answer's process sends a better one
-            mark = _tidied(self._mark_with_second_chance(number))
-            mark = replace(mark, notebook=self.notebook.name, code=self.fingerprint, source=self.source)
-            yield self.known.setdefault(self.digest, mark)
-            number += 1
+    def digest_and_mark(self, number: int) -> tuple[str, Mark]:
+        """Return an answer's digest, and its mark with its file and code. Answers are numbered from 0."""
+        self.digest = f"{self.notebook.name} {number}"  # unless the answer's process sends a better one
+        mark = _tidied(self._mark_with_second_chance(number))
+        return self.digest, replace(mark, notebook=self.notebook.name, code=self.fingerprint, source=self.source)
 
     def _mark_with_second_chance(self, number: int) -> Mark:
         """Try again if the answer's process was killed or silent, since the machine may have been busy or asleep."""
@@ -113,9 +109,8 @@ class AnswerChecker:
             return self.refused(sandbox.trouble)
         if difference := self._differs_elsewhere(sandbox, number):
             return self.refused(difference)
-        return replace(
-            mark, started=description.get("started") is not False, note=str(description.get("note", ""))[:200]
-        )
+        started = description.get("started") is not False  # the key is there only if no answer was found
+        return replace(mark, started=started, note=str(description.get("note", ""))[:200])
 
     def _load(self, sandbox: Sandbox, number: int, describe: bool) -> Any:
         if self.recorded:
@@ -138,6 +133,7 @@ class AnswerChecker:
 
     def _differs_elsewhere(self, first: Sandbox, number: int) -> str:
         """Repeat a sample in a process whose sets have another order. Return what to say if results differ, or ''."""
+        # A function has calls to repeat, a class of servers has steps, and a plain value has neither.
         steps = {} if first.repeats else _sample_of(first.known)
         if not first.repeats and not steps:
             return ""

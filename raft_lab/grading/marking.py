@@ -8,11 +8,12 @@ import contextlib
 import gc
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from itertools import chain, islice
+from itertools import islice
 from operator import attrgetter
+from typing import NamedTuple
 
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.grading.checking import AnswerChecker, mark_of as mark_of
+from raft_lab.grading.checking import AnswerChecker, mark_of
 from raft_lab.grading.drafts import begun
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.programs import judge
@@ -33,6 +34,23 @@ IN_FILES = "The exercise is in more than one file; the best answer counts."
 THE_LATEST = "The exercise was handed in more than once; the latest answer on time counts."
 FROM_THE_RECORD = "This is the code that the notebook's check recorded. The cells do not define the same answer now."
 _START_AGAIN = "Finished results are kept, and the same command continues from there"
+
+
+class _Marks(NamedTuple):
+    """The marks of one student's different answers to an exercise.
+
+    Attributes:
+        marks: in the order in which the answers were graded. Only the last one can have passed.
+        has_more: whether further answers were left out, because `MOST_ANSWERS` had been graded.
+    """
+
+    marks: list[Mark]
+    has_more: bool = False
+
+    @property
+    def best(self) -> Mark:
+        """The first of the marks with the most points."""
+        return max(self.marks, key=attrgetter("points"))
 
 
 @contextlib.contextmanager
@@ -59,41 +77,39 @@ def grade_answer(submission: Submission, exercise: str, seed: int = 0, silence_s
     Raises:
         MachineFault: this machine has a fault, such as a full disk, which must not become a grade.
     """
-    files = _files_for(submission, exercise)
+    task = GRADED.get(exercise)  # None for a level, to which the answer is a program
+    files = _notebooks_for(task, submission) if task else _programs_in(submission)
     if not files:
         return _nothing_handed_in(submission, exercise)
-    started = [file for file in files if _is_started(exercise, file)]
+    started = _without_drafts(task, files) if task else files
     if not started:
         return _no_points(exercise, STILL_THE_DRAFT, notebook=files[0].name, started=False)
     counting = sorted(submission.counting(started), key=attrgetter("handed_in"), reverse=True)
     if not counting:
         return _no_points(exercise, TOO_LATE, notebook=started[0].name)
 
+    note = _note_on_several_files(started, counting)
     try:
-        best, answer_count = _best_mark(exercise, counting, seed, silence_s)
+        if task:
+            return _grade_notebooks(task, counting, note, seed, silence_s)
+        return _grade_programs(exercise, counting, note, seed)
     except MachineFault as fault:
         raise MachineFault(f"{fault}. Grading stopped at {exercise} of {submission.student}. {_START_AGAIN}") from None
-    note = _note_on_several_answers(best, answer_count, started, counting)
-    best = replace(best, note=f"{best.note} {note}".strip())
-    if exercise in GRADED:
-        return compared_with_output(best, GRADED[exercise], counting)
-    return best
 
 
-def _files_for(submission: Submission, exercise: str) -> list[Notebook]:
-    """Return the programs for a level, or the notebooks that may contain an answer, by their code or their output."""
-    if exercise not in GRADED:
-        return [program for program in submission.notebooks if program.files]
-    task = GRADED[exercise]
+def _notebooks_for(task: Task, submission: Submission) -> list[Notebook]:
+    """Return the notebooks that may contain an answer, according to their code or their output."""
     by_code = submission.notebooks_with(task)
     others = [notebook for notebook in submission.notebooks if notebook not in by_code]
     return by_code + [notebook for notebook in others if shows_a_result(task, notebook)]
 
 
-def _is_started(exercise: str, file: Notebook) -> bool:
-    if exercise not in GRADED:  # programs have no draft
-        return True
-    return begun(exercise, file) or shows_a_result(GRADED[exercise], file)
+def _programs_in(submission: Submission) -> list[Notebook]:
+    return [file for file in submission.notebooks if file.files]
+
+
+def _without_drafts(task: Task, notebooks: Sequence[Notebook]) -> list[Notebook]:
+    return [notebook for notebook in notebooks if begun(task.name, notebook) or shows_a_result(task, notebook)]
 
 
 def _no_points(exercise: str, summary: str, *, notebook: str = "", started: bool = True) -> Mark:
@@ -112,47 +128,73 @@ def _nothing_handed_in(submission: Submission, exercise: str) -> Mark:
 
 def _most_likely_file(files: Sequence[Notebook], exercise: str) -> Notebook:
     """Return the first file that is named after the exercise's lesson, or else the first file."""
-    if exercise in GRADED:
+    if task := GRADED.get(exercise):
         for file in files:
-            if GRADED[exercise].lesson in file.name.lower():
+            if task.lesson in file.name.lower():
                 return file
     return files[0]
 
 
-def _best_mark(exercise: str, files: Sequence[Notebook], seed: int, silence_s: float) -> tuple[Mark, int]:
-    """Return the best mark, and how many different answers in cells or programs were graded."""
-    if exercise in GRADED:
-        marks = _marks_of_cells(GRADED[exercise], files, seed, silence_s)
-    else:
-        marks = _marks_of_programs(exercise, files, seed)
-    best = max(marks, key=attrgetter("points"))
-    if exercise in GRADED and not best.passed:
-        recorded = _marks_of_records(GRADED[exercise], files, seed, silence_s)
+def _grade_notebooks(task: Task, notebooks: Sequence[Notebook], files_note: str, seed: int, silence_s: float) -> Mark:
+    """Return the best mark of the answers in the cells and, unless one of these passes, in the records."""
+    in_cells = _marks_of_cells(task, notebooks, seed, silence_s)
+    best = in_cells.best
+    if not best.passed:
+        recorded = _marks_of_records(task, notebooks, seed, silence_s)
         best = max([best, *recorded], key=attrgetter("points"))
-    return best, len(marks)
+    return compared_with_output(_with_note(best, in_cells, files_note), task, notebooks)
 
 
-def _marks_of_cells(task: Task, notebooks: Sequence[Notebook], seed: int, silence_s: float) -> list[Mark]:
+def _grade_programs(level: str, programs: Sequence[Notebook], files_note: str, seed: int) -> Mark:
+    """Return the best mark of these programs."""
+    graded = _marks_of_programs(level, programs, seed)
+    return _with_note(graded.best, graded, files_note)
+
+
+def _marks_of_cells(task: Task, notebooks: Sequence[Notebook], seed: int, silence_s: float) -> _Marks:
     """Mark the different answers in the cells of these notebooks, until one passes."""
     by_digest: dict[str, Mark] = {}
-    checkers = (AnswerChecker(task, notebook, seed, silence_s, by_digest) for notebook in notebooks)
-    all_marks = chain.from_iterable(checker.marks() for checker in checkers)
-    for mark in islice(all_marks, MOST_LOADED):
-        if mark.passed or len(by_digest) == MOST_ANSWERS:
+    checkers = [AnswerChecker(task, notebook, seed, silence_s, known=by_digest) for notebook in notebooks]
+    for checker, number in islice(_numbered_answers(checkers), MOST_LOADED):
+        if len(by_digest) == MOST_ANSWERS:
+            return _Marks(list(by_digest.values()), has_more=True)
+        digest, mark = checker.digest_and_mark(number)
+        if digest in by_digest:  # a copy of an earlier answer
+            continue
+        by_digest[digest] = mark
+        if mark.passed:
             break
-    return list(by_digest.values())
+    return _Marks(list(by_digest.values()))
 
 
-def _marks_of_programs(level: str, programs: Sequence[Notebook], seed: int) -> list[Mark]:
+def _numbered_answers(checkers: Sequence[AnswerChecker]) -> Iterator[tuple[AnswerChecker, int]]:
+    """Yield each notebook's checker with the number of each of its answers."""
+    for checker in checkers:
+        number = 0
+        while number < checker.answer_count:  # the count is known only after the first answer has been marked
+            yield checker, number
+            number += 1
+
+
+def _marks_of_programs(level: str, programs: Sequence[Notebook], seed: int) -> _Marks:
     """Mark these programs, until one passes."""
-    by_upload: dict[tuple[str, str], Mark] = {}
-    for program in programs[:MOST_LOADED]:
+    marks: list[Mark] = []
+    for program in _one_for_each_name_and_time(programs[:MOST_LOADED]):
+        if len(marks) == MOST_ANSWERS:
+            return _Marks(marks, has_more=True)
         verdict = judge(program.files, level, seed)
-        mark = replace(mark_of(level, verdict), notebook=program.name)
-        mark = by_upload.setdefault((program.name, program.handed_in), mark)
-        if mark.passed or len(by_upload) == MOST_ANSWERS:
+        marks.append(replace(mark_of(level, verdict), notebook=program.name))
+        if verdict.passed:
             break
-    return list(by_upload.values())
+    return _Marks(marks)
+
+
+def _one_for_each_name_and_time(programs: Sequence[Notebook]) -> list[Notebook]:
+    """Keep the first of the programs that have the same name, and came in the same minute or at unknown times."""
+    first: dict[tuple[str, str], Notebook] = {}
+    for program in programs:
+        first.setdefault((program.name, program.handed_in), program)
+    return list(first.values())
 
 
 def _marks_of_records(task: Task, notebooks: Sequence[Notebook], seed: int, silence_s: float) -> Iterator[Mark]:
@@ -164,23 +206,30 @@ def _marks_of_records(task: Task, notebooks: Sequence[Notebook], seed: int, sile
                 programs.setdefault(record.program, notebook)
     for program, notebook in islice(programs.items(), MOST_ANSWERS):
         checker = AnswerChecker(task, notebook, seed, silence_s, recorded=program)
-        mark = next(checker.marks())  # a record has one answer, whatever its process claims
+        _, mark = checker.digest_and_mark(0)  # a record has one answer, whatever its process claims
         yield replace(mark, note=FROM_THE_RECORD)
         if mark.passed:
             return
 
 
-def _note_on_several_answers(
-    best: Mark, answer_count: int, started: Sequence[Notebook], counting: Sequence[Notebook]
-) -> str:
-    """Return a sentence that says which answer counts, or '' if there is only one."""
+def _note_on_several_files(started: Sequence[Notebook], counting: Sequence[Notebook]) -> str:
+    """Return a sentence that says which of the files with an answer counts, or '' if only one came in time."""
     on_time = [file for file in started if not file.too_late]
-    if answer_count == MOST_ANSWERS and not best.passed:
-        return TOO_MANY
     if len(counting) < len(on_time):
         return THE_LATEST
     if len(counting) > 1:
         return IN_FILES
-    if answer_count > 1:
-        return THE_BEST
     return ""
+
+
+def _with_note(best: Mark, graded: _Marks, files_note: str) -> Mark:
+    """If a student has several answers, add a sentence that says which one counts; see `_note_on_several_files`."""
+    if graded.has_more and not best.passed:
+        note = TOO_MANY
+    elif files_note:
+        note = files_note
+    elif len(graded.marks) > 1:
+        note = THE_BEST
+    else:
+        note = ""
+    return replace(best, note=f"{best.note} {note}".strip())

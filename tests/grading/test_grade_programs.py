@@ -14,6 +14,7 @@ import pytest
 
 from raft_lab.cli import grade as command
 from raft_lab.cli.dispatch import main
+from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.grading import marking, programs as graded
 from raft_lab.grading.submission import submissions
 from raft_lab.programs import levels, process, starting as programs
@@ -114,6 +115,14 @@ def test_the_first_name_that_is_there_is_found(path, monkeypatch):
         "ada": [b"1"],
         "kra": [b"3"],
     }
+
+
+@pytest.mark.parametrize(("more", "note"), [(0, marking.IN_FILES), (1, marking.TOO_MANY)])
+def test_the_report_speaks_of_too_many_programs_only_if_one_was_not_graded(more, note, monkeypatch):
+    monkeypatch.setattr(marking, "judge", lambda *_: Verdict(False, "It is wrong."))
+    hand_in({f"ada/raft-{number}.py": "" for number in range(marking.MOST_ANSWERS + more)})
+    (ada,) = submissions("in", programs=["raft.py"])
+    assert marking.grade_answer(ada, "level-1").note == note
 
 
 def test_late_files_do_not_join_a_program_that_came_in_time():

@@ -23,7 +23,7 @@ from raft_lab.compare.situations.small import small_situations
 from raft_lab.grading.assign import split
 from raft_lab.grading.checking import NOT_THE_SAME, AnswerChecker, mark_of
 from raft_lab.grading.forms import Cell
-from raft_lab.grading.marking import MOST_ANSWERS, grade_answer
+from raft_lab.grading.marking import MOST_ANSWERS, THE_BEST, TOO_MANY, grade_answer
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import GRADED
 from raft_lab.grading.sandbox import confinement, encoding, fork_server, seccomp, worker
@@ -332,6 +332,11 @@ def test_an_answer_is_not_graded_without_an_end_because_it_stands_there_very_oft
     monkeypatch.setattr(AnswerChecker, "mark", lambda self, _: marks.append(1) or mark_without_points(self))
     graded([(WHERE, WRONG_VOTE)] * 40)
     assert len(marks) == MOST_ANSWERS
+
+
+@pytest.mark.parametrize(("count", "note"), [(MOST_ANSWERS, THE_BEST), (MOST_ANSWERS + 1, TOO_MANY)])
+def test_the_report_speaks_of_too_many_answers_only_if_one_was_not_graded(count, note):
+    assert graded([(WHERE, f"Mine = {number}") for number in range(count)]).note == note
 
 
 def mark_without_points(checker):
