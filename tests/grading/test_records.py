@@ -246,6 +246,11 @@ def test_a_wrong_answer_is_not_recorded(kernel):
 NOT_RECORDED = {
     "uses concurrent, but the grader lets": "from concurrent.futures import ThreadPoolExecutor"
     + FENCE % "ThreadPoolExecutor(1).submit(max, seen or 0, token).result() == token",
+    "because it uses concurrent": """
+def in_a_thread(*arguments):
+    import math, concurrent.futures
+    return concurrent.futures.ThreadPoolExecutor(1).submit(*arguments).result()"""
+    + FENCE % "in_a_thread(max, seen or 0, token) == token",
     "has changed Log.is_new, which": "Log.is_new = 0" + FENCE % "token >= (seen or Log.is_new)",
     "an answer may not open files": "import codecs\nopen('first', 'w').write('0')"
     + FENCE % "token >= (seen or int(read('first')))"

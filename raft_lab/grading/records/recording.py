@@ -1,10 +1,10 @@
 """Record an answer that earns points in a notebook, or warn the student at once that it cannot be recorded."""
 
+import ast
 import contextlib
 import io
 import linecache
 import logging
-import re
 import sys
 from collections.abc import Callable, Iterator
 from dataclasses import replace
@@ -28,6 +28,7 @@ _NOT_RECORDED = "⚠ This answer could not be recorded for the grader."
 _WHAT_TO_DO = "Please change that, and check the answer again."
 _NEED_RIGHTS = {"concurrent", "multiprocessing", "_thread", "zoneinfo", "sqlite3", "dbm", "shelve"}
 """Modules that work in a kernel, but need the files, threads or processes that the grader refuses."""
+_PLAIN_DATA = (bool, int, float, str, tuple, list, set, frozenset, dict)
 
 
 def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[], Verdict]) -> Verdict:
@@ -67,7 +68,7 @@ def _rehearsed(task: Task, record: Record, verdict: Verdict, seed: int) -> Recor
         return record
     if changed := _change_to_raft_lab(task, record.program):
         return replace(record, warning=f"this notebook has changed {changed}, which belongs to raft_lab itself.")
-    if module := _needs_rights(record.program):
+    if module := _module_that_needs_rights(record.program):
         return replace(record, warning=f"it uses {module}, but the grader lets no answer use files or threads.")
     with _silence():
         graded = rehearse(task, record.program, seed)
@@ -76,10 +77,23 @@ def _rehearsed(task: Task, record: Record, verdict: Verdict, seed: int) -> Recor
     return replace(record, warning=f"a trial of the grader ended with this message: “{graded.summary[:400]}”")
 
 
-def _needs_rights(program: str) -> str:
+def _module_that_needs_rights(program: str) -> str:
     """Return a module that the program imports, and that works in a kernel but not in the grader's process, or ''."""
-    imported = re.findall(r"^\s*(?:from|import) (\w+)", program, re.MULTILINE)
-    return next((module for module in imported if module in _NEED_RIGHTS), "")
+    try:
+        tree = ast.parse(program)
+    except (SyntaxError, ValueError, RecursionError, MemoryError):  # the rehearsal will report it
+        return ""
+    packages = (module.partition(".")[0] for module in _imported_modules(tree))
+    return next((package for package in packages if package in _NEED_RIGHTS), "")
+
+
+def _imported_modules(tree: ast.Module) -> Iterator[str]:
+    """Yield the modules in all import statements, including those inside functions."""
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Import):
+            yield from (alias.name for alias in node.names)
+        elif isinstance(node, ast.ImportFrom) and node.module:
+            yield node.module
 
 
 def _change_to_raft_lab(task: Task, program: str) -> str:
@@ -89,8 +103,8 @@ def _change_to_raft_lab(task: Task, program: str) -> str:
     """
     for cls in _our_classes(task):
         for name, value in vars(cls).items():
-            may_be_used = name in program or name.startswith("__")
-            if may_be_used and _is_the_students(cls, name, value):
+            may_be_used = name in program or name.startswith("__")  # an operator calls a method without its name
+            if may_be_used and _was_set_by_the_notebook(cls, name, value):
                 return f"{cls.__name__}.{name}"
     return ""
 
@@ -104,12 +118,20 @@ def _our_classes(task: Task) -> list[type]:
     return [cls for cls in dict.fromkeys(classes) if is_ours(cls)]
 
 
-def _is_the_students(cls: type, name: str, value: Any) -> bool:
-    """Return whether an attribute of one of our classes is a notebook's function, or a value that our code lacks."""
+def _was_set_by_the_notebook(cls: type, name: str, value: Any) -> bool:
+    """Return whether the student has put this attribute into one of our classes.
+
+    A function tells in which module it was written. Plain data does not, so we look for its name in our source code.
+    """
     if functions := functions_in(value):
         return any(function.__module__ == "__main__" for function in functions)
-    if type(value) not in (bool, int, float, str, tuple, list, set, frozenset, dict) or name.startswith("_"):
+    if name.startswith("_"):  # Python and libraries add such names, which are not in our source code either
         return False
+    return type(value) in _PLAIN_DATA and _is_missing_from_source(cls, name)
+
+
+def _is_missing_from_source(cls: type, name: str) -> bool:
+    """Return whether the modules of a class and of its bases never mention a name, or False if none can be read."""
     source = "".join(_source_of_module(base.__module__) for base in cls.__mro__)
     return bool(source) and name not in source
 
