@@ -62,7 +62,10 @@ def _safe_parts(name: str) -> list[str]:
 
 
 def _refuse_too_large(data: bytes) -> None:
-    """Count the marks of files before opening an archive, since reading a long list of them takes long."""
+    """Check an archive's size and its number of files without opening it, since reading a long list takes long.
+
+    The header of each file contains the same few bytes, so counting these estimates the number of files.
+    """
     file_count = max(data.count(_ZIP_ENTRY), data.count(_TAR_ENTRY))
     if len(data) > LARGEST_BYTES or file_count > MOST_FILES:
         raise ValueError(f"more than {MOST_FILES:,} files or {LARGEST_BYTES >> 20} MiB")
@@ -89,5 +92,6 @@ def _files_in_tar(data: bytes) -> Iterator[NamedBytes]:
     _refuse_too_large(data)
     with tarfile.open(fileobj=io.BytesIO(data), mode="r:") as archive:
         for entry in archive:
-            if entry.isreg() and not entry.issparse() and (content := archive.extractfile(entry)):
+            is_ordinary_file = entry.isreg() and not entry.issparse()  # a sparse file can be huge once it is unpacked
+            if is_ordinary_file and (content := archive.extractfile(entry)):
                 yield NamedBytes(entry.name, content.read())

@@ -63,7 +63,8 @@ class Person(NamedTuple):
         """Return the name for all results. It includes IDs if the name alone does not tell who it is."""
         if has_namesake:
             return f"{self.name} ({', '.join(self.ids)})"
-        if self.ids and not plain(self.name):
+        has_letters_or_digits = bool(plain(self.name))  # a spreadsheet may have left only question marks
+        if self.ids and not has_letters_or_digits:
             return f"{self.name} ({self.ids[0]})"
         return self.name
 
@@ -96,8 +97,10 @@ class ClassList:
         self.titles = [normalize("NFKC", title).casefold() for title in self.header]
         self.platform = _platform_with(self.titles)
         self.name_columns = _name_columns(self.header)
-        self.id_columns = [column for column, title in enumerate(self.header) if _IDS.fullmatch(title)]
 
+        # The titles suggest which columns have IDs. These help to find the students' rows, and the rows then show
+        # which of the columns really tell students apart.
+        self.id_columns = [column for column, title in enumerate(self.header) if _IDS.fullmatch(title)]
         rows = [row for row in map(self._with_restored_ids, rows) if self._is_student(row)]
         self.id_columns = [column for column in self.id_columns if self._tells_students_apart(column, rows)]
         rows_by_person = self._rows_by_person(rows)
@@ -133,18 +136,18 @@ class ClassList:
         return Person(given_name_first, ids)
 
     def _tells_students_apart(self, column: int, rows: list[Row]) -> bool:
-        """Return whether no two students share a value in a column, as they do in "School ID".
+        """Return whether each student has a different value in a column. That is not so in "School ID", for example.
 
         Raises:
             RaftLabError: two students share a value, although the column is for their own IDs or addresses.
         """
         owners: dict[str, str] = {}
         for row in rows:
-            if plain(row[column]) in _NO_ID or _ROUNDED.search(row[column]):
+            if plain(row[column]) in _NO_ID or _ROUNDED.search(row[column]):  # a placeholder, or a damaged number
                 continue
             name = self._person_in(row).name
             first_owner = owners.setdefault(comparable_id(row[column]), name)
-            if plain(first_owner) == plain(name):
+            if plain(first_owner) == plain(name):  # the value is new, or the student is listed twice
                 continue
             if _OWN_IDS.fullmatch(self.header[column]):
                 raise RaftLabError(
@@ -222,6 +225,6 @@ def _name_columns(header: Row) -> list[int]:
     if given and family:
         return given + family
     if full := [column for column in columns if _FULL_NAME.fullmatch(header[column])]:
-        return full[-1:]
+        return full[-1:]  # each of them has the whole name, so one is enough
     unspecific = [column for column in columns if column not in given + family]  # such as "Name" beside "Vorname"
     return given + unspecific + family

@@ -21,6 +21,10 @@ if TYPE_CHECKING:
 _REQUIRED_COLUMNS = {"student", "task", "points"}
 
 
+class _WrongCell(Exception):
+    """A cell of a correction is wrong. The message names its column and its content."""
+
+
 def corrected(results: Results, path: Path, roster: "Roster | None" = None) -> Results:
     """Return the results with the instructor's points. Skip lines about tasks that were not graded this time.
 
@@ -43,28 +47,35 @@ def corrected(results: Results, path: Path, roster: "Roster | None" = None) -> R
         line = dict(zip(titles, row, strict=True))
         if line["task"] in POINTS and line["task"] not in graded_tasks:
             continue
-        if mistake := _apply(line, marks, roster):
-            raise RaftLabError(f"{path}: the line {', '.join(row)!r} matches no result; check the {mistake}")
+        try:
+            student, mark = _mark_named_in(line, marks, roster)
+            marks[student][mark.exercise] = _with_points_of(line, mark)
+        except _WrongCell as cell:
+            raise RaftLabError(f"{path}: the line {', '.join(row)!r} matches no result; check the {cell}") from None
     return Results(tuple(replace(result, marks=tuple(marks[result.student].values())) for result in results.results))
 
 
-def _apply(line: dict[str, str], marks: dict[str, dict[str, Mark]], roster: "Roster | None") -> str:
-    """Correct one of the marks, which are by student and task. Return which cell of the line is wrong, or ''."""
+def _mark_named_in(
+    line: dict[str, str], marks: dict[str, dict[str, Mark]], roster: "Roster | None"
+) -> tuple[str, Mark]:
+    """Return the student and the mark that a line is about. The `marks` are by student and task."""
     name, task = line["student"], line["task"]
     students = roster.students_called(name) if roster else []
     student = students[0] if students else name
     if len(students) > 1 or task not in marks.get(student, {}):
-        return f"student {name!r}" if task in POINTS else f"task {task!r}"
+        raise _WrongCell(f"student {name!r}" if task in POINTS else f"task {task!r}")
+    return student, marks[student][task]
 
-    mark = marks[student][task]
+
+def _with_points_of(line: dict[str, str], mark: Mark) -> Mark:
+    """Return the mark with the points and the reason in a line."""
     points = number(line["points"])
     if points is None or points > mark.max_points:
-        return f"points {line['points']!r}"
-    marks[student][task] = replace(
+        raise _WrongCell(f"points {line['points']!r}")
+    return replace(
         mark,
         points=points,
         passed=mark.passed or points == mark.max_points,
         started=True,
         corrected=f"Corrected from {mark.points:g} to {points:g} points: {line.get('reason', '')}",
     )
-    return ""

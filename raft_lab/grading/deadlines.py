@@ -70,11 +70,13 @@ def in_time(submission: Submission, due: str, roster: Roster | None, latest: boo
         time = _known_time(reported, own_due)
         # Canvas's mark is about the deadline of the class, so it says nothing about an extension.
         is_marked_late = reported == LATE and not extension
-        is_late = time > own_due if time and own_due else is_marked_late
+        can_compare_times = bool(time and own_due)
+        is_late = time > own_due if can_compare_times else is_marked_late
         has_unknown_time = not time and reported != ON_TIME
+        has_code = bool(notebook.cells or notebook.files)
         if is_late:
             files_by_remark[_late_remark(time, counted=not due)].append(notebook.name)
-        elif times_matter and has_unknown_time and (notebook.cells or notebook.files):
+        elif times_matter and has_unknown_time and has_code:
             files_by_remark[_UNKNOWN].append(notebook.name)
         notebooks.append(replace(notebook, handed_in=time, too_late=is_late and bool(due)))
     remarks = tuple(f"{remark}: {', '.join(names)}." for remark, names in files_by_remark.items())
@@ -152,7 +154,7 @@ def has_uncounted_files(remarks: Iterable[str]) -> bool:
 
 def missing_from_download(results: Results, roster: Roster | None) -> list[str]:
     """Return the students without a submission who did hand in, according to Moodle's worksheet."""
-    absent = [result.student for result in results.results if not result.key]
+    absent = [result.student for result in results.results if not result.has_submission]
     return [student for student in absent if _time_on_worksheet(student, roster)]
 
 

@@ -57,7 +57,7 @@ class Zipped:
 def entries(path: Path) -> list[tuple[tuple[str, ...], Zipped]]:
     """Return the files and folders in a zip file, without links, each with the parts of its path.
 
-    If everything is in a folder with the name of the zip file, as after "Compress" in a file manager, leave it out.
+    "Compress" in a file manager puts everything into a folder with the name of the zip file. The paths begin below it.
 
     Raises:
         RaftLabError: the zip file is damaged, too large, or needs a password.

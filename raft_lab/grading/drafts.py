@@ -25,12 +25,13 @@ class HandedOut(NamedTuple):
 
 
 def begun(task: str, notebook: Notebook) -> bool:
-    """Return False if the notebook has the draft, and no cell of the student's own that could be an answer."""
+    """Return whether the student has changed the draft, or has added a cell that could be an answer."""
     original = handed_out(task)
     cells = {_bare_code(cell.source) for cell in notebook.cells}
-    if cells.isdisjoint(original.drafts):
+    if cells.isdisjoint(original.drafts):  # the draft was changed or deleted
         return True
-    exercise, answer = called(task), GRADED[task].defines
+    exercise = called(task)  # such as REQUEST_VOTE
+    answer = GRADED[task].defines  # such as Mine
     own_code = "\n".join(cells - original.cells)
     own_code = re.sub(rf"\b{exercise}\.check\({answer}\b", "", own_code)  # checking the draft again is no answer
     return re.search(rf"\b({exercise}|{answer})\b", own_code) is not None
@@ -42,7 +43,8 @@ def handed_out(task: str) -> HandedOut:
     cells = read_notebook(_lessons_folder() / f"{GRADED[task].lesson}.ipynb").cells
     answer_cell = next(cell.source for cell in cells if GRADED[task].cell in cell.names)
     before, _, after = split(answer_cell)
-    from_nbgrader = [*before, before[-1].replace(BEGIN, "raise NotImplementedError()"), *after]
+    placeholder = before[-1].replace(BEGIN, "raise NotImplementedError()")  # indented like the mark
+    from_nbgrader = [*before, placeholder, *after]
     drafts = {_bare_code(answer_cell), _bare_code("\n".join(from_nbgrader))}
     return HandedOut(answer_cell, drafts, {_bare_code(cell.source) for cell in cells} | drafts)
 

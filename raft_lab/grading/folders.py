@@ -64,7 +64,11 @@ class _Contents:
         # One folder is enough. One file is not: a student may have a file that is named after someone else.
         if self.has_certain_folder or len(self.certain) > 1:
             return True
-        return any(_NO_NAME not in owners or len(owners) > _MOST_COPIES for owners in self._sharing_a_lesson())
+        for owners in self._sharing_a_lesson():
+            are_all_people = _NO_NAME not in owners  # a name such as "old" suggests one student's copies
+            if are_all_people or len(owners) > _MOST_COPIES:
+                return True
+        return False
 
     def are_unclear(self) -> bool:
         """Return whether several names may be those of students, although none of them is certain."""
@@ -106,7 +110,9 @@ class Folders:
         self._lessons = lessons or {task.lesson for task in GRADED.values()}
         self._roster = roster
         self._guess = cache(self._guess_student)
-        self._found_in: defaultdict[str, set[Parts | None]] = defaultdict(set)  # None stands for any certain name
+        # The folders in which each student's name occurs. A name in several folders may be that of several students,
+        # unless it is certain. So all occurrences of a certain name count as one, which is None.
+        self._found_in: defaultdict[str, set[Parts | None]] = defaultdict(set)
 
         files = files_of_a_class(root)
         class_folders = self._find_class_folders(files)
@@ -131,8 +137,9 @@ class Folders:
             yield f"Names that may belong to one student or to several: {some}. To decide it, add --roster CLASS.csv."
 
     def _guess_student(self, name: str) -> _Guess:
+        """Return the student after whom a file or folder may be named."""
         stem = stem_of(name)
-        by_platform = student_of(stem, ())
+        by_platform = student_of(stem, lessons=())  # differs from the stem only if a platform has made the name
         if by_platform != stem or self._is_listed(stem):
             return _Guess(by_platform, is_certain=True)
         numbered = numbered_by_hand(stem)
@@ -168,46 +175,55 @@ class Folders:
                 guess = self._guess(name)
                 if guess.is_certain:
                     contents.certain.add(guess.student)
-                    contents.has_certain_folder |= depth < len(parts) - 1
+                    is_folder = depth < len(parts) - 1
+                    contents.has_certain_folder |= is_folder
                 if lesson:
                     contents.by_lesson[lesson].add(guess.student)
         return folders
 
     def _lesson_in(self, file_name: str) -> str:
         """Return the lesson that is a part of a file's name, else the whole name of a notebook or archive, else ''."""
-        lesson = next((lesson for lesson in self._lessons if lesson in file_name), file_name)
-        if lesson != file_name or file_name.endswith((".ipynb", ".zip")):
+        lesson = next((lesson for lesson in self._lessons if lesson in file_name), None)
+        if lesson is not None and lesson != file_name:
             return lesson
-        return ""
+        return file_name if file_name.endswith((".ipynb", ".zip")) else ""
 
     def _depth_of_student(self, parts: Parts, class_folders: Collection[Parts]) -> int:
-        """Return which part of a path names the student. It is below the innermost folder of a class."""
-        first = max(depth for depth in range(len(parts)) if parts[:depth] in class_folders)
-        last = len(parts) - 1
-        for depth in range(first, last):
+        """Return which part of a path names the student. It is below the innermost folder of a class.
+
+        Prefer a folder with a person's name, then a numbered folder, then a file with a person's name. If there is
+        none of these, take the first part below the class's folder.
+        """
+        below_class = max(depth for depth in range(len(parts)) if parts[:depth] in class_folders)
+        file_depth = len(parts) - 1
+        folder_depths = range(below_class, file_depth)
+        for depth in folder_depths:
             if self._guess(parts[depth]).student:
                 return depth
-        for depth in range(first, last):
-            if re.fullmatch(r"\d+|\w", parts[depth]):  # students may also be numbered
+        for depth in folder_depths:
+            if re.fullmatch(r"\d+|\w", parts[depth]):  # a number or a single letter
                 return depth
-        return last if self._guess(parts[last]).student else first
+        return file_depth if self._guess(parts[file_depth]).student else below_class
 
     def _add(self, parts: Parts, path: Path | Zipped, depth: int) -> None:
         """File a path under the student after whom its part number `depth` is named."""
         name = parts[depth]
         inner = parts[depth + 1 :]
         student = student_of(stem_of(name), self._lessons)
-        if not student and inner and name.casefold() not in self._lessons:
+        is_folder = bool(inner)
+        is_only_a_lesson = name.casefold() in self._lessons
+        if not student and is_folder and not is_only_a_lesson:
             student = name  # a folder such as "07-kubernetes (2)" is still someone's
         if not student:
             self.others["/".join(parts[: depth + 1])] = _NAMES_NOBODY.format(name)
             return
-        if not inner and _is_no_homework(name, student):
+        if not is_folder and _is_no_homework(name, student):
             self.others["/".join(parts)] = ""
             return
 
         files = self.students[student]  # a student with an empty folder is listed, too
-        if parts[-1]:
+        is_empty_folder = parts[-1] == ""
+        if not is_empty_folder:
             time = time_of([stem_of(part) for part in parts[depth:]])
             files.append(File("/".join(inner) or name, path, time))
         self._found_in[student].add(None if self._guess(name).is_certain else parts[:depth])
@@ -237,16 +253,19 @@ class Folders:
 
         choices = [usernames_after(length) for length in range(_count_shared_words(split_names) + 1)]
         best = max(choices, key=lambda usernames: sum(map(self._is_listed, usernames)))
-        if len(names) > 1 and not any(map(self._is_listed, best)):
-            return choices[-1]
-        return best
+        if any(map(self._is_listed, best)):
+            return best
+        if len(names) == 1:  # there is no other name to compare it with
+            return list(names)
+        return choices[-1]
 
 
 def _is_no_homework(file_name: str, student: str) -> bool:
     """Return whether a file outside of all students' folders is a platform's list or the instructor's own document."""
     if file_name.lower() == "index.html":
         return True
-    return student == stem_of(file_name) and not READ.search(file_name)
+    names_no_platform_or_lesson = student == stem_of(file_name)  # `student_of` has found nothing to remove
+    return names_no_platform_or_lesson and not READ.search(file_name)
 
 
 def _count_shared_words(names: Sequence[Sequence[str]]) -> int:

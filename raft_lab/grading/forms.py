@@ -92,9 +92,10 @@ def _decoded(data: bytes) -> str:
 
 def _of_script(text: str) -> Iterator[Cell]:
     """Yield the cells of a script that jupytext (`# %%`) or nbconvert (`# In[1]:`) has made."""
-    with_first_mark = f"# %%\n{text}"
+    with_first_mark = f"# %%\n{text}"  # so that the code above the first mark is a cell, too
     _, *marks_and_code = re.split(r"^(# (?:%%|In ?\[).*)$", with_first_mark, flags=re.MULTILINE)
-    for mark, code in zip(marks_and_code[::2], marks_and_code[1::2], strict=True):
+    marks, sources = marks_and_code[::2], marks_and_code[1::2]  # they take turns
+    for mark, code in zip(marks, sources, strict=True):
         grade_ids = re.findall(r'"grade_id": "([^"]+)"', mark)
         yield Cell(tuple(grade_ids), code.strip("\n"))
 
@@ -106,7 +107,8 @@ def _of_page(text: str) -> Iterator[Cell]:
     else:
         parts = text.split("<pre>")
         if records := records_in(text):  # the notebook was exported without its code
-            yield Cell((), "", result_shown("", text), records)
+            yield Cell(names=(), source="", shown=result_shown(code="", output=text), records=records)
+    # Each part after the first begins with a cell's code. The cell's id is at the end of the part before it.
     for before, part in pairwise(parts):
         highlighted_code, _, output = part.partition("</pre>")
         code = html.unescape(re.sub(r"<[^<>]*>", "", highlighted_code)).strip("\n")

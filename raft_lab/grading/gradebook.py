@@ -31,13 +31,19 @@ def as_table(class_list: ClassList, results: Results, title: str) -> str:
 
 
 def _has_a_grade(result: Result) -> bool:
-    """Return False for a student without a submission, or with only unreadable answers. A 0 would look final."""
+    """Return whether the gradebook gets points for this student, rather than no line at all.
+
+    A student without a submission, or with only unreadable answers, gets none, because a 0 would look final. Points
+    that the instructor has corrected always count.
+    """
     if any(mark.corrected for mark in result.marks):
         return True
-    if not result.key:
+    if not result.has_submission:
         return False
-    has_a_readable_answer = any(mark.started and mark.summary not in result.unread for mark in result.marks)
-    return has_a_readable_answer or not result.unread
+    if not result.unread:
+        return True
+    # The mark for an unreadable file has the sentence about that file as its summary.
+    return any(mark.started and mark.summary not in result.unread for mark in result.marks)
 
 
 def _scaled_points(result: Result, class_list: ClassList) -> str:

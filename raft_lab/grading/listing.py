@@ -90,6 +90,13 @@ def files_of_a_class(root: Path) -> dict[Parts, Path | Zipped]:
     for parts in list(files):
         if parts[-1] == _GRADESCOPES_LIST:
             names_of_folder.update(_read_gradescopes_list(files.pop(parts)))
+    return _with_renamed_folders(files, names_of_folder)
+
+
+def _with_renamed_folders(
+    files: dict[Parts, Path | Zipped], names_of_folder: dict[str, list[str]]
+) -> dict[Parts, Path | Zipped]:
+    """Give folders their new names. If a folder has several, list its files under each of them."""
     renamed = {}
     for parts, path in files.items():
         choices = [names_of_folder.get(name, [name]) for name in parts]

@@ -100,6 +100,7 @@ def _name_beside_lesson(before: str, after: str) -> str:
 
 
 def _by_platform(stem: str) -> re.Match[str] | None:
+    """Return the parts of a name that a learning platform has made, or None for any other name."""
     for pattern in _PLATFORMS:
         match = re.fullmatch(pattern, stem, re.IGNORECASE)
         if not match:
@@ -111,7 +112,7 @@ def _by_platform(stem: str) -> re.Match[str] | None:
 
 
 def _is_canvas(match: re.Match[str]) -> bool:
-    return "late" in match.re.groupindex
+    return "late" in match.re.groupindex  # only Canvas's patterns have this group
 
 
 def numbered_by_hand(stem: str) -> str:
@@ -122,7 +123,7 @@ def numbered_by_hand(stem: str) -> str:
 
 def students_named_in(names: Iterable[str]) -> set[str]:
     """Return the students after whom a learning platform has named these files or folders."""
-    return {student for name in names if (student := student_of(name, ())) != name}
+    return {student for name in names if (student := student_of(name, lessons=())) != name}
 
 
 def is_from_blackboard(name: str) -> bool:
@@ -141,7 +142,9 @@ def time_of(stems: Sequence[str]) -> str:
         return time_in(outer)
     for stem in inner:
         time = time_in(stem)
-        if time not in ("", LATE, ON_TIME) or (time == LATE and "LATE_" in stem):
+        is_a_date = time not in ("", LATE, ON_TIME)
+        is_marked_late = time == LATE and "LATE_" in stem  # Canvas writes capitals; "late_" is a student's own word
+        if is_a_date or is_marked_late:
             return time
     return ""
 

@@ -68,17 +68,24 @@ def read_notebook(path: Path, name: str = "") -> Notebook:
 def read_notebooks(files: Sequence[File]) -> list[Notebook]:
     """Read a student's files. Leave out those that cannot be read if they are probably no homework."""
     notebooks = list(islice(_notebooks_in_all(files), MOST_NOTEBOOKS))
-    without_notes = [notebook for notebook in notebooks if notebook.cells or not _ends_with(notebook.name, ".txt")]
-    if without_notes:
+    without_notes = [notebook for notebook in notebooks if not _is_a_note(notebook)]
+    if without_notes:  # a student who handed in only notes must learn why they could not be read
         notebooks = without_notes
     readable_stems = {stem_of(notebook.name) for notebook in notebooks if notebook.cells}
     homework = [notebook for notebook in notebooks if not _is_an_extra(notebook, readable_stems)]
     return homework or [Notebook("The folder", trouble="it is empty")]
 
 
+def _is_a_note(file: Notebook) -> bool:
+    """Return whether this is a .txt file with plain text, and not a renamed notebook."""
+    return _ends_with(file.name, ".txt") and not file.cells
+
+
 def _is_an_extra(file: Notebook, readable_stems: set[str]) -> bool:
     """Return whether an unreadable file only accompanies the readable ones, as a printed copy or a plot does."""
-    if file.cells or _ends_with(file.name, ".ipynb") or not readable_stems:
+    if file.cells or not readable_stems:
+        return False
+    if _ends_with(file.name, ".ipynb"):  # a damaged notebook is always reported
         return False
     return stem_of(file.name) in readable_stems or _MAY_BE_AN_EXTRA.search(file.name) is not None
 
@@ -113,8 +120,10 @@ def _contents(name: str, path: Path | Zipped) -> list[NamedBytes]:
     """Return the homework in an archive, or else the file itself."""
     refuse_unreadable(path)
     may_have_code = READ.search(name) or _ends_with(name, ".txt")
-    data = path.read_bytes() if may_have_code else b""
-    files = _likely_homework(list(unpacked(name, data))) or [NamedBytes(name, b"")]
+    data = path.read_bytes() if may_have_code else b""  # other files are refused later by their names alone
+    files = _likely_homework(list(unpacked(name, data)))
+    if not files:  # an empty archive is reported like an empty file
+        files = [NamedBytes(name, b"")]
     if len(files) == 1 and _ends_with(files[0].name, ".zip"):  # there is nothing but another archive
         files = _likely_homework(list(unpacked(files[0].name, files[0].data))) or files
     _refuse_whole_class(files)

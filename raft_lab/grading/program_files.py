@@ -27,6 +27,7 @@ def read_programs(student: str, files: Sequence[File], names: Sequence[str]) -> 
     """
     unreadable = []
     uploads: defaultdict[str, Upload] = defaultdict(dict)  # by time
+    # What a platform or the student's name has added in front of the name of a file or folder
     prefix = re.compile(rf"(?:^|(?<=/))(?:{PREFIX}|{re.escape(student)}_)(?=\w)", re.IGNORECASE)
     for file in files:
         try:

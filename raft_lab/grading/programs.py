@@ -66,7 +66,7 @@ def judge(files: Sequence[tuple[str, bytes]], exercise: str, seed: int) -> Verdi
         program_name, _ = files[0]
         start, command = _starter(folder / program_name)
         verdict = _attempt(lives.Runner(command, start), exercise, seed)
-        if any(words in verdict.summary for words in _BAD_LUCK):
+        if any(words in verdict.summary for words in _BAD_LUCK):  # give it a second chance
             verdict = _attempt(lives.Runner(command, start), exercise, seed)
         if _KILLED in verdict.summary:  # a confined program cannot send a signal, so it was not the student
             raise MachineFault("something else ended a program. If this machine is short of memory, use fewer workers")
@@ -102,8 +102,12 @@ def _attempt(runner: lives.Runner, exercise: str, seed: int) -> Verdict:
 
 
 def _starter(file: Path) -> tuple[Start, list[str]]:
-    """Return a replacement for `Popen` and the command for a program. Check that its interpreter starts."""
-    home = file.parent.parent
+    """Prepare a program to run confined, and check that its interpreter starts that way.
+
+    Returns:
+        A replacement for `Popen` that confines its process, and the command that starts the program.
+    """
+    home = file.parent.parent  # the temporary folder that `judge` has made
     try:
         file.chmod(0o700)
         _hand_over(file.parent, above=[home])
@@ -147,7 +151,7 @@ def _start(readable: set[Path], command: Sequence[str], cwd: Path, **options: An
         if confine_program(readable, call_filter) != known_gaps:  # never run with more rights than the instructor knows
             os._exit(1)
 
-    _hand_over(cwd, above=cwd.parents[:2])  # `Process` has made these two
+    _hand_over(cwd, above=cwd.parents[:2])  # the caller has made these two folders, too
     options["env"] = _ENVIRONMENT
     return subprocess.Popen(command, cwd=cwd, preexec_fn=confine, **options)  # noqa: S603
 

@@ -40,7 +40,7 @@ def student_page(result: Result) -> str:
     """Return one student's report as HTML."""
     from raft_lab.view.lab import page
 
-    explained = [mark for mark in result.marks if mark.started or mark.notebook]
+    explained = [mark for mark in result.marks if mark.started or mark.notebook]  # including unchanged drafts
     runs = {mark.exercise: dict(mark.run) for mark in explained if mark.run is not None}
     body = _TEMPLATES.get_template("student.html").render(
         result=result,
@@ -73,7 +73,7 @@ def class_page(results: Results, links: Mapping[str, str]) -> str:
         if mistake.exercise != UNREAD and mistake.reason != NOT_STARTED
     }
     body = _TEMPLATES.get_template("class.html").render(
-        submission_count=sum(1 for result in results.results if result.key),
+        submission_count=sum(1 for result in results.results if result.has_submission),
         has_left_out_lessons=counted is not results,
         left_out=LEFT_OUT,
         to_check=[result for result in counted.results if _needs_a_look(result)],

@@ -123,6 +123,11 @@ class Result(Value):
     remarks: tuple[str, ...] = ()
 
     @property
+    def has_submission(self) -> bool:
+        """Whether the student has handed in anything. Other students are known only from the class list."""
+        return bool(self.key)
+
+    @property
     def points(self) -> float:
         """The sum of the student's points."""
         return sum(mark.points for mark in self.marks)
@@ -215,7 +220,8 @@ class Results(Value):
         """If all lessons were graded, leave out those that nobody handed in, and say so. Otherwise return `self`."""
         if set(self.exercises) != set(GRADED):  # the instructor has chosen the exercises
             return self
-        lessons = {GRADED[mark.exercise].lesson for mark in self._all_marks() if mark.notebook or mark.corrected}
+        marks_for_work = [mark for mark in self._all_marks() if mark.notebook or mark.corrected]
+        lessons = {GRADED[mark.exercise].lesson for mark in marks_for_work}
         all_lessons = {task.lesson for task in GRADED.values()}
         if not lessons or lessons == all_lessons:
             return self

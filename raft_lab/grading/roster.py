@@ -51,7 +51,8 @@ class Roster(ClassList):
     def __init__(self, path: Path) -> None:
         super().__init__(path)
         self._spellings = {student: may_be_called(person.name, *person.ids) for student, person in self.people.items()}
-        self._namesakes: dict[str, str] = {}  # submissions that must not count for the student whom they resemble
+        # Submissions that have the name of a listed student but are someone else's, each with that student; see `among`
+        self._namesakes: dict[str, str] = {}
 
     # Matching one name
 
@@ -64,7 +65,7 @@ class Roster(ClassList):
         """
         if name in self.rows:
             return [name]
-        filed_as = student_of(name, ())
+        filed_as = _filed_as(name)
         if filed_as in self._namesakes:
             return []
         if students := self._exactly(filed_as):
@@ -86,11 +87,15 @@ class Roster(ClassList):
         return [row[position] for student in self._owners(name) for row in self.all_rows[student]]
 
     def _by_name_and_id(self, submission: _NameAndId) -> list[str]:
-        if self._members(str(submission)) or _GROUP_NAME.fullmatch(submission.name):
-            return []  # the number is that of the member who handed in
+        """Return the students who match a submission that has both a name and an ID."""
+        is_group = bool(self._members(str(submission)) or _GROUP_NAME.fullmatch(submission.name))
+        if is_group:
+            return []  # the number is only that of the member who handed in
         by_id = self._with_id_of(submission)
-        # On the same platform, another number means another student with that name.
-        if self._has_number_of_this_platform(submission) or (by_id and submission.is_from_gradescope):
+        # The ID decides if it is from the list's own platform, where another number means another student with that
+        # name. An email address from Gradescope decides only if it is on the list.
+        has_listed_address = submission.is_from_gradescope and bool(by_id)
+        if self._has_number_of_this_platform(submission) or has_listed_address:
             return [] if self._contradiction(submission) else by_id
         # The number may be from another system and equal an ID by chance, so the name must not contradict it.
         by_name = self._exactly(submission.name) or self._despite_damage(submission.name)
@@ -136,16 +141,20 @@ class Roster(ClassList):
 
     def _members(self, name: str) -> list[str]:
         """Return the members of the group after which a submission is named, or an empty list."""
-        filed_as = student_of(name, ())
+        filed_as = _filed_as(name)
         without_id = re.sub(r"_\d+$", "", filed_as)
-        for text in (plain(without_id), plain(filed_as)):
+        for text in (plain(without_id), plain(filed_as)):  # a final number may be a member's ID, or the group's own
             matching = [members for group, members in self.groups.items() if text == _name_in_files(group)]
             if len(matching) == 1:
                 return matching[0]
         return []
 
     def _owners(self, name: str, group_work: bool = False) -> list[str]:
-        """Return the students on the list who get the points of a submission. Its name may be that of a group."""
+        """Return the students on the list who get the points of a submission.
+
+        These are the members of the group after which it is named, or its one student. With `group_work`, they are all
+        members of that student's group.
+        """
         students = self.students_called(name)
         if len(students) != 1:
             return self._members(name)
@@ -166,10 +175,11 @@ class Roster(ClassList):
         roster._namesakes = dict(self._namesakes)
         for (student, _), submissions in self._by_student_and_platform(names).items():
             numbers = {str(submission).rpartition("_")[2] for submission in submissions}
-            if len(numbers) == 1:
+            if len(numbers) == 1:  # they are all from the same person
                 continue
             for submission in submissions:
-                if student not in self._with_id_of(submission) + self._exactly(str(submission)):
+                has_the_students_id = student in self._with_id_of(submission) + self._exactly(str(submission))
+                if not has_the_students_id:
                     roster._namesakes[str(submission)] = student
         return roster
 
@@ -178,7 +188,7 @@ class Roster(ClassList):
         groups = defaultdict(set)
         for name in names:
             students = self.students_called(name)
-            submission = _NameAndId.parse(student_of(name, ()))
+            submission = _NameAndId.parse(_filed_as(name))
             if submission and len(students) == 1 and not _VERSION.fullmatch(submission.id):
                 groups[students[0], submission.platform].add(submission)
         return groups
@@ -186,7 +196,7 @@ class Roster(ClassList):
     def doubts(self, names: Iterable[str]) -> Iterator[str]:
         """Yield remarks about submissions whose name and ID do not agree with the list, and say who gets the points."""
         for name in names:
-            filed_as = student_of(name, ())
+            filed_as = _filed_as(name)
             submission = _NameAndId.parse(filed_as)
             if student := self._namesakes.get(filed_as):
                 yield (
@@ -203,7 +213,8 @@ class Roster(ClassList):
         for name in names:
             student = self.listed_as(name)
             without_id = name.rpartition("_")[0]
-            if student != name and student not in self._exactly(name) + self._exactly(without_id):
+            matches_by_name = student in self._exactly(name) + self._exactly(without_id)
+            if student != name and not matches_by_name:
                 matches[name] = student
         return matches
 
@@ -218,13 +229,17 @@ class Roster(ClassList):
         """
         roster = self.among(result.student for result in results.results)
         blank_marks = tuple(map(_not_handed_in, results.results[0].marks))
-        best = {student: Result(student, "", blank_marks) for student in self.rows}
+        best = {student: Result(student, key="", marks=blank_marks) for student in self.rows}
         for result in results.results:
-            for student in roster._owners(result.student, group_work) or [result.student]:
+            owners = roster._owners(result.student, group_work)
+            if not owners:  # the student is not on the list, and keeps the name of the submission
+                owners = [result.student]
+            for student in owners:
                 remarks = result.remarks
-                if student in self.rows and roster.students_called(result.student) != [student]:
+                is_own_work = roster.students_called(result.student) == [student]
+                if student in self.rows and not is_own_work:
                     remarks += (f"This includes the work that {result.student} handed in.",)
-                so_far = best.get(student, Result(student, "", blank_marks))
+                so_far = best.get(student, Result(student, key="", marks=blank_marks))
                 best[student] = _merged(so_far, result, remarks)
         return Results(tuple(best.values()))
 
@@ -239,6 +254,11 @@ class Roster(ClassList):
         return f"{name}_{participant}_assignsubmission_file_"
 
 
+def _filed_as(name: str) -> str:
+    """Return the student's name and ID in a name that a platform has made. Return any other name unchanged."""
+    return student_of(name, lessons=())
+
+
 def _name_in_files(group: str) -> str:
     """Return the name of a group's files, as `plain` writes it. The group 7 hands in as group7."""
     return f"group{group}" if group.isdigit() else plain(group)
@@ -249,7 +269,10 @@ def _not_handed_in(like: Mark) -> Mark:
 
 
 def _merged(so_far: Result, other: Result, remarks: tuple[str, ...]) -> Result:
-    """Add another submission to a student's result. For each exercise, the better mark counts."""
+    """Add another submission to a student's result. For each exercise, the better mark counts.
+
+    Of two marks with equal points, prefer one that was started, and then one with a remark for the instructor.
+    """
     pairs = zip(other.marks, so_far.marks, strict=True)
     marks = tuple(max(pair, key=lambda mark: (mark.points, mark.started, mark.shown)) for pair in pairs)
     return Result(so_far.student, so_far.key + other.key, marks, so_far.unread + other.unread, so_far.remarks + remarks)

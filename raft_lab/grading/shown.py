@@ -34,7 +34,7 @@ class Shown(Value):
 
 
 def records_of(task: Task, notebook: Notebook) -> list[Record]:
-    """Return the different records of answers to a task. Those in the answer's own cell come first, then the lowest."""
+    """Return the different records of a task. Those in its own cell come first, then from the bottom up."""
     own_cells = [cell for cell in reversed(notebook.cells) if task.cell in cell.names]
     other_cells = [cell for cell in reversed(notebook.cells) if task.cell not in cell.names]
     records = []
@@ -54,10 +54,17 @@ def results_shown(task: Task, notebook: Notebook) -> Iterator[Shown]:
         is_about_task = _is_only_about(task, cell)
         for line in cell.shown.splitlines():
             if line.startswith("✓"):
-                if _praises(task, line, notebook) or (is_about_task and not _praises_any_task(line, notebook)):
+                if _means_passed(task, line, notebook, is_about_task):
                     yield Shown(POINTS[task.name], line, cell)
             elif is_about_task:  # the line is a number
                 yield Shown(float(line), f"{float(line):g} points", cell)
+
+
+def _means_passed(task: Task, line: str, notebook: Notebook, cell_is_about_task: bool) -> bool:
+    """Return whether a line with ✓ is about this task. An unknown sentence belongs to the task that its cell checks."""
+    if _praises(task, line, notebook):
+        return True
+    return cell_is_about_task and not _praises_any_task(line, notebook)
 
 
 def _is_only_about(task: Task, cell: Cell) -> bool:
@@ -100,7 +107,8 @@ def compared_with_output(mark: Mark, task: Task, notebooks: Sequence[Notebook]) 
 
     # A cell may hide its verdict. It still has a record if the answer earned points.
     was_warned = any(record.warning for record in records)
-    if was_warned or (records and not mark.points):
+    has_lost_all_points = bool(records) and not mark.points
+    if was_warned or has_lost_all_points:
         remark = "The notebook's check gave this answer points, so an instructor should look at it."
         return _flagged(mark, remark, records)
     return mark

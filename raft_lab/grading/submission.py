@@ -39,7 +39,7 @@ class Submission(Value):
         """Return a text that differs between submissions. Of the cells' outputs, only the results of checks matter."""
         parts = []
         for file in self.notebooks:
-            time = file.handed_in if self.latest else None
+            time = file.handed_in if self.latest else None  # otherwise it matters only whether a file is too late
             parts.append((file.name, file.trouble, file.too_late, file.cells, file.files, time))
         return hashlib.sha256(repr((self.student, parts)).encode()).hexdigest()
 
@@ -74,7 +74,8 @@ def _may_answer_in_another_cell(notebook: Notebook, task: Task) -> bool:
     cell_names = _cell_names(notebook)
     if task.cell in cell_names:
         return False
-    if cell_names & cells_of_others(task) and not _is_named_after_lesson(notebook, task):
+    is_another_lesson = bool(cell_names & cells_of_others(task)) and not _is_named_after_lesson(notebook, task)
+    if is_another_lesson:
         return False
     mention = re.compile(rf"\b({called(task.name)}|def {task.defines})\b")
     return any(mention.search(cell.source) for cell in notebook.cells)
@@ -127,6 +128,7 @@ def one(
 
 
 def _files_of(student: str, root: Path, roster: Roster | None) -> list[File]:
+    """Return all files in `root`, or only this student's if it is a platform's download with several students."""
     if root.is_file() and root.suffix.lower() != ".zip":
         return [File(root.name, root)]
     paths = [(parts, path) for parts, path in visible(root) if parts[-1]]  # without empty folders
@@ -135,12 +137,18 @@ def _files_of(student: str, root: Path, roster: Roster | None) -> list[File]:
         matches = _students_meant_by(student, by_student, roster)
         if len(matches) == 1:
             return by_student[matches[0]]
-        if root.is_file():  # a student's own folder may have such names by chance, and Gradescope must still grade it
+        # Refuse only a zip file. A student's own folder may have such names by chance, and must still be graded.
+        if root.is_file():
             raise RaftLabError(
                 f"{root} contains the work of {len(by_student)} students, and {student!r} is not exactly one of them. "
                 f"Choose a name such as {min(by_student)!r}, or leave out --student to grade everyone"
             )
-    return [File("/".join(parts), path) for parts, path in paths if isinstance(path, Zipped) or not path.is_symlink()]
+    return [File("/".join(parts), path) for parts, path in paths if not _is_link(path)]
+
+
+def _is_link(path: Path | Zipped) -> bool:
+    """Return whether this is a symbolic link, which may lead to another student's work."""
+    return isinstance(path, Path) and path.is_symlink()
 
 
 def _names_several_students(paths: Sequence[Parts]) -> bool:

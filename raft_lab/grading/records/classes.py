@@ -82,10 +82,19 @@ def _is_reserved_by_enum(name: str) -> bool:
 
 
 def _is_added_automatically(name: str, value: Any) -> bool:
+    """Return whether Python, a library or raft_lab has given a class this attribute, and not the student."""
     function = value.__func__ if isinstance(value, classmethod | staticmethod) else value
     if isinstance(function, FunctionType):
-        is_generated = function.__code__.co_filename == "<string>" and name.startswith("__")
-        return is_generated or package_of(function) in _ADDING_METHODS or name.startswith("__annotate")
-    if name in ("durable", "volatile"):  # every class of servers gets them
+        return _is_added_method(name, function)
+    if name in ("durable", "volatile"):  # every class of servers has them, but they are empty unless they are declared
         return not value
-    return name.startswith("__") or isinstance(value, GetSetDescriptorType | MemberDescriptorType)
+    is_slot = isinstance(value, GetSetDescriptorType | MemberDescriptorType)
+    return name.startswith("__") or is_slot
+
+
+def _is_added_method(name: str, function: FunctionType) -> bool:
+    if name.startswith("__annotate"):  # since Python 3.14, annotations are kept in a function
+        return True
+    # `dataclass` compiles methods such as `__init__` from a string.
+    is_generated = function.__code__.co_filename == "<string>" and name.startswith("__")
+    return is_generated or package_of(function) in _ADDING_METHODS

@@ -19,7 +19,11 @@ def import_of(value: Any) -> tuple[str, str] | None:
 
 
 def _places(value: Any) -> Iterator[tuple[str, str]]:
-    """Yield where the value may be. Packages come before their modules, whose names differ between versions."""
+    """Yield pairs of a module and a name under which the value may be found.
+
+    Exercises and the standard streams do not know their own names, so all of them are tried first. Packages come before
+    their modules, whose names differ between versions.
+    """
     for name in _names_of_exercises():
         yield "raft_lab.course", name
     yield "sys", "stdout"
@@ -38,7 +42,7 @@ def _names_of_exercises() -> Iterator[str]:
                 continue
             yield name
             base = getattr(exercise, "base", None)
-            if getattr(base, "__name__", "Server") != "Server":  # `Server` has a name of its own
+            if isinstance(base, type) and base.__name__ != "Server":  # `Server` can be imported directly
                 yield f"{name}.base"
 
 

@@ -107,7 +107,7 @@ class _Writer:
         stem = preferred_name if preferred_name.isidentifier() else "value"
         name = stem
         number = 1
-        while name in self.values and self.values[name] is not value:
+        while name in self.values and self.values[name] is not value:  # the name is taken
             number += 1
             name = f"{stem}_{number}"
         if name not in self.values:
@@ -116,7 +116,7 @@ class _Writer:
         return name
 
     def assign(self, name: str, value: Any) -> None:
-        """Define a variable, unless that has happened in the meantime."""
+        """Define a reserved variable, unless writing its value has already defined it, as it does for a function."""
         try:
             expression = self.expression(value, preferred_name=name)
         except CannotRecord as error:
@@ -157,7 +157,9 @@ class _Writer:
             return self.function(value)
         if isinstance(value, type):
             return self.class_statement(value)
-        return self.wrapper(value) or self.instance(value, preferred_name)
+        if special := self.without_pickle(value):
+            return special
+        return self.instance(value, preferred_name)
 
     def listed(self, values: Any) -> str:
         return ", ".join(self.expression(value) for value in values)
@@ -192,8 +194,8 @@ class _Writer:
             self.imports.append(statement if name == first else f"{statement} as {name}")
         return self.variables[id(value)] + dot + rest
 
-    def wrapper(self, value: Any) -> str:
-        """Return an expression for one of the values that pickle cannot take apart, or ''."""
+    def without_pickle(self, value: Any) -> str:
+        """Return an expression for a value for which pickle's way of copying does not work, or '' for any other."""
         match value:
             case staticmethod() | classmethod():
                 return f"{type(value).__name__}({self.expression(value.__func__)})"
@@ -237,6 +239,7 @@ class _Writer:
         if hasattr(value, "__setstate__"):
             self.statements.append(f"{name}.__setstate__({self.expression(state)})")
             return
+        # An object with `__slots__` has a pair as its state. Its first part is None if the object has no `__dict__`.
         in_dict, in_slots = state if isinstance(state, tuple) else (state, {})
         attributes = {**(in_dict or {}), **in_slots}
         for key, attribute in attributes.items():
@@ -256,17 +259,20 @@ class _Writer:
         node = definition_of(function)
         used = _outside_variables(function)
         own_class = _class_of_super(function)
-        if own_class is not None and own_class is not inside:
+        if own_class is not None and own_class is not inside:  # a plain `super()` works only inside its own class
             spell_out_super(node)
             used["__class__"] = own_class
-        in_source = {part.id for part in ast.walk(node) if isinstance(part, ast.Name)}
-        new_names = {old: self.variable(_as_global(old), value) for old, value in used.items() if old in in_source}
-        rename(node, new_names)
+        rename(node, self.global_names_for(node, used))
         self.set_defaults(node, function)
         if isinstance(node, ast.Lambda):
             return f"{name} = {ast.unparse(node)}"
         node.name = name
         return ast.unparse(node)
+
+    def global_names_for(self, node: Definition, used: dict[str, Any]) -> dict[str, str]:
+        """Reserve a global variable for each used one that the source mentions. Return their names, by the old ones."""
+        in_source = {part.id for part in ast.walk(node) if isinstance(part, ast.Name)}
+        return {old: self.variable(_as_global(old), value) for old, value in used.items() if old in in_source}
 
     def set_defaults(self, node: Definition, function: FunctionType) -> None:
         """Give the arguments the default values that the function has now."""
@@ -286,7 +292,7 @@ class _Writer:
         for key, value in classes.own_attributes(cls).items():
             if _is_plain_method(value, cls):
                 lines.append(indent(self.definition(value, key, inside=cls), "    "))
-            elif hasattr(value, "__set_name__") or key in ("durable", "volatile"):  # needed to create the class
+            elif _is_needed_to_create_class(key, value):
                 lines.append(f"    {key} = {self.expression(value)}")
             else:
                 set_afterwards.append((key, value))
@@ -348,8 +354,20 @@ def _class_of_super(function: FunctionType) -> type | None:
     return cells["__class__"].cell_contents if "__class__" in cells else None
 
 
+def _is_needed_to_create_class(key: str, value: Any) -> bool:
+    """Return whether an attribute works only if it is inside the `class` statement.
+
+    That is when a descriptor learns its name, and when a class of servers reads the fields that it declares.
+    """
+    return hasattr(value, "__set_name__") or key in ("durable", "volatile")
+
+
 def _is_plain_method(value: Any, cls: type) -> bool:
     """Return whether a class's attribute is a function that can simply be written inside the class."""
-    if not isinstance(value, FunctionType) or vars(value) or import_of(value):
+    if not isinstance(value, FunctionType):
+        return False
+    if vars(value):  # its own attributes must be set by statements after its definition
+        return False
+    if import_of(value):  # it is a library's function
         return False
     return _class_of_super(value) in (None, cls)

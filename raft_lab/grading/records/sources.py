@@ -64,6 +64,7 @@ def _is_compiled_from(body: ast.expr, code: CodeType) -> bool:
     """Tell lambdas on one line apart: some of the code's instructions start inside this body, and none after it."""
     begin = (body.lineno, body.col_offset)
     end = (body.end_lineno or 0, body.end_col_offset or 0)
+    # Instructions that the compiler adds have no end column.
     starts = [(line or 0, column or 0) for line, _, column, end_column in code.co_positions() if end_column]
     return any(begin <= start < end for start in starts) and all(start < end for start in starts)
 
@@ -71,11 +72,15 @@ def _is_compiled_from(body: ast.expr, code: CodeType) -> bool:
 def _spell_out_private_names(definition: Definition, code: CodeType) -> None:
     """Write `self.__limit` as `self._Mine__limit`, as Python does inside a class. The method may leave its class."""
     compiled_names: list[str] = []
-    for inner in nested_code(code, "").values():
+    for inner in nested_code(code, name="").values():
         compiled_names += inner.co_names
     for node in ast.walk(definition):
-        if isinstance(node, ast.Attribute) and node.attr.startswith("__") and not node.attr.endswith("__"):
+        if isinstance(node, ast.Attribute) and _is_private(node.attr):
             node.attr = next((name for name in compiled_names if name.endswith(node.attr)), node.attr)
+
+
+def _is_private(name: str) -> bool:
+    return name.startswith("__") and not name.endswith("__")
 
 
 class _Portable(ast.NodeTransformer):
@@ -92,11 +97,10 @@ class _Portable(ast.NodeTransformer):
 
     def visit_JoinedStr(self, node: ast.JoinedStr) -> ast.AST:
         """Write `f"{names["S1"]}"` as `"{}".format(names["S1"])`."""
-        arguments: list[ast.expr] = []
-        template = _template(node, arguments)
+        arguments = list(_expressions_in(node))
         if not any(map(_contains_a_string, arguments)):
             return node
-        method = ast.Attribute(ast.Constant(template), "format", ast.Load())
+        method = ast.Attribute(ast.Constant(_template(node)), "format", ast.Load())
         return ast.Call(method, [self.visit(argument) for argument in arguments], [])
 
 
@@ -104,14 +108,22 @@ def _contains_a_string(expression: ast.expr) -> bool:
     return any(isinstance(node, ast.Constant) and isinstance(node.value, str | bytes) for node in ast.walk(expression))
 
 
-def _template(node: ast.JoinedStr, arguments: list[ast.expr]) -> str:
-    """Return an f-string as a template for `str.format`, and add its expressions to `arguments`."""
+def _expressions_in(node: ast.JoinedStr) -> Iterator[ast.expr]:
+    """Yield the expressions in an f-string's braces, in the order in which `str.format` needs them."""
+    for part in node.values:
+        if isinstance(part, ast.FormattedValue):
+            yield part.value
+            if isinstance(part.format_spec, ast.JoinedStr):  # such as `width` in f"{term:{width}}"
+                yield from _expressions_in(part.format_spec)
+
+
+def _template(node: ast.JoinedStr) -> str:
+    """Return an f-string without its expressions, as a template for `str.format`."""
     template = ""
     for part in node.values:
         if isinstance(part, ast.FormattedValue):
-            arguments.append(part.value)
-            conversion = f"!{chr(part.conversion)}" if part.conversion > 0 else ""
-            spec = f":{_template(part.format_spec, arguments)}" if isinstance(part.format_spec, ast.JoinedStr) else ""
+            conversion = f"!{chr(part.conversion)}" if part.conversion > 0 else ""  # such as !r
+            spec = f":{_template(part.format_spec)}" if isinstance(part.format_spec, ast.JoinedStr) else ""
             template += "{" + conversion + spec + "}"
         elif isinstance(part, ast.Constant):
             template += str(part.value).replace("{", "{{").replace("}", "}}")
@@ -126,7 +138,7 @@ def rename(definition: Definition, new_names: Mapping[str, str]) -> None:
         elif isinstance(node, ast.arg):  # an inner function may hide one of the names, and must go on hiding it
             node.arg = new_names.get(node.arg, node.arg)
         elif isinstance(node, ast.Global | ast.Nonlocal) and not new_names.keys().isdisjoint(node.names):
-            node.__class__ = ast.Global
+            node.__class__ = ast.Global  # turns `nonlocal` into `global`, since there is no enclosing function now
             node.names = [new_names.get(name, name) for name in node.names]
 
 

@@ -64,7 +64,7 @@ class Answerer:
             description = _describe_class(self.answer, getattr(exercise, "base", Server))
         else:
             description = Description(kind="function", name=getattr(self.answer, "__name__", ""))
-        if description.get("is_subclass") and hasattr(exercise, "refusal"):
+        if description.get("is_subclass") and hasattr(exercise, "refusal"):  # the exercise has rules of its own
             description["refused"] = exercise.refusal(self.answer)
         else:
             description["refused"] = not_allowed(self.answer)
@@ -176,7 +176,7 @@ def _describe_class(answer: type, base: type) -> Description:
         volatile = encoding.pack(dict(answer.volatile))
         refuse_impure(answer)
         impure = ""
-    except HandlerError as error:
+    except HandlerError as error:  # the answer is refused, so its fields do not matter
         durable = volatile = encoding.pack({})
         impure = str(error)
     return Description(
@@ -204,7 +204,8 @@ def _is_plain(answer: type[Server], base: type, own_classes: Sequence[type]) -> 
     """Return whether every step that needs none of the answer's methods is the same as with `base`."""
     has_metaclass = type(answer) is not type
     has_other_bases = not set(answer.__mro__) <= {*base.__mro__, *own_classes}
-    if has_metaclass or has_other_bases or answer.durable or answer.volatile:
+    declares_fields = bool(answer.durable or answer.volatile)
+    if has_metaclass or has_other_bases or declares_fields:
         return False
     attributes = chain.from_iterable(vars(cls).items() for cls in own_classes)
     return all(_is_harmless(name, value, base) for name, value in attributes)
@@ -216,9 +217,12 @@ def _is_harmless(name: str, value: Any, base: type) -> bool:
         return name in _OF_EVERY_CLASS
     if name in FIELDS:  # for example, a property that hides the field
         return False
-    if name in ("durable", "volatile") or not hasattr(base, name):
+    if name in ("durable", "volatile"):  # `_is_plain` has checked that they are empty
         return True
-    return isinstance(value, FunctionType | staticmethod | classmethod) and callable(getattr(base, name))
+    if not hasattr(base, name):  # only the student's own methods can use it
+        return True
+    is_method = isinstance(value, FunctionType | staticmethod | classmethod)
+    return is_method and callable(getattr(base, name))  # it may only replace another method
 
 
 class _AnyClass:

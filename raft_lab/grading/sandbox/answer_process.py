@@ -95,13 +95,18 @@ class AnswerProcess(Answerer):
 
 def _prepare_process(task: str) -> None:
     """Change this process so that a student's code runs quickly, repeatably, and without Raft's own solution."""
-    for any_task in GRADED.values():  # a statement that defines an answer may also check it
-        vars(any_task.exercise)["check"] = lambda *_, **__: Verdict(False, "")
+    _switch_off_checks()
     _remove_from_raft(getattr(GRADED[task].exercise, "missing", ()))
     time.sleep = lambda _: None
     logging.disable()  # an answer may log, even to a file, but nobody reads that here
     logging.FileHandler._open = lambda _: io.StringIO()  # type: ignore[method-assign, assignment, return-value]
     random.seed(0)  # so that a client's random waiting times are the same in every run
+
+
+def _switch_off_checks() -> None:
+    """Let every `check` return at once. A statement that defines an answer may also check it, which takes long."""
+    for task in GRADED.values():
+        vars(task.exercise)["check"] = lambda *_, **__: Verdict(False, "")  # nobody reads this verdict
 
 
 def _predefined_names() -> dict[str, Any]:

@@ -125,7 +125,8 @@ class Asker(ABC):
         result = self.value(Request.CALL, arguments)
         if not isinstance(result, Generator):
             self._call_count += 1
-            if self._call_count <= SAMPLED or self._call_count % SAMPLED == 0:
+            is_in_sample = self._call_count <= SAMPLED or self._call_count % SAMPLED == 0
+            if is_in_sample:
                 self.repeats.append(lambda other: other.gives(arguments, result))
         return result
 
@@ -151,16 +152,23 @@ class Asker(ABC):
             return False
 
     def says(self, calls: Sequence[tuple[tuple[Any, ...], bool]]) -> bool:
-        """Return whether the function returns the right truth values. Each call has its arguments and the right one."""
+        """Return whether the function returns the expected truth value in each of many calls.
+
+        Args:
+            calls: pairs of the arguments and the expected result.
+        """
         for start in range(0, len(calls), BATCH):
             arguments, expected = zip(*calls[start : start + BATCH], strict=True)
             try:
                 results = self.value(Request.CALLS, arguments)
             except HandlerError:
                 return False
-            if results != list(expected) or not all(type(result) is bool for result in results):
+            if results != list(expected):
                 return False
-        self.repeats.append(lambda other: other.says(calls[: 2 * BATCH]))
+            if not all(type(result) is bool for result in results):  # 1 equals True, but is no truth value
+                return False
+        sample = calls[: 2 * BATCH]
+        self.repeats.append(lambda other: other.says(sample))
         return True
 
 

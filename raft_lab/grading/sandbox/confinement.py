@@ -47,7 +47,7 @@ def _limit_answer(last_descriptor: int) -> list[Protection]:
         protections.append(Protection.MEMORY)
     _set_limit(resource.RLIMIT_FSIZE, 0)
     _set_limit(resource.RLIMIT_NPROC, 0)
-    _set_limit(resource.RLIMIT_NOFILE, last_descriptor + 2)
+    _set_limit(resource.RLIMIT_NOFILE, last_descriptor + 2)  # one spare; the limit is the first forbidden number
     if _limit_processor_time():
         protections.append(Protection.TIME)
     _set_limit(resource.RLIMIT_CORE, 0)

@@ -94,12 +94,12 @@ def find(cells: Sequence[Cell], task: Task, predefined: Collection[str]) -> Note
         NoAnswer: the notebook neither checks nor defines an answer.
     """
     search = _Search(cells, task, predefined)
-    answers = [
+    answers = [  # the most likely ones first
         *search.checked_in(search.own_cells),
         *search.checked_in(search.other_cells),
         *search.defined_in(search.own_cells),
     ]
-    note = "" if answers else _IN_ANOTHER_CELL
+    note = "" if answers else _IN_ANOTHER_CELL  # because only the definitions in other cells remain
     answers += search.defined_in(search.other_cells)
     if not answers:
         raise search.why_nothing_was_found()
@@ -158,7 +158,8 @@ class _Search:
         if not answer.depends:
             return
         depends_at_the_end = self.slicer.needed(answer.value, len(self.slicer.statements))
-        if answer.depends[-1] in depends_at_the_end:
+        is_still_the_same_answer = answer.depends[-1] in depends_at_the_end
+        if is_still_the_same_answer:
             yield replace(answer, depends=depends_at_the_end)
 
     def why_nothing_was_found(self) -> NoAnswer:
@@ -243,7 +244,10 @@ def _as_plain_python(source: str) -> str:
 
 
 def _explain_syntax_error(error: Exception, source: str) -> str:
-    reason = "it has marks of a merge conflict" if CONFLICT.search(source) else getattr(error, "msg", "too deep")
+    """Say why a cell cannot be parsed. Other errors than a `SyntaxError` usually mean that it is nested too deeply."""
+    reason = error.msg if isinstance(error, SyntaxError) else "too deep"
+    if CONFLICT.search(source):
+        reason = "it has marks of a merge conflict"
     if isinstance(error, SyntaxError):
         return f"{reason} (line {error.lineno})"
     return reason

@@ -42,6 +42,7 @@ def _number_the_names(tree: ast.Module) -> None:
     new_names: dict[str, str] = {}
     for node in nodes:
         name = _name_in(node)
+        # An attribute or method may only happen to have the name of a variable, as in `log = self.log`.
         is_variable = name in variables and not isinstance(node, ast.Attribute | ast.FunctionDef)
         if is_variable or name in functions:
             new_names.setdefault(name, f"_{len(new_names)}")

@@ -24,6 +24,7 @@ ACCESS_NET_BIND_TCP = 1 << 0
 ACCESS_NET_CONNECT_TCP = 1 << 1
 SCOPE_ABSTRACT_UNIX_SOCKET = 1 << 0
 SCOPE_SIGNAL = 1 << 1
+O_PATH = getattr(os, "O_PATH", 0)  # opens a path only to refer to it; other systems lack it, and never use it here
 
 # The first version of Landlock that can forbid each of these
 VERSION_WITH_REFER = 2
@@ -70,16 +71,21 @@ def restrict(allowed: Iterable[tuple[str | Path, Access]]) -> int:
     Returns:
         The version of Landlock that is now in force, or 0 if none is.
     """
-    version = int(LIBC.syscall(SYS_CREATE_RULESET, None, ctypes.c_size_t(0), CREATE_RULESET_VERSION))
+    version = _version_of_this_kernel()
     ruleset = _create_ruleset(version)
     if ruleset < 0:
         return 0
     for path, rights in allowed:
-        with contextlib.suppress(OSError):
+        with contextlib.suppress(OSError):  # a path that cannot be opened stays forbidden
             _allow(ruleset, Path(path), rights & _rights_known_to(version))
     is_in_force = LIBC.syscall(SYS_RESTRICT_SELF, ruleset, 0) == 0
     os.close(ruleset)
     return version if is_in_force else 0
+
+
+def _version_of_this_kernel() -> int:
+    """Return the kernel's version of Landlock, or -1 if it has none. With this flag, the call creates no ruleset."""
+    return int(LIBC.syscall(SYS_CREATE_RULESET, None, ctypes.c_size_t(0), CREATE_RULESET_VERSION))
 
 
 def _rights_known_to(version: int) -> Access:
@@ -102,8 +108,11 @@ def _create_ruleset(version: int) -> int:
 
 
 def _allow(ruleset: int, path: Path, rights: Access) -> None:
-    descriptor = os.open(path, getattr(os, "O_PATH", 0))  # it is closed when the program starts
+    """Add a rule that gives these rights on a file, or on a folder and everything in it."""
     if not path.is_dir():
         rights &= _FOR_FILES
+    descriptor = os.open(path, O_PATH)  # a rule names its path by a descriptor
     rule = struct.pack("=Qi", rights, descriptor)  # struct landlock_path_beneath_attr
-    LIBC.syscall(SYS_ADD_RULE, ruleset, RULE_PATH_BENEATH, rule, 0)
+    no_flags = 0
+    LIBC.syscall(SYS_ADD_RULE, ruleset, RULE_PATH_BENEATH, rule, no_flags)
+    os.close(descriptor)

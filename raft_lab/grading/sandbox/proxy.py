@@ -87,7 +87,12 @@ class ClassProxy:
 
     @classmethod
     def does_as_raft(cls, exercise: Exercise, seed: int) -> Looked | None:
-        """Return how much a check would search, if the answer is known to do what Raft does in each of its steps."""
+        """Try to spare a check its searches, by comparing the answer's steps with those recorded for Raft.
+
+        Returns:
+            How much the searches have tried with Raft, if the answer does the same in each step. None if it differs or
+            cannot be compared, so that the check must search.
+        """
         if cls.methods is None:
             return None
         expected = expected_steps(exercise, cls.methods, seed)
@@ -199,18 +204,21 @@ def _attributes(description: Description, base: type, sandbox: Asker, missing: C
     """Return the attributes of a class's proxy. Each method that the student has overridden calls the original."""
     own_methods = map(str, description["own_methods"])
     overridden = {name for name in own_methods if hasattr(base, name) and not name.startswith("__")}
+    names_used = frozenset(map(str, description["names_used"]))
+    is_plain = description["is_plain"] is True
     attributes = {
         "__module__": __name__,
         "sandbox": sandbox,
         "base": base,
-        "names_used": frozenset(map(str, description["names_used"])),
-        "methods": frozenset({*missing, *overridden}) if description["is_plain"] is True else None,
+        "names_used": names_used,
+        "methods": frozenset({*missing, *overridden}) if is_plain else None,  # see `ClassProxy`
     }
     return attributes | {name: _forwarding_method(name) for name in overridden - _NEVER_FORWARDED}
 
 
 def _forwarding_method(name: str) -> Any:
     """Return a method that calls the student's method of this name in its process."""
+    # These two are class methods, which get a state as their argument.
     if name == "crashed":
         return classmethod(_forward_crashed)
     if name == "timers":
@@ -225,12 +233,16 @@ def _forwarding_method(name: str) -> Any:
 
 
 def _forward_crashed(cls: Any, state: State) -> State:
-    outcome: Outcome = cls.sandbox.step(cls._rules(), state, Crash(), 0, here=lambda *_: None)
+    """Ask for a crash as if it were a step. It needs the answer's method, so it can never be done here."""
+    outcome: Outcome = cls.sandbox.step(cls._rules(), state, Crash(), now=0, here=lambda *_: None)
     return outcome.state
 
 
 def _forward_timers(cls: Any, state: State) -> tuple[str, ...]:
-    timers = cls.sandbox.value(Request.METHOD, cls._rules(), "timers", state, 0, (state,))
+    """Call `timers(state)`. The request also needs a state and a time for a server, which a class method ignores."""
+    now = 0
+    arguments = (state,)
+    timers = cls.sandbox.value(Request.METHOD, cls._rules(), "timers", state, now, arguments)
     if not isinstance(timers, tuple):
         raise HandlerError(f"{cls.__name__}.timers returns {timers!r:.80}; it must be a tuple of timer names")
     return timers

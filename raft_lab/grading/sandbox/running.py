@@ -46,12 +46,14 @@ class _Kernel:
         """
         waiting = statements
         while waiting:
-            errors = {statement.place: self._try(statement) for statement in waiting}
-            failed = [statement for statement in waiting if errors[statement.place] is not None]
-            to_repeat = [statement for statement in failed if self._is_still_needed(statement)]
+            failures = []
+            for statement in waiting:
+                error = self._try(statement)
+                if error is not None:
+                    failures.append((statement, error))
+            to_repeat = [statement for statement, _ in failures if self._is_still_needed(statement)]
             if len(to_repeat) == len(waiting):
-                first_error = errors[waiting[0].place]
-                assert first_error is not None
+                _, first_error = failures[0]
                 raise first_error
             waiting = to_repeat
 

@@ -21,6 +21,7 @@ LARGEST = 16 << 20  # the most bytes in one reply
 LOST = "something else ended the process in which an answer ran. If this machine is short of memory, use fewer workers"
 SILENT = "It takes too long: it did not reply for"
 ENDED_ITSELF = "It ended its own process or its connection to the grader, for example with os._exit."
+_HUNG_UP = ""  # in place of a reason to give up: the process has closed the connection, and how it ended tells why
 
 
 class Sandbox(Asker, AbstractContextManager["Sandbox"]):
@@ -42,7 +43,8 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
         self.trouble = ""
         self.server = take(hash_seed)
         self.line = self.server.begin()
-        self._requests = pickle.Pickler(SimpleNamespace(write=self.line.sendall), 5)
+        line_as_file = SimpleNamespace(write=self.line.sendall)
+        self._requests = pickle.Pickler(line_as_file, protocol=5)
         self._received = bytearray()
 
     def __exit__(self, *_: object) -> None:
@@ -54,7 +56,7 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
         Args:
             hung_up: whether the process has closed the connection. It then gets a moment to end by itself.
         """
-        if self.line.fileno() < 0:
+        if self.line.fileno() < 0:  # it is already closed
             return ""
         self.line.close()
         self.known.clear()  # a proxy class may stay in a cache for long
@@ -77,14 +79,15 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
         except TimeoutError:
             raise self.give_up(f"{SILENT} {self.silence_s:g} s.") from None
         except (EOFError, OSError):
-            raise self.give_up("") from None
+            raise self.give_up(_HUNG_UP) from None
         except (encoding.Garbage, ValueError, RecursionError) as error:
             raise self.give_up(f"{NO_ANSWER.removesuffix('.')}: {error}"[:300]) from None
 
     def give_up(self, why: str) -> Ended:
-        """End the process, and return the error to raise. `why` is '' if the process itself has hung up."""
-        how = self.close(hung_up=not why)
-        self.trouble = why or _ending(how)
+        """End the process, and return the error to raise. `why` is a sentence for the student, or `_HUNG_UP`."""
+        has_hung_up = why == _HUNG_UP
+        how = self.close(has_hung_up)
+        self.trouble = _ending(how) if has_hung_up else why
         return Ended(self.trouble)
 
     def _receive(self, count: int, deadline: float) -> bytes:

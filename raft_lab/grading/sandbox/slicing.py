@@ -83,6 +83,7 @@ class Slicer:
         effects = _Effects(node, self._ours, self._modules)
         changes = effects.changes & (names.needs | names.binds)  # without local variables
         changes |= names.assigned_by_functions
+        # After `add = names.append`, calling or changing `add` may change `names`.
         changes |= {self.origins[name] for name in changes | effects.calls if name in self.origins}
         binds = set(names.binds)
         if effects.calls & _MAY_DEFINE_ANY_NAME:
@@ -117,10 +118,11 @@ class Slicer:
         """Return the statements that an expression depends on if it is evaluated before statement `end`, in order."""
         chosen: dict[int, Statement] = {}
         covered_from: dict[str, int] = {}  # for each name, the place from which its statements are already chosen
+        # The names whose statements are still to be found, each with the place at which it is used
         waiting = [(name, end) for name in sorted(_global_names(ast.Expr(expression)).needs)]
         while waiting:
             name, used_at = waiting.pop()
-            start = self._last_replacement(name, before=min(used_at, end))
+            start = self._last_replacement(name, before=min(used_at, end))  # a chosen statement may be below `end`
             if name in covered_from and covered_from[name] <= start:
                 continue
             covered_from[name] = start
@@ -138,11 +140,13 @@ class Slicer:
     def _giving_value_to(self, name: str, start: int, end: int) -> list[Statement]:
         """Return the statements between two places that define or change a name.
 
-        If the name is defined only later, the student probably ran that cell earlier, so its statements are included.
+        If none of them defines it, the student probably ran a lower cell earlier. So add the statements about the name
+        in the first cell that defines it. If nothing at all is found, return those that may define any name.
         """
         touching = self._touching.get(name, [])
         statements = [statement for statement in touching if start <= statement.place < end]
-        if hasattr(builtins, name) or any(name in statement.binds for statement in statements):
+        is_defined = hasattr(builtins, name) or any(name in statement.binds for statement in statements)
+        if is_defined:
             return statements
         if definitions := self._binding.get(name):
             statements += [statement for statement in touching if statement.cell == definitions[0].cell]

@@ -40,20 +40,26 @@ def serve(control: socket.socket, judges: bool) -> None:
     """
     _load_everything(judges)
     control.send(READY)
-    child = 0
+    child: int | None = None  # the process id of the running child; there is at most one
     while True:
-        message, descriptors, *_ = socket.recv_fds(control, LONGEST_MESSAGE_BYTES, 1)
-        if child:
+        message, descriptors, *_ = socket.recv_fds(control, LONGEST_MESSAGE_BYTES, maxfds=1)
+        if child is not None:  # the message is END or HUNG_UP, or the grader is gone
             ending = _end(child, patience_s=2.0 if message == HUNG_UP else 0.0)
             control.send(ending.encode())
-            child = 0
-        if not message:
+            child = None
+        if not message:  # the grader is gone
             return
         if message == BEGIN:
-            child = os.fork()
-            if not child:
-                _be_a_child(control, descriptors[0])
-            os.close(descriptors[0])
+            child = _fork_child(control, descriptors[0])
+
+
+def _fork_child(control: socket.socket, descriptor: int) -> int:
+    """Start a child that serves the grader on the socket `descriptor`, and return its process id."""
+    child = os.fork()
+    if child == 0:
+        _be_a_child(control, descriptor)
+    os.close(descriptor)
+    return child
 
 
 def _load_everything(judges: bool) -> None:
@@ -106,7 +112,7 @@ def _end(child: int, patience_s: float) -> str:
     A child that hung up may need a moment to end by itself, so wait for it at most `patience_s`.
     """
     status = _wait_for(child, patience_s)
-    for kill in (os.killpg, os.kill):
+    for kill in (os.killpg, os.kill):  # a new child may not yet have a process group of its own
         with contextlib.suppress(ProcessLookupError, PermissionError):
             kill(child, signal.SIGKILL)
     if status is None:
