@@ -49,7 +49,8 @@ class Replayable:
     def sentences(self) -> list[str]:
         """Describe what happens, in one numbered line for each action."""
         sentences = [str(step.sentence) for step in self.cluster().history[1:]]
-        sentences += [f"{action} fails." for action in self.actions[len(sentences) :]]
+        not_performed = self.actions[len(sentences) :]  # the cluster stops before an action whose handler fails
+        sentences += [f"{action} fails." for action in not_performed]
         return [f"  {number}. {sentence}" for number, sentence in enumerate(sentences, start=1)]
 
     def _beginning(self) -> list[str]:

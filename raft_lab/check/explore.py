@@ -179,8 +179,8 @@ def explore(
                 with ProcessPoolExecutor() as pool:
                     reports = list(pool.map(with_crashes, [0, 1, 2]))
     """
-    names = None if invariants is None else known_names(invariants)
-    chosen = [invariant for invariant in INVARIANTS if names is None or invariant.name in names]
+    chosen_names = None if invariants is None else known_names(invariants)
+    chosen = [invariant for invariant in INVARIANTS if chosen_names is None or invariant.name in chosen_names]
     _check_cluster(cluster)
     bounds = _combine_bounds(bounds, limits)
     _check_questions(reach, until)
@@ -193,7 +193,8 @@ def explore(
     system = RaftSystem(world, bounds, chosen, symmetries(world) if symmetry else ())
 
     difference = None
-    if single_steps and not names and not has_questions:
+    looks_for_any_mistake = not chosen_names and not has_questions
+    if single_steps and looks_for_any_mistake:
         difference = single_step_difference(world.behaviour)
     report = _Exploration(system, reach or {}, until, cluster.code()).run()
     if not report.failure and (why := impurity(world.behaviour)):  # what such a class did proves nothing
@@ -207,7 +208,7 @@ def explore(
 def _check_cluster(cluster: object) -> None:
     if not isinstance(cluster, Cluster):
         raise TypeError(f"explore needs a cluster, as in explore(Cluster(3)), not {cluster!r}"[:_LONGEST_ERROR])
-    if cluster.world.lacks:
+    if cluster.world.lacks:  # only programs lack some actions
         raise ValueError("a search would have to start a program's processes too often: use fuzz(program(…))")
     if cluster.world.paused:
         raise ValueError(f"a search needs servers that can act: first wake {', '.join(sorted(cluster.world.paused))}")
@@ -277,7 +278,14 @@ def _check_symmetry(symmetry: object, world: World) -> None:
 
 
 class _Exploration:
-    """One search, together with the user's questions about each new state."""
+    """One search, together with the user's questions about each new state.
+
+    Attributes:
+        reached: for each question in `reach`, whether it has been true in some state so far.
+        own_invariants: the invariants that the user has added. `RaftSystem` cannot check them, because they need the
+            whole world. So `_stops_at` does.
+        own_invariant_is_broken: whether that is why `_stops_at` has ended the search.
+    """
 
     def __init__(self, system: RaftSystem, reach: Mapping[str, Question], until: Question | None, origin: str) -> None:
         self.system = system
@@ -306,16 +314,16 @@ class _Exploration:
 
     def _find_violation(self) -> Violation | None:
         """Run the search, unless an invariant is broken from the start. Return what is broken, or None."""
+        if violation := self._first_that_counts(broken_in(self.system.start)):
+            return violation
         bounds = self.system.bounds
-        violation = self._first_that_counts(broken_in(self.system.start))
-        if violation is None:
-            needs_worlds = self.reach or self.until or self.own_invariants
-            self.search.run(bounds.depth, bounds.states, self._stops_at if needs_worlds else None)
+        needs_worlds = self.reach or self.until or self.own_invariants  # building a world for each state is slow
+        self.search.run(bounds.depth, bounds.states, self._stops_at if needs_worlds else None)
         if self.search.stopped is not Stop.INTERRUPTED:
-            self.system.behaviour.recheck()
+            self.system.behaviour.recheck()  # raises an error if the handlers now do something else than at first
         if self.search.stopped is Stop.BROKEN or self.own_invariant_is_broken:
             return self._violation_in(self.search.labels)
-        return violation
+        return None
 
     def _stops_at(self, state: int) -> bool:
         """Ask the user's questions and invariants about a new state. Return whether the search ends there."""

@@ -1,4 +1,7 @@
-"""Recognize steps that differ from Raft's in many ways at once, but are still right. No claim is checked for them."""
+"""Recognize steps that differ from Raft's in many ways at once, but are still right. No claim is checked for them.
+
+A *free* class may do anything that a single step cannot judge; see `Case.is_free`.
+"""
 
 from dataclasses import replace
 
@@ -24,15 +27,15 @@ def _commits_more(case: Case) -> bool:
 
 
 def _certainly_committed(case: Case) -> int:
-    """Return the last index that is certainly committed: as known before a crash, or because all members store it."""
+    """Return the last index that the class can know to be committed, although Raft does not count it yet; or 0."""
     before = case.before
     actual = case.actual.state
-    if isinstance(case.situation.event, Restart) and before.extra:  # only the class knows what it has kept
+    if isinstance(case.situation.event, Restart) and before.extra:  # it may have kept commitIndex in a field of its own
         return actual.log.last_index
-    if case.is_crash:
+    if case.is_crash:  # what was committed before stays committed, as far as the log still has it
         index = min(before.commit_index, actual.log.last_index)
         return index if actual.log.same_prefix(before.log, index) else 0
-    if isinstance(actual.role, Leader):
+    if isinstance(actual.role, Leader):  # an entry that every member stores is safe, whatever its term
         return min((peer.match_index for peer in actual.role.progress.values()), default=0)
     return 0
 
@@ -50,8 +53,8 @@ def _appends_more_noops(case: Case) -> bool:
     if was_leader or not (expected.is_leader and actual.is_leader):
         return False
     end = expected.log.last_index
-    has_next_entry = actual.log.first_index <= end + 1 <= actual.log.last_index
-    if not has_next_entry or not actual.log.same_prefix(expected.log, end):
+    is_longer = actual.log.first_index <= end + 1 <= actual.log.last_index
+    if not is_longer or not actual.log.same_prefix(expected.log, end):
         return False
     noop = Entry(actual.current_term, Noop())
     return all(actual.log.entry(index) == noop for index in range(end + 1, actual.log.last_index + 1))
@@ -62,7 +65,9 @@ def _waits(case: Case) -> bool:
 
     That cannot do harm, because messages get lost and servers crash. Only runs can show whether there is progress.
     """
-    if case.actual.messages or case.expected.answers or case.is_crash:
+    if case.actual.messages:
+        return False
+    if case.expected.answers or case.is_crash:  # a client's answer and a crash cannot be put off
         return False
     if _refuses_vote_in_silence(case):
         return True
@@ -70,6 +75,7 @@ def _waits(case: Case) -> bool:
 
 
 def _refuses_vote_in_silence(case: Case) -> bool:
+    """Return whether Raft refuses a vote, and a free class reaches the same state but does not send the refusal."""
     if not (case.is_free and isinstance(case.message, rpc.RequestVote | rpc.PreVote)):
         return False
     for reply in case.expected.messages:
@@ -90,6 +96,7 @@ def _sticks_to_its_leader(case: Case) -> bool:
 def _does_nothing(case: Case) -> bool:
     """Return whether the state is unchanged, except that the class may use its own fields or step down."""
     before = case.before
+    # Undo the two changes that are allowed, and see whether any other is left.
     state = replace(case.actual.state, extra=before.extra)
     if state.role == Follower():
         state = replace(state, role=before.role)

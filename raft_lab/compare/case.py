@@ -33,6 +33,10 @@ class Case(Value):
         object.__setattr__(self, "actual", self._with_waiting_messages(self.actual))
 
     def _with_waiting_messages(self, outcome: Outcome) -> Outcome:
+        """Return the outcome with the messages that this step has produced, whether they were sent or wait.
+
+        When the disk is written, the messages that waited for it count as this step's own.
+        """
         messages = (*outcome.state.waiting, *outcome.messages)
         if not isinstance(self.situation.event, DiskWritten):
             messages = messages[len(self.before.waiting) :]  # those that waited already belong to earlier steps

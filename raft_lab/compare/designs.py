@@ -30,7 +30,7 @@ class _CountsWhenCommitted(Server):
 
 def uses_committed_configuration(server: type[Server]) -> bool:
     """Return whether a class uses a configuration only once it is committed."""
-    if server.configuration is Server.configuration:
+    if server.configuration is Server.configuration:  # the class has not overridden this property
         return False
     with_uncommitted_change = Log(Snapshot(THREE), [*entries((1,)), Entry(1, JOINT)])
     return server(make_state(1, log=with_uncommitted_change)).configuration == THREE

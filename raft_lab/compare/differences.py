@@ -130,7 +130,9 @@ def _only_ignores_optional_rules(
     server: type[Server], situation: Situation, mismatch: Difference, without_rules: MaybeRaft
 ) -> bool:
     """Return whether the class does what Raft does without the optional rules, in a step where that is safe."""
-    if without_rules is None or mismatch.about == "disk" or mismatch.kind == "Restart":
+    if without_rules is None:
+        return False
+    if mismatch.about == "disk" or mismatch.kind == "Restart":  # ignoring these rules would lose data or break leases
         return False
     return difference(server, situation, without_rules) is None
 
@@ -165,7 +167,7 @@ def _with_and_without_rules(server: type[Server]) -> Difference | None:
         return mismatch
     for rules in OPTIONAL:
         variant = with_rules(server, *rules)
-        if variant is server:
+        if variant is server:  # these rules were on already
             continue
         if mismatch := differences(variant, _KINDS_WITH_OPTIONAL_RULES, raft=alike(variant), or_as=alike(server)):
             return replace(mismatch, situation=f"With optional rules ({', '.join(rules)}): {mismatch.situation}")
@@ -184,11 +186,11 @@ def difference(server: type[Server], situation: Situation, raft: MaybeRaft = Non
     expected = _expected_outcome(reference, situation)
     event_before = _fingerprint(situation.event)
     try:
-        actual = stepped(server, _with_first_fields(server, situation))
+        actual = stepped(server, _with_initial_own_fields(server, situation))
     except HandlerError as error:
         contrast = Contrast("Raft can handle this event;", f"your code cannot: {error}.")
         return _describe(situation, contrast, hint(situation), about="error")
-    if _fingerprint(situation.event) != event_before:
+    if _fingerprint(situation.event) != event_before:  # the handler has modified its message
         _forget_situations()
         return _impure(mistake("changed message", server), kind_of(situation))
 
@@ -215,7 +217,10 @@ def _are_equal_but_for_own_fields(expected: Outcome, actual: Outcome) -> bool:
 
 
 def _takes_fewer_entries(case: Case, actual: Outcome, raft: type[Server]) -> bool:
-    """Return whether a follower stores and acknowledges only the first entries of a message, as if it had no others."""
+    """Return whether a follower stores and acknowledges only the first entries of a message, as if it had no others.
+
+    `actual` is the outcome as the class returned it. `case.actual` also counts messages that wait for the disk.
+    """
     request = case.message
     if not isinstance(request, AppendEntries):
         return False
@@ -230,7 +235,7 @@ def _fingerprint(event: Event | Crash) -> int | None:
     """Return a value that changes if a handler modifies the event."""
     try:
         return hash(event)
-    except TypeError:
+    except TypeError:  # the handler has put something mutable into it
         return None
 
 
@@ -241,8 +246,8 @@ def _forget_situations() -> None:
     _expected_outcome.cache_clear()
 
 
-def _with_first_fields(server: type[Server], situation: Situation) -> Situation:
-    """Give a state the first values of the fields that the class declares, if it has none yet."""
+def _with_initial_own_fields(server: type[Server], situation: Situation) -> Situation:
+    """Give a state the initial values of the fields that the class declares, if it has none yet."""
     state = situation.state
     if state.extra or not (server.durable or server.volatile):
         return situation
@@ -260,24 +265,28 @@ _expected_outcome: Any = functools.lru_cache(maxsize=10_000)(stepped)  # only fo
 
 
 def _situations(server: type[Server], kinds: tuple[str, ...]) -> Iterator[Situation]:
-    """Yield small situations, the smallest first.
+    """Yield the situations in which to try a class.
 
-    The values of a class's own fields must fit the rest of the state. A class with such fields is therefore tried only
-    right after a restart, when volatile fields have their first values, and in situations that its own runs reach. So
-    is a class that uses configurations later than Raft, or that prefers some servers.
+    Most classes get the situations of Raft's runs, the smallest first. But some could never be in those states: the
+    values of their own fields must fit the rest, or they prefer some servers, or use configurations later than Raft.
+    They get the situations of their own runs, and if possible those of Raft right after a restart.
     """
+    has_own_fields = bool(server.durable or server.volatile)
     prefers_servers = names_servers(server)
-    if not (server.durable or server.volatile or prefers_servers or uses_committed_configuration(server)):
+    if not (has_own_fields or prefers_servers or uses_committed_configuration(server)):
         yield from small_situations(*kinds)
         return
-    if not server.durable and server.on_restart is Server.on_restart:
-        for situation in small_situations(*kinds):
-            is_just_restarted = situation.state == Server.crashed(situation.state)
-            if is_just_restarted:
-                yield situation
-    # If names matter to the class, its situations must not be renamed.
+    restarts_like_raft = not server.durable and server.on_restart is Server.on_restart
+    if restarts_like_raft:  # its volatile fields then have their initial values
+        yield from filter(_is_just_restarted, small_situations(*kinds))
+    # `situations_of` renames the servers, which is wrong if names matter to the class.
     own_situations = dict.fromkeys(reached(server)) if prefers_servers else situations_of(server)
     yield from (situation for situation in own_situations if kind_of(situation) in kinds)
+
+
+def _is_just_restarted(situation: Situation) -> bool:
+    """Return whether the state has nothing that a crash would erase."""
+    return situation.state == Server.crashed(situation.state)
 
 
 def _announced(server: type[Server], situations: Iterator[Situation]) -> Iterator[Situation]:
@@ -290,7 +299,7 @@ def _announced(server: type[Server], situations: Iterator[Situation]) -> Iterato
         yield from situations
         return
     while batch := list(itertools.islice(situations, AHEAD)):
-        steps = [_with_first_fields(server, situation) for situation in batch]
+        steps = [_with_initial_own_fields(server, situation) for situation in batch]
         foresee([(step.state, step.event, step.now) for step in steps if not isinstance(step.event, Crash)])
         yield from batch
 
@@ -327,6 +336,7 @@ def departure(step: Step) -> Difference | None:
         return None
     recorder = _SituationRecorder(server)
     now = step.schedule.timing.local(step.action.actor, step.schedule.now_us)
+    # Perform the action again, only to learn which states and events it hands to the class.
     step.action.perform(replace(before, behaviour=recorder), now)
     for situation in recorder.situations:
         if mismatch := difference(server, situation):

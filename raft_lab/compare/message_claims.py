@@ -5,7 +5,17 @@ import itertools
 from raft_lab.compare.case import Case, Contrast, compare_values
 from raft_lab.raft import messages as rpc
 from raft_lab.raft.clients import ANSWERED
-from raft_lab.raft.state import Accepted, Answer, Applied, HeartbeatTimeout, Leader, ReadDone, Rejected, State
+from raft_lab.raft.state import (
+    Accepted,
+    Answer,
+    Applied,
+    HeartbeatTimeout,
+    Leader,
+    PendingRead,
+    ReadDone,
+    Rejected,
+    State,
+)
 
 _VoteRequest = rpc.RequestVote | rpc.PreVote
 _VoteReply = rpc.RequestVoteReply | rpc.PreVoteReply
@@ -19,7 +29,9 @@ _ReplicationReply = rpc.AppendEntriesReply | rpc.InstallSnapshotReply
 def vote(case: Case) -> Contrast | None:
     """Compare the replies to a request for a vote. A server may ignore an old request, and may send more besides."""
     request = case.message
-    if not isinstance(request, _VoteRequest) or (case.is_stale and not case.actual.messages):
+    if not isinstance(request, _VoteRequest):
+        return None
+    if case.is_stale and not case.actual.messages:
         return None
     name = case.before.id
     expected = next((sent for sent in case.expected.messages if isinstance(sent, _VoteReply)), None)
@@ -65,7 +77,7 @@ def campaign(case: Case) -> Contrast | None:
             f"with lastLogIndex {request.last_log_index} and lastLogTerm {request.last_log_term};",
             "your code does not.",
         )
-    asked_besides = {request.dst for request in actual - expected}
+    asked_besides = {request.dst for request in actual - expected}  # the receivers of requests that Raft does not send
     if asked_besides and not expected:
         return Contrast(f"{case.before.id} should not ask for votes;", f"your code asks {min(asked_besides)}.")
     if asked_twice := asked_besides & {request.dst for request in expected}:
@@ -128,6 +140,7 @@ def _wrong_term(expected: _ReplicationReply, actual: _ReplicationReply) -> Contr
 
 
 def _compare_match_index(case: Case, expected: _ReplicationReply, actual: _ReplicationReply) -> Contrast | None:
+    """Allow a higher matchIndex than Raft's up to commitIndex, because every leader has the committed entries."""
     highest = max(expected.match_index, case.expected.state.commit_index)
     if expected.match_index <= actual.match_index <= highest:
         return None
@@ -135,6 +148,7 @@ def _compare_match_index(case: Case, expected: _ReplicationReply, actual: _Repli
 
 
 def _compare_hints(case: Case, expected: rpc.AppendEntriesReply, actual: rpc.AppendEntriesReply) -> Contrast | None:
+    """Check that a refusal names the refused index, and suggests no later entry to try next."""
     refused_index = expected.prev_log_index
     if actual.prev_log_index != refused_index:
         return Contrast(f"The reply's prevLogIndex should be {refused_index};", f"yours is {actual.prev_log_index}.")
@@ -311,21 +325,26 @@ def _compare_waiting_reads(expected: Leader, actual: Leader) -> Contrast | None:
     waiting = {read.id: read for read in actual.reads}
     for read in expected.reads:
         kept = waiting.get(read.id)
-        if kept is None or kept.round < read.round or kept.index not in (0, read.index):
+        if kept is None or not _waits_long_enough(kept, read):
             return Contrast(
                 f"The read should wait for heartbeat round {read.round};", "your code does not wait for it."
             )
     return None
 
 
+def _waits_long_enough(actual: PendingRead, expected: PendingRead) -> bool:
+    """Return whether a read waits for Raft's round or a later one, and has Raft's read index or none yet (0)."""
+    return actual.round >= expected.round and actual.index in (0, expected.index)
+
+
 def _compare_acknowledged_rounds(expected: Leader, actual: Leader) -> Contrast | None:
     for peer in sorted(expected.progress.keys() & actual.progress.keys()):
-        true = expected.progress[peer]
+        correct = expected.progress[peer]
         noted = actual.progress[peer]
-        if noted.acked_round != true.acked_round:
-            return compare_values(f"The acked_round of {peer}", true.acked_round, noted.acked_round)
-        if noted.acked_at > true.acked_at:  # an earlier time only shortens the lease
-            return compare_values(f"The acked_at of {peer}", true.acked_at, noted.acked_at)
+        if noted.acked_round != correct.acked_round:
+            return compare_values(f"The acked_round of {peer}", correct.acked_round, noted.acked_round)
+        if noted.acked_at > correct.acked_at:  # an earlier time only shortens the lease
+            return compare_values(f"The acked_at of {peer}", correct.acked_at, noted.acked_at)
     return None
 
 
@@ -341,6 +360,7 @@ def _compare_rounds_in_replies(case: Case) -> Contrast | None:
     request = case.message
     if not isinstance(request, _Replication):
         return None
+    # The leader's lease begins at this time. So an earlier one is safe, and a later one is not.
     latest = expected.sent_at if case.is_stale else request.sent_at
     if actual.sent_at > latest:
         return Contrast("The reply's sent_at should be that of its request;", f"yours is {actual.sent_at}.")

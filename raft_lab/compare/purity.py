@@ -60,14 +60,19 @@ def impurity(server: Any) -> str:
     """
     try:
         refuse_impure(server)
-    except HandlerError as error:
-        return str(error) if type(error) is ImpureHandler else ""
+    except NamesServers:
+        return ""
+    except ImpureHandler as error:
+        return str(error)
+    except HandlerError:  # such as an endless loop
+        return ""
     return ""
 
 
 def refuse_impure(server: Any) -> None:
     """Raise an `ImpureHandler` that says why a class is not pure. This package's own code is trusted."""
-    if not (isinstance(server, type) and issubclass(server, Server)) or not student_code(server).functions:
+    is_server_class = isinstance(server, type) and issubclass(server, Server)
+    if not is_server_class or not student_code(server).functions:
         return
     if server not in _REFUSALS:
         _REFUSALS[server] = _examine(server)
@@ -118,7 +123,7 @@ def _is_impure_module(name: str) -> bool:
 def _check_instructions(server: type[Server]) -> None:
     """Refuse a class that uses an impure built-in function, or imports an impure module inside a function."""
     for place, code in student_code(server).codes.items():
-        function = place.split(":")[0]
+        function = place.split(":")[0]  # a place begins with the name of its function
         for instruction in dis.get_instructions(code):
             name = instruction.argval
             if instruction.opname == "LOAD_GLOBAL" and name in _IMPURE_BUILTINS:
@@ -136,35 +141,46 @@ def _not_allowed(server: type[Server], function: str, used: str) -> ImpureHandle
 
 def _check_behaviour(server: type[Server]) -> None:
     """Run the class in a sample of situations. Refuse it if anything but the state and the event matters."""
-    own_fields = server.initial("S1", small_situations("Crash")[0].state.log).extra
+    any_log = small_situations("Crash")[0].state.log
+    own_fields = server.initial("S1", any_log).extra
     shared = _shared_values(server)
     mentioned = _mentioned_servers(server, shared)
     prefers_servers = False
     for sample, other_names in zip(_sample(), itertools.cycle(_OTHER_NAMES)):
-        copy_of_event = renamed(sample.event, {})  # the handler might change it
-        situation = Situation(replace(sample.state, extra=own_fields), copy_of_event, sample.now)
-        outcome = _try_step(server, situation)
-        _check_nothing_shared_changed(server, shared)
-        if situation.event != sample.event:
-            raise ImpureHandler(mistake("changed message", server))
+        situation = replace(sample, state=replace(sample.state, extra=own_fields))
+        outcome = _checked_step(server, situation, shared)
         if outcome is None:
             continue  # the search that needs this step reports the failure
-        if outcome != _try_step(server, situation):
-            raise ImpureHandler(mistake("two different things", server))
         if _depends_on_names(server, situation, outcome, other_names):
             # A class may prefer servers that it mentions. If other names matter too, the order of a set decides.
             unmentioned = {old: new for old, new in other_names.items() if old not in mentioned}
             if _depends_on_names(server, situation, outcome, unmentioned):
                 raise ImpureHandler(mistake("other names", server))
             prefers_servers = True
-    if prefers_servers:
+    if prefers_servers:  # this is raised last, because any other finding is worse
         raise NamesServers(mistake("other names", server))
+
+
+def _checked_step(server: type[Server], situation: Situation, shared: Mapping[str, object]) -> Outcome | None:
+    """Return the outcome of a step, or None if the handler fails.
+
+    Refuse the class if the step changes its message or a `shared` value, or does something else when it is repeated.
+    """
+    copy = replace(situation, event=renamed(situation.event, {}))  # renaming nothing makes a deep copy
+    outcome = _try_step(server, copy)
+    _check_nothing_shared_changed(server, shared)
+    if copy.event != situation.event:
+        raise ImpureHandler(mistake("changed message", server))
+    if outcome is not None and outcome != _try_step(server, copy):
+        raise ImpureHandler(mistake("two different things", server))
+    return outcome
 
 
 def _mentioned_servers(server: type[Server], shared: Mapping[str, object]) -> frozenset[str]:
     """Return the names of servers that occur in the class's code or in its shared values."""
     constants = [code.co_consts for code in student_code(server).codes.values()]
-    return frozenset(re.findall(r"'(S\d+)'", f"{constants} {shared}"))
+    as_text = f"{constants} {shared}"  # this also shows the names inside tuples, sets and dictionaries
+    return frozenset(re.findall(r"'(S\d+)'", as_text))
 
 
 def _check_nothing_shared_changed(server: type[Server], before: Mapping[str, object]) -> None:
@@ -189,7 +205,10 @@ def _sample() -> Iterator[Situation]:
 
 
 def _try_step(server: type[Server], situation: Situation) -> Outcome | None:
-    """Return the outcome of a step, or None if the handler fails. If it never ends, give up: that is too slow."""
+    """Return the outcome of a step, or None if the handler fails.
+
+    If the handler never ends, pass its error on. Waiting for it in every sample would take too long.
+    """
     event = cast("Event", situation.event)  # the sample has no crashes
     try:
         return server.step(situation.state, event, situation.now)
@@ -200,7 +219,7 @@ def _try_step(server: type[Server], situation: Situation) -> Outcome | None:
 
 
 def as_bag(outcome: Outcome | None) -> object:
-    """Return an outcome without the order of its messages, and without the wording of refusals."""
+    """Return a value for comparing outcomes. It ignores the order of messages and answers, and reasons of refusals."""
     if outcome is None:
         return None
     answers = [replace(answer, reason="") if isinstance(answer, Rejected) else answer for answer in outcome.answers]

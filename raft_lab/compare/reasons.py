@@ -31,6 +31,7 @@ def hint(situation: Situation) -> str:
 
 
 def _precise_rule(case: Case, about: str) -> str | None:
+    """Return the name of the most specific rule that applies. The candidates are tried from specific to general."""
     if name := _rule_for_request(case, about):
         return name
     if case.is_stale:
@@ -45,7 +46,7 @@ def _precise_rule(case: Case, about: str) -> str | None:
 
 
 def _rule_for_request(case: Case, about: str) -> str | None:
-    """Return the rule for handling the request that arrives, if the claim concerns the heart of that handler."""
+    """Return the rule for handling the request that arrives, if the claim concerns that handler's main decision."""
     match case.message, about:
         case rpc.PreVote(), "vote":
             return "pre-vote"
@@ -63,13 +64,14 @@ def _rule_for_request(case: Case, about: str) -> str | None:
 
 
 def _rule_for_claim(case: Case, about: str) -> str | None:
+    """Return a rule for the cases in which the claim that fails is only a symptom, or has several rules."""
     expected = case.expected.state
     appends_configuration = expected.log.configuration_index > case.before.log.configuration_index
     commits_too_much = case.actual.state.commit_index > expected.commit_index
     match about, case.message:
         case "log" | "progress", _ if appends_configuration:
             return "second half of a change"
-        case "log", _ if expected.is_leader and commits_too_much:
+        case "log", _ if expected.is_leader and commits_too_much:  # committing can make a leader append or compact
             return "leader's commit"
         case "commit", _:
             return _commit_rule(case)
@@ -91,6 +93,7 @@ def _commit_rule(case: Case) -> str | None:
 
 
 def _crash_rule(case: Case, about: str) -> str:
+    # Raft keeps commitIndex in a crash only if the class uses committed configurations; see `designs.py`.
     if case.expected.state.commit_index > case.actual.state.commit_index:
         return "configuration after a crash"
     return _CRASH_RULES.get(about, "crash")

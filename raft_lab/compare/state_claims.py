@@ -30,7 +30,7 @@ def role(case: Case) -> Contrast | None:
     actual = case.actual.state.role
     if isinstance(expected, Candidate | PreCandidate):
         is_right = actual == expected or _gives_up(case)
-    elif isinstance(expected, Leader) and expected.asked_over:
+    elif isinstance(expected, Leader) and expected.asked_over:  # it has sent TimeoutNow to its successor
         is_right = isinstance(actual, Leader | Follower)
     else:
         is_right = type(actual) is type(expected)
@@ -59,7 +59,9 @@ def log(case: Case) -> Contrast | None:
     """
     expected = case.expected.state.log
     actual = case.actual.state.log
-    if expected == actual or _compacts_more(case) or leads_without_noop(case) or _deletes_the_conflict(case):
+    if expected == actual:
+        return None
+    if _compacts_more(case) or leads_without_noop(case) or _deletes_the_conflict(case):
         return None
     snapshots_end_together = expected.snapshot.last_included_index == actual.snapshot.last_included_index
     if snapshots_end_together and expected.snapshot != actual.snapshot:
@@ -177,24 +179,30 @@ def progress(case: Case) -> Contrast | None:
 
 
 def _highest_next_index(case: Case, peer: str, expected: Leader) -> int:
-    """Return the highest nextIndex for `peer` that is right after this step."""
+    """Return the highest right nextIndex for `peer`: the one after the log, unless it has just refused entries."""
     after_the_log = case.expected.state.log.last_index + 1
     reply = case.message
-    earlier = case.before.role
     if not isinstance(reply, rpc.AppendEntriesReply) or reply.success or reply.src != peer:
         return after_the_log
+    earlier = case.before.role
     if not isinstance(earlier, Leader) or peer not in earlier.progress:
         return after_the_log
 
-    # The peer has refused entries.
-    highest = earlier.progress[peer].next_index
-    if expected.progress[peer].next_index < highest:  # Raft goes back, so the class must go back by at least one
-        highest -= 1
-    for sent in case.actual.messages:
-        is_retry = isinstance(sent, rpc.AppendEntries) and sent.prev_log_index < max(highest, reply.prev_log_index)
-        if is_retry and sent.dst == peer:
-            return after_the_log  # the missing entries are on their way
+    # If Raft goes back, the class must go back by at least one. If Raft ignores an old refusal, the class may, too.
+    old_next_index = earlier.progress[peer].next_index
+    raft_goes_back = expected.progress[peer].next_index < old_next_index
+    highest = old_next_index - 1 if raft_goes_back else old_next_index
+    if _sends_entries_again(case, peer, before_index=max(highest, reply.prev_log_index)):
+        return after_the_log  # the class may count on the entries that are on their way
     return highest
+
+
+def _sends_entries_again(case: Case, peer: str, before_index: int) -> bool:
+    """Return whether the class sends `peer` an AppendEntries whose prevLogIndex is below `before_index`."""
+    return any(
+        isinstance(sent, rpc.AppendEntries) and sent.dst == peer and sent.prev_log_index < before_index
+        for sent in case.actual.messages
+    )
 
 
 # Timers and notes

@@ -20,7 +20,7 @@ def situation_in_words(situation: Situation) -> str:
         sentences.append(_state_in_words(state))
         if isinstance(state.role, raft.Leader):
             sentences += _leader_in_words(state.role)
-    if situation.now > 60 * _SECOND_US:
+    if situation.now > 60 * _SECOND_US:  # the time is only worth mentioning if it is unusually late
         sentences.append(f"Its clock shows {situation.now // _SECOND_US} s.")
     if isinstance(event, raft.Receive):
         sentences.append(_message_in_words(event.message, state))

@@ -13,12 +13,12 @@ _SNAPSHOT = "Snapshot Is the Prefix"
 
 def neglected_duties(before: World, action: Action, done: Transition) -> Iterator[Violation]:
     """Yield the rules that a program broke in one step."""
-    if action.actor not in before.servers:
+    if action.actor not in before.servers:  # no server acts, or one that did not exist before
         return
     old = before.servers[action.actor]
     new = done.world.servers[action.actor]
     match action:
-        case actions.Wipe():
+        case actions.Wipe():  # a kind of restart, but one that is meant to lose the disk
             return
         case actions.Restart():
             yield from _after_restart(old, new)

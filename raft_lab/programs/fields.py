@@ -39,7 +39,10 @@ class Fields:
                     unread.append((name, value))
 
     def get(self, names: str, default: T) -> T:
-        """Return the first field with one of these names and the type of `default`, or else `default`."""
+        """Return the first field with one of these names and the type of `default`, or else `default`.
+
+        So `default` also says which type is wanted. A whole number may be written as "3" or 3.0, too.
+        """
         for name in names.split():
             value = self.values.get(name)
             if type(value) is type(default):

@@ -10,6 +10,7 @@ from raft_lab.base.values import Value
 from raft_lab.check.fuzz.liveness import ANSWERS, ELECTION, PROGRESS
 from raft_lab.check.fuzz.mixes import Mix
 
+# The weights of the levels. `_OFF` switches off the usual kinds of actions that no program, or not every level, has.
 _OFF = dict.fromkeys(("read", "silence", "check", "write", "propose", "crash", "restart"), 0)
 _ELECTIONS = _OFF | {"timeout": 2.0, "duplicate": 4.0, "drop": 3.0, "partition": 0.6, "lose": 5.0}
 _REPLICATION = _OFF | {"deliver": 25, "timeout": 0.4, "campaign": 3.0, "order": 3.0, "isolate": 1.0, "lose": 10.0}

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
-from raft_lab.check.fuzz.liveness import GOALS, Recovery
+from raft_lab.check.fuzz.liveness import GOALS, recover
 from raft_lab.check.fuzz.runs import fuzz
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.programs.level_mixes import LEVELS, Level, levels_for
@@ -50,15 +50,17 @@ class Attempt(Value):
         stepper = Stepper(run.start)
         for action in run.actions:
             stepper.perform(action)
-        idle_actions = Recovery(stepper, run.violation.invariant).in_vain[:_MOST_IDLE_ACTIONS]
-        return replace(run, actions=(*run.actions, *idle_actions))
+        recovery = recover(stepper, run.violation.invariant)
+        if not recovery.missed_its_goal:
+            return run
+        return replace(run, actions=(*run.actions, *recovery.actions[:_MOST_IDLE_ACTIONS]))
 
     def __str__(self) -> str:
         if self.passed:
             return f"✓ {self.level}: nothing went wrong in {self.runs} runs."
         run = self.counterexample
         whole_run = self.whole_run
-        if run is None or whole_run is None or run == whole_run:
+        if run is None or whole_run is None or run == whole_run:  # there are no idle steps to show
             return f"✗ {self.level}: {self.failure or run}"
         return f"✗ {self.level}: {_describe_standstill(run, whole_run)}"
 
@@ -107,9 +109,10 @@ def _make_run(server: type[Program], level: Level, seed: int, number: int) -> Co
     report = fuzz(server, [seed * _SEEDS_PER_ATTEMPT + number], actions, mix=level.mix, progress=False)
     if report.interrupted:
         raise KeyboardInterrupt
-    is_spot_check = number % 20 == 2  # repeating every run would take twice as long
+    # Only a program that does the same again can be judged. Repeating every run would take twice as long.
+    is_spot_check = number % 20 == 2  # one run in twenty, beginning with an early one
     if report.counterexample or is_spot_check:
-        server.runner.repeat()
+        server.runner.check_repeatable()
     server.runner.stop()
     return report.counterexample
 

@@ -37,7 +37,8 @@ class Life:
         first: the life that has only the first line, which is an `init`.
         length: the number of lines.
         digest: a hash of all lines. Lives are equal if their digests are.
-        printed: what the program wrote to stderr after the latest line.
+        printed: what the program wrote to stderr after the latest line. `Runner.written` fills it in, so that error
+            messages and the lab can show it.
     """
 
     def __init__(self, before: "Life | None", line: str) -> None:
@@ -140,12 +141,18 @@ class Runner:
             raise failure(life, response.problem)
         return response.messages
 
-    def repeat(self) -> None:
-        """Let new processes read what the waiting ones have read. Raise `NotRepeatable` if they act differently."""
+    def check_repeatable(self) -> None:
+        """End the waiting processes, and let new ones read the same lines.
+
+        Raises:
+            NotRepeatable: a new process writes something else, or goes on writing after its last `done`.
+        """
         with _LOCK:
-            for life in self.stop():
-                self._catch_up(life)
-                has_more = (self, life) in _WAITING and _WAITING[self, life].has_more()
+            lives = self.stop()
+            for life in lives:
+                self._catch_up(life)  # this compares each response with the earlier one
+                process = _WAITING.get((self, life))  # None if it has failed
+                has_more = process is not None and process.has_more()
                 self.stop()
                 if has_more:
                     raise NotRepeatable("The program wrote more after `done`. Write `done` once per line, and last.")
@@ -159,15 +166,17 @@ class Runner:
             return lives
 
     def _catch_up(self, life: Life) -> None:
-        """Let a process read what it lacks of this life. Unless it fails, it then waits for its next line."""
+        """Let a process read what it lacks of this life, and store the responses in `_responses`.
+
+        Afterwards, the process is in `_WAITING`, ready for its next line. If it has failed, it is stopped instead.
+        """
         process, unread = self._nearest_process(life)
         try:
             for step in unread:
                 response = self._read(process, step)
                 if response.problem:
-                    problem = f"could not go on, because at an earlier line it {response.problem}"
-                    # If the step is `life` itself, it already has its own response, which stays.
-                    self._responses.setdefault(life.digest, _Response([], problem, response.printed))
+                    if step != life:
+                        self._note_earlier_failure(life, response)
                     return
             _WAITING[self, life] = process
         finally:
@@ -177,8 +186,16 @@ class Runner:
             longest_waiting = next(iter(_WAITING))
             _WAITING.pop(longest_waiting).stop()
 
+    def _note_earlier_failure(self, life: Life, failed: _Response) -> None:
+        """Store a response for a life whose latest line the program never got to read."""
+        problem = f"could not go on, because at an earlier line it {failed.problem}"
+        self._responses.setdefault(life.digest, _Response([], problem, failed.printed))
+
     def _nearest_process(self, life: Life) -> tuple[Process, list[Life]]:
-        """Return a process that has read the beginning of this life, or a new one, and the steps that it lacks."""
+        """Go back through a life, to a step at which a process waits, or else to the latest `init`.
+
+        Return that process or a new one, and the steps that it has not read, the earliest first.
+        """
         unread: list[Life] = []
         step = life
         while (self, step) not in _WAITING:
@@ -192,6 +209,7 @@ class Runner:
         try:
             return Process(self.command, self._disk_at(init), self.start)
         except (Failed, OSError) as error:
+            # If this machine is to blame, one of these two raises an error of its own.
             refuse_shortage(error)
             refuse_full_disk()
             reason = str(error.strerror if isinstance(error, OSError) else error)
@@ -204,10 +222,11 @@ class Runner:
         if init.before is None:
             return {}
         if init.digest not in self._disks:
-            self._catch_up(init.before)
+            self._catch_up(init.before)  # bring a process to the moment of the crash
             self.written(init.before)  # raises an error if that process has failed
             refuse_full_disk()
-            self._disks[init.digest] = _WAITING.pop((self, init.before)).crash()
+            process = _WAITING.pop((self, init.before))
+            self._disks[init.digest] = process.crash()
         return self._disks[init.digest]
 
     def _read(self, process: Process, life: Life) -> _Response:
@@ -263,22 +282,39 @@ def _when(life: Life) -> str:
 
 def _describe_difference(life: Life, first: _Response, second: _Response) -> str:
     """Name the first difference between two responses to the same lines."""
-    pairs = zip_longest(first.messages, second.messages)
-    old, new = next(((old, new) for old, new in pairs if old != new), (None, None))
-    if old and new and old["dest"] == new["dest"]:
-        keys = ("type", *old["body"], *new["body"])
-        key = next((key for key in keys if old["body"].get(key) != new["body"].get(key)), "type")
-        old, new = _excerpt(old, key), _excerpt(new, key)
+    old, new = _first_difference(first.messages, second.messages)
     return (
-        f"The program did something else when a run was repeated. {_when(life)}, it first {_deed(first, old)}, but the "
-        f"second time it {_deed(second, new)}. A program must not use random numbers, the time, threads that race, or "
-        "files outside its working directory. If you have changed it in the meantime, start again."
+        f"The program did something else when a run was repeated. {_when(life)}, it first {_what_it_did(first, old)}, "
+        f"but the second time it {_what_it_did(second, new)}. A program must not use random numbers, the time, threads "
+        "that race, or files outside its working directory. If you have changed it in the meantime, start again."
     )
+
+
+def _first_difference(first: list[JsonMessage], second: list[JsonMessage]) -> tuple[object, object]:
+    """Return the first two messages that differ, with None for a missing one.
+
+    If both go to the same receiver, return only excerpts with the first field that differs.
+    """
+    for old, new in zip_longest(first, second):
+        if old == new:
+            continue
+        if old is None or new is None or old["dest"] != new["dest"]:
+            return old, new
+        key = _first_differing_key(old["body"], new["body"])
+        return _excerpt(old, key), _excerpt(new, key)
+    return None, None
+
+
+def _first_differing_key(old: dict[str, Any], new: dict[str, Any]) -> str:
+    for key in ("type", *old, *new):
+        if old.get(key) != new.get(key):
+            return key
+    return "type"  # the difference is elsewhere, such as in the sender
 
 
 def _excerpt(message: JsonMessage, key: str) -> dict[str, Any]:
     return {"dest": message["dest"], "type": message["body"]["type"], key: message["body"].get(key)}
 
 
-def _deed(response: _Response, message: object) -> str:
+def _what_it_did(response: _Response, message: object) -> str:
     return response.problem or f"wrote {json.dumps(message)[:300]}"

@@ -29,7 +29,7 @@ _INDEFINITE_ERRORS = (0, 13)  # Maelstrom's timeout and crash: the request may s
 
 
 def request_of(command: str) -> dict[str, str] | None:
-    """Return the body of the message for a command such as "set x 1", or None if there is none."""
+    """Return the body of the message for a command such as "set x 1" or "write x 1", or None if there is none."""
     for kind, form in REQUESTS.items():
         words = command.split(maxsplit=len(form.fields))
         if len(words) == 1 + len(form.fields) and words[0] in (form.verb, kind):
@@ -60,4 +60,5 @@ def result_of(body: dict[str, Any]) -> str | None:
 
 def is_definite_error(body: dict[str, Any]) -> bool:
     """Return whether an answer says that the request has failed, and will never take effect."""
-    return body["type"] == "error" and Fields(body).get("code", -1) not in _INDEFINITE_ERRORS
+    no_code = -1  # an error without a code counts as definite
+    return body["type"] == "error" and Fields(body).get("code", no_code) not in _INDEFINITE_ERRORS

@@ -34,7 +34,23 @@ def program(*command: Word | Sequence[Word]) -> type[Program]:
         RaftLabError: there is no such program, or it does not answer the first message as it must.
 
     Example:
-        These lines need a program of your own::
+        The smallest program answers each line with its state, which never changes:
+
+        >>> import pathlib, tempfile
+        >>> from raft_lab import Cluster, program
+        >>> source = '''
+        ... import json, sys
+        ... done = {"type": "done", "term": 0, "role": "follower", "vote": None, "commit": 0, "log": []}
+        ... for line in sys.stdin:
+        ...     print(json.dumps({"dest": "lab", "body": done}), flush=True)
+        ... '''
+        >>> path = pathlib.Path(tempfile.mkdtemp(), "idle.py")
+        >>> _ = path.write_text(source)
+        >>> cluster = Cluster(3, server=program(path))
+        >>> cluster.world.servers["S1"].is_leader
+        False
+
+        Other languages work in the same way::
 
             cluster = Cluster(3, server=program("./my-raft"))
             report = fuzz(program(["ruby", "raft.rb"]))
@@ -68,7 +84,7 @@ def command_of(*given: str) -> tuple[str, ...]:
     words = _split(given)
     executable, *arguments = (_absolute_if_it_exists(word) for word in words)
     path = Path(executable)
-    if path.is_dir() and not shutil.which(words[0]):
+    if path.is_dir() and not shutil.which(words[0]):  # a folder may have the name of a command, such as "go"
         raise RaftLabError(f"{words[0]} is a folder; name the program in it")
     suffix = path.suffix.lower() if path.is_file() else ""
     if suffix in _COMPILERS:

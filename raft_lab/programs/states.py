@@ -24,6 +24,7 @@ _REQUIRED = {  # the fields that every `done` must have, with their spellings
 _SNAPSHOT_INDEX = "snapshotindex lastincludedindex snapindex lastsnapshotindex baseindex"
 _SNAPSHOT_TERM = "snapshotterm lastincludedterm snapterm lastsnapshotterm baseterm"
 _COMMAND_FIELDS = ("command", "cmd", "op", "data", "value")
+_NO_NUMBER = -1  # the default for a field that should be a whole number, but is something else
 _to_json = json.JSONEncoder(sort_keys=True).encode
 
 
@@ -32,11 +33,12 @@ def state_of(done: Fields, old: State, received: Message | None) -> State:
     for name, spellings in _REQUIRED.items():
         if not done.has(spellings):
             raise Failed(f'wrote a `done` without "{name}". Write it each time, even if it is 0 or empty')
-    term = done.get(NAMES["term"], -1)
-    commit = done.get(NAMES["commit"], -1)
+    term = done.get(NAMES["term"], _NO_NUMBER)
+    commit = done.get(NAMES["commit"], _NO_NUMBER)
     if term < 0 or commit < 0:
         raise Failed('wrote a `done` whose "term" or "commit" is not a whole number from 0 on. Entries count from 1')
-    if done.get(NAMES["vote"], -1) >= 0 and not old.id.isdecimal():
+    vote_is_number = done.get(NAMES["vote"], _NO_NUMBER) >= 0  # a negative one is a common way to write "no vote"
+    if vote_is_number and not old.id.isdecimal():
         raise Failed('wrote a `done` whose "vote" is a number. Write the name of the server, such as "S2", or null')
     vote = server_name(done.get(NAMES["vote"], ""))
     log = _log(done, old.log, received)
@@ -51,7 +53,7 @@ def state_of(done: Fields, old: State, received: Message | None) -> State:
 def _role(done: Fields, old: State, term: int, received: Message | None) -> Role:
     """Return the role. What a program need not say, such as who has voted for it, follows from its messages."""
     word = done.get(NAMES["role"], "").lower()
-    stem = ROLE.search(word)
+    stem = ROLE.search(word)  # "lead", "foll" or "cand"
     if stem is None:
         raise Failed('wrote a `done` whose "role" is not one of the words "follower", "candidate" and "leader"')
     earlier = old.role if old.current_term == term else None  # a new term makes the old role irrelevant
@@ -59,19 +61,23 @@ def _role(done: Fields, old: State, term: int, received: Message | None) -> Role
         return Leader(_progress(done, old.id))
     if stem.group() == "foll":
         return Follower(_known_leader(earlier, term, received))
-
-    votes = {old.id}
     if word.startswith("pre"):
-        if isinstance(earlier, PreCandidate):
-            votes = set(earlier.votes)
-        if isinstance(received, rpc.PreVoteReply) and received.vote_granted:
-            votes.add(received.src)
-        return PreCandidate(frozenset(votes))
-    if isinstance(earlier, Candidate):
-        votes = set(earlier.votes)
+        return PreCandidate(_pre_votes(old.id, earlier, received))
+    return Candidate(_votes(old.id, earlier, term, received))
+
+
+def _pre_votes(candidate: str, earlier: Role | None, received: Message | None) -> frozenset[str]:
+    votes = earlier.votes if isinstance(earlier, PreCandidate) else frozenset({candidate})
+    if isinstance(received, rpc.PreVoteReply) and received.vote_granted:
+        return votes | {received.src}
+    return votes
+
+
+def _votes(candidate: str, earlier: Role | None, term: int, received: Message | None) -> frozenset[str]:
+    votes = earlier.votes if isinstance(earlier, Candidate) else frozenset({candidate})
     if isinstance(received, rpc.RequestVoteReply) and received.vote_granted and received.term == term:
-        votes.add(received.src)
-    return Candidate(frozenset(votes))
+        return votes | {received.src}
+    return votes
 
 
 def _progress(done: Fields, leader: str) -> FrozenMap[str, Progress]:
@@ -97,33 +103,48 @@ def _known_leader(earlier: Role | None, term: int, received: Message | None) -> 
 
 
 def _log(done: Fields, old: Log, received: Message | None) -> Log:
-    """Return the log. A `done` lists either all entries after the snapshot, or only those that replace the old end."""
-    is_whole = done.has(NAMES["log"])
-    snapshot_index = done.get(_SNAPSHOT_INDEX, 0)
-    snapshot_term = done.get(_SNAPSHOT_TERM, 0)
-    entries = entries_of(done.get(NAMES["log"] if is_whole else NAMES["entries"], []))
-    # Many programs begin their log with a dummy entry of term 0, so that real entries count from 1.
-    dummies = 1 if is_whole and entries and entries[0].term <= 0 else 0
-    real_entries = entries[dummies:]
-    is_json_object = bool(done.get(NAMES["log"], {}))
-    if is_json_object or any(entry.term <= 0 for entry in real_entries):
-        raise Failed('wrote a `done` whose "log" is not a list of entries such as {"term": 1, "command": …}')
+    """Return the log that a `done` describes, in one of two ways.
 
-    first = done.get(NAMES["first"], snapshot_index + 1 - dummies)
+    Either "log" lists all entries after the snapshot. Or "entries" lists only a new end, which replaces the old log
+    from the index "from" on.
+    """
+    is_whole = done.has(NAMES["log"])
+    listed = entries_of(done.get(NAMES["log"] if is_whole else NAMES["entries"], []))
+    # Many programs begin their log with a dummy entry of term 0, so that real entries count from 1.
+    dummies = 1 if is_whole and listed and listed[0].term <= 0 else 0
+    entries = listed[dummies:]
+    _check_entries(done, entries)
+
+    snapshot_index = done.get(_SNAPSHOT_INDEX, 0)
+    first_listed = done.get(NAMES["first"], snapshot_index + 1 - dummies)  # the index of `listed[0]`
     known_up_to = snapshot_index if is_whole else max(snapshot_index, old.last_index)
-    if not 0 <= first <= known_up_to + 1:
-        raise Failed(f'wrote a `done` whose entries begin at index {first}, with a gap. Is "snapshot_index" missing?')
-    return with_end(_with_snapshot(old, snapshot_index, snapshot_term, received), first + dummies, real_entries)
+    if not 0 <= first_listed <= known_up_to + 1:
+        raise Failed(
+            f'wrote a `done` whose entries begin at index {first_listed}, with a gap. Is "snapshot_index" missing?'
+        )
+    log = _with_snapshot(old, snapshot_index, done.get(_SNAPSHOT_TERM, 0), received)
+    return with_end(log, first_listed + dummies, entries)
+
+
+def _check_entries(done: Fields, entries: list[Entry]) -> None:
+    """Refuse a log that is a JSON object instead of a list, or that has entries without a term."""
+    is_json_object = bool(done.get(NAMES["log"], {}))
+    if is_json_object or any(entry.term <= 0 for entry in entries):
+        raise Failed('wrote a `done` whose "log" is not a list of entries such as {"term": 1, "command": …}')
 
 
 def _with_snapshot(log: Log, index: int, term: int, received: Message | None) -> Log:
-    """Return the log with a snapshot that ends at this entry. Its members follow from the message or from the log."""
+    """Return the log with a snapshot that ends at this entry."""
     old = log.snapshot
     if (index, term) == (old.last_included_index, old.last_included_term):
         return log
-    source = received.snapshot if isinstance(received, rpc.InstallSnapshot) else old
-    members = source.configuration if source.last_included_index == index else log.configuration_at(index)
-    kept = log.after(index) if index >= old.last_included_index else ()
+    # A program does not report its snapshot's members. They are those of the snapshot that it got or had, if that ends
+    # at the same entry. Otherwise, it has compacted its own log.
+    known = received.snapshot if isinstance(received, rpc.InstallSnapshot) else old
+    members = known.configuration if known.last_included_index == index else log.configuration_at(index)
+    kept = (
+        log.after(index) if index >= old.last_included_index else ()
+    )  # after an older snapshot, they would leave a gap
     return Log(Snapshot(members, index, term), kept)
 
 
@@ -144,6 +165,7 @@ def _entry(text: str) -> Entry:
 
 
 def _content(entry: Fields) -> Command | Configuration | Noop:
+    """Return what an entry contains: a client's request, a list of members, any other command, or nothing."""
     kind = entry.get("type op", "").lower()
     if kind in REQUESTS:
         return Command(command_in(entry, kind))
@@ -154,7 +176,7 @@ def _content(entry: Fields) -> Command | Configuration | Noop:
     commands = [entry.values[name] for name in _COMMAND_FIELDS if name in entry.values]
     if not commands:
         return Command("a command")  # the program reports only terms
-    command = next(filter(None, commands), None)
+    command = next((command for command in commands if command), None)  # a struct may also have empty fields
     return Noop() if _means_nothing(command) else Command(printable(str(command)[:1000]))
 
 

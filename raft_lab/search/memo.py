@@ -21,7 +21,7 @@ class MemoizedServer:
     """
 
     def __init__(self, behaviour: Behaviour) -> None:
-        self.__name__ = behaviour_name(behaviour)
+        self.__name__ = behaviour_name(behaviour)  # error messages use this object like the class that it wraps
         self.behaviour = behaviour
         self.initial = behaviour.initial
         self.outcomes: dict[tuple[State, Event], Outcome] = {}
@@ -40,7 +40,7 @@ class MemoizedServer:
         return outcome
 
     def recheck(self, limit: int = 2_000) -> None:
-        """Run the first steps again after all others, and raise an `ImpureHandler` if an outcome differs."""
+        """Repeat the first `limit` steps at the end of a search. Raise an `ImpureHandler` if an outcome differs."""
         if not self.trusted:
             for (state, event), outcome in list(self.outcomes.items())[:limit]:
                 self._repeat(state, event, outcome)

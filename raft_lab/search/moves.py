@@ -155,11 +155,11 @@ class Moves:
         if left.transfers:
             for successor in sorted(state.configuration.voters - {leader}):
                 yield Option(act.TransferLeadership(leader, successor), "transfers")
-        appending = [*self._commands(state, left), *self._changes_of_members(state, left)]
-        if appending and state.log.last_index >= self.bounds.log:
+        adding_entries = [*self._commands(state, left), *self._changes_of_members(state, left)]
+        if adding_entries and state.log.last_index >= self.bounds.log:
             self.hit.add("log")
         else:
-            yield from appending
+            yield from adding_entries
 
     def _commands(self, state: State, left: Bounds) -> Iterator[Option]:
         if left.commands:
@@ -183,6 +183,7 @@ class Moves:
                 yield Option(act.Reconfigure(leader, voters, current.learners - voters, single=True), "single_changes")
 
     def _name_of_next_read(self, left: Bounds) -> str:
+        """Name the reads of a run r1, r2 and so on, but skip the names that were in use before the search."""
         reads_so_far = self.bounds.reads - left.reads
         names = (f"r{number}" for number in itertools.count(1))
         free_names = (name for name in names if name not in self.reads)

@@ -8,6 +8,9 @@ server. So nothing here needs to know what an action means. The results of invar
 
 Votes are the part of the history that differs most. Each server's state therefore includes its own votes, so a step
 need not be performed again just because other servers have voted differently.
+
+Arguments such as `server`, `ghosts`, `left` (what is left of the bounds) and `message` are numbers. `locals.seen` and
+`messages.seen` turn them back into values.
 """
 
 import itertools
@@ -100,11 +103,11 @@ class RaftSystem:
         self.locals: Interned[Any] = Interned()
         self.messages: Interned[Message] = Interned()
 
-        self._scopes = by_scope(invariants)
+        self._scopes = by_scope(invariants)  # the invariants by what they look at; see `Scope`
         self._renamer: Callable[[Renaming], Callable[[Any], Any]] = cache(partial(permuter, self.names))
-        self._options = cache(self._list_options)
-        self._move = cache(self._compute_move)
-        self._is_sound = cache(self._check_server)
+        self._cached_options = cache(self._list_options)
+        self._cached_move = cache(self._compute_move)
+        self._cached_is_sound = cache(self._is_sound)
         self._compatible: dict[int, set[int]] = defaultdict(set)  # for each server: those that it is known to fit
 
     # Moves
@@ -139,21 +142,22 @@ class RaftSystem:
             parts.append(((bounds,), partial(self._network_faults, message)))
         return parts
 
-    def _own_moves(self, locals: Vector) -> Iterator[Move]:
-        server, ghosts, left = locals
-        for action, left_after in self._options(server, left):
-            if move := self._move(server, ghosts, action):
+    def _own_moves(self, local_states: Vector) -> Iterator[Move]:
+        server, ghosts, left = local_states
+        for action, left_after in self._cached_options(server, left):
+            if move := self._cached_move(server, ghosts, action):
                 yield move._replace(locals=(*move.locals, left_after))
 
-    def _arrivals(self, message: int, locals: Vector) -> Iterator[Move]:
-        receiver, ghosts = locals
+    def _arrivals(self, message: int, local_states: Vector) -> Iterator[Move]:
+        receiver, ghosts = local_states
         if self.locals.seen[receiver].crashed:
             return
-        if move := self._move(receiver, ghosts, Deliver(self.messages.seen[message]), message):
+        if move := self._cached_move(receiver, ghosts, Deliver(self.messages.seen[message]), message):
             yield move
 
-    def _network_faults(self, message: int, locals: Vector) -> Iterator[Move]:
-        left: Bounds = self.locals.seen[locals[0]]
+    def _network_faults(self, message: int, local_states: Vector) -> Iterator[Move]:
+        (bounds,) = local_states
+        left: Bounds = self.locals.seen[bounds]
         sent = self.messages.seen[message]
         if left.drops:
             yield Move(Drop(sent), (self.locals[left.less("drops")],), taken=message)
@@ -170,7 +174,10 @@ class RaftSystem:
         )
 
     def _compute_move(self, server: int, ghosts: int, action: Action, taken: int | None = None) -> Move | None:
-        """Return the move for `action`, or None if the server refused it and nothing happened."""
+        """Return the move for `action`, or None if the server refused it and nothing happened.
+
+        If the action is a delivery, `taken` is the number of its message.
+        """
         local: Local = self.locals.seen[server]
         history: Ghosts = self.locals.seen[ghosts]
         done = self._perform_alone(local, history, action)
@@ -180,15 +187,22 @@ class RaftSystem:
         if isinstance(done.reply, Rejected) and not done.sent and new == old:  # not `is`: see `MemoizedServer`
             return None
 
+        # The server's own votes go into its local state, and the ghosts keep those that they had.
         next_server = self.locals[Local(new, old.id in after.crashed, after.ghosts.votes)]
         next_ghosts = self.locals[replace(after.ghosts, votes=history.votes)]
         change = Change(old, new, after.ghosts, action, self.start.behaviour, done.sent, done.answers)
-        broken = any(invariant.ask(change) for invariant in self._scopes["step"])
-        if not broken and new is not old:  # a shortcut: checking an equal state again does no harm
-            broken = not self._is_sound(next_server, next_ghosts)
+        broken = self._step_breaks_invariant(change, next_server, next_ghosts)
         sent = tuple(self.messages[message] for message in done.sent)
         doubt = self._doubt_about(change, commits=after.ghosts.committed is not history.committed)
         return Move(action, (next_server, next_ghosts), taken, sent, broken, doubt)
+
+    def _step_breaks_invariant(self, change: Change, next_server: int, next_ghosts: int) -> bool:
+        """Return whether a step, or the state after it, breaks an invariant that needs no other server."""
+        if any(invariant.ask(change) for invariant in self._scopes["step"]):
+            return True
+        if change.new is change.old:  # this state has been checked before
+            return False
+        return not self._cached_is_sound(next_server, next_ghosts)
 
     def _perform_alone(self, local: Local, history: Ghosts, action: Action) -> Transition:
         """Perform `action` in a world that has only this server, and only the message that it receives."""
@@ -197,12 +211,13 @@ class RaftSystem:
         ghosts = replace(history, votes=local.votes)
         network = FrozenMap({action.message: 1} if isinstance(action, Deliver) else {})
         crashed = frozenset([name] if local.crashed else [])
-        self.doing = action
+        self.doing = action  # it stays set if a handler raises an error
         done = action.perform(World(servers, ghosts, network, crashed, self.start.cuts, self.behaviour))
         self.doing = None
         return done
 
     def _doubt_about(self, change: Change, commits: bool) -> Doubt | None:
+        """Return what must still be checked together with the other servers, or None if there is nothing."""
         whole = tuple(invariant for invariant in self._scopes["whole"] if invariant.matters(change))
         return Doubt(change, commits, whole) if commits or whole else None
 
@@ -212,6 +227,7 @@ class RaftSystem:
         if taken is not None:
             in_flight.remove(taken)
         in_flight += sent
+        # A search may start with more messages than the bound allows. Moves that add none must then stay possible.
         if len(in_flight) > self.bounds.messages and len(in_flight) > len(bag):
             self.hit.add("messages")
             return None
@@ -242,12 +258,12 @@ class RaftSystem:
             return None
         state = server.state
         role = state.role
-        own_vote = None if state.voted_for is None else state.voted_for == state.id
+        voted_for_itself = None if state.voted_for is None else state.voted_for == state.id
         log = (state.log.last_index, state.log.last_term, state.commit_index)
         votes = len(role.votes) if isinstance(role, Candidate | PreCandidate) else 0
         followers = role.progress.values() if isinstance(role, Leader) else ()
         progress = tuple(sorted([(follower.match_index, follower.next_index) for follower in followers]))
-        return type(role).__name__, state.current_term, own_vote, log, votes, progress, server.crashed
+        return type(role).__name__, state.current_term, voted_for_itself, log, votes, progress, server.crashed
 
     def image(self, local: int, renaming: Renaming) -> int:
         """Return a server or the history with other names."""
@@ -260,7 +276,7 @@ class RaftSystem:
         """Return a message with other names."""
         return self.messages[self._renamer(renaming)(self.messages.seen[message])]
 
-    # Invariants
+    # Invariants. `Invariant.ask` returns a reason if the invariant is broken, and None if it holds.
 
     def sound(self, vector: Vector) -> bool:
         """Return whether these servers break no invariant about several servers."""
@@ -272,14 +288,14 @@ class RaftSystem:
 
     def breaks(self, doubt: Doubt, vector: Vector) -> bool:
         """Return whether a step breaks an invariant that concerns more than its own server."""
-        if doubt.commits and not all(self._is_sound(server, vector[GHOSTS]) for server in vector[:GHOSTS]):
+        if doubt.commits and not all(self._cached_is_sound(server, vector[GHOSTS]) for server in vector[:GHOSTS]):
             return True
         if not doubt.whole:
             return False
         world = self.world(vector)
         return any(invariant.ask(doubt.change, world) for invariant in doubt.whole)
 
-    def _check_server(self, server: int, ghosts: int) -> bool:
+    def _is_sound(self, server: int, ghosts: int) -> bool:
         """Return whether a server breaks no invariant, on its own or together with this history."""
         local: Local = self.locals.seen[server]
         if any(invariant.ask(local.state) for invariant in self._scopes["server"]):

@@ -23,6 +23,7 @@ def renamer(names: Mapping[str, str]) -> Callable[[T], T]:
     """Return a function like `renamed` for these names. It caches the parts of values, because they recur."""
 
     def rename_part(part: Any) -> Any:
+        """Rename a field or an item. Plain values are handled here, because caching them would not save time."""
         if isinstance(part, str):
             return names.get(part, part)
         if part is None or isinstance(part, int):
@@ -30,6 +31,7 @@ def renamer(names: Mapping[str, str]) -> Callable[[T], T]:
         return rename_cached(part)
 
     def rename(value: Any) -> Any:
+        """Build a container or a dataclass again from its renamed parts."""
         match value:
             case Command() | Machine():
                 return value  # their strings belong to clients, even if they look like names of servers
@@ -43,7 +45,7 @@ def renamer(names: Mapping[str, str]) -> Callable[[T], T]:
                 return Log(rename_part(value.snapshot), [rename_part(entry) for _, entry in value])
             case _ if is_dataclass(value) and not isinstance(value, type):
                 parts = {name: rename_part(getattr(value, name)) for name in _field_names(type(value))}
-                if isinstance(value, State):
+                if isinstance(value, State):  # with the new names, it would have queued its messages in another order
                     parts["waiting"] = _in_sending_order(parts["waiting"])
                 return type(value)(**parts)
         return value
@@ -61,7 +63,7 @@ def _in_sending_order(waiting: Iterable[Message]) -> tuple[Message, ...]:
     """Sort the vote requests of each election by their receivers, because a candidate sends them in that order."""
     ordered: list[Message] = []
     for term, messages in itertools.groupby(waiting, _election_term):
-        if term is None:
+        if term is None:  # other messages keep their order
             ordered += messages
         else:
             ordered += sorted(messages, key=lambda message: message.dst)

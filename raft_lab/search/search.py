@@ -148,7 +148,7 @@ class Search:
         """
         self._until = until
         if states is not None:
-            self._most_states = max(states, 1)
+            self._most_states = max(states, 1)  # the first state is always visited
         was_collecting = gc.isenabled()
         gc.disable()  # there are many objects, and all of them stay in use
         try:
@@ -206,7 +206,7 @@ class Search:
                             self._arrive(child, state)
                     if doubts and (vector | doubts) not in cleared_doubts:
                         self._check_doubts(vector, doubts)
-        finally:
+        finally:  # the figures must also be right if the search ends in the middle of a level
             self.transitions += transitions
             if self._next_level:
                 self.depth += 1
@@ -217,11 +217,11 @@ class Search:
         if is_within_bounds and self.states == self._most_states:
             raise _Finished(Stop.STATES)
         self.parents[state] = parent
-        vector = state >> BAG_WIDTH
-        if vector not in self._sound_vectors:
+        without_bag = state >> BAG_WIDTH
+        if without_bag not in self._sound_vectors:
             if not self.system.sound(self._unpack(state)):
                 raise _Finished(Stop.BROKEN, state)
-            self._sound_vectors.add(vector)
+            self._sound_vectors.add(without_bag)
         if is_within_bounds:
             self.states += 1
             self._next_level.append(state)
@@ -240,7 +240,7 @@ class Search:
     def _find_groups_of_bag(self, bag: int) -> tuple[_Group, ...]:
         """Return all groups of moves that are possible while the bag with this number is in flight."""
         groups: list[_Group] = []
-        for message in _occasions(self.bags.seen[bag]):
+        for message in _messages_and_none(self.bags.seen[bag]):
             groups += self._groups_of_message[message]
         return tuple(groups)
 
@@ -268,18 +268,21 @@ class Search:
                 raise _Finished(Stop.BROKEN, self.at, by_move=True)
             total += 1
             difference = _pack(local_states, shifts) - bits_before
-            if difference or sent or taken is not None:
+            if difference or sent or taken is not None:  # otherwise, the move leads back to the same state
                 changes[difference, (taken, sent)] = None
             if doubt is not None:
                 doubts.append((difference, doubt))
-        doubt_list = NO_DOUBTS
-        if doubts:
-            doubt_list = len(self._doubt_lists)
-            self._doubt_lists.append(doubts)
+        doubt_list = self._store_doubts(doubts) if doubts else NO_DOUBTS
         if self._uses_symmetry:
             return _PackedMoves(total, tuple(changes), doubt_list)
+        # No bag is ever renamed, so each effect has only one table. Looking it up now saves time in `_expand`.
         tables = self._bag_tables[IDENTITY]
         return _PackedMoves(total, tuple([(difference, tables[effect]) for difference, effect in changes]), doubt_list)
+
+    def _store_doubts(self, doubts: list[tuple[int, Any]]) -> int:
+        """Keep a list of doubts, and return its number."""
+        self._doubt_lists.append(doubts)
+        return len(self._doubt_lists) - 1
 
     def _new_bag_tables(self, renamings: Candidates) -> BagTables:
         """Return a table for each effect. Its bags are the smallest images under these renamings."""
@@ -290,6 +293,7 @@ class Search:
         return Memoized(table_for)
 
     def _bag_after(self, renamings: Candidates, effect: Effect, bag: int) -> int:
+        """Return the number of the bag after an effect and a renaming, or `BEYOND`."""
         after = self.system.after(self.bags.seen[bag], *effect)
         if after is None:
             return BEYOND
@@ -317,7 +321,7 @@ class Search:
 
     def moves(self, vector: Vector, bag: Bag) -> Iterator[tuple[Move, Vector, Bag | None]]:
         """Yield all moves from here, each with the vector and the bag after it. Beyond the bounds, the bag is None."""
-        for message in _occasions(bag):
+        for message in _messages_and_none(bag):
             for footprint, moves_from in self.system.moves(message):
                 for move in moves_from(tuple([vector[component] for component in footprint])):
                     changed = dict(zip(footprint, move.locals, strict=True))
@@ -350,9 +354,10 @@ class Search:
         return states[::-1]
 
     def _move_to(self, goal: int, vector: Vector, bag: Bag) -> tuple[Move, Vector, Bag]:
+        """Return a move that leads to the state `goal` or a renaming of it, with the vector and the bag after it."""
         for move, next_vector, next_bag in self.moves(vector, bag):
             if self.state(next_vector, next_bag) == goal:
-                return move, next_vector, next_bag or ()
+                return move, next_vector, next_bag or ()  # a path ends beyond the bounds, so that bag is not needed
         raise AssertionError("the system's moves are not pure, or its renamings are no symmetries")
 
     def _is_broken(self, move: Move, after: Vector) -> bool:
@@ -390,6 +395,6 @@ def _pack(local_states: Vector, shifts: list[int]) -> int:
     return sum(map(lshift, local_states, shifts))
 
 
-def _occasions(bag: Bag) -> Iterable[int | None]:
-    """Return what to pass to `System.moves` for this bag: None, and then each different message."""
+def _messages_and_none(bag: Bag) -> Iterable[int | None]:
+    """Return what to pass to `System.moves`: None for the moves that need no message, then each different message."""
     return dict.fromkeys((None, *bag))

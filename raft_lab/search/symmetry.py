@@ -35,12 +35,12 @@ class Symmetry:
         """Return the image that represents `vector`, and the renamings that lead to it."""
         images = self._local_images
         shapes = self._shapes
-        candidates = self._sorting[tuple([shapes[local] for local in vector])]
+        candidates = self._sorting[tuple([shapes[local] for local in vector])]  # step 1
         if candidates == IDENTITY:
             return vector, candidates
-        if len(candidates) > 1:
+        if len(candidates) > 1:  # some shapes are equal, so step 2 decides
             candidates = self._keep_smallest(candidates, lambda renaming, source: images[vector[source], renaming])
-        chosen = candidates[0]
+        chosen = candidates[0]  # all that are left give the same vector
         return tuple([images[vector[source], chosen] for source in self._sources[chosen]]), candidates
 
     def least_bag(self, bag: Bag, candidates: Candidates) -> Bag:

@@ -194,7 +194,7 @@ def test_a_refusal_is_no_move_even_if_it_is_remembered_from_an_equal_state(refus
     twin = replace(world.servers["S1"])
     refused.perform(replace(world, servers=world.servers.with_item("S1", twin), behaviour=engine.behaviour))
     (follower, _, ghosts, _), _ = engine.first()
-    assert engine._move(follower, ghosts, refused) is None
+    assert engine._cached_move(follower, ghosts, refused) is None
     assert engine.behaviour.calls == 1
 
 

@@ -38,18 +38,20 @@ def check_executor(executor: object) -> None:
 
 def list_seeds(seeds: int | Iterable[int]) -> Sequence[int]:
     """Return the seed of each run. A range stays a range, because it may be too long for a tuple."""
-    numbers: Sequence[int]
-    if type(seeds) is int:
-        numbers = range(seeds)
-    elif isinstance(seeds, range):
-        numbers = seeds
-    else:
-        numbers = tuple(seeds) if isinstance(seeds, Iterable) else (seeds,)
-        if any(type(seed) is not int for seed in numbers):
-            raise ValueError(f"seeds must be whole numbers, or how many runs to make, not {seeds!r}")
+    numbers = range(seeds) if type(seeds) is int else _given_seeds(seeds)
     if not numbers:
         raise ValueError("at least one run is needed")
     return numbers
+
+
+def _given_seeds(seeds: int | Iterable[int]) -> Sequence[int]:
+    if isinstance(seeds, range):
+        return seeds
+    if isinstance(seeds, Iterable):
+        numbers = tuple(seeds)
+        if all(type(seed) is int for seed in numbers):
+            return numbers
+    raise ValueError(f"seeds must be whole numbers, or how many runs to make, not {seeds!r}")
 
 
 def _find_mix(mix: object, server: type[Server]) -> Mix | None:

@@ -12,7 +12,7 @@ def events_of(before: World, action: Action, done: Transition) -> Iterator[str]:
     """Yield the names, often several, of what happened when `action` changed `before` to `done.world`."""
     yield action.verb
     name = action.actor
-    if not name or name not in before.servers:
+    if not name or name not in before.servers:  # no server acts, or one that did not exist before
         return
     old = before.servers[name]
     new = done.world.servers[name]
@@ -58,6 +58,7 @@ def _changes_of_leadership(old: State, new: State) -> Iterator[str]:
         yield "leader deposed" if new.current_term > old.current_term else "leader left"
     if new.is_leader and new.commit_index > old.commit_index:
         yield "committed"
+        # If the step has also taken a snapshot, the terms of the entries before its last one are gone.
         first_committed = max(old.commit_index + 1, new.log.snapshot.last_included_index)
         if new.log.term(first_committed) < new.current_term:
             yield "older entry committed with a newer one"
@@ -66,7 +67,10 @@ def _changes_of_leadership(old: State, new: State) -> Iterator[str]:
 
 
 def _changes_of_the_log(old: State, new: State) -> Iterator[str]:
-    has_lost_entries = old.log.snapshot is new.log.snapshot and new.log.common_with(old.log) < old.log.last_index
+    """Yield why a log lost entries. Entries that a new snapshot replaces do not count."""
+    if old.log.snapshot is not new.log.snapshot:
+        return
+    has_lost_entries = new.log.common_with(old.log) < old.log.last_index
     if not has_lost_entries:
         return
     if old.disk is None:  # otherwise, a crash may have lost them
@@ -97,7 +101,7 @@ def _delivered(message: rpc.Message, old: State, new: State, done: Transition) -
 def _vote_requested(request: rpc.RequestVote, old: State, new: State, done: Transition) -> Iterator[str]:
     if new is old and not done.sent:
         yield "candidate ignored"
-    if request.term <= old.current_term:
+    if request.term <= old.current_term:  # an old term or an earlier vote may be the reason for a refusal
         return
     is_behind = (request.last_log_term, request.last_log_index) < (old.log.last_term, old.log.last_index)
     for reply in done.sent:
@@ -134,7 +138,7 @@ def _applied(answer: Applied, old: State) -> Iterator[str]:
 
 
 def _asked_to_read(action: act.Read, new: State, done: Transition) -> Iterator[str]:
-    if done.reply is not None:
+    if done.reply is not None:  # the only immediate reply to a read is a refusal; results are in `done.answers`
         yield "read refused"
     elif isinstance(new.role, Leader) and any(read.id == action.id for read in new.role.reads):
         yield "lease read that waited" if action.how == "lease" else "read waited"

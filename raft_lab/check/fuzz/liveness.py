@@ -61,6 +61,7 @@ def _configurations_in_flight(world: World, receivers: frozenset[str]) -> Iterat
 
 
 def _would_win(world: World, candidate: State, voters: list[State]) -> bool:
+    """Return whether `candidate` may start an election, and its log is up-to-date enough for a quorum of `voters`."""
     if not candidate.is_leader and "election" not in world.behaviour.timers(candidate):
         return False
     end_of_log = (candidate.log.last_term, candidate.log.last_index)
@@ -87,7 +88,7 @@ def _are_linked(world: World, first: str, second: str) -> bool:
 
 
 def healing(world: World, *key: object) -> Iterator[Action]:
-    """Yield the actions that heal just enough servers. `key` decides which; the others are down or cut off."""
+    """Yield the actions that heal just enough servers, and crash or cut off the others. `key` seeds these choices."""
     healed = _just_enough_servers(world, key)
     others = frozenset(world.servers) - healed
     for name in sorted(others - world.crashed):
@@ -116,31 +117,53 @@ class _Leadership(NamedTuple):
     term: int
 
 
-class Recovery:
-    """Let time pass without new faults, while a client sends commands, until the goal is reached.
-
-    All this happens when the object is created. It moves the stepper on.
+class Recovery(NamedTuple):
+    """What happened when time passed without new faults.
 
     Attributes:
         violation: the goal that was missed, or an invariant that broke on the way; None if all went well.
-        actions: what happened. If a goal was missed, this is empty, because the run before is enough to show that.
-        in_vain: what happened, if a goal was missed.
+        actions: what happened.
+        missed_its_goal: whether no invariant broke, but the time ran out before the goal was reached.
     """
 
-    def __init__(self, stepper: Stepper, goal: str = PROGRESS) -> None:
+    violation: Violation | None
+    actions: list[Action]
+    missed_its_goal: bool
+
+
+def recover(stepper: Stepper, goal: str) -> Recovery:
+    """Move the stepper on without new faults, while a client sends commands, until the goal is reached.
+
+    If no group of servers is healthy, nothing can be expected of them, and nothing happens.
+    """
+    period = _QuietPeriod(stepper)
+    violation = period.reach(goal) if period.healthy else None
+    return Recovery(violation, period.actions, period.has_run_out)
+
+
+class _QuietPeriod:
+    """The time after the faults. Methods that perform actions return the first violation, or None if all went well.
+
+    Attributes:
+        healthy: the servers that must make progress.
+        actions: what has happened so far.
+        has_run_out: whether the time ran out before a goal was reached.
+    """
+
+    def __init__(self, stepper: Stepper) -> None:
+        self.healthy = healthy_servers(stepper.world)
         self.actions: list[Action] = []
-        self.in_vain: list[Action] = []
+        self.has_run_out = False
         self._stepper = stepper
-        self._healthy = healthy_servers(stepper.world)
-        self._schedule = Schedule.begin(stepper.world, 0, stepper.timing or Timing(), stepper.now_us)
+        self._schedule = Schedule.begin(stepper.world, seed=0, timing=stepper.timing or Timing(), now_us=stepper.now_us)
         self._asked: _Leadership | None = None  # whom the client has asked for its present command
         self._entry: Accepted | None = None  # the entry that the client's latest command became
-        self.violation = self._recover(goal) if self._healthy else None
 
-    def _recover(self, goal: str) -> Violation | None:
+    def reach(self, goal: str) -> Violation | None:
+        """Wait for the goal. Clients can get answers only after progress, so that is checked first."""
         if goal == ELECTION:
             return self._wait_for(ELECTION, command=None)
-        stages = [(PROGRESS, "set healed {}")]
+        stages = [(PROGRESS, "set healed {step}")]
         if goal == ANSWERS:
             stages += [(ANSWERS, command) for command in ("get y", "get x", "set x 0", "cas x 0 1")]
         for stage, command in stages:
@@ -149,7 +172,7 @@ class Recovery:
         return None
 
     def _wait_for(self, goal: str, command: str | None) -> Violation | None:
-        """Let time pass until `goal` is reached, while the client sends `command`. `{}` in it becomes a number."""
+        """Let time pass until `goal` is reached, while the client sends `command`. `{step}` in it becomes a number."""
         self._asked = None
         timers_left = self._allowed_timers()
         for step in range(STEPS):
@@ -157,7 +180,7 @@ class Recovery:
             if due is None or not timers_left:
                 break
             due_us, action = due
-            if isinstance(action, Heartbeat | Timeout) and action.actor in self._healthy:
+            if isinstance(action, Heartbeat | Timeout) and action.actor in self.healthy:
                 timers_left -= 1
             if violation := self._perform(action, max(due_us, self._schedule.now_us)):
                 return violation
@@ -165,7 +188,8 @@ class Recovery:
                 return violation
             if self._is_reached(goal):
                 return None
-        return self._give_up(goal, command)
+        self.has_run_out = True
+        return self._missed(goal, command)
 
     def _allowed_timers(self) -> int:
         world = self._stepper.world
@@ -175,6 +199,7 @@ class Recovery:
         return PROGRAM_TIMERS + PROGRAM_TIMERS_PER_ENTRY * longest_log
 
     def _perform(self, action: Action, now_us: int) -> Violation | None:
+        """Perform an action at this time. In a run with clocks, a `Stall` first lets the time pass until then."""
         stepper = self._stepper
         passed_us = now_us - self._schedule.now_us
         if passed_us > 0 and stepper.timing is not None:
@@ -183,7 +208,7 @@ class Recovery:
         before = stepper.world
         self.actions.append(action)
         done, broken = stepper.check(action)
-        if done is None or broken:
+        if done is None or broken:  # a handler that fails is listed in `broken`, too
             return broken[0]
         self._schedule = self._schedule.follow(before, action, done, now_us)
         if isinstance(action, Propose) and isinstance(done.reply, Accepted):
@@ -201,11 +226,11 @@ class Recovery:
             return None
         self._asked = leadership
         self._entry = None
-        return self._perform(Propose(leader.id, command.format(step)), self._schedule.now_us)
+        return self._perform(Propose(leader.id, command.format(step=step)), self._schedule.now_us)
 
     def _leader(self) -> State | None:
         states = self._stepper.world.servers.values()
-        leaders = [state for state in states if state.is_leader and state.id in self._healthy]
+        leaders = [state for state in states if state.is_leader and state.id in self.healthy]
         return max(leaders, key=lambda leader: leader.current_term, default=None)
 
     def _is_reached(self, goal: str) -> bool:
@@ -221,7 +246,7 @@ class Recovery:
         configuration = world.ghosts.committed.configuration
         if configuration.is_joint or not self._is_committed(entry):
             return False
-        members = self._healthy.intersection(configuration.members)
+        members = self.healthy.intersection(configuration.members)
         return all(world.servers[name].last_applied >= entry.index for name in members)
 
     def _is_committed(self, entry: Accepted) -> bool:
@@ -231,17 +256,17 @@ class Recovery:
         is_compacted = entry.index < committed.first_index
         return is_compacted or committed.term(entry.index) == entry.term
 
-    def _give_up(self, goal: str, command: str | None) -> Violation:
-        """Return the violation for a missed goal. If the client found no leader to ask, progress is what is missing."""
+    def _missed(self, goal: str, command: str | None) -> Violation:
+        """Return the violation for a missed goal."""
+        healthy = ", ".join(sorted(self.healthy))
+        opening = f"Enough servers are running and connected ({healthy}), but after this run,"
+        if goal == ELECTION:
+            return Violation(ELECTION, f"{opening} {self._why_no_progress()}.")
         if goal == ANSWERS and self._asked is not None:
             problem = f'a client that asks the leader, {self._asked.leader}, for "{command}" never gets a result'
-        else:
-            goal = ELECTION if goal == ELECTION else PROGRESS
-            problem = self._why_no_progress()
-        self.in_vain = self.actions
-        self.actions = []
-        healthy = ", ".join(sorted(self._healthy))
-        return Violation(goal, f"Enough servers are running and connected ({healthy}), but after this run, {problem}.")
+            return Violation(ANSWERS, f"{opening} {problem}.")
+        # If the client has found no leader to ask, progress is missing, and not only answers.
+        return Violation(PROGRESS, f"{opening} {self._why_no_progress()}.")
 
     def _why_no_progress(self) -> str:
         if self._entry is not None and self._is_committed(self._entry):

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.coverage import events_of
-from raft_lab.check.fuzz.liveness import ANSWERS, Recovery, healing
+from raft_lab.check.fuzz.liveness import ANSWERS, healing, recover
 from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.random_run import RandomRun
 from raft_lab.sim import Action, Violation
@@ -100,8 +100,9 @@ class _Game:
 
     def _check_the_end(self) -> Violation | None:
         """Check that the healed servers make progress, and that the clients' answers are linearizable."""
-        recovery = Recovery(self.run.stepper, self.mix.goal)
-        self.actions += recovery.actions
+        recovery = recover(self.run.stepper, self.mix.goal)
+        if not recovery.missed_its_goal:  # otherwise, the run so far shows the mistake, and the rest is only waiting
+            self.actions += recovery.actions
         if recovery.violation:
             return recovery.violation
         if self.plan.is_program and self.mix.goal != ANSWERS:

@@ -44,7 +44,13 @@ MOST_MESSAGES = 40  # if this many different messages are in flight, no action i
 MOST_SERVERS = 8
 EARLY_ACTIONS = 60  # the key y is written only in this many first actions, so that snapshots must keep it
 
-KIND, WHO, WHOM, WHICH, HOW, ELSE = range(6)  # the purposes for which `Dice` has a number
+# The purposes for which `Dice` has a number. Choices with different purposes are independent of each other.
+KIND = 0  # the kind of action
+WHO = 1  # the server that acts
+WHOM = 2  # a second server
+WHICH = 3  # a message, a group of servers or an amount
+HOW = 4  # a variant of the action
+EXTRA = 5  # one more decision, for the kinds that need it
 
 
 class Dice:
@@ -109,12 +115,13 @@ class RandomActions:
         if not world.network:
             return None
         messages = tuple(world.network)
-        if dice.share(HOW) < self._settings.reordering:
+        if dice.share(HOW) < self._settings.reordering:  # begin at a random message instead of the oldest
             first = dice.below(WHICH, len(messages))
             messages = messages[first:] + messages[:first]
         for message in messages:
             if world.blocked(message) is None:
                 return act.Deliver(message)
+        # No message can arrive. If they fill the network, drop one, so that new ones can be sent again.
         is_clogged = len(messages) >= MOST_MESSAGES
         return act.Drop(messages[0]) if is_clogged else None
 
@@ -145,7 +152,7 @@ class RandomActions:
         return act.Partition((side, rest)) if side and rest else None
 
     def isolate(self, world: World, dice: Dice) -> Action | None:
-        leader = _leader(world, dice)
+        leader = _leader_or_any(world, dice)
         if not leader.is_leader or len(world.servers) < 3:
             return None
         side = frozenset({leader.id})
@@ -166,10 +173,12 @@ class RandomActions:
 
     def _when_due(self, action: act.Timeout | act.Silence, world: World, dice: Dice) -> Action | None:
         """Let a timer run out if its time has come. Otherwise, sometimes let the time pass until then."""
-        early_us = self._stepper.early_us(action.server)
-        if early_us <= 0 or action.refusal(world) is not None:
+        wait_us = self._stepper.until_timeout_us(action.server)
+        if wait_us <= 0:
             return action
-        return act.Stall(early_us) if dice.share(ELSE) < 0.3 else None
+        if action.refusal(world) is not None:  # waiting would not make it possible
+            return None
+        return act.Stall(wait_us) if dice.share(EXTRA) < 0.3 else None
 
     def campaign(self, world: World, dice: Dice) -> Action | None:
         name = _any_server(world, dice)
@@ -177,15 +186,15 @@ class RandomActions:
 
     def stall(self, world: World, dice: Dice) -> Action:
         """Let up to 8 ms pass, or in one of ten cases up to 66 ms."""
-        amount = dice.below(WHICH, 2**14)
-        extra_us = amount * 4 if dice.share(HOW) < 0.1 else amount // 2
+        amount_us = dice.below(WHICH, 2**14)  # up to 16 ms
+        extra_us = amount_us * 4 if dice.share(HOW) < 0.1 else amount_us // 2
         return act.Stall(100 + extra_us)
 
     def heartbeat(self, world: World, dice: Dice) -> Action:
-        return act.Heartbeat(_leader(world, dice).id)
+        return act.Heartbeat(_leader_or_any(world, dice).id)
 
     def check(self, world: World, dice: Dice) -> Action:
-        return act.CheckQuorum(_leader(world, dice).id)
+        return act.CheckQuorum(_leader_or_any(world, dice).id)
 
     def write(self, world: World, dice: Dice) -> Action | None:
         writing = [state.id for state in world.servers.values() if state.disk is not None]
@@ -197,8 +206,9 @@ class RandomActions:
     def ambush(self, world: World, dice: Dice) -> Action | None:
         """Crash a server that has just deleted entries, to see whether the new end of its log is on disk."""
         state = world.servers[_any_server(world, dice)]
-        old_log = self.previous_world.servers.get(state.id, state).log
-        return None if state.log.same_prefix(old_log, old_log.last_index) else act.Crash(state.id)
+        old_log = self.previous_world.servers.get(state.id, state).log  # a server that has just booted was not there
+        has_kept_its_entries = state.log.same_prefix(old_log, old_log.last_index)
+        return None if has_kept_its_entries else act.Crash(state.id)
 
     def restart(self, world: World, dice: Dice) -> Action | None:
         return act.Restart(dice.pick(WHO, sorted(world.crashed))) if world.crashed else None
@@ -206,10 +216,10 @@ class RandomActions:
     # Clients
 
     def propose(self, world: World, dice: Dice) -> Action:
-        return act.Propose(_leader(world, dice).id, self._new_command(dice))
+        return act.Propose(_leader_or_any(world, dice).id, self._new_command(dice))
 
     def order(self, world: World, dice: Dice) -> Action | None:
-        return self.propose(world, dice) if _leader(world, dice).is_leader else None
+        return self.propose(world, dice) if _leader_or_any(world, dice).is_leader else None
 
     def request(self, world: World, dice: Dice) -> Action:
         return act.Propose(_any_server(world, dice), self._new_command(dice))
@@ -228,34 +238,36 @@ class RandomActions:
         seq = self._next_seq[client]
         if client == "carol":
             seq += 1  # she forgets to open her session
-        if seq > 1 and dice.share(ELSE) < 0.2:
+        if seq > 1 and dice.share(EXTRA) < 0.2:
             seq -= 1  # an old request arrives late
         command = f"add {client} {seq}" if seq else "hello"
-        return act.Propose(_leader(world, dice).id, command, client, seq)
+        return act.Propose(_leader_or_any(world, dice).id, command, client, seq)
 
     def read(self, world: World, dice: Dice) -> Action:
         how = "read-index" if dice.share(HOW) < 0.8 else "local"
-        return act.Read(_probably_leader(world, dice, 0.8), f"r{self.number}", how)
+        return act.Read(_probably_leader(world, dice, chance=0.8), f"r{self.number}", how)
 
     def lease(self, world: World, dice: Dice) -> Action:
-        return act.Read(_probably_leader(world, dice, 0.8), f"r{self.number}", "lease")
+        return act.Read(_probably_leader(world, dice, chance=0.8), f"r{self.number}", "lease")
 
     # Administrators
 
     def compact(self, world: World, dice: Dice) -> Action:
-        return act.Compact(_probably_leader(world, dice, 0.6))
+        return act.Compact(_probably_leader(world, dice, chance=0.6))
 
     def transfer(self, world: World, dice: Dice) -> Action:
-        return act.TransferLeadership(_leader(world, dice).id, _second_server(world, dice))
+        return act.TransferLeadership(_leader_or_any(world, dice).id, _second_server(world, dice))
 
     def boot(self, world: World, dice: Dice) -> Action | None:
-        if len(world.servers) >= MOST_SERVERS or self._settings.timing is not None:
+        if len(world.servers) >= MOST_SERVERS:
+            return None
+        if self._settings.timing is not None:  # the speeds of the clocks were drawn only for the first servers
             return None
         names = (f"S{number}" for number in itertools.count(1))
         return act.Boot(next(name for name in names if name not in world.servers))
 
     def learner(self, world: World, dice: Dice) -> Action | None:
-        leader = _leader(world, dice)
+        leader = _leader_or_any(world, dice)
         current = leader.configuration
         outsiders = sorted(frozenset(world.servers) - current.voters - current.old - current.learners)
         if not outsiders:
@@ -263,15 +275,15 @@ class RandomActions:
         return act.Reconfigure(leader.id, current.voters, current.learners | {dice.pick(WHOM, outsiders)})
 
     def joint(self, world: World, dice: Dice) -> Action | None:
-        leader = _leader(world, dice)
+        leader = _leader_or_any(world, dice)
         members = leader.configuration.voters | leader.configuration.learners
         voters = frozenset(dice.some(WHICH, sorted(members)))
         return act.Reconfigure(leader.id, voters, members - voters) if voters else None
 
     def single(self, world: World, dice: Dice) -> Action | None:
-        leader = _leader(world, dice)
+        leader = _leader_or_any(world, dice)
         current = leader.configuration
-        voters = current.voters ^ {_second_server(world, dice)}
+        voters = current.voters ^ {_second_server(world, dice)}  # a voter is removed, and any other server is added
         return act.Reconfigure(leader.id, voters, current.learners - voters, single=True) if voters else None
 
 
@@ -318,7 +330,7 @@ def _second_server(world: World, dice: Dice) -> str:
     return dice.pick(WHOM, tuple(world.servers))
 
 
-def _leader(world: World, dice: Dice) -> State:
+def _leader_or_any(world: World, dice: Dice) -> State:
     """Return a running server that believes it is the leader, or any server if there is none."""
     states = tuple(world.servers.values())
     leaders = [state for state in states if state.is_leader and state.id not in world.crashed]
@@ -326,7 +338,7 @@ def _leader(world: World, dice: Dice) -> State:
 
 
 def _probably_leader(world: World, dice: Dice, chance: float) -> str:
-    return _leader(world, dice).id if dice.share(ELSE) < chance else _any_server(world, dice)
+    return _leader_or_any(world, dice).id if dice.share(EXTRA) < chance else _any_server(world, dice)
 
 
 def _may_hear_a_leader(world: World, server: State) -> bool:
@@ -335,4 +347,4 @@ def _may_hear_a_leader(world: World, server: State) -> bool:
         is_current_leader = other.is_leader and other.current_term >= server.current_term
         if is_current_leader and (other.id, server.id) not in world.cuts:
             return True
-    return not all(map(world.blocked, world.network))
+    return not all(map(world.blocked, world.network))  # any message that can still arrive counts, wherever it goes

@@ -178,22 +178,31 @@ def make_report(plan: Plan, results: Sequence[RunResult], interrupted: bool) -> 
 
 
 def _findings(plan: Plan, results: Sequence[RunResult], shrinks: bool) -> tuple[Finding, ...]:
-    failed = [(result.seed, result.found) for result in results if result.found is not None]
-    shortest: dict[str, Counterexample] = {}  # for each invariant
-    for _, run in sorted(failed, key=lambda seed_and_run: len(seed_and_run[1].actions)):
-        shortest.setdefault(run.violation.invariant, run)
+    """Return a finding for each run that went wrong. With `shrinks`, make the shortest one of each invariant small."""
+    shortest = _shortest_by_invariant([result.found for result in results if result.found is not None])
     findings = []
-    for seed, run in failed:
+    for result in results:
+        run = result.found
+        if run is None:
+            continue
         is_shortest = run is shortest[run.violation.invariant]
         small = _make_small(plan, run) if shrinks and is_shortest else None
-        findings.append(Finding(seed, run.violation, len(run.actions), plan.code(seed), small))
+        findings.append(Finding(result.seed, run.violation, len(run.actions), plan.code(result.seed), small))
     return tuple(findings)
+
+
+def _shortest_by_invariant(runs: Sequence[Counterexample]) -> dict[str, Counterexample]:
+    shortest: dict[str, Counterexample] = {}
+    for run in sorted(runs, key=lambda run: len(run.actions)):
+        shortest.setdefault(run.violation.invariant, run)
+    return shortest
 
 
 def _make_small(plan: Plan, run: Counterexample) -> Counterexample:
     if issubclass(plan.server, FuzzableProgram) and plan.server.is_hang(run.violation):
         return run  # each candidate would keep us waiting
-    small = shrink(run, replays=_affordable_replays(plan, run), alone=plan.invariants is not None)
+    ignores_others = plan.invariants is not None  # the run itself has gone on past invariants that do not count
+    small = shrink(run, replays=_affordable_replays(plan, run), alone=ignores_others)
     return small if plan.is_program else search_for_shorter(small)
 
 

@@ -75,7 +75,8 @@ def fuzz(
 
     quick = _NO_RUNS
     is_own_class = base(server) is not Server and not plan.is_program
-    if is_own_class and isinstance(seeds, int) and mix is None and invariants is None:
+    looks_for_any_mistake = isinstance(seeds, int) and mix is None and invariants is None
+    if is_own_class and looks_for_any_mistake:
         quick = _quick_checks(server, progress)
         if quick.interrupted:
             return quick

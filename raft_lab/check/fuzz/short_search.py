@@ -79,7 +79,8 @@ def search_briefly(server: type[Server]) -> ShortSearches:
 
 def _starting_worlds(server: type[Server]) -> list[World]:
     """Return new clusters with and without optional rules, and the world after two thirds of each scenario."""
-    worlds = [Cluster(3, server=with_rules(server, *rules)).world for rules in ((), *OPTIONAL)]
+    no_rules: tuple[str, ...] = ()
+    worlds = [Cluster(3, server=with_rules(server, *rules)).world for rules in (no_rules, *OPTIONAL)]
     if server.another_machine:  # the scenarios' clients speak to the lab's own state machine
         return worlds
     for name in SCENARIOS:
@@ -115,10 +116,12 @@ def search_for_shorter(run: Counterexample) -> Counterexample:
     name = run.violation.invariant
     is_invariant = any(invariant.name == name for invariant in INVARIANTS)
     can_be_searched = is_invariant or name == NO_HANDLER_FAILS  # unlike progress and linearizability
-    if len(run.actions) < 3 or not can_be_searched:
+    is_short_enough = len(run.actions) < 3
+    if is_short_enough or not can_be_searched:
         return run
     start = Cluster.at(run.start, origin=run.origin)
-    report = explore(start, bounds=_bounds_for_shorter(run), invariants=[name] if is_invariant else [])
+    invariants = [name] if is_invariant else []  # every search notices a handler that fails
+    report = explore(start, bounds=_bounds_for_shorter(run), invariants=invariants)
     shorter = _counterexample_in(report)
     if shorter is None or shorter.violation.invariant != name:
         return run

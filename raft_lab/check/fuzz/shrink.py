@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import Any
 
 from raft_lab.check.counterexample import Counterexample
-from raft_lab.check.fuzz.liveness import GOALS, Recovery
+from raft_lab.check.fuzz.liveness import GOALS, recover
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY, Stepper
 from raft_lab.sim import Violation, World, actions as act
 from raft_lab.sim.actions import Action, OnMessage
@@ -32,6 +32,18 @@ def shrink(found: Counterexample, *, replays: int = REPLAYS, alone: bool = False
     Raises:
         TypeError: `found` is not a `Counterexample`.
         ValueError: `found` does not break its invariant, or `replays` is not a positive number.
+
+    Example:
+        A crash and a restart before the election have nothing to do with this mistake, so they are left out:
+
+        >>> from dataclasses import replace
+        >>> from raft_lab import Cluster, Server, explore, shrink, without
+        >>> from raft_lab.sim.actions import Crash, Restart
+        >>> found = explore(Cluster(3, server=without(Server, "one vote per term"))).counterexample
+        >>> longer = replace(found, actions=(Crash("S1"), Restart("S1"), *found.actions))
+        >>> small = shrink(longer)
+        >>> len(longer.actions) - len(small.actions), small.minimal
+        (2, True)
     """
     if not isinstance(found, Counterexample):
         raise TypeError(f"shrink takes the Counterexample of a report, not {found!r}"[:200])
@@ -56,17 +68,17 @@ class _OutOfReplays(Exception):
 class _Shrinker:
     """The smallest run so far, and how many more candidates may be tried."""
 
-    def __init__(self, found: Counterexample, replays: int, alone: bool) -> None:
+    def __init__(self, found: Counterexample, replays: int, ignores_others: bool) -> None:
         self.best = found
         self.replays_left = replays
-        self.alone = alone
+        self.ignores_others = ignores_others
 
     def attempt(self, actions: Iterable[Action], start: World | None = None) -> bool:
         """Replay a candidate. If it breaks the same invariant, it becomes the smallest run. Return whether it did."""
         if not self.replays_left:
             raise _OutOfReplays
         self.replays_left -= 1
-        candidate = replay(self.best, self.best.start if start is None else start, actions, self.alone)
+        candidate = replay(self.best, self.best.start if start is None else start, actions, self.ignores_others)
         if candidate is None:
             return False
         self.best = candidate
@@ -90,7 +102,7 @@ class _Shrinker:
             actions = self.best.actions
             if self.attempt(actions[:begin] + actions[end:]):
                 has_shrunk = True
-            end = min(begin, len(self.best.actions))
+            end = min(begin, len(self.best.actions))  # the replay may have dropped further actions
         return has_shrunk
 
     def simplify(self) -> bool:
@@ -117,16 +129,18 @@ class _Shrinker:
                 return
 
 
-def replay(found: Counterexample, start: World, actions: Iterable[Action], solo: bool = False) -> Counterexample | None:
+def replay(
+    found: Counterexample, start: World, actions: Iterable[Action], ignores_others: bool = False
+) -> Counterexample | None:
     """Replay `actions`, as far as they are possible. Return None unless they break the same invariant as `found`.
 
-    No other invariant may break before that, unless `solo` is set. The result has only the actions that happened.
+    Other invariants may break before that only with `ignores_others`. The result has only the actions that happened.
     """
     wanted = found.violation.invariant
-    performed, violation = _perform_until_broken(Stepper(start, found.timing), actions, wanted, solo)
+    performed, violation = _perform_until_broken(Stepper(start, found.timing), actions, wanted, ignores_others)
     if violation is None or violation.invariant != wanted:
         return None
-    origin = found.origin if start is found.start else ""
+    origin = found.origin if start is found.start else ""  # that code creates only the original start
     return replace(found, start=start, actions=tuple(performed), violation=violation, shortest=False, origin=origin)
 
 
@@ -136,7 +150,7 @@ def _perform_until_broken(
     """Return the actions that were possible, and the violation that ended them, if there is one."""
     performed = []
     for planned in actions:
-        action = stepper.fitting(planned)
+        action = stepper.adapt(planned)
         if action is None:
             continue
         performed.append(action)
@@ -144,7 +158,8 @@ def _perform_until_broken(
         for violation in broken:
             if violation.invariant == wanted:
                 return performed, violation
-        if done is None or (broken and not ignores_others):
+        handler_has_failed = done is None
+        if handler_has_failed or (broken and not ignores_others):
             return performed, broken[0]
     return performed, _check_the_end(stepper, wanted)
 
@@ -152,20 +167,20 @@ def _perform_until_broken(
 def _check_the_end(stepper: Stepper, wanted: str) -> Violation | None:
     """Check progress or linearizability, if that is wanted. Only a whole run can break them."""
     if wanted in GOALS:
-        return Recovery(stepper, wanted).violation
+        return recover(stepper, wanted).violation
     if wanted == LINEARIZABILITY:
         return stepper.check_clients()
     return None
 
 
 def _without_server(world: World, name: str) -> World | None:
-    """Return the same first world with one server fewer, or None if it is not the beginning of a run."""
+    """Return a new cluster without this server. Return None if `world` is not a new cluster, or too small."""
     names = tuple(world.servers)
     behaviour: Any = world.behaviour
     fewest = 3 if is_program(behaviour) else 1  # no level asks programs to work with fewer
-    if len(names) <= fewest or world != first_world(names, behaviour, {}):
+    if len(names) <= fewest or world != first_world(names, behaviour, logs={}):
         return None
-    return first_world(tuple(other for other in names if other != name), behaviour, {})
+    return first_world(tuple(other for other in names if other != name), behaviour, logs={})
 
 
 def _action_without(action: Action, name: str) -> Action | None:

@@ -41,11 +41,13 @@ class Stepper:
             refusal = action.refusal(self.world)
         except UnknownName as unknown:
             return str(unknown)
-        if refusal is None and isinstance(action, act.Timeout | act.Silence) and self.early_us(action.server) > 0:
+        if refusal is not None:
+            return refusal
+        if isinstance(action, act.Timeout | act.Silence) and self.until_timeout_us(action.server) > 0:
             return f"the timer of {action.server} has not run that long"
-        return refusal
+        return None
 
-    def early_us(self, server: str) -> int:
+    def until_timeout_us(self, server: str) -> int:
         """Return how long it takes until the minimum election timeout of `server` has passed."""
         if self.timing is None:
             return 0
@@ -70,7 +72,7 @@ class Stepper:
         return done
 
     def check(self, action: Action) -> tuple[Transition | None, list[Violation]]:
-        """Perform `action`. Return what it did (None if a handler failed) and what it broke."""
+        """Perform `action`. Return what it did and what it broke. If a handler fails, return None and that failure."""
         before = self.world
         try:
             done = self.perform(action)
@@ -87,8 +89,11 @@ class Stepper:
         verdict = check_linearizable(replace(history, operations=strong), model, budget=LINEARIZABILITY_STEPS)
         return Violation(LINEARIZABILITY, verdict.reason) if verdict.linearizable is False else None
 
-    def fitting(self, action: Action) -> Action | None:
-        """Return `action` if it is possible here, or None. The most similar message replaces one that is not there."""
+    def adapt(self, action: Action) -> Action | None:
+        """Return an action from another run as it can happen here, or None if it cannot.
+
+        If its message is not in flight, the most similar one takes its place.
+        """
         if isinstance(action, OnMessage) and action.message not in self.world.network:
             substitute = _most_similar(action.message, self.world.network)
             if substitute is None:

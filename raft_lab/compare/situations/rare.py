@@ -1,4 +1,8 @@
-"""Make the small situations that Raft's own servers get into late or never, but other correct servers may."""
+"""Make the small situations that Raft's own servers get into late or never, but other correct servers may.
+
+`make_state(2, (1, 1))` is S1 in term 2, with two entries of term 1. `make_leader` takes the same two arguments, and
+then the matchIndex of each follower.
+"""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -22,7 +26,7 @@ def _votes() -> Iterator[tuple[State, rpc.Message]]:
     for term in (1, 2):
         state = make_state(1, (1,), role=Follower("S3"))
         yield state, rpc.RequestVote("S2", "S1", term=term, last_log_index=0, last_log_term=0, disrupt=True)
-    # Text would sort terms of one and two digits the wrong way round.
+    # A handler that compares terms as texts would take term 10 to be older than term 9.
     yield make_state(9, (9,)), rpc.RequestVote("S2", "S1", term=11, last_log_index=1, last_log_term=10)
     # The voter's log is only a snapshot.
     state = make_state(1, (1,), commit=1, snapshot=1)
@@ -59,7 +63,7 @@ def _to_followers() -> Iterator[tuple[State, rpc.Message]]:
         "S2", "S1", term=1, prev_log_index=1, prev_log_term=1, entries=(), leader_commit=0, round=1
     )
     yield state, message
-    # A client repeats its question, because the reply, None, was lost. By now, the answer would be another.
+    # A client repeats a read whose result, None, was lost. It must get None again, although the key is set by now.
     question = Entry(1, Command("get y", "alice", 2))
     state = _with_log(*_SESSION, question, Entry(1, Command("set y 1")), question)
     yield state, rpc.AppendEntries("S2", "S1", term=1, prev_log_index=5, prev_log_term=1, entries=(), leader_commit=5)
@@ -68,10 +72,18 @@ def _to_followers() -> Iterator[tuple[State, rpc.Message]]:
     state = replace(_with_log(*entries((1,)), _SESSION[1], commit=1), machine=machine)
     yield state, rpc.AppendEntries("S2", "S1", term=1, prev_log_index=2, prev_log_term=1, entries=(), leader_commit=2)
     # A snapshot has a session or another configuration. Some followers have more than the snapshot.
-    for log_length, commit, snapshot_index in ((0, 0, 2), (0, 0, 3), (1, 0, 1), (2, 0, 1), (2, 2, 1)):
-        snapshot = _with_log(*_SESSION_AND_CHANGE, commit=snapshot_index, snapshot=snapshot_index).log.snapshot
-        state = _with_log(*_SESSION_AND_CHANGE[:log_length], commit=commit)
-        yield state, rpc.InstallSnapshot("S2", "S1", term=1, snapshot=snapshot)
+    yield _snapshot_arrives(snapshot_index=2, log_length=0)
+    yield _snapshot_arrives(snapshot_index=3, log_length=0)
+    yield _snapshot_arrives(snapshot_index=1, log_length=1)
+    yield _snapshot_arrives(snapshot_index=1, log_length=2)
+    yield _snapshot_arrives(snapshot_index=1, log_length=2, commit=2)
+
+
+def _snapshot_arrives(snapshot_index: int, log_length: int, commit: int = 0) -> tuple[State, rpc.Message]:
+    """Return a follower with the first entries of `_SESSION_AND_CHANGE`, and a snapshot of the same log for it."""
+    snapshot = _with_log(*_SESSION_AND_CHANGE, commit=snapshot_index, snapshot=snapshot_index).log.snapshot
+    state = _with_log(*_SESSION_AND_CHANGE[:log_length], commit=commit)
+    return state, rpc.InstallSnapshot("S2", "S1", term=1, snapshot=snapshot)
 
 
 def _replies() -> Iterator[tuple[State, rpc.Message]]:
@@ -96,7 +108,7 @@ def _replies() -> Iterator[tuple[State, rpc.Message]]:
     yield state, message
     # A read is confirmed while a later entry is not committed yet.
     reading = Leader(round=1, reads=(PendingRead("r", 1, 1),))
-    state = make_leader(1, (1, 1), {"S2": 1, "S3": 0}, commit=1, more=reading)
+    state = make_leader(1, (1, 1), {"S2": 1, "S3": 0}, commit=1, role=reading)
     yield state, rpc.AppendEntriesReply("S2", "S1", term=1, success=True, match_index=1, round=1)
     # A read is confirmed by a majority of the new members, but not of the old ones.
     progress = dict.fromkeys(("S2", "S3", "S5"), Progress(4, 3)) | {"S4": Progress(4, 3, acked_round=1)}
@@ -122,7 +134,7 @@ def _requests() -> Iterator[Situation]:
     yield Situation(_with_log(*_SESSION, commit=2), raft.Compact())
     yield Situation(_with_log(*_SESSION_AND_CHANGE, commit=1), raft.Compact())
     # The successor did not take over in time, but may still do so.
-    state = make_leader(1, (1,), {"S2": 1, "S3": 1}, commit=1, more=Leader(transferee="S2", asked_over=True))
+    state = make_leader(1, (1,), {"S2": 1, "S3": 1}, commit=1, role=Leader(transferee="S2", asked_over=True))
     yield Situation(state, raft.QuorumTimeout())
     # An administrator asks to replace one voter with another in a single step.
     members = Configuration(THREE.voters, learners=frozenset({"S4"}))

@@ -17,22 +17,22 @@ from raft_lab.sim.scenarios import Director
 STATES = 250  # how many states of the cluster to search from each starting point
 
 
-def _new(servers: int, *rules: str) -> Callable[[type[Server]], Cluster]:
+def _new_cluster(servers: int, *rules: str) -> Callable[[type[Server]], Cluster]:
     """Return a function that starts a new cluster, with these optional rules on."""
     return lambda server: Cluster(servers, server=with_rules(server, *rules))
 
 
-def _led(*rules: str) -> Callable[[type[Server]], Cluster]:
+def _with_leader(*rules: str) -> Callable[[type[Server]], Cluster]:
     """Return a function that starts three servers of which S1 leads the others."""
     return lambda server: scenarios.led(3, with_rules(server, *rules))
 
 
-def _just_led(server: type[Server]) -> Cluster:
+def _just_elected_with_a_command(server: type[Server]) -> Cluster:
     """S3 has elected S1, and a client has sent it a command. No server knows its entries yet."""
     return Director(Cluster(3, server=server)).elect("S1", "S3").attempt("propose", "set x 1", "S1").cluster
 
 
-def _led_twice(server: type[Server]) -> Cluster:
+def _two_leaders(server: type[Server]) -> Cluster:
     """S1 leads term 1 with S3's vote, but S3 has elected S2 since."""
     return Director(Cluster(3, server=server)).elect("S1", "S3").elect("S2", "S3").cluster
 
@@ -52,24 +52,24 @@ def _campaigning_in_a_change(server: type[Server]) -> Cluster:
     return Director(cluster).deliver("S1", "S2").deliver("S1", "S4").cluster
 
 
-def _led_in_a_change(server: type[Server]) -> Cluster:
-    """S1 has won that election, and S2 has caught up."""
+def _elected_in_a_change(server: type[Server]) -> Cluster:
+    """S1 has won the election of `_campaigning_in_a_change`, and S2 has caught up."""
     director = Director(_campaigning_in_a_change(server)).deliver("S2", "S1").deliver("S4", "S1")
     return director.ask("S1", "S2", "AppendEntries", times=2).cluster
 
 
 _STARTS: tuple[tuple[Callable[[type[Server]], Cluster], dict[str, int]], ...] = (
-    (_new(1), {"commands": 1}),
-    (_new(3), {"heartbeats": 1}),
-    (_new(3), {"crashes": 1}),
-    (_new(5), {}),
-    (_new(3, "pre-vote", "leader stickiness"), {}),
-    (_new(3, "slow disk"), {}),
-    (_led(), {"reads": 1, "heartbeats": 1, "commands": 1, "crashes": 1}),
-    (_led(), {"reconfigurations": 1, "single_changes": 1}),
-    (_led("pre-vote", "leader stickiness", "check-quorum"), {"heartbeats": 1}),
-    (_just_led, {}),
-    (_led_twice, {"heartbeats": 1}),
+    (_new_cluster(1), {"commands": 1}),
+    (_new_cluster(3), {"heartbeats": 1}),
+    (_new_cluster(3), {"crashes": 1}),
+    (_new_cluster(5), {}),
+    (_new_cluster(3, "pre-vote", "leader stickiness"), {}),
+    (_new_cluster(3, "slow disk"), {}),
+    (_with_leader(), {"reads": 1, "heartbeats": 1, "commands": 1, "crashes": 1}),
+    (_with_leader(), {"reconfigurations": 1, "single_changes": 1}),
+    (_with_leader("pre-vote", "leader stickiness", "check-quorum"), {"heartbeats": 1}),
+    (_just_elected_with_a_command, {}),
+    (_two_leaders, {"heartbeats": 1}),
     (scenarios.voting_criteria, {"crashes": 1}),
     (scenarios.two_candidates, {"heartbeats": 1}),
     (scenarios.committed_without_s3, {"heartbeats": 1}),
@@ -83,7 +83,7 @@ _STARTS: tuple[tuple[Callable[[type[Server]], Cluster], dict[str, int]], ...] = 
     (scenarios.stray_tail_start, {"commands": 1}),
     (_changing, {}),
     (_campaigning_in_a_change, {}),
-    (_led_in_a_change, {}),
+    (_elected_in_a_change, {}),
 )
 """Where servers start, and what may happen there besides messages, elections and restarts."""
 

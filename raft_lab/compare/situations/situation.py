@@ -71,16 +71,16 @@ def _machine_after(log: Log, index: int) -> Machine:
 
 
 def make_leader(
-    term: int, terms: tuple[int, ...], matches: dict[str, int], more: Leader | None = None, **options: Any
+    term: int, terms: tuple[int, ...], matches: dict[str, int], role: Leader | None = None, **options: Any
 ) -> State:
     """Return a state of S1 as the leader.
 
-    `matches` gives the matchIndex of each other server, and `more` the other fields of its role. The remaining
+    `matches` gives the matchIndex of each other server, and `role` the other fields of its role. The remaining
     arguments are those of `make_state`.
     """
     progress = FrozenMap({peer: Progress(match + 1, match) for peer, match in matches.items()})
-    role = replace(more or Leader(), progress=progress)
-    return make_state(term, terms, voted_for="S1", role=role, **options)
+    leader = replace(role or Leader(), progress=progress)
+    return make_state(term, terms, voted_for="S1", role=leader, **options)
 
 
 def kind_of(situation: Situation) -> str:

@@ -43,13 +43,14 @@ def situations_of(server: type[Server]) -> Iterable[Situation]:
 def _with_standard_names(situation: Situation) -> Situation:
     """Return the same situation with other names: it happens to S1, and messages come from S2."""
     server = situation.state.id
-    sender = situation.event.message.src if isinstance(situation.event, Receive) else ""
-    if server == "S1" and sender in ("", "S2"):
+    sender = situation.event.message.src if isinstance(situation.event, Receive) else None
+    if server == "S1" and sender in (None, "S2"):
         return situation
     return _renamer(server, sender, situation.state.configuration.members)(situation)
 
 
 @functools.cache
-def _renamer(server: str, sender: str, members: tuple[str, ...]) -> Callable[[Situation], Situation]:
-    names = [name for name in dict.fromkeys((server, sender, *members)) if name]  # the sender may be ''
+def _renamer(server: str, sender: str | None, members: tuple[str, ...]) -> Callable[[Situation], Situation]:
+    """Return a function that numbers the servers in this order: the server itself, the sender if any, all others."""
+    names = [name for name in dict.fromkeys((server, sender, *members)) if name is not None]
     return renamer({name: f"S{number}" for number, name in enumerate(names, start=1)})
