@@ -41,17 +41,20 @@ def until_led_again(cluster: Cluster) -> float | None:
     """Milliseconds from the first leader's crash until a new leader is elected, at most ten seconds.
 
     Args:
-        cluster: a new cluster. This function runs it, and crashes its first leader after 200 ms in office.
+        cluster: a new cluster. This function runs it, and crashes the leader 200 ms after the first election. If
+            nobody leads at that moment, it waits for the next leader and crashes that one.
 
     Returns:
         The time, or None if no new leader was elected by then.
 
     Raises:
-        ActionRefused: if there is never a first leader.
+        ActionRefused: if there is never a leader to crash.
     """
     cluster.run_until(leader=True)
     cluster.run(200)
-    cluster.crash(cluster.leader or "")
+    while cluster.leader is None:  # with short timeouts, the first leader may have been deposed already
+        cluster.run_until(leader=True)
+    cluster.crash(cluster.leader)
     return _ms_until_led(cluster, limit_us=10_000_000)
 
 

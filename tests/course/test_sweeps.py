@@ -61,6 +61,14 @@ def test_a_leader_that_crashes_is_replaced_after_at_least_the_shortest_timeout_l
     assert all(trial.value is not None and trial.value > 85 for trial in trials)
 
 
+def test_a_leader_is_crashed_even_if_the_first_one_was_deposed() -> None:
+    shorter_than_a_heartbeat = Timing(election_timeout_us=(40_000, 60_000))
+    results = sweep({"short": shorter_than_a_heartbeat}, until_led_again, trials=2)
+
+    assert all(trial.value for trial in results.trials)
+    assert len(results.run("short", seed=0).world.crashed) == 1
+
+
 def test_commit_latency_tells_committed_commands_from_open_ones() -> None:
     cluster = scenarios.led(3)
     cluster.propose("set x 1")
