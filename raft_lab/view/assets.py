@@ -15,6 +15,9 @@ STATIC = Path(__file__).parent / "static"
 PARTS_OF_THE_LAB = ("common", "ring", "tabs", "lab", "playback", "quiz")
 _IMPORT = re.compile(r'^import (\{[^}]*\}) from "(\..*)";$', flags=re.MULTILINE)
 _EXPORT = re.compile(r"^export (?=(?:async )?(?:function\*?|class|const) (\w+))", flags=re.MULTILINE)
+_DOC_COMMENT = re.compile(r"^ */\*\*(?:(?!\*/).)*\*/\n", flags=re.MULTILINE | re.DOTALL)
+"""A JSDoc comment on lines of its own."""
+
 _UNPACKING = """const modules = (globalThis.raftLabModules ??= new Map());
 const load = () => {{
   if (!modules.has("{name}")) modules.set("{name}", unpack("{packed}"));
@@ -42,25 +45,41 @@ def bundle(entry: str) -> str:
 
     Each imported script becomes a function that returns its exports, so that it has its own scope, as in an ES module.
     """
-    imported: dict[str, str] = {}
-    main_script = _link(entry, imported)
-    return "".join(["const scripts = {};\n", *imported.values(), main_script])
+    scripts = {path: _with_look_ups(path, source) for path, source in _read_with_imports(entry).items()}
+    main_script = scripts.pop(entry)
+    imported = [_in_own_scope(path, source) for path, source in scripts.items()]
+    return "".join(["const scripts = {};\n", *imported, main_script])
 
 
-def _link(path: str, imported: dict[str, str]) -> str:
-    """Return a script in which each import is replaced by a look-up in the object `scripts`.
+def _read_with_imports(entry: str) -> dict[str, str]:
+    """Return the text of a script and of all that it needs, by path. Each comes after those that it imports."""
+    sources: dict[str, str] = {}
 
-    Add to `imported`, by path, the code that puts each needed script into that object, after those that it needs.
-    """
+    def read(path: str) -> None:
+        if path in sources:
+            return
+        source = (STATIC / path).read_text(encoding="utf-8")
+        for _, relative_path in _IMPORT.findall(source):
+            read(_resolve(relative_path, importer=path))
+        sources[path] = source
 
-    def replace_import(line: re.Match[str]) -> str:
+    read(entry)
+    return sources
+
+
+def _resolve(relative_path: str, importer: str) -> str:
+    """Return the path in `static/` that an import refers to."""
+    return posixpath.normpath(posixpath.join(posixpath.dirname(importer), relative_path))
+
+
+def _with_look_ups(path: str, source: str) -> str:
+    """Return a script in which each import is replaced by a look-up in the object `scripts`."""
+
+    def look_up(line: re.Match[str]) -> str:
         names, relative_path = line.groups()
-        other = posixpath.normpath(posixpath.join(posixpath.dirname(path), relative_path))
-        if other not in imported:
-            imported[other] = _in_own_scope(other, _link(other, imported))
-        return f'const {names} = scripts["{other}"];'
+        return f'const {names} = scripts["{_resolve(relative_path, importer=path)}"];'
 
-    return _IMPORT.sub(replace_import, (STATIC / path).read_text(encoding="utf-8"))
+    return _IMPORT.sub(look_up, source)
 
 
 def _in_own_scope(path: str, source: str) -> str:
@@ -71,11 +90,11 @@ def _in_own_scope(path: str, source: str) -> str:
 
 
 def packed(entry: str, style: str = "") -> str:
-    """Return the same module as `bundle`, compressed: each widget in a saved notebook contains its script.
+    """Return the module of `bundle`, compressed and without JSDoc: each widget in a saved notebook contains it.
 
     The module adds the style sheet to the page once. anywidget would do so for each widget, without compression.
     """
-    script = bundle(entry)
+    script = _DOC_COMMENT.sub("", bundle(entry))  # the comments would add a third to each saved widget
     if style:
         script += f"document.head.append(make('style', {{ id: 'raft-lab-style' }}, {json.dumps(style)}));"
     code = zlib.compress(script.encode())

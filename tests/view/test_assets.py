@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import base64
+import re
+import zlib
 from pathlib import Path
 from typing import Any
 
@@ -17,6 +20,14 @@ def test_each_script_has_its_own_scope(tmp_path: Path, monkeypatch: pytest.Monke
     write(tmp_path, "tabs/one.js", "const SIZE = 1;\nexport const one = SIZE;\n")
     monkeypatch.setattr(assets, "STATIC", tmp_path)
     assert blank_page.evaluate(f"() => {{ {assets.bundle('lab/lab.js')} return window.sizes; }}") == [1, 2]
+
+
+def test_a_packed_script_has_no_jsdoc(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    code = "const a = /** @type {number} */ (1);\n/** @type {number} */ const b = 2;\n"
+    write(tmp_path, "lab/lab.js", f"/** One line. */\n{code}  /**\n   * Several lines.\n   */\nconst c = 3;\n")
+    monkeypatch.setattr(assets, "STATIC", tmp_path)
+    [packed] = re.findall(r'unpack\("(.*)"\)', assets.packed("lab/lab.js"))
+    assert zlib.decompress(base64.b64decode(packed)).decode() == f"const scripts = {{}};\n{code}const c = 3;\n"
 
 
 def write(folder: Path, path: str, text: str) -> None:
