@@ -66,7 +66,10 @@ def review(name: str) -> "Lab":
 
 # --- Where the reader starts ---
 def _after_bens_order(way: str, servers: int = 3, regions: Mapping[str, str] | None = None) -> Callable[[], Cluster]:
-    """Return a beginning: S1 leads, Ben has ordered seat 14, and then the actions of this share line have happened."""
+    """Return a function that makes a cluster in which S1 leads and Ben has ordered seat 14.
+
+    Then the actions in `way` happen. They are written as for `Cluster.follow_way`: "step:14" lets 14 steps pass.
+    """
 
     def begin() -> Cluster:
         cluster = scenarios.led(servers)
@@ -130,6 +133,7 @@ def _only_frankfurt_is_down(world: World) -> bool:
 
 
 def _leader_is_helpless(world: World) -> bool:
+    """Return whether all servers run, and yet one of them leads without being able to reach a majority."""
     if world.crashed:
         return False
     return any(state.is_leader and not _reaches_a_majority(state, world) for state in world.servers.values())
@@ -144,7 +148,7 @@ def _reaches_a_majority(leader: State, world: World) -> bool:
 
 
 def _bens_order_is_committed(world: World) -> bool:
-    return world.ghosts.committed.matches(2, term=1)
+    return world.ghosts.committed.matches(2, term=1)  # entry 1 is the leader's no-op
 
 
 _SALE_IS_LOST = "The latest leader lacks a confirmed sale."

@@ -43,6 +43,7 @@ def _read_question(name: str, table: dict[str, Any]) -> Question:
 
 
 def _read_option(text: str, because: str, right: bool = False, show: str = "", way: str = "") -> Option:
+    """Return an answer. The arguments are its keys in the TOML file; see the top of this module."""
     run: Callable[[Cluster], object] | None = None
     if show:
         run = partial(_run_scenario, getattr(scenarios, show))

@@ -2,7 +2,7 @@
 
 import tomllib
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -88,20 +88,20 @@ def timeline(cluster: Cluster) -> "go.Figure":
     return on_any_page(figure)
 
 
-def _tenures(server: str, history: Sequence[Step], places: Sequence[float], axis_end: float) -> Iterator[_Tenure]:
-    """Yield a server's tenures, except those without a length. `places` has the place of each step on the axis."""
-    current = None
+def _tenures(server: str, history: Sequence[Step], places: Sequence[float], axis_end: float) -> list[_Tenure]:
+    """Return a server's tenures, except those without a length. `places` has the place of each step on the axis."""
+    tenures: list[_Tenure] = []
     for place, step in zip(places, history, strict=True):
-        if server not in step.world.servers:
+        if server not in step.world.servers:  # it joins later
             continue
         term, role = step.world.servers[server].current_term, step.world.role(server)
-        if current is not None and (current.term, current.role) == (term, role):
-            continue
-        if current is not None and place > current.begin:
-            yield current._replace(end=place)
-        current = _Tenure(server, term, role, place, axis_end)
-    if current is not None and axis_end > current.begin:
-        yield current
+        if tenures:
+            previous = tenures[-1]
+            if (previous.term, previous.role) == (term, role):
+                continue
+            tenures[-1] = previous._replace(end=place)
+        tenures.append(_Tenure(server, term, role, begin=place, end=axis_end))
+    return [tenure for tenure in tenures if tenure.end > tenure.begin]
 
 
 def _add_tenures(figure: Any, tenures: Sequence[_Tenure], axis_end: float, unit: str) -> None:
@@ -155,11 +155,11 @@ def commit_latency(cluster: Cluster) -> "go.Figure":
 
     now_us = cluster.schedule.now_us
     committed, waiting = [], []
-    for index, _, command, requested_us, committed_us in commit_times(cluster):
-        if committed_us is None:
-            waiting.append(_Wait(index, str(command), requested_us, now_us))
+    for times in commit_times(cluster):
+        if times.committed_us is None:
+            waiting.append(_Wait(times.index, str(times.command), times.proposed_us, until_us=now_us))
         else:
-            committed.append(_Wait(index, str(command), requested_us, committed_us))
+            committed.append(_Wait(times.index, str(times.command), times.proposed_us, until_us=times.committed_us))
 
     figure: Any = go.Figure()
     _add_waits(figure, committed, name="committed", colour="#0072B2", pattern="")

@@ -57,7 +57,9 @@ class Tables:
             for state in self._states
         ]
         about_the_log = ["last_log_index", "last_log_term", "commit_index", "last_applied"]
-        return _frame(rows, ["server", "role", "current_term", "voted_for", "leader_id", *about_the_log], "server")
+        return _frame(
+            rows, ["server", "role", "current_term", "voted_for", "leader_id", *about_the_log], index="server"
+        )
 
     @property
     def logs(self) -> pd.DataFrame:
@@ -73,8 +75,8 @@ class Tables:
     def ledger(self) -> pd.DataFrame:
         """One row per server and one column per index: the logs side by side. Committed entries have a check mark."""
         rows = [_ledger_row(state) for state in self._states]
-        indexes = sorted(set[int]().union(*rows))
-        return _frame(rows, indexes or None).set_axis(list(self._cluster.servers)).fillna("")
+        indexes = sorted({index for row in rows for index in row})
+        return _frame(rows, columns=indexes or None).set_axis(list(self._cluster.servers)).fillna("")
 
     @property
     def snapshots(self) -> pd.DataFrame:
@@ -88,7 +90,7 @@ class Tables:
             last_included = (snapshot.last_included_index, snapshot.last_included_term)
             rows.append((state.id, *last_included, str(snapshot.configuration), machine, sessions, len(state.log)))
         columns = ["last_included_index", "last_included_term", "configuration", "machine", "sessions", "entries_left"]
-        return _frame(rows, ["server", *columns], "server")
+        return _frame(rows, ["server", *columns], index="server")
 
     @property
     def messages(self) -> pd.DataFrame:
@@ -140,18 +142,18 @@ class Tables:
             (step.id, len(step.path()) - 1, step.schedule.now_us, str(step.sentence), here in step.path())
             for step in self._cluster.branches
         ]
-        return _frame(rows, ["last_step", "steps", "time_us", "sentence", "here"], "last_step")
+        return _frame(rows, ["last_step", "steps", "time_us", "sentence", "here"], index="last_step")
 
     @property
     def violations(self) -> pd.DataFrame:
         """One row per invariant that was broken up to the current step: the step, the invariant, and the reason."""
         rows = [(step.id, broken.invariant, broken.reason) for step, broken in self._cluster.violations]
-        return _frame(rows, ["step", "invariant", "reason"], "step")
+        return _frame(rows, ["step", "invariant", "reason"], index="step")
 
     @property
     def commits(self) -> pd.DataFrame:
         """One row per command accepted on this branch: its index, and when it was proposed and committed."""
-        return _frame(commit_times(self._cluster), list(CommitTimes._fields), "index")
+        return _frame(commit_times(self._cluster), list(CommitTimes._fields), index="index")
 
     @property
     def events(self) -> pd.DataFrame:
@@ -161,10 +163,11 @@ class Tables:
             verb, server = (step.action.verb, step.action.actor) if step.action else ("start", "")
             sentence = step.sentence
             rows.append((step.id, step.schedule.now_us, verb, server, sentence.text, sentence.section))
-        return _frame(rows, ["step", "time_us", "action", "server", "sentence", "section"], "step")
+        return _frame(rows, ["step", "time_us", "action", "server", "sentence", "section"], index="step")
 
 
 def _frame(rows: Sequence[Any], columns: list[Any] | None, index: str = "") -> pd.DataFrame:
+    """Return a table. If `columns` is None, pandas chooses them. `index` names the column that labels the rows."""
     import pandas as pd  # it takes long to load, and a browser tab fetches it later
 
     frame = pd.DataFrame(list(rows), columns=columns)

@@ -25,7 +25,8 @@ class Widget(anywidget.AnyWidget):
         still: the latest text and picture, by media type.
     """
 
-    _stop_listening: Callable[[], object] = staticmethod(lambda: None)  # replaced at the end of the constructor
+    # A subclass that listens to a cluster replaces this with the function that ends the listening.
+    _stop_listening: Callable[[], object] = staticmethod(lambda: None)
 
     # The JupyterLab that opens the notebook may have another version of anywidget than this kernel.
     _model_module_version = _view_module_version = traitlets.Unicode(anywidget.__version__.split(".")[0]).tag(sync=True)

@@ -24,6 +24,7 @@ _TEXTS = tomllib.loads((_HERE / "texts.toml").read_text(encoding="utf-8"))
 _TEMPLATES = jinja2.Environment(loader=jinja2.FileSystemLoader(_HERE / "templates"), autoescape=True)
 _MARKDOWN = mistune.create_markdown(escape=False, plugins=["table"])
 _RECORD_AHEAD = "from raft_lab.view.lab import Lab; Lab.recorded_ahead = 60; del Lab"
+"""A cell that runs before each lesson, so that its labs contain steps that can be played without Python."""
 _LINK_TO_A_PAGE = re.compile(r'<a href="([\w-]+)\.(?:ipynb|md)[^"]*">(.*?)</a>')
 
 
@@ -59,7 +60,8 @@ def write_pages(site: Path, lessons: Path, repository: str) -> None:
     titles = {}
     for page, lesson in notebooks.items():
         titles[page] = _first_heading("\n".join(cell.source for cell in lesson.cells)) or page
-        widgets = {key: _with_files(state, site) for key, state in lesson.widgets.items() if "_esm" in state}
+        with_a_script = {key: state for key, state in lesson.widgets.items() if "_esm" in state}
+        widgets = {key: _move_to_files(state, site) for key, state in with_a_script.items()}
         write(page, "lesson.html", title=titles[page], cells=lesson.cells, widgets=widgets, python=_python_to_html)
     for page, text in texts.items():
         write(page, "text.html", title=_first_heading(text) or page, text=text)
@@ -119,8 +121,12 @@ def _run_notebook(path: Path) -> _RecordedLesson:
     return _RecordedLesson(cells, widgets)
 
 
-def _with_files(state: Json, site: Path) -> Json:
-    """Move a widget's script and styles into files, which all widgets of its kind share."""
+def _move_to_files(state: Json, site: Path) -> Json:
+    """Write a widget's script and styles into files, and return its state with their names in place of their text.
+
+    A file is named after its content, so all widgets of one kind share it.
+    """
+    state = dict(state)
     for part, suffix in (("_esm", "js"), ("_css", "css")):
         if content := state.get(part, "").encode():
             state[part] = f"./widget-{hashlib.sha256(content).hexdigest()[:12]}.{suffix}"

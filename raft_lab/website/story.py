@@ -55,7 +55,7 @@ class _Round:
         self._add_frame("refused", then="granted", message=(informed, behind, "No!"))
 
         cluster.timeout(informed)
-        director.deliver(informed, behind).deliver(informed, behind)
+        director.deliver(informed, behind).deliver(informed, behind)  # the earlier refusal, then the request for a vote
         self._add_frame("granted", then="safe", message=(behind, informed, "Yes"))
 
         cluster.deliver_all()

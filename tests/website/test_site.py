@@ -186,7 +186,7 @@ def test_the_wheel_needs_only_what_the_first_cell_needs(tmp_path):
     assert not any("__pycache__" in name for name in names)
     needs = [Requirement(line) for line in email.message_from_string(metadata).get_all("Requires-Dist")]
     in_a_tab = {need.name for need in needs if not need.marker or need.marker.evaluate({"sys_platform": "emscripten"})}
-    assert in_a_tab == {"anywidget", "ipywidgets", "rpds-py"}
+    assert in_a_tab == {"anywidget", "ipywidgets", "lazy-loader", "rpds-py"}
 
 
 def test_what_cannot_be_published_is_said_at_once(tmp_path):

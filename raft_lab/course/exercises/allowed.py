@@ -14,7 +14,7 @@ _OUTSIDE_WORLD = OUTSIDE | {"open", "input", "urllib"}
 
 def not_allowed(answer: object) -> str:
     """Return why an answer could not be graded because of what it uses, or ''."""
-    if package_of(answer) not in _OWN_PACKAGES:  # it belongs to a package of its author
+    if package_of(answer) not in _OWN_PACKAGES:  # it was imported from a module, not written in a notebook
         return ""
     used = _what_is_used(answer)
     if foreign_packages := used - LIBRARIES - _OWN_PACKAGES - _OUTSIDE_WORLD:
@@ -35,5 +35,6 @@ def _what_is_used(answer: object) -> set[str]:
         used.update(packages.values())
         # A student's own `open` or `time` is harmless. But IPython also defines `open`, and that one is real.
         redefined = {name for name, package in packages.items() if package != "IPython"}
-        used |= _OUTSIDE_WORLD.intersection(global_names(function.__code__)) - redefined
+        suspicious = _OUTSIDE_WORLD.intersection(global_names(function.__code__))
+        used.update(suspicious - redefined)
     return used

@@ -28,13 +28,16 @@ def checks_an_answer(check: Check) -> Check:
             with without_records(), prints_little():  # a check may call that of its base class
                 return check(exercise, *arguments, **options)
 
-        # The answer is given by position or by keyword, and exercises have different names for it.
-        answers = [*arguments, *(value for name, value in options.items() if name != "seed")]
-        if not (answers and is_recording()):
+        if not is_recording():
             return judge()
+        # The answer is given by position or by keyword, and exercises have different names for it.
+        given = [*arguments, *(value for name, value in options.items() if name != "seed")]
+        if not given:
+            return judge()  # Python then reports the missing argument
         from raft_lab.grading.records.recording import judge_and_record
 
-        return judge_and_record(exercise, answers[0], options.get("seed", 0), judge)
+        answer, seed = given[0], options.get("seed", 0)
+        return judge_and_record(exercise, answer, seed, judge)
 
     return cast(Check, checked)
 

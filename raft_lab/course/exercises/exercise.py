@@ -109,16 +109,14 @@ _ELECTION = Goal(
 )
 
 
-@dataclass
-class _Findings:
-    """What a check has found so far. If the answer raises an error, this still says how far the check had come."""
+class _Mistake(NamedTuple):
+    """The evidence that an answer is wrong. It has at least one of the last three fields."""
 
-    layer: str = SITUATIONS  # the first layer that found a mistake, or else the current one
-    tried: int = 0  # how many situations, states or actions that layer has tried
+    layer: str  # the first layer that found something
+    tried: int  # how many situations, states or actions that layer had tried
     difference: Difference | None = None
     counterexample: Counterexample | None = None
     missed_goal: str = ""
-    looked: Looked | None = None  # is set only if the answer has passed all layers
 
 
 @dataclass(eq=False)
@@ -187,22 +185,24 @@ class Exercise:
         """
         if refusal := self.refusal(answer):
             return Verdict(False, refusal)
-        findings = _Findings()
         try:
-            self._examine(answer, seed, findings)
+            refuse_impure(answer)
+            difference = self.compared(answer)
+            looked = self._known_to_pass(answer, seed) if difference is None else None
         except HandlerError as error:
-            return Verdict(False, str(error), layer=findings.layer, states=findings.tried)
-        if findings.looked is not None:
-            return self._passed(findings.looked)
-        return self._failed(findings)
+            return Verdict(False, str(error), layer=SITUATIONS)
+        if looked is not None:
+            return self._passed(looked)
+        return self._judge_by_short_runs(answer, seed, difference)
 
     def refusal(self, answer: object) -> str:
         """Return why `answer` cannot be checked, or ''."""
         wanted = self.missing[0]
         if not (isinstance(answer, type) and issubclass(answer, self.base)):
             return self._ask_for_a_class(answer)
-        if type(answer) is not type and not is_ours(type(answer)):
-            return f"{answer.__name__} has a metaclass, {type(answer).__name__}: write it as a class without one."
+        metaclass = type(answer)
+        if metaclass is not type and not is_ours(metaclass):
+            return f"{answer.__name__} has a metaclass, {metaclass.__name__}: write it as a class without one."
         if getattr(answer, wanted) is getattr(self.base, wanted):
             return f"{answer.__name__} has no {wanted} yet. Please write one."
         if borrowed := next(borrowed_methods(answer, self.missing), ""):
@@ -210,11 +210,12 @@ class Exercise:
         return not_allowed(answer)
 
     def _ask_for_a_class(self, given: object) -> str:
+        """Explain what `check` expects, when it was given something that is not a subclass of `base`."""
         name = "Mine"
-        if isinstance(given, type) and not issubclass(Server, given):  # the student's class, with a wrong base
+        if isinstance(given, type) and not issubclass(Server, given):  # a class, but not `Server` or one of its bases
             name = given.__name__
         wanted = self.missing[0]
-        method = getattr(Server, wanted, None) or getattr(self.base, wanted)
+        method = getattr(Server, wanted, None) or getattr(self.base, wanted)  # `persist` exists only in its `base`
         arguments = ", ".join(inspect.signature(method).parameters)
         return (
             f"Give check() your class. As in the draft, it is a class {name}(….base) with a method "
@@ -222,32 +223,33 @@ class Exercise:
         )
 
     # --- The layers of a check ---
-    def _examine(self, answer: type[Server], seed: int, findings: _Findings) -> None:
-        """Go through the layers, and write what they find into `findings`."""
-        refuse_impure(answer)
-        findings.difference = self.compared(answer)
-        if findings.difference is not None:
-            findings.tried = findings.difference.tried
-        elif looked := self._known_to_pass(answer, seed):
-            findings.looked = looked
-            return
-        else:
-            findings.layer = EXPLORATION
+    def _judge_by_short_runs(self, answer: type[Server], seed: int, difference: Difference | None) -> Verdict:
+        """Explore, and try the goals. If nothing is wrong so far, go on with random runs.
 
-        # Explore even after a difference, because a run that does harm shows why the rule exists.
-        findings.counterexample, states = self.shortest_run(answer)
-        findings.tried = findings.tried or states
-        if findings.counterexample is not None:
-            return
-        findings.missed_goal = self._missed_goal(answer)
-        if findings.missed_goal or findings.difference is not None:
-            return
+        This is done even if the small situations showed a `difference`, because a run that does harm shows why the
+        rule exists. The verdict then still names the small situations as the layer that found the mistake.
+        """
+        layer = EXPLORATION if difference is None else SITUATIONS
+        tried = 0 if difference is None else difference.tried
+        try:
+            counterexample, states = self.shortest_run(answer)
+            tried = tried or states
+            missed_goal = self._missed_goal(answer) if counterexample is None else ""
+        except HandlerError as error:
+            return Verdict(False, str(error), layer=layer, states=tried)
+        if difference is None and counterexample is None and not missed_goal:
+            return self._judge_by_random_runs(answer, seed, states_explored=states)
+        return self._failed(_Mistake(layer, tried, difference, counterexample, missed_goal))
 
-        findings.layer = WALKS
-        findings.counterexample, actions = self.random_run(answer, seed)
-        findings.tried = actions
-        if findings.counterexample is None:
-            findings.looked = Looked(states, actions)
+    def _judge_by_random_runs(self, answer: type[Server], seed: int, states_explored: int) -> Verdict:
+        """Make the random runs, which are the last layer."""
+        try:
+            counterexample, actions = self.random_run(answer, seed)
+        except HandlerError as error:
+            return Verdict(False, str(error), layer=WALKS, states=states_explored)
+        if counterexample is not None:
+            return self._failed(_Mistake(WALKS, actions, counterexample=counterexample))
+        return self._passed(Looked(states_explored, actions))
 
     def _known_to_pass(self, answer: type[Server], seed: int) -> Looked | None:
         """Return how much the searches would try, if the answer is known to pass them without running them.
@@ -260,7 +262,8 @@ class Exercise:
 
     def compared(self, answer: type[Server]) -> Difference | None:
         """Return the smallest situation in which `answer` does not do what the rule says, or None."""
-        names = getattr(answer, "names_used", None) or student_code(answer).names  # a proxy knows those of its original
+        # In the grader, the answer is a proxy without the student's code. It lists the names that this code uses.
+        names = getattr(answer, "names_used", None) or student_code(answer).names
         topics = self.taught | topics_attempted(names)
         return differences(answer, self.kinds, only=lambda situation: topics_of(situation) <= topics)
 
@@ -336,16 +339,16 @@ class Exercise:
             points=self.points,
         )
 
-    def _failed(self, findings: _Findings) -> Verdict:
-        difference, counterexample = findings.difference, findings.counterexample
+    def _failed(self, mistake: _Mistake) -> Verdict:
+        difference, counterexample = mistake.difference, mistake.counterexample
         if counterexample is not None:
             summary = f"With your handler, {counterexample.violation}"
             difference = self._difference_beside(counterexample, smallest=difference)
-        elif findings.missed_goal:
-            summary = f"With your handler, {findings.missed_goal}."
+        elif mistake.missed_goal:
+            summary = f"With your handler, {mistake.missed_goal}."
         else:
             summary = f"No short run breaks a property, but your handler is not yet what {self.source} asks for."
-        return Verdict(False, summary, difference, counterexample, layer=findings.layer, states=findings.tried)
+        return Verdict(False, summary, difference, counterexample, layer=mistake.layer, states=mistake.tried)
 
     def _difference_beside(self, counterexample: Counterexample, smallest: Difference | None) -> Difference | None:
         """Return the difference to show with a run: its first step that breaks the rule, or else the smallest case."""

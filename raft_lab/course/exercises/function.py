@@ -72,22 +72,41 @@ class FunctionExercise:
         return Verdict(True, self.right, looked=f"The check tried {tried:,} cases.", points=self.points)
 
     def _mistake_in(self, case: Case, answer: Callable[..., Any]) -> str:
-        """Try one case, with a limit on the work that the answer may do. Return what is wrong, or ''."""
-        latest_arguments = ""
-        reasons_for_stopping: list[str] = []
+        """Try one case. Return what is wrong, or ''."""
+        watched = _WatchedAnswer(answer)
+        try:
+            mistake = case(watched.as_function())
+        except (Exception, SystemExit) as error:
+            mistake = f"{self.name}({watched.latest_arguments}) fails: {where_it_failed(error)}"[:600]
+        # A case may hide that the answer was stopped: a simulation treats the error as the crash of a pod.
+        return mistake if watched.why_stopped is None else watched.why_stopped
+
+
+class _WatchedAnswer:
+    """Calls a student's function with a limit on its work, and notes what an error message needs.
+
+    Attributes:
+        latest_arguments: the arguments of the latest call, as text.
+        why_stopped: the message of the first `HandlerError`, such as that for an endless loop; None if there was none.
+    """
+
+    def __init__(self, answer: Callable[..., Any]) -> None:
+        self._answer = answer
+        self.latest_arguments = ""
+        self.why_stopped: str | None = None
+
+    def as_function(self) -> Callable[..., Any]:
+        """Return a function to call in place of the answer. It has the answer's name, which messages may show."""
+        answer = self._answer
 
         @functools.wraps(answer)
         def guarded(*arguments: Any) -> Any:
-            nonlocal latest_arguments
-            latest_arguments = ", ".join(f"{argument!r:.200}" for argument in arguments)
+            self.latest_arguments = ", ".join(f"{argument!r:.200}" for argument in arguments)
             try:
                 return without_numpy(limited(answer, "your function", answer, *arguments))
-            except HandlerError as error:  # note it here, because a simulation may treat it as the crash of a pod
-                reasons_for_stopping.append(str(error))
+            except HandlerError as error:
+                if self.why_stopped is None:
+                    self.why_stopped = str(error)
                 raise
 
-        try:
-            mistake = case(guarded)
-        except (Exception, SystemExit) as error:
-            mistake = f"{self.name}({latest_arguments}) fails: {where_it_failed(error)}"[:600]
-        return reasons_for_stopping[0] if reasons_for_stopping else mistake
+        return guarded

@@ -31,6 +31,11 @@ def leaders(world: World) -> list[str]:
     return [name for name, state in world.servers.items() if state.is_leader and name not in world.crashed]
 
 
+def _count_actions(run: Run) -> int:
+    """Count what the student did. The start, the steps that the clock caused, and waiting do not count."""
+    return sum(1 for step in run[1:] if not step.timed and not isinstance(step.action, Wait))
+
+
 class Standing(Value):
     """How much of a puzzle a run has solved. A notebook displays it.
 
@@ -168,7 +173,7 @@ class Puzzle(Value):
             return Standing(self, False, refusal)
         run = self._up_to_the_solution(cluster.history)
         reached = tuple(is_reached(run) for is_reached in self.milestones.values())
-        actions = sum(1 for step in run[1:] if not step.timed and not isinstance(step.action, Wait))
+        actions = _count_actions(run)
         used = f"{actions} of {self.budget} actions"
         if not all(reached):
             summary = f"Not solved yet, after {used}."

@@ -80,7 +80,7 @@ def _in_state(state: raft.State) -> Iterator[Topic]:
         yield Topic.PRE_VOTE
     if isinstance(role, raft.Leader) and role.transferee is not None:
         yield Topic.MEMBERS
-    if isinstance(role, raft.Leader) and role.round:
+    if isinstance(role, raft.Leader) and role.round:  # only reads begin rounds of heartbeats
         yield Topic.READS
     for _, entry in state.log:
         yield from _in_entry(entry)

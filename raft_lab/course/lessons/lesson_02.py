@@ -102,12 +102,17 @@ class _BackUp(Exercise):
 
 
 def _entries(terms: str) -> list[tuple[int, str]]:
+    """Return a term and a made-up command for each digit. Entries with the same index and term are equal."""
     return [(int(term), f"{term}.{place}") for place, term in enumerate(terms)]
 
 
 def _before_the_repair(server: type[Server], logs: _Logs) -> Cluster:
     """S1 leads with S3's vote, and its first AppendEntries is on its way to S2, which has the follower's log."""
-    entries = {"S1": _entries(logs.leader), "S2": _entries(logs.follower), "S3": _entries(logs.leader[0])}
+    entries = {
+        "S1": _entries(logs.leader),
+        "S2": _entries(logs.follower),
+        "S3": _entries(logs.leader[0]),  # S3 is only needed for its vote, so one entry is enough
+    }
     cluster = Cluster(3, logs=entries)
     Director(cluster).elect("S1", "S3").lose_to("S3")
     cluster.drop("S1", "S2", "RequestVote")
@@ -213,6 +218,7 @@ def _overwritten(run: Run) -> bool:
 
 
 def _new_leader_lacks_it(run: Run) -> bool:
+    """Return whether a server with a different entry 2 leads after a majority has stored the one of term 2."""
     for step in dropwhile(lambda step: not _on_majority(step.world), run):
         if any(_has_another_entry_2(step.world.servers[name].log) for name in leaders(step.world)):
             return True

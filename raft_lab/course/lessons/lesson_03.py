@@ -91,8 +91,14 @@ class Persists(Server):
         written = _written(cls, state)
         configuration = state.log.configuration_at(state.log.snapshot.last_included_index)
         empty_log = Log(Snapshot(configuration))
-        term, vote = written.get("current_term", 0), written.get("voted_for")
-        restarted = super().crashed(State(state.id, term, vote, written.get("log", empty_log), extra=state.extra))
+        on_disk = State(
+            state.id,
+            current_term=written.get("current_term", 0),
+            voted_for=written.get("voted_for"),
+            log=written.get("log", empty_log),
+            extra=state.extra,
+        )
+        restarted = super().crashed(on_disk)
         # Raft resets the volatile fields in a restart. If the student has written them to disk, they survive.
         return replace(restarted, **{name: written[name] for name in _VOLATILE if name in written})
 

@@ -174,7 +174,8 @@ def _command_before_the_change() -> Cluster:
 def _change_is_over(world: World) -> bool:
     """Return whether C_new is committed."""
     committed = world.ghosts.committed
-    return bool(committed.configuration_index) and not committed.configuration.is_joint
+    has_changed = committed.configuration_index > 0  # the first configuration is not joint either
+    return has_changed and not committed.configuration.is_joint
 
 
 LEAVE_JOINT = Exercise(

@@ -142,7 +142,8 @@ def _quiet_cluster(seed: int) -> Cluster:
     cluster = Cluster(5, seed=seed, rules=["leader stickiness", "slow disk"])
 
     def all_have_committed(_: Cluster) -> bool:
-        return cluster.leader is not None and all(state.commit_index == 2 for state in cluster.world.servers.values())
+        states = cluster.world.servers.values()
+        return cluster.leader is not None and all(state.commit_index == 2 for state in states)  # the no-op, and x
 
     cluster.run_until(leader=True)
     cluster.propose("set x 1")

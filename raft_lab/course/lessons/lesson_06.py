@@ -2,7 +2,7 @@
 
 import functools
 import itertools
-from collections.abc import Callable, Generator, Iterator
+from collections.abc import Callable, Generator, Iterator, Sequence
 from typing import Any, NamedTuple
 
 from raft_lab import ActionRefused, Cluster
@@ -11,7 +11,7 @@ from raft_lab.course.exercises.function import Case, FunctionExercise
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.kv.clients.clients import Clients
-from raft_lab.kv.clients.process import Pause, Program
+from raft_lab.kv.clients.process import Pause, Process, Program
 from raft_lab.kv.protocol.requests import DeleteRange, Put, Range, Txn
 from raft_lab.kv.protocol.responses import KeyValue, RangeResponse, TxnResponse
 from raft_lab.kv.server import KVServer, apply
@@ -145,13 +145,18 @@ def _count_together(load: _Load, seed: int, increment: _Increment) -> str:
     clients = Clients(cluster)
     processes = [clients.start(_counting(increment, load.times, seed, client)) for client in range(load.clients)]
     if load.leader_crashes:
-        clients.run(150)
-        cluster.crash(cluster.leader or "S1")
+        clients.run(ms=150)
+        cluster.crash(cluster.leader or "S1")  # if an election is going on, any server will do
     try:
         clients.run_until(lambda: all(process.done for process in processes), _MOST_STEPS)
     except ActionRefused:
         advice = "Return after a success. After a failure, read again and retry."
         return f"It takes too long. {advice}\n{_requests_text(clients)}"
+    return _mistake_in_count(load, clients, processes)
+
+
+def _mistake_in_count(load: _Load, clients: Clients, processes: Sequence[Process]) -> str:
+    """Return what is wrong after all processes have ended, and their requests, or ''."""
     requests = _requests_text(clients)  # before our own read becomes one of them
     for process in processes:
         if process.error is not None:
@@ -209,7 +214,7 @@ def _outcome_text(outcome: Any) -> str:
 
 
 class _Counting(FunctionExercise):
-    """Write `increment(key)` so that no count is lost."""
+    """Write `increment(key)` so that no count is lost. This class only gives `check` its own argument name and help."""
 
     def check(self, increment: _Increment, *, seed: int = 0) -> Verdict:
         """Let clients count at the same time on three servers, and compare the counter with what they counted.

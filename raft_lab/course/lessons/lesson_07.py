@@ -64,12 +64,14 @@ def _cut_with_a_slow_clock(speed: float, seed: int) -> _Handover:
     electors.run(10)
     renewed_us = electors.leases[-1].us
     electors.cut(old_leader)
-    electors.run(15 + 15 / speed)
+    electors.run(15 + 15 / speed)  # the lease of 15 s runs out on a normal clock, and then on the slow one
 
     # What has not happened by the end of the run counts as happening then.
     works = electors.timeline.intervals("works")
-    stops_us = next((work.end_us for work in works if work.who == old_leader), None) or electors.now_us
-    begins_us = next((work.begin_us for work in works if work.who != old_leader), electors.now_us)
+    old_ends_us = (work.end_us or electors.now_us for work in works if work.who == old_leader)
+    next_begins_us = (work.begin_us for work in works if work.who != old_leader)
+    stops_us = next(old_ends_us, electors.now_us)
+    begins_us = next(next_begins_us, electors.now_us)
     return _Handover(
         old_stops_s=(stops_us - renewed_us) / SECOND,
         next_begins_s=(begins_us - renewed_us) / SECOND,
@@ -124,7 +126,10 @@ _OWN_CLOCK = (
 
 
 def in_a_run(seed: int, may_take_over: MayTakeOver) -> str:
-    """Return what goes wrong when three pods elect with it, or ''. One leader crashes, the next releases its lease."""
+    """Return what goes wrong when three pods with different clocks use the student's `may_take_over`, or ''.
+
+    The first leader crashes, and the second one releases its lease.
+    """
     elector = elector_with(may_take_over)
     electors = scenarios.three_pods(seed=seed, elector=elector, restart_after=None, release_on_cancel=True)
     for pod, skew_s in (("pod-a", 90.0), ("pod-b", -90.0), ("pod-c", 3600.0)):
@@ -171,7 +176,7 @@ def _in_one_decision(situation: _Situation, may_take_over: Callable[..., Any]) -
     observed_us = now_us - situation.waited_s * SECOND
     renewed_us = observed_us + situation.skew_s * SECOND
     acquired_us = renewed_us - situation.led_s * SECOND
-    record = LeaderElectionRecord(situation.holder, situation.duration_s, acquired_us, renewed_us, 3)
+    record = LeaderElectionRecord(situation.holder, situation.duration_s, acquired_us, renewed_us, leader_transitions=3)
     given = may_take_over(record, observed_us, now_us)
     if not is_truth_value(given):
         return f"may_take_over must return True or False, but yours returned {given!r:.60}."

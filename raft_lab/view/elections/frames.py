@@ -5,7 +5,7 @@ have not ended are sent again each time.
 """
 
 from bisect import bisect_left
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from itertools import islice
 
 from raft_lab.kube.api.objects import kind_of
@@ -15,6 +15,7 @@ from raft_lab.kube.pods.guarded import NONE
 from raft_lab.kube.pods.observer import LeaseVersion
 from raft_lab.kube.pods.timeline import CUT, DOWN, PAUSED, WORKS, Interval
 from raft_lab.kube.records import LeaderElectionRecord
+from raft_lab.sim import Step
 from raft_lab.sim.actions import Instruct
 from raft_lab.view.elections.marks import STORE, Marks, mark, writer_of
 from raft_lab.view.elections.record import explained_fields, record_key, stored_record
@@ -42,9 +43,9 @@ class ElectionRecording:
         self.code = code
         self._opened_at = electors.cluster.now
         self._ends_of_runs = electors.cluster.branches  # of the runs that users have seen
-        self.begin()
+        self.start_over()
 
-    def begin(self) -> None:
+    def start_over(self) -> None:
         """Forget what was sent, so that the next news contains everything."""
         self._timeline = self.electors.timeline  # the electors get a new one when the cluster goes elsewhere
         self._replaces_all = True
@@ -58,11 +59,16 @@ class ElectionRecording:
         return {**self.news(), **self._sent}
 
     def news(self) -> Json:
-        """Return what has happened since the last call. If it "replaces" everything, the cluster has gone elsewhere."""
+        """Return what has happened since the last call.
+
+        If the cluster has gone to another time or branch, return everything, with "replaces" set to true.
+        """
         if self.electors.timeline is not self._timeline:
-            self.begin()
-        # The order matters: `_server_marks` moves the servers' history on, and the later calls read it.
-        marks = [*self._clock_marks(), *self._server_marks(), *self._marks.news()]
+            self.start_over()
+        now = self.electors.cluster.now
+        new_steps = list(steps_since(now, self._servers.tip))
+        begun_spans = self._servers.advance_to(now)
+        marks = [*self._clock_marks(new_steps), *_server_marks(begun_spans), *self._marks.news()]
         new_versions = self.electors.leases[len(self._sent["versions"]) :]
         added = {
             "spans": [*self._ended_pod_spans(), *self._servers.take_ended_spans()],
@@ -104,18 +110,20 @@ class ElectionRecording:
 
     # --- Runs ---
     def _script_and_runs(self) -> Json:
+        """Return the Python code for this run, and the menu of all runs. A run's id is that of its last step."""
         now = self.electors.cluster.now
         if self.electors.cluster.driver is not None:
             self._ends_of_runs = []  # a live cluster deletes old steps
             return {"script": self.code, "step": now.id, "run": now.id, "runs": []}
         ends = ends_of_runs([*self._ends_of_runs, now])
         self._ends_of_runs = list(ends.values())
-        return {"script": self._script(), "step": now.id, "run": ends[user_actions(now)].id, "runs": encode_runs(ends)}
+        end_of_this_run = ends[user_actions(now)]
+        return {"script": self._script(), "step": now.id, "run": end_of_this_run.id, "runs": encode_runs(ends)}
 
     def _script(self) -> str:
         """Return the lines of Python that do the same as users did since the picture was opened."""
         history = set(self.electors.cluster.history)
-        fork = self._opened_at
+        fork = self._opened_at  # becomes the last step that the present run shares with the one that was opened
         while fork not in history and fork.parent is not None:
             fork = fork.parent
         lines = [self.code]
@@ -140,7 +148,7 @@ class ElectionRecording:
             "from": interval.begin_us,
             "to": interval.end_us,
             "text": text,
-            "term": 0,
+            "term": 0,  # only the spans of Raft leaders have one
         }
 
     def _token_label(self, work: Interval) -> str:
@@ -156,29 +164,21 @@ class ElectionRecording:
         return ""
 
     # --- Marks that come from the cluster's steps ---
-    def _clock_marks(self) -> Iterator[Json]:
-        """Yield a mark for each new call of `electors.set_clock` that changed a speed."""
-        for step in steps_since(self.electors.cluster.now, self._servers.tip):
+    def _clock_marks(self, steps: Iterable[Step]) -> Iterator[Json]:
+        """Yield a mark for each of these steps that gives a pod's clock a speed, as `electors.set_clock` does."""
+        for step in steps:
             action = step.action
             if not isinstance(action, Instruct) or action.client != self.electors.name:
                 continue
-            if speed := action.how.by_name.get("speed"):
-                pod = action.how.by_name.get("name", *action.how.by_place)  # given by keyword or by position
+            arguments = action.how
+            if speed := arguments.by_name.get("speed"):
+                pod = arguments.by_place[0] if arguments.by_place else arguments.by_name["name"]
                 yield mark("events", "clock", step.schedule.now_us, f"{pod}'s clock runs at {speed:g}×", pod=pod)
-
-    def _server_marks(self) -> Iterator[Json]:
-        """Yield marks for crashed servers, and for Raft leaders after term 1."""
-        for span in self._servers.advance_to(self.electors.cluster.now):
-            server, term = span["lane"], span["term"]
-            if span["what"] == CRASHED:
-                yield mark("raft", "crash", span["from"], f"{server} crashes")
-            elif span["what"] == LEADS and term > 1:
-                yield mark("raft", "elected", span["from"], f"{server} becomes the Raft leader in term {term}")
 
     # --- The record ---
     def _encode_version(self, version: LeaseVersion) -> Json:
         stored = stored_record(self.electors, version.revision)
-        record = version.record or LeaderElectionRecord()
+        record = version.record or LeaderElectionRecord()  # a deleted record is shown as a lease without a holder
         fields = explained_fields(stored)
         return {
             "at": version.us,
@@ -189,3 +189,13 @@ class ElectionRecording:
             "stored": stored.value.decode(errors="backslashreplace")[:MOST_STORED] if stored else "",
             "fields": [[name, value, meaning] for name, value, meaning in fields if name != "resourceVersion"],
         }
+
+
+def _server_marks(begun_spans: Iterable[Json]) -> Iterator[Json]:
+    """Yield marks for crashes, and for new Raft leaders. The leader of term 1 gets none, because it replaces nobody."""
+    for span in begun_spans:
+        server, term = span["lane"], span["term"]
+        if span["what"] == CRASHED:
+            yield mark("raft", "crash", span["from"], f"{server} crashes")
+        elif span["what"] == LEADS and term > 1:
+            yield mark("raft", "elected", span["from"], f"{server} becomes the Raft leader in term {term}")

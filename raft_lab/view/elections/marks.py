@@ -72,7 +72,7 @@ class Marks:
         for call in calls:
             if call.answered_us is not None:
                 yield from self._answer_marks(call, call.answered_us)
-            elif call.stuck_way == "there" and call.to == API:
+            elif call.stuck_way == "there" and call.to == API:  # it is stuck on its way to the API server
                 yield _failure_mark(call, "lost", call.sent_us, "does not get through", way=())
             else:
                 self._unanswered_calls.append(call)
@@ -85,9 +85,11 @@ class Marks:
         elif isinstance(outcome, ApiError) and outcome.code == 404 and isinstance(call.request, Get):
             yield mark(API, "get", at_us, f"{pod} tries to read the record, but there is none yet (404)", pod=pod)
         elif isinstance(outcome, ApiError):
-            etcd_leader = [] if outcome is API_FAILED else self._servers.stored(at_us)[:1]
+            way = [API]
+            if outcome is not API_FAILED:  # the API server works, so the request also reached etcd's leader
+                way += self._servers.up_to_date_at(at_us)[:1]
             refusal = f"is refused: {outcome.code} {outcome.reason or outcome}"
-            yield _failure_mark(call, "refused", at_us, refusal, way=[API, *etcd_leader])
+            yield _failure_mark(call, "refused", at_us, refusal, way=way)
         elif isinstance(outcome, Exception):
             yield _failure_mark(call, "lost", at_us, "fails", way=[API])
         elif not is_write_attempt(call):
@@ -95,13 +97,12 @@ class Marks:
 
     def _guarded_write_mark(self, call: Call, at_us: int) -> Json:
         guarded, pod = self._electors.guarded, call.pod
-        writes = f"{pod} writes"
-        token = ""
-        if guarded.fencing != NONE:
-            token = f" token {guarded.token_of(call.request)}"
-            writes = f"{pod} writes with{token}"
-        if guarded.is_rejected(call.outcome):
-            refusal = f"refused:{token} is older than {guarded.newest_token(call.outcome)}"
+        has_token = guarded.fencing != NONE
+        writes = f"{pod} writes with token {guarded.token_of(call.request)}" if has_token else f"{pod} writes"
+        if guarded.is_rejected(call.outcome):  # only a write with a token can be rejected
+            refusal = (
+                f"refused: token {guarded.token_of(call.request)} is older than {guarded.newest_token(call.outcome)}"
+            )
             return mark(pod, "rejected", at_us, f"{writes}: {refusal}", pod=pod, short=refusal)
         if isinstance(call.outcome, Exception):  # without a majority, the result is unknown
             return mark(pod, "lost", at_us, f"{writes}: {call.outcome}", pod=pod)
@@ -121,7 +122,7 @@ class Marks:
         what, does = self._describe_change(version, previous)
         shows_writer = previous is None or writer_of(previous) != writer or what == "take"
         text = f"{writer} {does} (resourceVersion {version.revision})"
-        way = [API, *self._servers.stored(version.us)]
+        way = [API, *self._servers.up_to_date_at(version.us)]
         return mark(API, what, version.us, text, pod=writer, short=writer if shows_writer else "", way=way)
 
     def _describe_change(self, version: LeaseVersion, previous: LeaseVersion | None) -> tuple[str, str]:
@@ -195,4 +196,5 @@ def _event_text(event: PodEvent) -> str:
         return f"{who} leads, and starts to work (OnStartedLeading); {details}"
     if what == "OnStoppedLeading":
         return f"{who} no longer leads (OnStoppedLeading)"
-    return what if what.startswith(who) else f"{who} {what}"
+    is_whole_sentence = what.startswith(who)
+    return what if is_whole_sentence else f"{who} {what}"

@@ -33,7 +33,7 @@ def perform(electors: Electors, request: object) -> str:
         case {"do": "visit", "step": int(step)}:
             electors.cluster.goto(step)
             return f"electors.cluster.goto({step})"
-        case {"do": _} if not electors.has_begun:
+        case {"do": _} if not electors.has_begun:  # unlike the cases above, all other clicks need the pods
             raise ActionRefused("these pods do not exist at this step of the cluster")
     before = electors.cluster.now
     _act(electors, request)

@@ -44,7 +44,7 @@ class ServerHistory:
             leader = _newest_leader(step.world)
             begun += self._update_spans(step.world, leader, step.schedule.now_us)
             if leader is not None:
-                self._update_stored(step.world, leader, step.schedule.now_us)
+                self._note_who_is_up_to_date(step.world, leader, step.schedule.now_us)
         self.tip = now
         return begun
 
@@ -54,16 +54,17 @@ class ServerHistory:
         self._ended_spans = []
         return ended
 
-    def stored(self, time_us: int) -> list[str]:
+    def up_to_date_at(self, time_us: int) -> list[str]:
         """Return the leader at this time and, after it, the followers that had stored everything committed by then."""
         count = bisect_right(self._up_to_date, time_us, key=lambda change: change.since_us)
         return self._up_to_date[count - 1].servers if count else []
 
-    def _update_spans(self, world: World, leader: State | None, now_us: int) -> Iterator[Json]:
-        """End the span of each server whose state has changed. Yield the spans that begin."""
+    def _update_spans(self, world: World, leader: State | None, now_us: int) -> list[Json]:
+        """End the span of each server whose state has changed. Return the spans that begin."""
+        begun = []
         for server in world.servers.values():
             what = _state_of(server, world, leader)
-            term = server.current_term if what in (LEADS, STALE) else 0
+            term = server.current_term if what in (LEADS, STALE) else 0  # only a leader's span shows its term
             span = self.open_spans.get(server.id)
             if span is not None and span["what"] == what and span["term"] == term:
                 continue
@@ -74,9 +75,10 @@ class ServerHistory:
                 text = f"{server.id}, term {term}" if term else ""
                 span = {"lane": server.id, "what": what, "from": now_us, "to": None, "text": text, "term": term}
                 self.open_spans[server.id] = span
-                yield span
+                begun.append(span)
+        return begun
 
-    def _update_stored(self, world: World, leader: State, now_us: int) -> None:
+    def _note_who_is_up_to_date(self, world: World, leader: State, now_us: int) -> None:
         running = (other for other in world.servers.values() if other is not leader and other.id not in world.crashed)
         servers = [leader.id, *(other.id for other in running if other.log.last_index >= leader.commit_index)]
         if not self._up_to_date or self._up_to_date[-1].servers != servers:

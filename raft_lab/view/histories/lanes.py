@@ -1,7 +1,8 @@
 """Lay out the picture of a history: a lane per client, and a bar per operation from its call to its return.
 
-Events are drawn in order, as far apart as their texts need. Only the labels at the bottom show the time. All lengths
-are in pixels.
+Events are drawn in order, as far apart as their texts need. Only the labels at the bottom show the time. If the check
+for linearizability has found an order, a numbered dot on each bar shows where the operation takes effect. Marks above
+the lanes show what happened to the servers. All lengths are in pixels.
 """
 
 import math
@@ -109,8 +110,8 @@ class _Slot(NamedTuple):
 class _Dot(NamedTuple):
     """Where an operation takes effect, and its number in the order that was found."""
 
-    x: float | None = None
-    number: int | None = None
+    x: float
+    number: int
 
 
 _Places = dict[_Slot, float]  # the x of every slot in use
@@ -169,15 +170,23 @@ def _operations_to_draw(operations: list[Operation], verdict: Linearizability | 
     """Return all operations, or the last ones up to the error (only those on its key, if it has one)."""
     if len(operations) <= MOST:
         return operations
-    last_moment = operations[-1].called
-    if verdict is not None and verdict.impossible is not None:
-        impossible = verdict.impossible
-        last_moment = impossible.returned or last_moment
-        if impossible.key is not None:
-            operations = [operation for operation in operations if operation.key in (impossible.key, None)]
-    elif verdict is not None and verdict.linearizable is None and verdict.points:
-        last_moment = verdict.points[-1]  # where the search gave up
+    last_moment = _moment_of_trouble(verdict)
+    if last_moment is None:
+        last_moment = operations[-1].called
+    if verdict is not None and verdict.impossible is not None and verdict.impossible.key is not None:
+        keys = (verdict.impossible.key, None)  # an operation without a key may concern any key
+        operations = [operation for operation in operations if operation.key in keys]
     return [operation for operation in operations if operation.called <= last_moment][-AROUND:]
+
+
+def _moment_of_trouble(verdict: Linearizability | None) -> int | None:
+    """Return when the impossible operation returned, or where the search gave up. Otherwise return None."""
+    if verdict is None:
+        return None
+    if verdict.impossible is not None:
+        return verdict.impossible.returned or None
+    has_given_up = verdict.linearizable is None
+    return verdict.points[-1] if has_given_up and verdict.points else None
 
 
 def _marks_during(shown: Sequence[Operation], marks: Sequence[Mark]) -> list[Mark]:
@@ -225,11 +234,14 @@ def _place_slots(
     x = left + 32
     for slot in sorted(slots):
         for operation in shown:
-            if _return_slot(operation) == slot:
+            if _return_slot(operation) == slot:  # its bar ends here, so its label must fit before this slot
                 begin = places[_call_slot(operation)]
                 x = max(x, begin + _label_width(operation) + _sign_width(operation, impossible))
         places[slot] = x
-        x += _DOT_WIDTH * (dots_in[slot] + 0.6) if slot in dots_in else _SMALLEST_GAP
+        if slot in dots_in:
+            x += _DOT_WIDTH * (dots_in[slot] + 0.6)
+        else:
+            x += _SMALLEST_GAP
     return places
 
 
@@ -265,7 +277,10 @@ def _ticks(shown: Sequence[Operation], places: _Places, history: History) -> Ite
 
 # --- From top to bottom ---
 def _take_row(row_ends: list[float], begin: float, end: float) -> int:
-    """Put something into the first row that is free at `begin`, or into a new one. Return the row's number."""
+    """Put something into the first row that is free at `begin`, or into a new one. Return the row's number.
+
+    `row_ends` says how far each row is filled. This function updates it.
+    """
     for row, row_end in enumerate(row_ends):
         if row_end <= begin:
             row_ends[row] = end
@@ -303,8 +318,8 @@ def _place_bars(
             begin = places[_call_slot(operation)]
             end = right if return_slot is None else places[return_slot]
             row = _take_row(row_ends, begin, end)
-            dot = dots.get(operation, _Dot())
-            bars.append(Bar(operation, begin, end, top + 6 + _ROW_HEIGHT * row, dot.x, dot.number))
+            point, number = dots.get(operation, (None, None))
+            bars.append(Bar(operation, begin, end, top + 6 + _ROW_HEIGHT * row, point, number))
         bottom = top + _ROW_HEIGHT * len(row_ends)
         lanes.append(Lane(client, top, bottom))
         top = bottom

@@ -39,6 +39,7 @@ def _encode_request(action: actions.Action | None) -> Json | None:
 
 
 def _encode_answer(answer: Answer, log: Log | None) -> Json | None:
+    """Return an answer as JSON. Return None if an applied entry is not in `log`, the only place that has its term."""
     match answer:
         case Accepted(index, term):
             return {"kind": "accepted", "index": index, "term": term}

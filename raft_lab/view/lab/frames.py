@@ -52,7 +52,9 @@ class Recording:
         self._forget_before(self._first_worth_sending(end))
         for number in range(self.first + len(self._steps), end):
             step = self.encoded(self._tape[number])
-            self._steps.append(step if self._steps else self._as_beginning(step))
+            if number == self.first:
+                step = self._as_beginning(step)
+            self._steps.append(step)
         return self._steps
 
     def _first_worth_sending(self, end: int) -> int:
@@ -60,7 +62,8 @@ class Recording:
         missed = end - (self.first + len(self._steps))
         if self._cluster.driver is None or missed <= MOST_AT_ONCE:
             return self._tape.first
-        return max(self._tape.first, (end - MOST_AT_ONCE) // CHUNK * CHUNK)
+        start_of_chunk = (end - MOST_AT_ONCE) // CHUNK * CHUNK
+        return max(self._tape.first, start_of_chunk)
 
     def _forget_before(self, first: int) -> None:
         if first <= self.first:
@@ -87,23 +90,25 @@ class Recording:
     def encoded(self, step: Step) -> Json:
         """Encode a step, which need not be on the tape yet, with the cluster's key-value store if it has one."""
         encoded = encode_step(step)
-        if holds_store(step.world):
-            self._add_store(step, encoded)
+        if not holds_store(step.world):
+            return encoded
+        change = self._remember_store(step)
+        if step.parent is None:
+            encoded["frame"]["store"] = self._stores[step.id]
+        elif change:
+            encoded["patch"]["store"] = change
         return encoded
 
-    def _add_store(self, step: Step, encoded: Json) -> None:
-        """Add the key-value store to the frame of an encoded step, or its changes to the patch.
+    def _remember_store(self, step: Step) -> Json:
+        """Put the key-value store of a step into `_stores`, and return how it differs from that of the step before.
 
         Watches are not part of the world, so the changes are found by comparing with what the browser already has.
         """
         store = encode_store(self._cluster, step.world)
-        if step.parent is None:
-            encoded["frame"]["store"] = self._stores[step.id] = store
-            return
-        before = self._stores.get(step.parent.id, {})
-        if change := merge_patch(before, store):
-            encoded["patch"]["store"] = change
+        before = {} if step.parent is None else self._stores.get(step.parent.id, {})
+        change = merge_patch(before, store)
         self._stores[step.id] = store if change else before  # steps share an unchanged store, to save memory
+        return change
 
     def whole(self, title: str, ahead: int = 0) -> Json:
         """Return the whole tape with all branches and `ahead` more steps, for a view that opens at the current step."""
@@ -207,7 +212,7 @@ def frame(step: Step) -> Json:
     reasons = _first_violations(step)
     whole = {
         **_cluster_fields(step),
-        "modified": step.modified if is_raft else "",
+        "modified": step.modified if is_raft else "",  # how the rules differ from Raft's
         "servers": servers,
         "messages": {flight_id(flight): encode_flight(flight, world) for flight in schedule.flights},
         "invariants": {name: reasons.get(name, "") for name in invariants},
@@ -226,7 +231,7 @@ def _invariants_that_apply(world: World) -> list[str]:
 def _first_violations(step: Step) -> dict[str, str]:
     """Return the reason why each invariant was first broken on the way to this step."""
     reasons = {}
-    for earlier in reversed(step.path()):
+    for earlier in reversed(step.path()):  # backwards, so that the first violation overwrites later ones
         for violation in earlier.violations:
             reasons[violation.invariant] = violation.reason
     return reasons
@@ -295,15 +300,17 @@ def _same_servers_run(old: World, new: World) -> bool:
 
 def _servers_patch(parent: Step, step: Step) -> Json:
     world, schedule = step.world, step.schedule
+    # Which actions are possible for a server also depends on the rules, and on which servers run.
     same_surroundings = _same_servers_run(parent.world, world) and world.behaviour is parent.world.behaviour
     changes = {}
     for name, state in world.servers.items():
         old = parent.world.servers.get(name)
-        if old is None:
+        if old is None:  # it has just joined
             log = encode_log(state.log, state.log.first_index)
             changes[name] = {**encode_server(state, world, schedule), "log": log}
             continue
-        if same_surroundings and state is old and due_times(name, schedule) == due_times(name, parent.schedule):
+        is_untouched = state is old and due_times(name, schedule) == due_times(name, parent.schedule)
+        if is_untouched and same_surroundings:
             continue
         change = merge_patch(encode_server(old, parent.world, parent.schedule), encode_server(state, world, schedule))
         if log := log_patch(old.log, state.log):

@@ -42,7 +42,7 @@ def encode_flight(flight: Flight, world: World) -> Json:
         "dst": message.dst,
         "term": message.term,
         "reply": kind.endswith("Reply"),
-        "ok": getattr(message, "vote_granted", getattr(message, "success", True)),
+        "ok": _is_positive(message),
         "heartbeat": isinstance(message, rpc.AppendEntries) and not message.entries,
         "label": description.label,
         "text": description.text,
@@ -55,6 +55,13 @@ def encode_flight(flight: Flight, world: World) -> Json:
             "delay": "this message is held; release it first" if flight.held else "",
         },
     }
+
+
+def _is_positive(message: rpc.Message) -> bool:
+    """Return False for a reply that refuses a vote or entries, and True for all other messages."""
+    if hasattr(message, "vote_granted"):
+        return message.vote_granted
+    return getattr(message, "success", True)
 
 
 def _fields(message: rpc.Message) -> Json:
@@ -115,7 +122,7 @@ def describe(message: rpc.Message) -> Description:
 
 
 def _entries_label(message: rpc.AppendEntries) -> str:
-    if message.term == 0 and len(message.entries) == 1:  # from a simple copy, which has no log
+    if message.term == 0 and len(message.entries) == 1:  # from `sim.copies.Copy`, which has no terms or indexes
         return cut(str(message.entries[0].value))
     first = message.prev_log_index + 1
     last = message.prev_log_index + len(message.entries)

@@ -46,7 +46,7 @@ def with_runs(
     state = json.dumps({"tapes": list(tapes), "options": all_options}, ensure_ascii=False)
     return _PAGE.substitute(
         title=picture.escaped(title),
-        styles=styles() + style if tapes else style,
+        styles=(styles() + style) if tapes else style,
         body=body,
         state=state.replace("<", "\\u003c"),  # so that no text can end the script element
         code=_inline_script(widget) if tapes else "",

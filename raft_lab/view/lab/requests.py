@@ -45,12 +45,12 @@ def _in_order_of_fields(step: Step, verb: str, args: list[Any]) -> list[Any]:
     """Return one JSON value for each field of the action. For most actions, the browser already sends that."""
     match verb, args:
         case "read", [server, how]:
-            read_id = f"r{len(step.path())}"
+            read_id = f"r{len(step.path())}"  # no earlier step of this branch can have used it
             return [server, read_id, how]
         case "delay" | "set_latency", [*subject, int(ms)]:
-            return [*subject, ms * 1000]
+            return [*subject, ms * 1000]  # the action takes microseconds
         case "partition", groups:
-            return [groups]
+            return [groups]  # all groups together are one field
     return args
 
 
@@ -109,11 +109,12 @@ def run_until(cluster: Cluster, what: str) -> None:
     if what == "event":
         _refuse_hopeless_election(cluster)
     begun_us = cluster.schedule.now_us
+    # Try it on a copy first, so that a run that leads nowhere does not fill the user's tape.
     is_copy = _can_be_copied(cluster)
     ahead = Cluster.resume(cluster.world, cluster.schedule) if is_copy else cluster
     steps = _run_towards(_GOALS[what], ahead, stop_at_error=is_copy)
     if steps is None:
-        raise ActionRefused(_why_not_reached(what, cluster, ahead, ahead.schedule.now_us - begun_us))
+        raise ActionRefused(_why_not_reached(what, cluster, ahead, passed_us=ahead.schedule.now_us - begun_us))
     if is_copy:
         cluster.step(steps)  # if the last step failed on the copy, it fails here too, and says why
 
@@ -134,7 +135,10 @@ def _can_be_copied(cluster: Cluster) -> bool:
 
 
 def _run_towards(goal: _Goal, cluster: Cluster, *, stop_at_error: bool) -> int | None:
-    """Step until the goal is reached, and return the number of steps. Return None if it takes too long."""
+    """Step until the goal is reached, and return the number of steps. Return None if it takes too long.
+
+    With `stop_at_error`, a step that fails ends the run like the goal does, and is counted. Otherwise it raises.
+    """
     _, longest_timeout_us = cluster.schedule.timing.election_timeout_us
     deadline_us = cluster.schedule.now_us + MOST_TIMEOUTS * longest_timeout_us
     for steps in range(1, MOST_STEPS + 1):
@@ -152,9 +156,13 @@ def _run_towards(goal: _Goal, cluster: Cluster, *, stop_at_error: bool) -> int |
 
 
 def _why_not_reached(what: str, cluster: Cluster, ahead: Cluster, passed_us: int) -> str:
-    """Say that a goal was not reached. If it needs the cluster to make progress, say what keeps it from doing so."""
+    """Say that a goal was not reached. If it needs the cluster to make progress, say what keeps it from doing so.
+
+    `ahead` is the cluster, or its copy, after it has tried for `passed_us`.
+    """
     passed_s = passed_us // 100_000 / 10  # rounded down to tenths
     text = f"Unless you change something, there is no {_GOALS[what].noun} in the next {passed_s:g} s."
+    # While there is a leader, it is normal that no new one is elected.
     needs_progress = what in ("event", "commit") or (what == "leader" and not cluster.leader)
     if not needs_progress:
         return text

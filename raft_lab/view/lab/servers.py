@@ -93,6 +93,7 @@ def due_times(server: str, schedule: Schedule) -> dict[str, int]:
 
 def _refusals(server: str, world: World) -> dict[str, str]:
     """Return why each action that the lab offers for a server is impossible now, or "" if it is possible."""
+    # The command and the id of the read are placeholders. These actions are only examined, never performed.
     offered = [actions.Propose(server, "set x 1"), actions.Read(server, "r"), *(kind(server) for kind in _ON_SERVER)]
     return {action.verb: action.refusal(world) or "" for action in offered if action.verb not in world.lacks}
 

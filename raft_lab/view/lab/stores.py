@@ -36,7 +36,7 @@ def encode_store(cluster: Cluster, world: World) -> Json:
     return {
         "member": member.id,
         "revision": store.revision,
-        "compacted": max(store.compacted, 0),
+        "compacted": max(store.compacted, 0),  # it is -1 before the first compaction
         "revisions": {state.id: state.machine.data.revision for state in world.servers.values()},
         "keys": {_text(kv.key): _encode_key(kv) for kv in islice(store.keys, MOST_KEYS)},
         "hidden": max(0, len(store.keys) - MOST_KEYS),

@@ -74,9 +74,10 @@ class HideABug(Exercise):
 
     def refusal(self, answer: object) -> str:
         """Return why `answer` cannot be checked, or ''."""
-        if not (isinstance(answer, type) and issubclass(answer, Server)) or not student_code(answer).functions:
-            return "Give check() your class Mine(Server), which contains the method that you broke."
-        return not_allowed(answer)
+        is_server_class = isinstance(answer, type) and issubclass(answer, Server)
+        if is_server_class and student_code(answer).functions:
+            return not_allowed(answer)
+        return "Give check() your class Mine(Server), which contains the method that you broke."
 
 
 def _trouble_without_failures(answer: type[Server]) -> str:

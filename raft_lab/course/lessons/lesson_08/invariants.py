@@ -97,7 +97,8 @@ class InvariantExercise:
             return Verdict(False, "Give check() your function, agree(world), which returns True or False.")
         if refusal := not_allowed(answer):
             return Verdict(False, refusal)
-        # In the grader, the answer is a proxy for a function in another process. Its `says` makes many calls at once.
+        # In the grader, the answer is a proxy for a function in another process, where each call is slow. Its method
+        # `says` makes many calls at once, and returns whether they all gave the expected results.
         if says := getattr(answer, "says", None):
             calls, states = _calls_of_a_right_answer(seed)
             if says(calls):
@@ -105,6 +106,7 @@ class InvariantExercise:
         try:
             return self._judge(answer, seed)
         except RaftLabError as error:
+            # The explorer wraps an error of the predicate in one of its own. Show the original one.
             reason = error.__cause__ if isinstance(error.__cause__, RaftLabError) else error
             return Verdict(False, f"Your invariant fails: {reason}")
 
@@ -158,6 +160,13 @@ def _legal_run_that_refutes(answer: Predicate, seed: int) -> tuple[Counterexampl
     states = sum(report.states for report in reports)
     if run := reports[-1].found:
         return Counterexample(run.start, run.actions, _REFUTED, shortest=True, origin=run.origin), states
+    refutation, random_states = _random_run_that_refutes(is_violated, seed)
+    return refutation, states + random_states
+
+
+def _random_run_that_refutes(is_violated: Predicate, seed: int) -> tuple[Counterexample | None, int]:
+    """Return a random run of Raft up to its first violation, or None; and how many states were checked."""
+    states = 0
     for number in range(_RANDOM_RUNS):
         random_run = RandomRun(f"{seed}/{number}", mix=_PLAIN_RUNS)
         actions: list[Action] = []
