@@ -48,7 +48,7 @@ class Service:
     @contextlib.contextmanager
     def _serving(self, method: wire.Method, context: Any) -> Iterator[None]:
         """Check that this member can serve a call now, and count the call for the metrics."""
-        code = "CANCELED"  # unless it ends in one of the ways below
+        code = "CANCELED"  # this stays if the task is canceled or the stream is closed: neither raises an `Exception`
         self.member.calls_started[method] += 1
         try:
             self.member.refuse_if_disk_failed()
@@ -60,6 +60,9 @@ class Service:
             code = "OK"
         except EtcdError as error:
             code = error.code
+            raise
+        except Exception:
+            code = "UNKNOWN"  # as gRPC reports an unexpected exception to the client
             raise
         finally:
             self.member.calls_ended[method, code] += 1
