@@ -47,11 +47,13 @@ class Clock:
         has_caught_up = self._perform_due(deadline_s)
 
         if start_new_programs is not None:
+            # An idle cluster's time stays at its last action. Move it forward, or the programs would start in the past.
             lag_us = int(self._target_us) - self.cluster.schedule.now_us
             if has_caught_up and not self.paused and lag_us >= TOLERATED_LAG_US:
                 self.cluster.wait(lag_us / 1000)
             start_new_programs()
-            has_caught_up = self._perform_due(max(deadline_s, time.monotonic() + WORK_SECONDS / 2))
+            deadline_s = max(deadline_s, time.monotonic() + WORK_SECONDS / 2)  # new programs always get some time
+            has_caught_up = self._perform_due(deadline_s)
 
         if has_caught_up:
             return self._seconds_to_sleep()
@@ -63,6 +65,7 @@ class Clock:
         return LONGEST_JUMP_US * max(1.0, self.speed)
 
     def _move_target(self, real_s: float) -> None:
+        """Add the real time that has passed to what the cluster's time should be."""
         if not self.paused:
             passed_us = (real_s - self._last_real_s) * 1e6 * self.speed
             self._target_us += min(passed_us, self._longest_jump_us())
@@ -75,7 +78,8 @@ class Clock:
         while (upcoming := self._next_action()) is not None:
             due_us, action = upcoming
             now_us = cluster.schedule.now_us
-            if due_us > (now_us if self.paused else self._target_us):
+            limit_us = now_us if self.paused else self._target_us
+            if due_us > limit_us:
                 self._next_due_us = due_us
                 return True
             cluster._do(action, timed=True, now_us=max(due_us, now_us))
@@ -85,16 +89,21 @@ class Clock:
         return True
 
     def _next_action(self) -> tuple[int, Action] | None:
-        """Return the next action and when it is due. Clients win a tie, and only they act while time is stopped."""
+        """Return when the next action is due, and that action. Return None if there is none.
+
+        If a client and a server are due at the same time, the client goes first. While time is stopped, only clients
+        act.
+        """
         schedule = self.cluster.schedule
         of_clients = self.clients.next()
         of_servers = schedule.next(self.cluster.world)
         if of_servers is None:
             return of_clients
         servers_due_us, _ = of_servers
+        servers_act_at_us = max(servers_due_us, schedule.now_us)  # an overdue action happens now
         if of_clients is not None:
             clients_due_us, _ = of_clients
-            if clients_due_us <= max(servers_due_us, schedule.now_us):
+            if clients_due_us <= servers_act_at_us:
                 return of_clients
         return None if self.paused else of_servers
 

@@ -13,9 +13,10 @@ SHARE_OF_TIME = 0.02  # checks take at most this share of the real time
 
 
 class Inspector:
-    """Checks every step, or some of the latest `keep` steps while the cluster is very busy.
+    """Checks the invariants after each step, and records what is broken in that step's `violations`.
 
-    The latest steps are checked first. A check looks at whole servers, so it also finds older damage that lasts.
+    The latest steps are checked first. In a very busy cluster, only `keep` steps wait for their check, and older ones
+    are skipped. A check looks at whole servers, so it also finds damage from a skipped step, if that damage lasts.
     """
 
     def __init__(self, cluster: Cluster, keep: int) -> None:

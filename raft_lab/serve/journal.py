@@ -99,7 +99,7 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
         with self._as_journal_errors():
             about = dict(self._db.execute("SELECT name, value FROM about"))
             if not about:
-                self.write(fresh.world, 0)
+                self.write(fresh.world, now_us=0)
                 return fresh
             if about.get("version") != VERSION:
                 raise JournalError(f"{self.path} comes from another version of raft_lab ({about.get('version')!r})")
@@ -125,7 +125,7 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
             JournalError: this change could not be saved. Earlier ones still are, but clients must not hear about this
                 one or later ones.
         """
-        if not self._saved:
+        if not self._saved:  # nothing was loaded or written yet
             self._check_is_empty()
         new_disks = {
             name: disk for name, disk in _disks_in(world) if name not in self._saved or self._saved[name] != disk
@@ -182,6 +182,7 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
             text = json.dumps(encode(log.snapshot))
             self._db.execute("INSERT OR IGNORE INTO snapshots VALUES (?, ?)", (snapshot_index, text))
 
+        # The rows after the snapshot and up to `last_unchanged` stay. All others are deleted, and the new ones added.
         last_unchanged = snapshot_index if saved is None else max(snapshot_index, log.common_with(saved.log))
         self._db.execute(
             "DELETE FROM logs WHERE server = ? AND (position <= ? OR position > ?)",
@@ -220,10 +221,15 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
                 saved[row.name] = _disk_of(state)
             states[row.name] = state
 
+        # Servers that are no longer members stay down.
         most_up_to_date = max(states.values(), key=lambda state: (state.log.last_term, state.log.last_index))
         not_members = frozenset(name for name in states if name not in most_up_to_date.configuration.members)
+
+        # The ghosts are what the invariants remember about the past. The file has only some of that: the latest
+        # snapshot was committed, and each server has cast the vote that it has saved.
         votes = {(state.id, state.current_term): state.voted_for for state in states.values() if state.voted_for}
         ghosts = Ghosts(Log(latest_snapshot), votes=FrozenMap(votes))
+
         self._saved = saved
         self.peers = self._read_peers()
         return World(FrozenMap(states), ghosts, crashed=not_members, behaviour=behaviour)

@@ -15,7 +15,7 @@ import threading
 import time
 from collections.abc import Callable, Coroutine, Iterator
 from concurrent.futures import Future
-from typing import Any, TypeVar
+from typing import Any, TypedDict, TypeVar, Unpack
 
 from raft_lab import Cluster, RaftLabError
 from raft_lab.kv import KVServer, Watch
@@ -43,6 +43,14 @@ Persist = Callable[[World, int], None]
 REFRESH_LABS_SECONDS = 0.25
 RULES_OF_ETCD = ("pre-vote", "check-quorum", "commit notice")
 """The optional rules of Raft that are turned on when a cluster goes live. The lab can turn them off again."""
+
+
+class LiveOptions(TypedDict, total=False):
+    """The options of `Live`, for functions that pass them on. `Live` explains them."""
+
+    speed: float
+    keep: int
+    compact_above: int
 
 
 class Stopped(RaftLabError):
@@ -73,7 +81,7 @@ class Live:
         clients: the simulated clients that run the programs.
         clock: what turns real time into the cluster's time.
         loop: the asyncio loop of the live thread.
-        users: how many `living` blocks share it.
+        users: how many users share it: the one that created it, and each `living` block that has joined since.
 
     Raises:
         TypeError: `cluster` is not a cluster of `KVServer`s.
@@ -94,7 +102,7 @@ class Live:
     def __init__(self, cluster: Cluster, *, speed: float = 1.0, keep: int = 2048, compact_above: int = 1000) -> None:
         if not isinstance(cluster, Cluster) or not issubclass(base(cluster.world.behaviour), KVServer):
             message = f"only a cluster of KVServers can be live, Cluster(3, server=KVServer), not {cluster!r}"
-            raise TypeError(message[:200])
+            raise TypeError(message[:200])  # the wrong argument may be huge
         self.cluster = cluster
         self.keep = keep
         self.compact_above = compact_above
@@ -162,7 +170,7 @@ class Live:
                 self._inspector.check_all()
                 self.cluster.checks_invariants = True
             self.cluster.driver = None
-            self.cluster.tell()
+            self.cluster.tell()  # so that the labs show that the cluster is no longer live
 
     def __enter__(self) -> "Live":
         return self.start()
@@ -171,6 +179,7 @@ class Live:
         self.close()
 
     async def _stop_programs(self) -> None:
+        """End all programs with `Stopped`. One that has already failed keeps its own error."""
         for process in self._programs.all():
             self._programs.refuse(process, process.error or Stopped())
 
@@ -264,6 +273,7 @@ class Live:
         watch = Watch(request, tuple(self.world.servers), self.world, member)
 
         def observe(world: World) -> None:
+            """Let the watch collect new responses in `watch.responses`, and pass them on."""
             if self.lost:
                 watch.take([WatchResponse(canceled=True, cancel_reason=str(self.trouble))])
             watch.servers = tuple(world.servers)
@@ -374,10 +384,11 @@ class Live:
             self.loop.call_soon_threadsafe(self._tick_soon)
 
     def _tick_soon(self) -> None:
-        is_sleeping = isinstance(self._next_tick, asyncio.TimerHandle)
-        if self._next_tick is not None and is_sleeping:
+        """Make sure that a tick runs without delay, and that only one is scheduled."""
+        if isinstance(self._next_tick, asyncio.TimerHandle):  # it is scheduled for later
             self._next_tick.cancel()
-        if self._next_tick is None or is_sleeping:
+            self._next_tick = None
+        if self._next_tick is None:
             self._next_tick = self.loop.call_soon(self._tick)
 
     def _tick(self) -> None:
@@ -401,8 +412,9 @@ class Live:
     def _advance(self) -> float:
         """Perform what is due, save it, and only then tell the clients. Return how many seconds to sleep."""
         cluster = self.cluster
-        with cluster.lock, cluster.as_one_change(told=False):
-            sleep_s = self.clock.advance(self._programs.start_new if self._programs.has_new else None)
+        with cluster.lock, cluster.as_one_change(told=False):  # `_refresh_labs` notifies the labs, and less often
+            start_new_programs = self._programs.start_new if self._programs.has_new else None
+            sleep_s = self.clock.advance(start_new_programs)
             self._leases.extend_if_leader_changed()
             compact_long_logs(cluster, self.compact_above)
             delete_old_steps(cluster, self.clients, self.keep)
@@ -438,6 +450,7 @@ class Live:
                 observe(new)
 
     def _refresh_labs(self) -> None:
+        """Let the labs show a new step or error, but at most once in `REFRESH_LABS_SECONDS`."""
         now_s = time.monotonic()
         has_news = self.cluster.now is not self._shown_step or self.trouble is not self._shown_trouble
         if not has_news or now_s - self._shown_at_s < REFRESH_LABS_SECONDS:
@@ -456,7 +469,7 @@ class Live:
         for process in self._programs.all():
             self._programs.refuse(process, error)
         if self.lost:
-            self._observed_world = None
+            self._observed_world = None  # no server has changed, but the observers must notice the failure
             self._call_observers()
 
     def __repr__(self) -> str:
@@ -487,7 +500,7 @@ _SHARING = threading.Lock()
 
 
 @contextlib.contextmanager
-def living(cluster: Cluster | Live, **options: Any) -> Iterator[Live]:
+def living(cluster: Cluster | Live, **options: Unpack[LiveOptions]) -> Iterator[Live]:
     """Keep a cluster live for the duration of a `with`, and share it with others who do the same.
 
     The first user starts the cluster, and the last one stops it. This lets etcd's API and the Kubernetes API serve the

@@ -11,14 +11,14 @@ import random
 import sys
 import warnings
 from collections.abc import Callable, Iterator, Sequence
-from typing import Any
+from typing import Any, Unpack
 
 from raft_lab import Cluster, RaftLabError
 from raft_lab.kv.protocol.errors import MissingLibrary
 from raft_lab.serve.addresses import is_loopback, reached_at, written
 from raft_lab.serve.etcd_api.member import Directory, Member
 from raft_lab.serve.journal import SNAPSHOT_EVERY, Journal
-from raft_lab.serve.live import Live, living
+from raft_lab.serve.live import Live, LiveOptions, living
 from raft_lab.sim import World
 
 try:
@@ -99,38 +99,49 @@ class Endpoints(Sequence[str]):
     def _observe(self, world: World) -> None:
         for port in self._ports.values():
             port.metrics.update()
-        if not self._ports_fit(world):
+        if not self._ports_are_up_to_date(world):
             task = self.live.loop.create_task(self._update_ports())
-            self._updates.add(task)
+            self._updates.add(task)  # so that `close` can cancel it
             task.add_done_callback(self._updates.discard)
 
-    def _ports_fit(self, world: World) -> bool:
+    def _ports_are_up_to_date(self, world: World) -> bool:
         """Return whether each server that needs a port has one, and exactly those of running servers are open."""
-        open_ports = {name for name, port in self._ports.items() if port.is_open}
+        with_open_port = {name for name, port in self._ports.items() if port.is_open}
         running = self._ports.keys() - world.crashed
-        return open_ports == running and self._ports.keys() == set(_servers_with_ports(world))
+        return with_open_port == running and self._ports.keys() == set(_servers_with_ports(world))
 
     async def _update_ports(self) -> None:
         """Open and close ports after servers have joined, left, crashed or restarted."""
         async with self._updating:
             world = self.live.world
             servers = _servers_with_ports(world)
-            for name in self._ports.keys() - set(servers):
-                await self._ports.pop(name).close()
-                self.directory.client_urls.pop(name, None)
-            for name in servers:
-                if name not in self._ports:
-                    port = await self._open_new_port(name)
-                    self._ports[name] = port
-                    self.directory.client_urls[name] = f"http://{self._address_of(port)}"
-            for name, port in list(self._ports.items()):
-                if name in world.crashed:
-                    await port.close()
-                elif not port.is_open:
-                    with contextlib.suppress(RaftLabError):  # another program has taken the port: try again later
-                        await port.open(port.port)
+            await self._remove_ports_except(servers)
+            await self._add_missing_ports(servers)
+            await self._follow_crashes_and_restarts(world)
+
+    async def _remove_ports_except(self, servers: list[str]) -> None:
+        for name in self._ports.keys() - set(servers):
+            await self._ports.pop(name).close()
+            self.directory.client_urls.pop(name, None)
+
+    async def _add_missing_ports(self, servers: list[str]) -> None:
+        for name in servers:
+            if name not in self._ports:
+                port = await self._open_new_port(name)
+                self._ports[name] = port
+                self.directory.client_urls[name] = f"http://{self._address_of(port)}"
+
+    async def _follow_crashes_and_restarts(self, world: World) -> None:
+        """Close the ports of crashed servers. Open those of restarted servers again, with their old numbers."""
+        for name, port in list(self._ports.items()):
+            if name in world.crashed:
+                await port.close()
+            elif not port.is_open:
+                with contextlib.suppress(RaftLabError):  # another program has taken the port: try again later
+                    await port.open(port.port)
 
     async def _open_new_port(self, name: str) -> ClientPort:
+        """Open a port at the next number. If that is taken, try further ones, unless the user has chosen the ports."""
         port = ClientPort(Member(self.directory, name), self.host)
         for number in self._unused_numbers:
             try:
@@ -186,7 +197,7 @@ def etcd(
     host: str = "127.0.0.1",
     name: str = "raft-lab",
     journal: Journal | None = None,
-    **options: Any,
+    **options: Unpack[LiveOptions],
 ) -> Iterator[Endpoints]:
     """Serve a cluster as etcd v3, in real time, for the duration of a `with`.
 
@@ -199,7 +210,8 @@ def etcd(
         host: an address of this machine. Everyone who can reach it has full access, so the default is loopback.
         name: the cluster's name, from which its id and the members' ids are derived.
         journal: saves the cluster on a disk. Clients hear only about changes that are saved.
-        **options: `speed`, `keep` and `compact_above`, as for `Live`.
+        **options: `speed`, `keep` and `compact_above`, as for `Live`. With a journal, `compact_above` is 10,000 by
+            default. They are ignored if the cluster is already live.
 
     Yields:
         The servers' addresses. `str(endpoints)` fits etcdctl's `--endpoints`, and `endpoints.live` runs the cluster.

@@ -43,7 +43,7 @@ class Methods(grpc.GenericRpcHandler):  # type: ignore[misc]  # grpc has no type
 
 
 def _handler(service: Service, method: wire.Method) -> Any:
-    """Return gRPC's handler for a method. It gets the requests as bytes, so that we can word the errors in parsing."""
+    """Return gRPC's handler for a method. We parse the requests ourselves, to report errors in etcd's words."""
     serialize = wire.message_class(method.response).SerializeToString
     if method.stream_in:  # all such methods of etcd also answer with a stream
         return grpc.stream_stream_rpc_method_handler(_streaming(service, method), response_serializer=serialize)
@@ -81,11 +81,11 @@ def _streaming(service: Service, method: wire.Method) -> Callable[..., Any]:
     return answer
 
 
-def _parse(data: bytes, message_class: Any, if_invalid: str) -> Any:
+def _parse(data: bytes, message_class: Any, error_text: str) -> Any:
     try:
         return message_class.FromString(data)
     except DecodeError as error:
-        raise EtcdError("INTERNAL", f"grpc: {if_invalid}: {error}") from None
+        raise EtcdError("INTERNAL", f"grpc: {error_text}: {error}") from None
 
 
 async def _parse_each(stream: AsyncIterator[bytes], message_class: Any) -> AsyncIterator[Any]:

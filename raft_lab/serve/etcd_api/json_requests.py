@@ -20,9 +20,11 @@ def parse_requests(body: str, message_class: Any) -> list[Any]:
     try:
         while rest:
             content, end = json.JSONDecoder().raw_decode(rest)
-            messages.append(_to_message({} if content is None else content, message_class))
+            if content is None:  # JSON's null stands for an empty message, too
+                content = {}
+            messages.append(_to_message(content, message_class))
             rest = rest[end:].lstrip()
-    except (AttributeError, TypeError):
+    except (AttributeError, TypeError):  # such as a number in the place of an object
         raise _invalid(message_class, "a value has the wrong type") from None
     except (ParseError, ValueError, RecursionError) as error:
         raise _invalid(message_class, str(error)) from None
@@ -41,6 +43,7 @@ def _to_message(content: Any, message_class: Any) -> Any:
 
 
 def _check_object(content: Any, descriptor: Any) -> None:
+    """Check each field that protobuf's descriptor lists. A field may be spelled as range_end or as rangeEnd."""
     for field in descriptor.fields:
         given = content.get(field.name, content.get(field.json_name))
         values = given if isinstance(given, list) else [given]
@@ -54,7 +57,8 @@ def _check_value(value: Any, field: Any) -> None:
         _check_object(value, field.message_type)
     elif field.type == field.TYPE_ENUM:
         names = field.enum_type.values_by_name
-        if type(value) is not int and value not in names:
+        is_number = type(value) is int  # `isinstance` would also accept true and false
+        if not is_number and value not in names:
             raise ValueError(f"{field.name}: {value!r:.50} is none of {', '.join(names)}")
     elif field.type == field.TYPE_BYTES:
         try:

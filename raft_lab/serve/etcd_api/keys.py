@@ -45,7 +45,7 @@ class KVService(Service):
 
     async def _check_and_carry_out(self, message: Any) -> Any:
         request = wire.to_value(message)
-        check(request)
+        check(request)  # this raises an error for an invalid request, such as one without a key
         refuse_large(request)
         return await self.member.ask(request)
 
@@ -86,6 +86,6 @@ class LeaseService(Service):
         try:
             return await self.member.ask(wire.to_value(message))
         except EtcdError as error:
-            if error == TIMED_OUT or error.code == "UNKNOWN":
+            if error == TIMED_OUT or error.code == "UNKNOWN":  # the second is the code of `NEVER_PROPOSED`
                 raise NO_LEADER from None
             raise

@@ -29,6 +29,7 @@ class _QueueService(Service):
     """What locks and elections share: clients put a key into a queue, and wait until theirs is the oldest."""
 
     async def _run(self, program: Program) -> Any:
+        """Run a program, and return its result. Errors keep their text but lose their code, except `NO_LEADER`."""
         try:
             return await self.member.run(program)
         except concurrency.SessionExpired:
@@ -39,9 +40,8 @@ class _QueueService(Service):
             raise _error(error.text) from None
 
     async def _new_lease(self) -> int:
-        granted: etcd.LeaseGrantResponse = await self._run(
-            one_request(etcd.LeaseGrant(SESSION_SECONDS, random_lease_id()))
-        )
+        request = etcd.LeaseGrant(SESSION_SECONDS, random_lease_id())
+        granted: etcd.LeaseGrantResponse = await self._run(one_request(request))
         return granted.id
 
     async def _wait_for_turn(self, queue: bytes, lease: int, value: bytes = b"") -> Turn:
@@ -50,7 +50,7 @@ class _QueueService(Service):
             turn: Turn = await self._run(concurrency.acquire(queue, lease, value))
         except asyncio.CancelledError:
             leave = one_request(etcd.DeleteRange(concurrency.key_of(queue, lease)))
-            self.live.begin(leave, self.member.name, then=lambda _: None)
+            self.live.begin(leave, self.member.name, then=lambda _: None)  # nobody waits for the answer
             raise
         return turn
 
@@ -63,8 +63,10 @@ class LockService(_QueueService):
     async def Lock(self, message: Any) -> Any:
         """Wait until the client holds the lock. A second call with the same lease returns at once."""
         if message.lease:
-            await self._check_lease_exists(message.lease)
-        lease = message.lease or await self._new_lease()
+            lease = message.lease
+            await self._check_lease_exists(lease)
+        else:
+            lease = await self._new_lease()
         turn = await self._wait_for_turn(message.name, lease)
         return self.response("LockResponse", key=turn.key)
 
@@ -75,7 +77,7 @@ class LockService(_QueueService):
 
     async def _check_lease_exists(self, lease: int) -> None:
         response = await self._run(one_request(etcd.LeaseTimeToLive(lease)))
-        if response.ttl < 0:
+        if response.ttl < 0:  # this is how etcd says that there is no such lease
             raise _error(errors.LEASE_NOT_FOUND.text)
 
 
@@ -134,6 +136,7 @@ class ElectionService(_QueueService):
 
 
 def _turn_of(message: Any) -> Turn:
+    """Return the place in the queue that `Campaign` gave to the client, and that the client now sends back."""
     if not message.HasField("leader"):
         raise _error('"leader" field must be provided')
     return Turn(message.leader.key, message.leader.rev)

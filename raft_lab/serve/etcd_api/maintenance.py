@@ -82,13 +82,13 @@ class MaintenanceService(Service):
 
     async def MoveLeader(self, message: Any) -> Any:
         """Transfer leadership to another member (TimeoutNow)."""
-        state = self.member.state
+        member = self.member
+        state = member.state
         if not state.is_leader:
             raise NOT_LEADER
         successor = self.directory.name_of(message.targetID)
         if successor is None or successor not in state.configuration.voters:
             raise BAD_TRANSFEREE
-        member = self.member
         if successor != member.name:
             await member.ask_leader(lambda leader: TransferLeadership(leader.id, successor), if_refused=BAD_TRANSFEREE)
             await member.wait_until(lambda: member.state.leader_id == successor, if_late=TRANSFER_TIMED_OUT)
@@ -115,7 +115,7 @@ class HealthService(Service):
 
 def size_in_bytes(store: Store) -> int:
     """Return about how large a file with a store's keys and their history would be."""
-    size = sum(event_size(Event("PUT", kv)) for kv in store.base)
+    size = sum(event_size(Event("PUT", kv)) for kv in store.base)  # the keys from before the history begins
     for revision in range(store.base_revision + 1, store.revision + 1):
         size += sum(map(event_size, store.events(revision)))
     return size

@@ -113,7 +113,7 @@ class Member:
         return self.name in self.state.configuration.learners
 
     def leader_in(self, world: World) -> State:
-        """Return the leader that this member can reach."""
+        """Return the leader that this member can reach, or raise `UNHEALTHY` if there is none."""
         name = leader_for(world, self.name)
         if name is None or not world.servers[name].is_leader:
             raise UNHEALTHY
@@ -137,7 +137,7 @@ class Member:
         try:
             return await self.live.ask(program, self.name)
         except Unknown as error:
-            if error.why:
+            if error.why:  # a reason is given only if the request never reached a leader
                 raise NEVER_PROPOSED from None
             raise TIMED_OUT from None
         except Stopped:

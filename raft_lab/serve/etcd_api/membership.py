@@ -73,13 +73,7 @@ class ClusterService(Service):
             await self.member.wait_until(lambda: self._has_caught_up(name))
             configuration = await self._change(_promote, name)
 
-        response = self._with_members("MemberAddResponse", configuration)
-        for member in response.members:
-            if self.directory.id_of(name) == member.ID:  # in etcd, the new member would not have started yet
-                member.name = ""
-                del member.clientURLs[:]
-                response.member.CopyFrom(member)
-        return response
+        return self._member_add_response(name, configuration)
 
     async def MemberRemove(self, message: Any) -> Any:
         """Remove a member, and stop its server. Otherwise it would disturb the others (dissertation, section 4.2.3)."""
@@ -125,6 +119,7 @@ class ClusterService(Service):
         return configuration
 
     def _is_committed(self, configuration: Configuration) -> bool:
+        """Return whether a running server uses this configuration, and knows that its entry is committed."""
         world = self.live.world
         running = (state for name, state in world.servers.items() if name not in world.crashed)
         return any(
@@ -174,6 +169,7 @@ class ClusterService(Service):
                 raise PEERS_EXIST
 
     def _check_can_continue_with(self, voters: frozenset[str]) -> None:
+        """Check that the leader can reach a majority of the voters that would remain."""
         if not voters:
             raise NOT_ENOUGH_STARTED
         reachable = [name for name in voters if self._leader_reaches(name)]
@@ -181,14 +177,14 @@ class ClusterService(Service):
             raise UNHEALTHY
 
     def _has_caught_up(self, name: str) -> bool:
-        """Return whether a member has answered the latest leader, and has most of that leader's log."""
+        """Return whether a member has caught up with the latest leader once, and still has most of its log."""
         leaders = [state for state in self.live.world.servers.values() if state.is_leader]
         if not leaders:
             return False
         leader = max(leaders, key=lambda state: state.current_term)
         assert isinstance(leader.role, Leader)
         progress = leader.role.progress.get(name)
-        if progress is None or progress.rounds == 0:
+        if progress is None or progress.rounds == 0:  # it has not finished a round of catching up yet
             return False
         return progress.match_index >= CAUGHT_UP_SHARE * leader.log.last_index
 
@@ -199,6 +195,17 @@ class ClusterService(Service):
         names = sorted(configuration.voters | configuration.learners, key=self.directory.id_of)
         members = [self._member_message(name, is_learner=name in configuration.learners) for name in names]
         return self.response(message_name, revision=0, members=members)
+
+    def _member_add_response(self, new_name: str, configuration: Configuration) -> Any:
+        """List the members, and the new one once more. In etcd, it has not started yet, so it has no name or URL."""
+        response = self._with_members("MemberAddResponse", configuration)
+        new_id = self.directory.id_of(new_name)
+        for member in response.members:
+            if new_id == member.ID:
+                member.name = ""
+                del member.clientURLs[:]
+                response.member.CopyFrom(member)
+        return response
 
     def _member_message(self, name: str, is_learner: bool) -> Any:
         directory = self.directory

@@ -124,8 +124,10 @@ class _NewConnection(asyncio.Protocol):
         self._port.connections.add(transport)
 
     def data_received(self, data: bytes) -> None:
+        """Hand the connection to gRPC or to the HTTP server, as soon as enough bytes have come to decide."""
         self._first_bytes += data
-        could_be_http_1 = self._first_bytes[:1].isalpha()  # gRPC gets the rest, such as TLS, and refuses it
+        # HTTP/1 begins with a word such as GET. Other protocols, such as TLS, go to gRPC, which refuses them.
+        could_be_http_1 = self._first_bytes[:1].isalpha()
         if self._first_bytes.startswith(_HTTP_2_BEGINS) or not could_be_http_1:
             self._client.pause_reading()
             # The loop keeps only a weak reference to a task, so we must keep one.
@@ -134,13 +136,15 @@ class _NewConnection(asyncio.Protocol):
             self._hand_over_to_http()
 
     def _hand_over_to_http(self) -> None:
-        assert self._port.http.server is not None
-        handler = self._port.http.server()
+        new_handler = self._port.http.server  # calling aiohttp's server creates the protocol for one connection
+        assert new_handler is not None
+        handler = new_handler()
         self._client.set_protocol(handler)
         handler.connection_made(self._client)
         handler.data_received(self._first_bytes)
 
     async def _relay_to_grpc(self) -> None:
+        """Connect to the gRPC server, and give each of the two connections a `_Relay` to the other one."""
         client = self._client
         loop = asyncio.get_running_loop()
         try:

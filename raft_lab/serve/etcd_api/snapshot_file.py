@@ -18,6 +18,8 @@ ITEMS_PER_LEAF = 1000  # if they need more than one page, bbolt splits the leaf 
 
 _MAGIC = 0xED0CDAED
 _VERSION = 2
+_NO_FLAGS = 0
+_SEQUENCE = 0  # a counter that bbolt keeps for each bucket. We do not use it.
 
 # The flags of pages, and the flag of an item whose value is a bucket
 _BRANCH_PAGE = 0x01
@@ -60,7 +62,7 @@ def snapshot(store: Store, state: State) -> bytes:
     buckets = []
     for name in _BUCKETS:
         root_id = file.add_tree(contents.get(name, []))
-        buckets.append((name, _BUCKET_VALUE.pack(root_id, 0)))
+        buckets.append((name, _BUCKET_VALUE.pack(root_id, _SEQUENCE)))
     data = file.finish(root_id=file.add_tree(buckets, item_flags=_BUCKET_ITEM))
     return data + hashlib.sha256(data).digest()
 
@@ -88,7 +90,7 @@ class _File:
         self._tree_pages: list[bytes] = []
         self._next_id = _FIRST_TREE_PAGE_ID
 
-    def add_tree(self, items: list[Item], item_flags: int = 0) -> int:
+    def add_tree(self, items: list[Item], item_flags: int = _NO_FLAGS) -> int:
         """Write a tree of sorted items, and return the id of its root: its only leaf, or a branch above all leaves."""
         if len(items) <= ITEMS_PER_LEAF:
             return self._add_leaf(items, item_flags)
@@ -122,22 +124,34 @@ class _File:
         page_id = self._next_id
         pages = math.ceil((_PAGE_HEADER.size + len(body)) / PAGE_BYTES)
         self._next_id += pages
-        self._tree_pages.append(_padded(_PAGE_HEADER.pack(page_id, flags, count, pages - 1) + body, pages))
+        self._tree_pages.append(_padded(_page_header(page_id, flags, count, overflow_pages=pages - 1) + body, pages))
         return page_id
 
     def finish(self, root_id: int) -> bytes:
         """Return the whole file. `root_id` is the root of the tree that lists the buckets."""
         meta_pages = [self._meta_page(page_id, root_id) for page_id in _META_PAGE_IDS]
-        empty_freelist = _padded(_PAGE_HEADER.pack(_FREELIST_PAGE_ID, _FREELIST_PAGE, 0, 0))
+        empty_freelist = _padded(_page_header(_FREELIST_PAGE_ID, _FREELIST_PAGE))
         return b"".join([*meta_pages, empty_freelist, *self._tree_pages])
 
     def _meta_page(self, page_id: int, root_id: int) -> bytes:
         transaction_id = page_id  # as in a new file of bbolt, which uses the two meta pages in turn
         content = _META_CONTENT.pack(
-            _MAGIC, _VERSION, PAGE_BYTES, 0, root_id, 0, _FREELIST_PAGE_ID, self._next_id, transaction_id
+            _MAGIC,
+            _VERSION,
+            PAGE_BYTES,
+            _NO_FLAGS,
+            root_id,
+            _SEQUENCE,
+            _FREELIST_PAGE_ID,
+            self._next_id,
+            transaction_id,
         )
         checksum = struct.pack("<Q", _fnv(content))
-        return _padded(_PAGE_HEADER.pack(page_id, _META_PAGE, 0, 0) + content + checksum)
+        return _padded(_page_header(page_id, _META_PAGE) + content + checksum)
+
+
+def _page_header(page_id: int, flags: int, count: int = 0, overflow_pages: int = 0) -> bytes:
+    return _PAGE_HEADER.pack(page_id, flags, count, overflow_pages)
 
 
 def _padded(content: bytes, pages: int = 1) -> bytes:

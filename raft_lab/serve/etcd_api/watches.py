@@ -1,6 +1,7 @@
 """etcd's service Watch: a stream contains any number of watchers, and reports what its member has applied.
 
-A watcher stores only its progress. A client that reads slowly therefore receives later changes together.
+A watcher stores only how far it has reported. When its client is ready for more, the stream collects the changes: it
+reads them from the store, and queues responses. A client that reads slowly therefore receives later changes together.
 """
 
 import asyncio
@@ -60,16 +61,20 @@ class WatchService(Service):
         """Tell the streams what is new at the member."""
         if self.member.store is not self.store:
             self._move_to(self.member.store)
+        self._track_time_without_leader()
+        if self.live.lost or self.has_lost_leader:  # streams may have to end with an error
+            for stream in self._streams:
+                stream.wake()
+
+    def _track_time_without_leader(self) -> None:
         if self.member.state.leader_id is not None:
             self._leaderless_since_us = None
         elif self._leaderless_since_us is None:
             self._leaderless_since_us = self.live.cluster.schedule.now_us
             self.live.loop.call_later(CHECK_FOR_LEADER_SECONDS, self._check_for_leader)
-        if self.live.lost or self.has_lost_leader:
-            for stream in self._streams:
-                stream.wake()
 
     def _move_to(self, new: Store) -> None:
+        """Switch to a newer version of the store, and wake the streams whose keys have changed."""
         old = self.store
         if new.compacted != old.compacted:
             for stream in self._streams:
@@ -110,7 +115,7 @@ class ClientStream:
         self._requires_leader = requires_leader
         self._state = WatchStream()
         self._unsent: list[WatchResponse] = []
-        self._changes_after: int | None = None  # the revision before the first change that is not collected yet
+        self._changes_after: int | None = None  # the revision before the first uncollected change, if any
         self._failure: EtcdError | None = None
         self._has_news = asyncio.Event()
 
@@ -131,7 +136,10 @@ class ClientStream:
         self.wake()
 
     def collect_before_compaction(self) -> None:
-        """Collect changes while the store still has them. A client that does not read would fill the memory, though."""
+        """Collect changes while the store still has them.
+
+        If responses are still waiting to be sent, do nothing: a client that never reads would fill the memory.
+        """
         if not self._unsent:
             self._collect_changes()
 
@@ -198,9 +206,9 @@ class ClientStream:
             self._unsent += notices(self._state, self._service.store)
 
     def _collect_changes(self) -> None:
-        """Queue responses for the changes that concern the watchers. Skip the revisions that are known not to."""
+        """Queue responses for the changes that concern the watchers. Skip the revisions before the first one."""
         store = self._service.store
-        last_irrelevant = store.revision if self._changes_after is None else self._changes_after
-        self._state, responses = poll(skip(self._state, last_irrelevant), store)
+        skip_up_to = store.revision if self._changes_after is None else self._changes_after
+        self._state, responses = poll(skip(self._state, skip_up_to), store)
         self._changes_after = None
         self._unsent += responses
