@@ -1,4 +1,4 @@
-"""Kinds of arguments that several subcommands take."""
+"""Kinds of arguments, and defaults, that several files of the command need."""
 
 import argparse
 from collections.abc import Callable
@@ -6,6 +6,9 @@ from typing import TypeAlias
 
 Commands: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
 """What `add_subparsers` returns. Each subcommand adds its parser to it."""
+
+DEFAULT_LEVELS = "1,2,3,4"
+"""The levels at which programs are graded, unless `--levels` chooses others."""
 
 
 def whole_number(least: int, most: int) -> Callable[[str], int]:

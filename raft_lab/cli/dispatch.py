@@ -8,7 +8,6 @@ from collections.abc import Sequence
 from raft_lab import __version__
 from raft_lab.base.errors import RaftLabError
 from raft_lab.cli import assign, check_history, export, fuzz, grade_arguments, lessons, replay, serve, site
-from raft_lab.cli.lessons import jupyterlab_environment as jupyterlab_environment
 from raft_lab.cli.output import INTERRUPTED, complain
 
 
@@ -20,6 +19,17 @@ def build_parser() -> argparse.ArgumentParser:
     for module in (lessons, fuzz, check_history, export, replay, site, assign, grade_arguments, serve):
         module.add_command(commands)
     return parser
+
+
+def _parse(words: list[str]) -> argparse.Namespace:
+    """Return the options. The words after `--` are not parsed: `raft-lab lessons` passes them on to JupyterLab."""
+    end_of_ours = words.index("--") if "--" in words else len(words)
+    parser = build_parser()
+    options = parser.parse_args(words[:end_of_ours])
+    options.for_jupyterlab = words[end_of_ours + 1 :]
+    if options.for_jupyterlab and options.command != "lessons":
+        parser.error(f"raft-lab {options.command} accepts no arguments after --")
+    return options
 
 
 def main(argv: Sequence[str] | None = None) -> int:
@@ -35,14 +45,7 @@ def main(argv: Sequence[str] | None = None) -> int:
         if isinstance(stream, io.TextIOWrapper):
             stream.reconfigure(errors="replace")  # Windows cannot write every character to a file
 
-    words = list(sys.argv[1:] if argv is None else argv)
-    end_of_ours = words.index("--") if "--" in words else len(words)
-    parser = build_parser()
-    options = parser.parse_args(words[:end_of_ours])
-    options.for_jupyterlab = words[end_of_ours + 1 :]
-    if options.for_jupyterlab and options.command != "lessons":
-        parser.error(f"raft-lab {options.command} accepts no arguments after --")
-
+    options = _parse(list(sys.argv[1:] if argv is None else argv))
     try:
         return int(options.run(options))
     except KeyboardInterrupt as how_to_continue:  # its message is empty, unless the subcommand has added advice
@@ -50,7 +53,7 @@ def main(argv: Sequence[str] | None = None) -> int:
         return INTERRUPTED
     except RaftLabError as error:
         complain(str(error))
-        return getattr(error, "exit_code", 1)
+        return getattr(error, "exit_code", 1)  # unreadable logs have their own code, since 1 is a verdict of `replay`
     except OSError as error:
         complain(f"{error.filename}: {error.strerror}" if error.filename and error.strerror else str(error))
         return 1

@@ -101,8 +101,7 @@ def add_command(commands: Commands) -> None:
 def run(options: argparse.Namespace) -> int:
     """Test our own Raft, or the class or program that `--server` names."""
     if options.server:
-        file, _, _ = options.server.rpartition(":")  # without the name of a class
-        refuse_to_overwrite(Path(file or options.server), options.save)
+        refuse_to_overwrite(_file_of(options.server), options.save)
         if not _names_a_class(options.server):
             return _fuzz_program(options)
     if options.level:
@@ -110,8 +109,17 @@ def run(options: argparse.Namespace) -> int:
     return _fuzz_class(options)
 
 
+def _file_of(server: str) -> Path:
+    """Return the file that `--server` names: mine.py for "mine.py:Mine", and my-raft for "./my-raft"."""
+    before_colon, _, _ = server.rpartition(":")
+    return Path(before_colon or server)
+
+
 def _names_a_class(server: str) -> bool:
-    """Return whether this is meant as the name of a class, and not as a program."""
+    """Return whether this is meant as the name of a class, and not as a program.
+
+    Besides "mine.py:Mine", the incomplete "mine.py:" and "Mine" count, so that `load_server` can explain the mistake.
+    """
     looks_like_a_class = re.search(r":\w*$|^[A-Z]\w*$", server) is not None
     return looks_like_a_class and not Path(server).is_file()
 
@@ -120,11 +128,14 @@ def _names_a_class(server: str) -> bool:
 
 
 def _fuzz_class(options: argparse.Namespace) -> int:
+    """Make the runs, print the report, and return the exit code."""
     report = _random_runs(options)
+    # In a terminal, a finding shows the command that repeats it, instead of Python code.
     findings = tuple(replace(finding, code=_command_to_repeat(options, finding.seed)) for finding in report.findings)
     text = str(replace(report, findings=findings))
     if report.difference and _shows_progress():
-        text = text.removeprefix(f"{report.difference.in_a_report()}\n")  # `fuzz` has printed it with its progress bar
+        # A step differs from Raft. `fuzz` has already printed that with its progress bar, so do not repeat it.
+        text = text.removeprefix(f"{report.difference.in_a_report()}\n")
     if options.save and report.counterexample is not None:
         report.counterexample.cluster().save(options.save)
         text += f"\nThe shortest run is saved in {options.save}. Open it with Cluster.load."
@@ -174,8 +185,8 @@ def _worker_pool(options: argparse.Namespace) -> Iterator[Executor | None]:
     if options.workers == 1:
         yield None
         return
-    classes = [] if options.server is None else [options.server]
-    pool = ProcessPoolExecutor(options.workers, initializer=prepare_worker, initargs=(classes,))
+    classes_to_import = [] if options.server is None else [options.server]  # our own `Server` needs no import
+    pool = ProcessPoolExecutor(options.workers, initializer=prepare_worker, initargs=(classes_to_import,))
     try:
         yield pool
     finally:
@@ -275,9 +286,10 @@ def _fuzz_program(options: argparse.Namespace) -> int:
     for level in levels:
         result = attempt(server, level, options.seed or 0, options.seeds or RUNS)
         say(str(result))
-        if result.whole_run and options.save:
-            _save_run_of_program(result.whole_run, server, options.save)
-        elif result.whole_run:
+        failed_run = result.whole_run
+        if failed_run and options.save:
+            _save_run_of_program(failed_run, server, options.save)
+        elif failed_run:
             say(f"To watch this run in a browser: {_command_to_watch(options, level.number)}")
         if not result.passed:
             return _RUN_WENT_WRONG

@@ -15,8 +15,7 @@ from typing import NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable, write_whole
 from raft_lab.base.terminal import pip_install
-from raft_lab.cli.argument_types import comma_separated
-from raft_lab.cli.grade_arguments import DEFAULT_LEVELS
+from raft_lab.cli.argument_types import DEFAULT_LEVELS, comma_separated
 from raft_lab.cli.grade_summary import summary
 from raft_lab.cli.output import say
 from raft_lab.grading.assign import chosen
@@ -50,6 +49,7 @@ def run(options: argparse.Namespace) -> int:
 
     handed_in, remarks_about_files = _read_submissions(options, roster)
     if roster:
+        # Some students on the list may have the same name. None of them must get the work of another.
         roster = roster.among(submission.student for submission in handed_in)
     remarks = list(_remarks_before_grading(handed_in, remarks_about_files, deadline, roster))
     if not options.student:
@@ -93,7 +93,10 @@ def _output_files(options: argparse.Namespace) -> list[Path]:
 
 
 def _folder_for_saved_results(options: argparse.Namespace) -> Path | None:
-    """Return where results are kept between runs. For a single student, they are kept only on request or with --out."""
+    """Return where results are kept between runs: at --keep, or else next to the most important output.
+
+    Return None if they are not kept. That is the case with --student, unless --keep or --out is given, too.
+    """
     if options.keep:
         return Path(options.keep)
     if options.student is not None and not options.out:
@@ -147,7 +150,9 @@ def _requested_exercises(options: argparse.Namespace) -> list[str] | None:
 
 
 def _requested_levels(options: argparse.Namespace) -> list[str]:
-    if options.exercises or options.lessons or any("/" in name for name in options.program):
+    has_options_for_notebooks = options.exercises or options.lessons
+    has_folder_in_name = any("/" in name for name in options.program)
+    if has_options_for_notebooks or has_folder_in_name:
         raise RaftLabError("--program takes a file's name without folders, and --levels instead of exercises")
     numbers = (options.levels or DEFAULT_LEVELS).split(",")
     levels = [f"level-{number.strip()}" for number in numbers]
@@ -162,7 +167,8 @@ def _requested_levels(options: argparse.Namespace) -> list[str]:
 def _read_submissions(options: argparse.Namespace, roster: Roster | None) -> tuple[list[Submission], list[str]]:
     """Return the submissions, and remarks about how their files are arranged."""
     if options.student:
-        return [one(options.folder, options.student, options.program, roster)], []
+        submission = one(options.folder, options.student, options.program, roster)
+        return [submission], []
     # In a file name such as alice_raft.py, these parts name the work and not the student.
     names_of_work = []
     for program in options.program:
@@ -212,7 +218,7 @@ def _grade_all(
         if saved_results is None:
             raise KeyboardInterrupt from None
         advice = f"; finished results are in {saved_results}, and the same command continues from there"
-        raise KeyboardInterrupt(advice) from None
+        raise KeyboardInterrupt(advice) from None  # `main` prints this after the word "interrupted"
 
 
 def _warning_about_sandbox(missing_limits: list[str], options: argparse.Namespace) -> str:
@@ -298,47 +304,52 @@ def _publish(results: Results, roster: Roster | None, remarks: list[str], option
         results = corrected(results, options.corrections, roster)
     lost = [] if options.student else missing_from_download(results, roster)
 
-    lines = [*_write_outputs(results, roster, options), *remarks]
+    lines = _write_outputs(results, roster, options)
+    lines += remarks
     if unmatched:
         lines.append(
             f"These names match no student on the class list, or several: {', '.join(unmatched)}. "
             "Rename their files or folders to an ID or email address from the list."
         )
-    lines.append(summary(results, bool(unmatched), lost))
+    lines.append(summary(results, unmatched=bool(unmatched), lost=lost))
     say("\n".join(lines))
 
 
-def _write_outputs(results: Results, roster: Roster | None, options: argparse.Namespace) -> Iterator[str]:
-    """Write each requested output, and yield a sentence that says where it is."""
+def _write_outputs(results: Results, roster: Roster | None, options: argparse.Namespace) -> list[str]:
+    """Write each requested output. Return sentences that say where they are."""
+    sentences = []
     for file in _output_files(options):
         file.parent.mkdir(parents=True, exist_ok=True)
     if options.out:
-        # Excel needs the mark to read the accents in a class list's names. Without a list, we leave it out, because
-        # instructors' older scripts cannot read it.
+        # Excel needs a byte order mark to read the accents in a class list's names. Without a list, we leave the mark
+        # out, because instructors' older scripts cannot read it.
         text = _BYTE_ORDER_MARK + results.csv() if options.roster else results.csv()
         file = write_whole(options.out, text)
-        yield f"Points are in {file}."
+        sentences.append(f"Points are in {file}.")
     if options.failures:
         file = write_whole(options.failures, results.table())
-        yield f"The list of mistakes is in {file}."
+        sentences.append(f"The list of mistakes is in {file}.")
     if options.reports:
         place = write_reports(results, options.reports)
-        yield f"The reports are in {place}."
+        sentences.append(f"The reports are in {place}.")
     if options.gradescope:
         place = write_gradescope(results, options.gradescope, alone=options.student is not None)
-        yield f"Gradescope's results are in {place}."
+        sentences.append(f"Gradescope's results are in {place}.")
     if roster and options.gradebook:
         file = write_whole(options.gradebook, roster.gradebook(results.handed_in(), options.gradebook.stem))
-        yield f"The file to import into Canvas or Moodle is {file}."
+        sentences.append(f"The file to import into Canvas or Moodle is {file}.")
     if roster and options.feedback:
         _write_feedback(results, roster, options.feedback)
-        yield f"To return the students' pages, zip {options.feedback} and upload it to Moodle as feedback files."
+        sentences.append(
+            f"To return the students' pages, zip {options.feedback} and upload it to Moodle as feedback files."
+        )
+    return sentences
 
 
 def _write_feedback(results: Results, roster: Roster, folder: Path) -> None:
     """Write the page of each student on the list who has work or a correction, in the folders that Moodle expects."""
     for result in results.handed_in().results:
-        has_submission = bool(result.key)
+        has_submission = bool(result.key)  # without a submission, the key is empty
         has_correction = any(mark.corrected for mark in result.marks)
         if result.student in roster.rows and (has_submission or has_correction):
             students_folder = folder / roster.moodle_folder(result.student)

@@ -3,9 +3,7 @@
 import argparse
 from pathlib import Path
 
-from raft_lab.cli.argument_types import Commands, lesson_numbers
-
-DEFAULT_LEVELS = "1,2,3,4"
+from raft_lab.cli.argument_types import DEFAULT_LEVELS, Commands, lesson_numbers
 
 _DESCRIPTION = """\
 Grade students' submissions. SUBMISSIONS is a folder with a folder or a notebook for each student, or the zip file that

@@ -68,7 +68,9 @@ def _about_missing_work(results: Results, unmatched: bool, lost: Collection[str]
 
 def _about_exercises(all_results: Results) -> Iterator[str]:
     """Yield a line for each exercise, except for the lessons that nobody handed in."""
-    results = all_results.handed_in()
+    results = all_results.handed_in()  # the same object, unless lessons are left out
+    has_left_out_lessons = results is not all_results
+    # For some exercises, students' answers are equal to the published solution.
     like_published = {equal.task: equal for equal in equal_to_published(results)}
     for exercise in results.exercises:
         marks = list(_marks_that_count(results, exercise))
@@ -82,10 +84,15 @@ def _about_exercises(all_results: Results) -> Iterator[str]:
         yield line
     if like_published:
         yield BY_CHANCE
-    if results is not all_results:
-        lesson_numbers = dict.fromkeys(GRADED[exercise].lesson[:2] for exercise in results.exercises)
-        option = f"--lessons {','.join(lesson_numbers)}"
-        yield f"Nobody handed in the other lessons. To remove them from the table, add {option}."
+    if has_left_out_lessons:
+        yield f"Nobody handed in the other lessons. To remove them from the table, add {_lessons_option(results)}."
+
+
+def _lessons_option(results: Results) -> str:
+    """Return the option that chooses the lessons in these results, such as "--lessons 01,04"."""
+    lessons = (GRADED[exercise].lesson for exercise in results.exercises)
+    numbers = dict.fromkeys(lesson[:2] for lesson in lessons)  # a lesson's name begins with two digits
+    return f"--lessons {','.join(numbers)}"
 
 
 def _marks_that_count(results: Results, exercise: str) -> Iterator[Mark]:

@@ -53,7 +53,7 @@ def run(options: argparse.Namespace) -> int:
         folder = options.dest or Path("lessons")
         _copy_lessons(folder)
     _prepare_workspace()
-    return _become(_jupyterlab_command(folder, options))
+    return _hand_over_to_jupyterlab(_jupyterlab_command(folder, options))
 
 
 def _is_checkout() -> bool:
@@ -136,7 +136,7 @@ def _put_first(environment: dict[str, str], variable: str, folder: str) -> None:
     environment[variable] = f"{folder}{os.pathsep}{other_folders}" if other_folders else folder
 
 
-def _become(command: list[str]) -> int:
+def _hand_over_to_jupyterlab(command: list[str]) -> int:
     """Replace this process with JupyterLab, so that it gets Ctrl-C and signals. On Windows, start it and wait."""
     if os.name == "posix":
         os.execve(command[0], command, jupyterlab_environment())  # noqa: S606  our own interpreter

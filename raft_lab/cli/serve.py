@@ -61,6 +61,7 @@ def _add_common_arguments(parser: argparse.ArgumentParser, default_port: int, po
 
 def run(options: argparse.Namespace) -> int:
     """Serve until Ctrl-C or SIGTERM, which are the normal ways to end this command."""
+    # Python's default handler for Ctrl-C raises `KeyboardInterrupt`. Here, it handles SIGTERM, too.
     with contextlib.suppress(KeyboardInterrupt), _on_stop_signal(signal.default_int_handler), warnings.catch_warnings():
         warnings.showwarning = _warn_in_one_line
         if options.protocol == "etcd":
@@ -121,7 +122,7 @@ def _serve_kubernetes_on_etcd(options: argparse.Namespace) -> None:
         Kubernetes(client, port=options.port, host=options.host, kubeconfig=options.kubeconfig) as api,
     ):
         _announce_kubernetes(api.url, api.kubeconfig, store=f"the etcd at {options.etcd}")
-        wait(stop, None)
+        wait(stop, live=None)
 
 
 def _new_cluster(servers: int) -> "Cluster":
@@ -175,11 +176,16 @@ def _wait_for_leader(stop: threading.Event, live: "Live") -> None:
         world = live.world
         return all(state.leader_id for name, state in world.servers.items() if name not in world.crashed)
 
-    wait(stop, live, all_know_a_leader)
+    wait(stop, live, until=all_know_a_leader)
 
 
 def wait(stop: threading.Event, live: "Live | None", until: Callable[[], bool] = lambda: False) -> None:
     """Wait until a condition is true. If the live cluster fails before that, raise its error.
+
+    Args:
+        stop: the event that Ctrl-C and SIGTERM set.
+        live: the cluster that is served. None if the data is in an etcd elsewhere.
+        until: the condition. By default, only an error or `stop` ends the wait.
 
     Raises:
         KeyboardInterrupt: `stop` was set.

@@ -31,7 +31,7 @@ def workspaces(monkeypatch: pytest.MonkeyPatch, tmp_path_factory: pytest.TempPat
 def opened(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, workspaces: Path) -> list[list[str]]:
     """The JupyterLabs that would have been opened, in an empty current directory, by an ordinary user."""
     commands: list[list[str]] = []
-    monkeypatch.setattr(lessons, "_become", lambda command: commands.append(command) or 0)
+    monkeypatch.setattr(lessons, "_hand_over_to_jupyterlab", lambda command: commands.append(command) or 0)
     monkeypatch.setattr(os, "geteuid", lambda: 1000, raising=False)
     monkeypatch.chdir(tmp_path)
     return commands
