@@ -179,7 +179,7 @@ def _numbered_answers(checkers: Sequence[AnswerChecker]) -> Iterator[tuple[Answe
 def _marks_of_programs(level: str, programs: Sequence[Notebook], seed: int) -> _Marks:
     """Mark these programs, until one passes."""
     marks: list[Mark] = []
-    for program in _one_for_each_name_and_time(programs[:MOST_LOADED]):
+    for program in _without_copies(programs[:MOST_LOADED]):
         if len(marks) == MOST_ANSWERS:
             return _Marks(marks, has_more=True)
         verdict = judge(program.files, level, seed)
@@ -189,11 +189,11 @@ def _marks_of_programs(level: str, programs: Sequence[Notebook], seed: int) -> _
     return _Marks(marks)
 
 
-def _one_for_each_name_and_time(programs: Sequence[Notebook]) -> list[Notebook]:
-    """Keep the first of the programs that have the same name, and came in the same minute or at unknown times."""
-    first: dict[tuple[str, str], Notebook] = {}
+def _without_copies(programs: Sequence[Notebook]) -> list[Notebook]:
+    """Keep the first of the programs that have the very same files."""
+    first: dict[object, Notebook] = {}
     for program in programs:
-        first.setdefault((program.name, program.handed_in), program)
+        first.setdefault(program.files, program)
     return list(first.values())
 
 

@@ -8,6 +8,7 @@ import socket
 import subprocess
 import sys
 import zipfile
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -123,6 +124,16 @@ def test_the_report_speaks_of_too_many_programs_only_if_one_was_not_graded(more,
     hand_in({f"ada/raft-{number}.py": "" for number in range(marking.MOST_ANSWERS + more)})
     (ada,) = submissions("in", programs=["raft.py"])
     assert marking.grade_answer(ada, "level-1").note == note
+
+
+def test_a_second_upload_counts_even_with_the_same_name_and_time(monkeypatch):
+    monkeypatch.setattr(marking, "judge", lambda files, *_: Verdict(files[0][1] == b"right", "Judged."))
+    hand_in({"ada/raft.py": "wrong"})
+    (ada,) = submissions("in", programs=["raft.py"])
+    (first,) = ada.notebooks
+    second = replace(first, files=(("raft.py", b"right"),))
+
+    assert marking.grade_answer(replace(ada, notebooks=(first, second)), "level-1").passed
 
 
 def test_late_files_do_not_join_a_program_that_came_in_time():
