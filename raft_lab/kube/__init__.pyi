@@ -1,3 +1,4 @@
+from . import scenarios as scenarios
 from .api.dispatch import perform as perform
 from .api.errors import ApiError as ApiError
 from .api.requests import (

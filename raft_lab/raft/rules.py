@@ -5,7 +5,7 @@ lab's menu, `Cluster(rules=…)` and saved runs then know it.
 """
 
 from collections.abc import Callable, Collection, Mapping
-from dataclasses import replace
+from dataclasses import field, replace
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
@@ -38,7 +38,7 @@ class Rule(Value):
     section: str
     protects: str
     statement: str
-    methods: dict[str, Any]
+    methods: dict[str, Any] = field(repr=False)
     optional: bool = False
 
     def holds(self, server: object) -> bool:

@@ -19,7 +19,8 @@ _NO_SERVERS: FrozenMap[str, Any] = FrozenMap()
 class Timing(Value):
     """How long things take, and how unreliable the network is. Give it to a cluster: `Cluster(5, timing=…)`.
 
-    Give each duration either in milliseconds (`_ms`) or in whole microseconds (`_us`). It is stored in microseconds.
+    Give each duration in milliseconds (`_ms`) or in whole microseconds (`_us`). If both are given, the milliseconds
+    count. Durations are stored in microseconds, so you read them as `timing.heartbeat_us`.
 
     Args:
         election_timeout_ms: shortest and longest election timeout; usually (150, 300). Every timer gets a random one
@@ -42,7 +43,7 @@ class Timing(Value):
             messages take as long as between real data centers (`sim/regions.py`) instead of the latency.
 
     Raises:
-        ValueError: a setting is impossible, or a duration is given in both units.
+        ValueError: a setting is impossible.
 
     Example:
         >>> from raft_lab import Cluster, Timing
@@ -118,43 +119,34 @@ class Timing(Value):
         return max(1, int(local_us / self.speeds[server]))
 
 
-_USUAL_US = {
-    "election_timeout": _ELECTION_TIMEOUT_US,
-    "heartbeat": _HEARTBEAT_US,
-    "latency": _LATENCY_US,
-    "disk": _DISK_US,
-    "answer": None,
-}
 _LONGEST_MS = 1e12  # more than thirty years; this also refuses infinity
 
 
 def _range(name: str, in_us: Any, in_ms: Any) -> tuple[int, int]:
-    """Return a shortest and a longest duration in microseconds, from whichever unit was given."""
+    """Return a shortest and a longest duration in microseconds. Milliseconds count if they were given."""
     if in_ms is None:
         if not (_is_pair(in_us, _is_microseconds) and in_us[0] <= in_us[1]):
             raise ValueError(f"{name}_us must be two whole numbers of microseconds, 0 < shortest <= longest")
         return in_us[0], in_us[1]
-    _refuse_both_units(name, in_us)
-    if not (_is_pair(in_ms, _is_milliseconds) and in_ms[0] <= in_ms[1]):
-        raise ValueError(f"{name}_ms must be two numbers of milliseconds, (shortest, longest), from 0.001 up")
-    return _to_microseconds(in_ms[0]), _to_microseconds(in_ms[1])
+    if hasattr(in_ms, "tolist"):  # an array of numpy
+        in_ms = in_ms.tolist()
+    if not _is_pair(in_ms, _is_milliseconds):
+        raise ValueError(f"{name}_ms must be two numbers of milliseconds, from 0.001 up, not {in_ms!r:.100}")
+    shortest, longest = in_ms
+    if shortest > longest:
+        raise ValueError(f"{name}_ms takes the shortest time first: ({longest}, {shortest})")
+    return _to_microseconds(shortest), _to_microseconds(longest)
 
 
 def _heartbeat(in_us: int, in_ms: float | None) -> int:
-    """Return the time between heartbeats in microseconds, from whichever unit was given."""
+    """Return the time between heartbeats in microseconds. Milliseconds count if they were given."""
     if in_ms is None:
         if not _is_microseconds(in_us):
             raise ValueError("heartbeat_us must be a whole number of microseconds above 0")
         return in_us
-    _refuse_both_units("heartbeat", in_us)
     if not _is_milliseconds(in_ms):
-        raise ValueError("heartbeat_ms must be one number of milliseconds, from 0.001 up")
+        raise ValueError(f"heartbeat_ms must be one number of milliseconds, from 0.001 up, not {in_ms!r:.100}")
     return _to_microseconds(in_ms)
-
-
-def _refuse_both_units(name: str, in_us: object) -> None:
-    if in_us != _USUAL_US[name]:  # it differs from its default, so the user has given it
-        raise ValueError(f"give either {name}_ms or {name}_us, not both")
 
 
 def _to_microseconds(ms: float) -> int:

@@ -101,7 +101,7 @@ class Tables:
 
     @property
     def all_messages(self) -> pd.DataFrame:
-        """One row per message that was ever sent on the way to the current step, and what became of it.
+        """One row per message that servers have sent on the way to the current step, and what became of it.
 
         The columns are `kind`, `src`, `dst`, `term` and `text`; `fate`, which is "delivered", "lost" or "in flight";
         `sent_ms`; `ended_ms`, when it arrived or was lost; and `step`, the step that sent it. If the network duplicated
@@ -152,12 +152,12 @@ class Tables:
 
     @property
     def commits(self) -> pd.DataFrame:
-        """One row per command accepted on this branch: its index, and when it was proposed and committed."""
+        """One row per command accepted on this branch: its index, and the microsecond of its proposal and its commit."""
         return _frame(commit_times(self._cluster), list(CommitTimes._fields), index="index")
 
     @property
     def events(self) -> pd.DataFrame:
-        """One row per step up to the current one: time, action, server, and explanation."""
+        """One row per step up to the current one: time in microseconds, action, server, and explanation."""
         rows = []
         for step in self._cluster.history:
             verb, server = (step.action.verb, step.action.actor) if step.action else ("start", "")

@@ -3,6 +3,7 @@
 import inspect
 import math
 import re
+from dataclasses import replace
 
 import numpy as np
 import pytest
@@ -47,6 +48,30 @@ def test_the_help_of_lab_names_every_part_and_question():
     assert re.findall(r'"(\w+)"', re.search(r"By default, it opens with (.*?)\.", text)[1]) == list(USUAL)
 
 
+def test_a_goal_can_be_a_plain_condition():
+    cluster = Cluster(3)
+    lab = cluster.lab(goal=lambda cluster: cluster.leader is not None)
+    assert (lab.progress["solved"], lab.progress["summary"]) == (False, "The goal is not reached yet.")
+
+    cluster.run_until(leader=True)
+    assert (lab.progress["solved"], lab.progress["summary"]) == (True, "The goal is reached.")
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        ({"goal": "leader"}, "goal is a function"),
+        ({"goal": lambda cluster: "S1"}, "returns True, False or"),
+        ({"show": True}, "a list of names"),
+        ({"show": {"logs": False}}, "a list of names"),
+        ({"play": "no"}, "play is True or False"),
+    ],
+)
+def test_lab_says_what_an_argument_should_have_been(options, message):
+    with pytest.raises(TypeError, match=message):
+        Cluster(3).lab(**options)
+
+
 def test_the_time_is_in_milliseconds_and_goes_back_with_the_run():
     cluster = Cluster(3)
     early = cluster.run(12.5)
@@ -61,7 +86,7 @@ def test_the_time_is_in_milliseconds_and_goes_back_with_the_run():
     ("in_ms", "in_us"),
     [
         ({"election_timeout_ms": (300, 600)}, {"election_timeout_us": (300_000, 600_000)}),
-        ({"election_timeout_ms": [np.int64(300), np.float32(300.5)]}, {"election_timeout_us": (300_000, 300_500)}),
+        ({"election_timeout_ms": np.array([300, 300.5])}, {"election_timeout_us": (300_000, 300_500)}),
         ({"heartbeat_ms": 20.25}, {"heartbeat_us": 20_250}),
         ({"latency_ms": (1, 2), "answer_ms": (3, 4)}, {"latency_us": (1000, 2000), "answer_us": (3000, 4000)}),
         ({"disk_ms": (4, 4)}, {"disk_us": (4000, 4000)}),
@@ -76,18 +101,20 @@ def test_timeouts_in_milliseconds_are_the_same_setting_and_can_be_shared(in_ms, 
     ("settings", "message"),
     [
         ({"election_timeout_ms": 300}, "two numbers of milliseconds"),
-        ({"election_timeout_ms": (600, 300)}, "shortest, longest"),
+        ({"election_timeout_ms": (600, 300)}, r"shortest time first: \(300, 600\)"),
         ({"latency_ms": (0, 5)}, "from 0.001 up"),
         ({"latency_ms": (1, math.inf)}, "two numbers of milliseconds"),
         ({"heartbeat_ms": math.nan}, "one number of milliseconds"),
         ({"heartbeat_ms": True}, "one number of milliseconds"),
-        ({"heartbeat_ms": 10, "heartbeat_us": 20_000}, "either heartbeat_ms or heartbeat_us"),
-        ({"answer_ms": (1, 2), "answer_us": (1, 2)}, "either answer_ms or answer_us"),
     ],
 )
 def test_an_impossible_duration_is_refused_by_its_name(settings, message):
     with pytest.raises(ValueError, match=message):
         Timing(**settings)
+
+
+def test_a_timing_can_be_changed_in_milliseconds():
+    assert replace(Timing(heartbeat_ms=20, loss=0.1), heartbeat_ms=30) == Timing(heartbeat_us=30_000, loss=0.1)
 
 
 def test_all_messages_has_a_row_for_each_copy_and_says_what_became_of_it():

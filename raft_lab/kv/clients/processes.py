@@ -78,7 +78,7 @@ class Processes:
         self.begin(Process(NOBODY, call_at(us, function)))
 
     def add_watch(self, request: WatchCreate, server: str | None = None, watch: Watch | None = None) -> Watch:
-        """Start a watch at `server`, or restart `watch`. By default, watches are spread over the members."""
+        """Start a watch for `request` at `server`, or restart `watch`. By default, the members take turns."""
         world = self.heard.world
         if watch is None:
             servers = tuple(world.servers)

@@ -125,7 +125,7 @@ class Cluster(Requests, Faults, Saving):
         ask: "str | Question" = "",
         show: str | Iterable[str] | None = None,
         play: bool = False,
-        goal: "Callable[[Cluster], Progress] | None" = None,
+        goal: "Callable[[Cluster], Progress | bool] | None" = None,
     ) -> "Lab":
         """Show this cluster as a live picture with controls. Make it the last line of a cell.
 
@@ -152,13 +152,15 @@ class Cluster(Requests, Faults, Saving):
                 By default, it opens with "logs", "commands", "network" and "timeline".
             play: whether the run starts when the lab opens, and plays until a server becomes leader, crashes or
                 commits.
-            goal: something to achieve: a function that returns the run's `Progress` towards it.
+            goal: something to achieve, as a function of the cluster. It returns whether the goal is reached, or a
+                `raft_lab.view.questions.Progress` with your own words.
 
         Returns:
             The widget. Its `save_html` writes a web page, and its `save_svg` a picture.
 
         Raises:
             ValueError: there is no such part or question, or the speed is out of range.
+            TypeError: an argument is not of the kind described here.
             ActionRefused: the question makes no sense at the present step.
 
         Example:

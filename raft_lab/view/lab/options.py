@@ -15,4 +15,4 @@ class LabOptions(TypedDict, total=False):
     ask: str | Question
     show: str | Iterable[str] | None
     play: bool
-    goal: Callable[[Cluster], Progress] | None
+    goal: Callable[[Cluster], Progress | bool] | None

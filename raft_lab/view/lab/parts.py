@@ -1,7 +1,7 @@
 """The parts of a lab. A lesson shows only what it needs, and the button "More" shows everything else."""
 
 import tomllib
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 
 PARTS: dict[str, str] = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
@@ -15,6 +15,8 @@ def chosen_parts(show: str | Iterable[str] | None) -> list[str]:
     """Return the parts that a lab opens with. `Lab` describes `show`."""
     if show is None:
         return list(USUAL)
+    if isinstance(show, Mapping) or not isinstance(show, Iterable):
+        raise TypeError(f"show is the name of a part or a list of names, such as ['logs', 'fields'], not {show!r:.100}")
     names = [show] if isinstance(show, str) else list(show)
     for name in names:
         if name not in (*PARTS, RING, EVERYTHING):
