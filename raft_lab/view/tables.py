@@ -152,7 +152,7 @@ class Tables:
 
     @property
     def commits(self) -> pd.DataFrame:
-        """One row per command accepted on this branch: its index, and the microsecond of its proposal and its commit."""
+        """One row per command accepted on this branch: its index, and when it was proposed and committed, in µs."""
         return _frame(commit_times(self._cluster), list(CommitTimes._fields), index="index")
 
     @property
