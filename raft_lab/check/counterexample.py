@@ -60,10 +60,10 @@ class Replayable:
         return [f"  Start: {Cluster.at(self.start).now.sentence}"]
 
     def _repr_html_(self) -> str:
-        return in_lines(str(self))
+        return as_wrapping_html(str(self))
 
 
-def in_lines(text: str) -> str:
+def as_wrapping_html(text: str) -> str:
     """Return text as HTML that breaks lines between words. Notebooks break plain text in the middle of words."""
     style = "white-space: pre-wrap; word-break: normal; margin: 0; padding: 0; font-size: 13px; line-height: 1.3"
     return f'<pre style="{style}">{escape(text)}</pre>'

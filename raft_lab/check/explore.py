@@ -10,7 +10,7 @@ from typing import Literal
 
 from raft_lab.base.errors import HandlerError, ImpureHandler, RaftLabError
 from raft_lab.base.values import Value
-from raft_lab.check.counterexample import Counterexample, Run, in_lines
+from raft_lab.check.counterexample import Counterexample, Run, as_wrapping_html
 from raft_lab.compare.differences import Difference, single_step_difference
 from raft_lab.compare.purity import impurity, names_servers
 from raft_lab.raft import Server, base
@@ -116,7 +116,7 @@ class Report(Value):
     __repr__ = __str__
 
     def _repr_html_(self) -> str:
-        return in_lines(str(self))
+        return as_wrapping_html(str(self))
 
 
 def explore(

@@ -23,7 +23,7 @@ from raft_lab.raft import Server, switched
 
 if TYPE_CHECKING:
     from raft_lab.check.counterexample import Counterexample
-    from raft_lab.check.fuzz.runs import FuzzReport
+    from raft_lab.check.fuzz.report import FuzzReport
 
 _DEFAULT_RUNS = 100
 _DEFAULT_ACTIONS = 400
@@ -267,7 +267,8 @@ def _import_file(path: Path) -> ModuleType:
 
 def _fuzz_program(options: argparse.Namespace) -> int:
     """Try one level after the other, until the program fails one."""
-    from raft_lab.programs.levels import LEVELS, RUNS, attempt, supported
+    from raft_lab.programs.level_mixes import LEVELS
+    from raft_lab.programs.levels import RUNS, attempt, supported
     from raft_lab.programs.starting import program
 
     if _has_options_for_classes(options):

@@ -30,7 +30,7 @@ from raft_lab.grading.results import Results
 from raft_lab.grading.roster import Roster
 from raft_lab.grading.sandbox.fork_server import NOT_HERE
 from raft_lab.grading.sandbox.sandbox import unprotected
-from raft_lab.grading.submission import Submission, one, refuse_packed_class, submissions
+from raft_lab.grading.submission import Submission, refuse_packed_class, submission_of, submissions
 
 _BYTE_ORDER_MARK = "\ufeff"
 
@@ -167,7 +167,7 @@ def _requested_levels(options: argparse.Namespace) -> list[str]:
 def _read_submissions(options: argparse.Namespace, roster: Roster | None) -> tuple[list[Submission], list[str]]:
     """Return the submissions, and remarks about how their files are arranged."""
     if options.student:
-        submission = one(options.folder, options.student, options.program, roster)
+        submission = submission_of(options.folder, options.student, options.program, roster)
         return [submission], []
     # In a file name such as alice_raft.py, these parts name the work and not the student.
     names_of_work = []

@@ -16,7 +16,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.terminal import shell_command
 from raft_lab.cli.argument_types import Commands, whole_number
 from raft_lab.cli.output import complain, say
-from raft_lab.sim.schedule import Timing
+from raft_lab.sim.timing import Timing
 
 if TYPE_CHECKING:
     from raft_lab import Cluster

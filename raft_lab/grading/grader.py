@@ -20,7 +20,7 @@ from raft_lab.grading.register import GRADED, POINTS
 from raft_lab.grading.result_keys import key_of
 from raft_lab.grading.results import Mark, Result, Results
 from raft_lab.grading.sandbox.sandbox import SILENCE_S
-from raft_lab.grading.submission import Submission, one, submissions
+from raft_lab.grading.submission import Submission, submission_of, submissions
 
 AHEAD = 64  # the number of tasks that are handed to an executor in advance
 
@@ -132,7 +132,7 @@ def _submissions(handed_in: str | PathLike[str] | list[Submission] | None, stude
         raise TypeError("grade() needs the folder with the submissions")
     if isinstance(handed_in, list):
         return handed_in
-    return [one(handed_in, student)] if student else submissions(handed_in)
+    return [submission_of(handed_in, student)] if student else submissions(handed_in)
 
 
 def known_names(exercises: Collection[str] | None) -> tuple[str, ...]:

@@ -5,7 +5,7 @@ from importlib import import_module
 
 from raft_lab.course.lessons.catalog import all_declared, declared, modules
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.programs.levels import LEVELS
+from raft_lab.programs.level_mixes import LEVELS
 
 _LESSONS = [import_module(name).LESSON for name in modules()]
 _POINTS_PER_LEVEL = 5.0

@@ -9,7 +9,6 @@ from typing import NamedTuple
 
 from raft_lab.grading import gradebook
 from raft_lab.grading.class_list import ClassList, Platform, comparable_id
-from raft_lab.grading.corrections import corrected as corrected
 from raft_lab.grading.names import fits_damaged, may_be_called, plain, resembles, student_of
 from raft_lab.grading.results import NOTHING_HANDED_IN, Mark, Result, Results
 from raft_lab.grading.tables import restored_id

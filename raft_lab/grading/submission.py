@@ -110,7 +110,7 @@ def refuse_packed_class(folder: Path, handed_in: Sequence[Submission]) -> None:
         )
 
 
-def one(
+def submission_of(
     folder: str | PathLike[str], student: str, programs: Sequence[str] = (), roster: Roster | None = None
 ) -> Submission:
     """Read the submission of one student.

@@ -18,7 +18,7 @@ _WRITES = ("write", "put", "set")
 _Data = FrozenMap[Any, Any]
 
 
-def starting_anyhow(history: History, name: str) -> Model:
+def with_unknown_first_values(history: History, name: str) -> Model:
     """Return the model with this name in `MODELS`, changed so that its keys can have any first values.
 
     Counters, lists and texts start empty if something is added to them before they are read.

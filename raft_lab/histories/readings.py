@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from raft_lab.histories.errors import HistoryError
-from raft_lab.histories.first_values import starting_anyhow, values_observed
+from raft_lab.histories.first_values import values_observed, with_unknown_first_values
 from raft_lab.histories.formats.edn import atom
 from raft_lab.histories.history import History
 from raft_lab.histories.linearizability import BUDGET, Linearizability, check_linearizable
@@ -70,7 +70,7 @@ def _judge_with_initial(history: History, model: Model, initial: str, budget: in
         verdict = check_linearizable(history, model, budget=budget)
         if verdict.linearizable is not False:
             return verdict
-        return check_linearizable(history, starting_anyhow(history, model.name), budget=budget)
+        return check_linearizable(history, with_unknown_first_values(history, model.name), budget=budget)
     if model.name == _VERSIONED:
         if initial != "nil":
             raise HistoryError("a versioned register starts with a version and a value: use --initial as-read")
@@ -108,7 +108,7 @@ def _alternative_to(model: Model, history: History, model_was_chosen: bool) -> _
     """Return a more lenient model that the file's author may have meant, if there is one."""
     if model.name in _MODELS_WITH_FIRST_VALUES:
         strict_option = f"--initial {_assumed_first_value(model, history)}"
-        return _Alternative(starting_anyhow(history, model.name), strict_option, "--initial as-read")
+        return _Alternative(with_unknown_first_values(history, model.name), strict_option, "--initial as-read")
     if model.name in _LOOSER_MODELS and not model_was_chosen:
         looser = _LOOSER_MODELS[model.name]
         return _Alternative(MODELS[looser](), f"--model {model.name}", f"--model '{looser}'")

@@ -1,7 +1,8 @@
 from .client import KV as KV
 from .clients.call import Unknown as Unknown
-from .clients.clients import Clients as Clients, Pause as Pause
+from .clients.clients import Clients as Clients
 from .clients.model import etcd as etcd
+from .clients.process import Pause as Pause
 from .clients.watch import Watch as Watch
 from .election import Election as Election
 from .lease_handle import Lease as Lease, LeaseHandle as LeaseHandle
@@ -17,11 +18,10 @@ from .protocol.requests import (
     NODELETE as NODELETE,
     NOPUT as NOPUT,
     DeleteRange as DeleteRange,
-    Event as Event,
-    KeyValue as KeyValue,
     Put as Put,
     Range as Range,
     Txn as Txn,
     WatchCreate as WatchCreate,
 )
+from .protocol.responses import Event as Event, KeyValue as KeyValue
 from .server import KVServer as KVServer

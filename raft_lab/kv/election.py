@@ -9,7 +9,8 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.clients import concurrency
 from raft_lab.kv.clients.concurrency import Turn
 from raft_lab.kv.lease_handle import LeaseHandle
-from raft_lab.kv.protocol.requests import DeleteRange, KeyValue
+from raft_lab.kv.protocol.requests import DeleteRange
+from raft_lab.kv.protocol.responses import KeyValue
 
 if TYPE_CHECKING:
     from raft_lab.kv.client import KV

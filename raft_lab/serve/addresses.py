@@ -19,7 +19,7 @@ def is_loopback(host: str) -> bool:
         return host == "localhost"
 
 
-def names_of(host: str) -> frozenset[str] | None:
+def local_names(host: str) -> frozenset[str] | None:
     """Return the names under which programs reach a server, or None if it does not listen on a loopback address."""
     return frozenset({HERE, "localhost", "::1", host}) if is_loopback(host) else None
 

@@ -16,8 +16,9 @@ from typing import NamedTuple
 from raft_lab import Cluster, Entry, Log, RaftLabError, Snapshot
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft.state import Disk, State
+from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.saved.values import decode, encode
-from raft_lab.sim.world import Ghosts, World
+from raft_lab.sim.world import World
 
 FILE = "raft-lab.sqlite3"
 VERSION = 1

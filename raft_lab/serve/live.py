@@ -22,7 +22,8 @@ from raft_lab.kv import KVServer, Watch
 from raft_lab.kv.clients.clients import clients_of
 from raft_lab.kv.clients.forwarding import ForwardingCaller
 from raft_lab.kv.clients.process import Process, Program
-from raft_lab.kv.protocol.requests import WatchCreate, WatchResponse
+from raft_lab.kv.protocol.requests import WatchCreate
+from raft_lab.kv.protocol.responses import WatchResponse
 from raft_lab.raft import base, switched
 from raft_lab.serve.clock import Clock
 from raft_lab.serve.event_loop import LoopThread

@@ -15,7 +15,7 @@ from raft_lab.raft.messages import ANSWERS, Message
 from raft_lab.sim import actions as act
 from raft_lab.sim.regions import one_way_us
 from raft_lab.sim.saved.values import LATER
-from raft_lab.sim.timing import Timing as Timing
+from raft_lab.sim.timing import Timing
 from raft_lab.sim.world import Transition, World
 
 DRAWS = 1 << 64  # how many numbers can be drawn

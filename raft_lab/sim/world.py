@@ -12,9 +12,9 @@ from raft_lab.base.values import FrozenMap, Value
 from raft_lab.raft import Message, Server
 from raft_lab.raft.messages import ReadIndex
 from raft_lab.raft.state import Accepted, Answer, Event, Leader, Outcome, Rejected, State
-from raft_lab.sim.behaviour import Behaviour as Behaviour, behaviour_name as behaviour_name
+from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.errors import UnknownName
-from raft_lab.sim.ghosts import Ghosts as Ghosts
+from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.saved.values import LATER
 
 

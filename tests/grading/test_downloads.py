@@ -13,7 +13,7 @@ from grading.handed_in import cell, notebook
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
 from raft_lab.grading import downloads, grader as grading
-from raft_lab.grading.submission import one, submissions
+from raft_lab.grading.submission import submission_of, submissions
 
 WORK = notebook([cell("a", "x = 1")])
 ALAN, ADA = "turingalan_1235_5679_06-etcd.ipynb", "leeada_LATE_1236_5680_06-etcd.ipynb"
@@ -89,19 +89,19 @@ def test_programs_are_found(tmp_path: Path, name: str) -> None:
 def test_one_student_may_hand_in_a_zip_file_or_a_notebook(tmp_path: Path) -> None:
     (tmp_path / "06-etcd.ipynb").write_text(WORK)
     for path in (download(tmp_path, {"06-etcd.ipynb": WORK}), tmp_path / "06-etcd.ipynb"):
-        assert one(path, "me") == one(tmp_path / "06-etcd.ipynb", "me")
-        assert one(path, "me").notebooks[0].cells
+        assert submission_of(path, "me") == submission_of(tmp_path / "06-etcd.ipynb", "me")
+        assert submission_of(path, "me").notebooks[0].cells
 
 
 @pytest.mark.parametrize("student", ["turingalan_1235", "Alan Turing", "1235"])
 def test_one_student_of_a_download_gets_nobody_elses_work(tmp_path: Path, student: str) -> None:
     path = download(tmp_path, {ALAN: WORK, ADA: WORK})
-    assert [file.name for file in one(path, student).notebooks] == [ALAN]
+    assert [file.name for file in submission_of(path, student).notebooks] == [ALAN]
 
 
 def test_a_student_who_is_not_in_the_download_is_refused(tmp_path: Path) -> None:
     with pytest.raises(RaftLabError, match="the work of 2 students, and 'bob' is not exactly one of them"):
-        one(download(tmp_path, {ALAN: WORK, ADA: WORK}), "bob")
+        submission_of(download(tmp_path, {ALAN: WORK, ADA: WORK}), "bob")
 
 
 @pytest.mark.parametrize("damage", ["cut short", "changed"])
@@ -123,7 +123,7 @@ def test_a_download_that_is_too_large_is_refused(tmp_path: Path, monkeypatch: py
 def test_dated_files_in_a_students_own_zip_file_are_not_a_class(tmp_path: Path) -> None:
     own = download(tmp_path, {"lesson_01_2026_10_05.ipynb": WORK, "lesson_07_2026_10_05.ipynb": WORK}, "own.zip")
     assert len(handed_in(download(tmp_path, {"leeada_12_56_hw.zip": own.read_bytes()}))["leeada_12"]) == 2
-    assert len(one(own, "ada").notebooks) == 2
+    assert len(submission_of(own, "ada").notebooks) == 2
 
 
 def test_a_class_inside_another_zip_file_stops_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

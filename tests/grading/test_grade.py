@@ -28,7 +28,7 @@ from raft_lab.grading.reports import class_page, student_page, write_gradescope,
 from raft_lab.grading.results import Mark, Result, Results
 from raft_lab.grading.sandbox import fork_server
 from raft_lab.grading.sandbox.fork_server import JUDGES
-from raft_lab.grading.submission import one
+from raft_lab.grading.submission import submission_of
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 
@@ -255,7 +255,7 @@ def test_the_bytes_are_the_same_on_a_dask_cluster(handed_in, graded):
 
 
 def test_another_seed_is_another_key_and_the_same_points(handed_in, graded):
-    other = grade([one(handed_in / "bob", "bob")], exercises=THESE, seed=7, progress=False).results[0]
+    other = grade([submission_of(handed_in / "bob", "bob")], exercises=THESE, seed=7, progress=False).results[0]
     bob = graded.results[1]
     assert other.key != bob.key
     assert [mark.points for mark in other.marks] == [mark.points for mark in bob.marks]

@@ -8,28 +8,29 @@ from dataclasses import replace
 
 from raft_lab import Cluster
 from raft_lab.kv.clients.call import Patience, Unknown
-from raft_lab.kv.clients.clients import Clients, Pause, Program
+from raft_lab.kv.clients.clients import Clients
+from raft_lab.kv.clients.process import Pause, Program
 from raft_lab.kv.clients.watch import Watch
 from raft_lab.kv.protocol.conditions import mod_revision
 from raft_lab.kv.protocol.errors import EtcdError
+from raft_lab.kv.protocol.keys import prefix_end
 from raft_lab.kv.protocol.requests import (
     Compaction,
     DeleteRange,
-    Event,
-    KeyValue,
     LeaseGrant,
     LeaseKeepAlive,
     Put,
     Range,
     Txn,
     WatchCreate,
-    prefix_end,
 )
+from raft_lab.kv.protocol.responses import Event, KeyValue
 from raft_lab.kv.server import KVServer
 from raft_lab.kv.store.store import Store
 from raft_lab.sim import actions as act
 from raft_lab.sim.actions import Action
-from raft_lab.sim.schedule import Timing, draw
+from raft_lab.sim.schedule import draw
+from raft_lab.sim.timing import Timing
 
 KEYS = ("a/1", "a/2", "b/1", "b/2")
 SERVERS = ("S1", "S2", "S3", "S4")

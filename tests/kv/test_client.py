@@ -4,7 +4,8 @@ import pytest
 
 from raft_lab import ActionRefused, Cluster, check_linearizable, kv
 from raft_lab.kv import KV, NODELETE, EtcdError, KVServer, Put, Range, Unknown, etcd, value, version
-from raft_lab.kv.clients.clients import Clients, Program, clients_of
+from raft_lab.kv.clients.clients import Clients, clients_of
+from raft_lab.kv.clients.process import Program
 from raft_lab.kv.protocol.requests import Compaction, RegisterClient
 from raft_lab.raft.log import Command
 

@@ -6,7 +6,8 @@ import pytest
 
 from raft_lab import ActionRefused, Cluster, Command, TraceError, explore, fuzz
 from raft_lab.kv.protocol.errors import LEASE_NOT_FOUND
-from raft_lab.kv.protocol.requests import Compare, DeleteRange, LeaseGrant, LeaseKeepAlive, Put, PutResponse, Range, Txn
+from raft_lab.kv.protocol.requests import Compare, DeleteRange, LeaseGrant, LeaseKeepAlive, Put, Range, Txn
+from raft_lab.kv.protocol.responses import PutResponse
 from raft_lab.kv.server import KVServer
 
 

@@ -22,7 +22,8 @@ from raft_lab.kv.clients.watch import BaseWatch
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.conditions import create_revision, value
 from raft_lab.kv.protocol.errors import EtcdError
-from raft_lab.kv.protocol.requests import Event, KeyValue, Put, Range, WatchCreate, WatchResponse
+from raft_lab.kv.protocol.requests import Put, Range, WatchCreate
+from raft_lab.kv.protocol.responses import Event, KeyValue, WatchResponse
 from raft_lab.kv.server import KVServer
 from raft_lab.sim.errors import ActionRefused
 

@@ -5,7 +5,8 @@ import pytest
 from kv.load import Load
 from raft_lab import check_linearizable
 from raft_lab.kv.clients.model import etcd
-from raft_lab.kv.protocol.requests import Put, PutResponse
+from raft_lab.kv.protocol.requests import Put
+from raft_lab.kv.protocol.responses import PutResponse
 
 SEEDS, BATCH = 50, 10
 

@@ -9,8 +9,8 @@ from kv.load import Load
 from raft_lab import Cluster, check_linearizable
 from raft_lab.base.errors import TraceError
 from raft_lab.kv import KV, KVServer, etcd
-from raft_lab.kv.clients.clients import Clients, Pause, Program, clients_of
-from raft_lab.kv.clients.process import one_request
+from raft_lab.kv.clients.clients import Clients, clients_of
+from raft_lab.kv.clients.process import Pause, Program, one_request
 from raft_lab.kv.protocol.requests import Compare, CompareResult, CompareTarget, Put, Range, Txn, WatchCreate
 from raft_lab.serve.live import Live
 

@@ -2,7 +2,7 @@
 
 import random
 
-from raft_lab.kv.protocol.requests import KeyValue
+from raft_lab.kv.protocol.responses import KeyValue
 from raft_lab.kv.store.keyspace import EMPTY, keyspace
 
 KEYS = [b"key/%03d" % number for number in range(400)]

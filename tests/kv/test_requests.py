@@ -9,7 +9,6 @@ from raft_lab.kv.protocol.requests import (
     Compaction,
     Compare,
     DeleteRange,
-    KeyValue,
     LeaseGrant,
     Put,
     Range,
@@ -17,8 +16,8 @@ from raft_lab.kv.protocol.requests import (
     SortTarget,
     Txn,
     WatchCreate,
-    WatchResponse,
 )
+from raft_lab.kv.protocol.responses import KeyValue, WatchResponse
 
 
 @pytest.mark.parametrize(

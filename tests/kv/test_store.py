@@ -1,10 +1,10 @@
 """The store alone: revisions, ranges, deletions, compaction, and what is refused."""
 
 from raft_lab.kv.protocol import errors
+from raft_lab.kv.protocol.keys import prefix_end
 from raft_lab.kv.protocol.requests import (
     Compaction,
     DeleteRange,
-    KeyValue,
     LeaseExtend,
     LeaseGrant,
     LeaseTimeToLive,
@@ -12,8 +12,8 @@ from raft_lab.kv.protocol.requests import (
     Range,
     SortOrder,
     SortTarget,
-    prefix_end,
 )
+from raft_lab.kv.protocol.responses import KeyValue
 from raft_lab.kv.server import apply
 from raft_lab.kv.store.store import Store
 

@@ -8,18 +8,20 @@ from raft_lab.kv.protocol.requests import (
     CompareResult,
     CompareTarget,
     DeleteRange,
+    LeaseGrant,
+    Put,
+    Range,
+    Txn,
+    WatchCreate,
+)
+from raft_lab.kv.protocol.responses import (
     Event,
     KeyValue,
-    LeaseGrant,
     LeaseLeasesResponse,
     LeaseTimeToLiveResponse,
-    Put,
     PutResponse,
-    Range,
     RangeResponse,
-    Txn,
     TxnResponse,
-    WatchCreate,
     WatchResponse,
 )
 from raft_lab.kv.store.encoding import encode_kv

@@ -9,10 +9,10 @@ import pytest
 
 from raft_lab import ActionRefused, Cluster, RaftLabError, Timing, check_linearizable, serve
 from raft_lab.kv.clients.call import Unknown
-from raft_lab.kv.clients.clients import Pause, Process, clients_of
+from raft_lab.kv.clients.clients import clients_of
 from raft_lab.kv.clients.forwarding import ForwardingCaller
 from raft_lab.kv.clients.model import etcd
-from raft_lab.kv.clients.process import one_request
+from raft_lab.kv.clients.process import Pause, Process, one_request
 from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.kv.protocol.requests import LeaseExpire, LeaseExtend, LeaseGrant, LeaseRevoke, Put, Range, WatchCreate
 from raft_lab.kv.server import KVServer

@@ -6,10 +6,9 @@ import json
 from dataclasses import asdict
 
 import pytest
-from raft_lab.course.tasks import TWO_LEADERS
 
 from raft_lab import Cluster
-from raft_lab.course import question
+from raft_lab.course import TWO_LEADERS, question
 from raft_lab.sim import scenarios
 from raft_lab.view.lab.ask import asked
 from raft_lab.view.lab.parts import PARTS, USUAL, chosen_parts

@@ -25,8 +25,9 @@ from raft_lab.grading.sandbox.protocol import (
     with_rules,
 )
 from raft_lab.raft.guard import work_limit
+from raft_lab.raft.guard.checks import FIELDS
 from raft_lab.raft.guard.numpy_values import without_numpy
-from raft_lab.raft.guard.step import FIELDS, where_it_failed
+from raft_lab.raft.guard.step import where_it_failed
 from raft_lab.raft.guard.student_code import student_code
 from raft_lab.sim.saved import outcomes
 

@@ -5,7 +5,7 @@ from math import gcd
 from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict, Unpack
 
 from raft_lab.base.values import Value
-from raft_lab.check.counterexample import in_lines
+from raft_lab.check.counterexample import as_wrapping_html
 from raft_lab.kube.election.elector import (
     SECOND,
     LeaderCallbacks,
@@ -78,7 +78,7 @@ class ElectionAnswer(Value):
         return self.text
 
     def _repr_html_(self) -> str:
-        return in_lines(self.text)
+        return as_wrapping_html(self.text)
 
 
 class FaultCounts(TypedDict, total=False):

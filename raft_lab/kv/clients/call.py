@@ -11,7 +11,8 @@ from typing import Any
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.kv.protocol.errors import NO_LEADER, TIMED_OUT, EtcdError
-from raft_lab.kv.protocol.requests import Range, RegisterClient, Request, Response, only_reads
+from raft_lab.kv.protocol.requests import Range, RegisterClient, Request, only_reads
+from raft_lab.kv.protocol.responses import Response
 from raft_lab.kv.server import apply
 from raft_lab.kv.store.store import Store
 from raft_lab.raft import Command

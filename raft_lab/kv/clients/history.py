@@ -13,7 +13,8 @@ from raft_lab.kv.clients.call import Unknown
 from raft_lab.kv.clients.process import TimedCall
 from raft_lab.kv.protocol.errors import NO_LEADER, TIMED_OUT
 from raft_lab.kv.protocol.etcdctl import parse_request
-from raft_lab.kv.protocol.requests import LeaseExpire, LeaseExpireResponse, Range
+from raft_lab.kv.protocol.requests import LeaseExpire, Range
+from raft_lab.kv.protocol.responses import LeaseExpireResponse
 from raft_lab.raft import Accepted, Command
 from raft_lab.sim.tape import Step
 from raft_lab.sim.world import World

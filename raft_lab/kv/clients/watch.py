@@ -4,7 +4,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from raft_lab.kv.protocol.keys import FIRST_KEY, span
-from raft_lab.kv.protocol.requests import Event, WatchCreate, WatchResponse
+from raft_lab.kv.protocol.requests import WatchCreate
+from raft_lab.kv.protocol.responses import Event, WatchResponse
 from raft_lab.kv.store.store import Store
 from raft_lab.kv.store.watch_stream import WatchStream, create, events_in_range, poll
 from raft_lab.sim.world import World

@@ -3,7 +3,8 @@
 from dataclasses import dataclass
 from typing import Any
 
-from raft_lab.kv.protocol.requests import Compare, CompareResult, CompareTarget, as_bytes, prefix_end
+from raft_lab.kv.protocol.keys import as_bytes, prefix_end
+from raft_lab.kv.protocol.requests import Compare, CompareResult, CompareTarget
 from raft_lab.raft.guard.numpy_values import without_numpy
 
 

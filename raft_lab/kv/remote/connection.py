@@ -12,7 +12,8 @@ from raft_lab.kv.clients.call import Unknown
 from raft_lab.kv.clients.process import Pause, Program
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import EtcdError
-from raft_lab.kv.protocol.requests import FIRST_KEY, LeaseKeepAlive, Request, WatchCreate, only_reads
+from raft_lab.kv.protocol.keys import FIRST_KEY
+from raft_lab.kv.protocol.requests import LeaseKeepAlive, Request, WatchCreate, only_reads
 from raft_lab.kv.remote import failures
 from raft_lab.kv.remote.failures import grpc
 from raft_lab.kv.remote.watch import RemoteWatch

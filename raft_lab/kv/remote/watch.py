@@ -12,7 +12,8 @@ from typing import TYPE_CHECKING, Any
 from raft_lab.kv.clients.watch import BaseWatch
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import EtcdError
-from raft_lab.kv.protocol.requests import WatchCreate, WatchResponse
+from raft_lab.kv.protocol.requests import WatchCreate
+from raft_lab.kv.protocol.responses import WatchResponse
 from raft_lab.kv.remote.failures import RETRY_PAUSE_S, grpc, is_from_etcd
 
 if TYPE_CHECKING:

@@ -6,7 +6,8 @@ protobuf is an optional dependency, and the store needs only one message, so thi
 from collections.abc import Callable, Iterable, Iterator
 
 from raft_lab.kv.protocol import errors
-from raft_lab.kv.protocol.requests import Compare, DeleteRange, Event, HashKVResponse, KeyValue, Operation, Put, Txn
+from raft_lab.kv.protocol.requests import Compare, DeleteRange, Operation, Put, Txn
+from raft_lab.kv.protocol.responses import Event, HashKVResponse, KeyValue
 from raft_lab.kv.store.store import Store
 
 Record = tuple[bytes, bytes]  # a key and a value in etcd's database

@@ -14,7 +14,7 @@ from typing import TypeAlias
 
 from rpds import HashTrieMap
 
-from raft_lab.kv.protocol.requests import KeyValue
+from raft_lab.kv.protocol.responses import KeyValue
 
 BLOCK = 32
 """A block with more keys than this is split. Larger blocks take longer to copy, and smaller ones longer to find."""

@@ -10,7 +10,8 @@ from itertools import chain, count
 
 from raft_lab.base.values import Value
 from raft_lab.kv.protocol.keys import FIRST_KEY, FROM_KEY, span
-from raft_lab.kv.protocol.requests import NODELETE, NOPUT, Event, WatchCreate, WatchResponse
+from raft_lab.kv.protocol.requests import NODELETE, NOPUT, WatchCreate
+from raft_lab.kv.protocol.responses import Event, WatchResponse
 from raft_lab.kv.store.encoding import event_size
 from raft_lab.kv.store.store import Store
 

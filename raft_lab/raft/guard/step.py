@@ -11,7 +11,7 @@ from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError
 from raft_lab.raft.clients import Clients
 from raft_lab.raft.core import Core
-from raft_lab.raft.guard.checks import FIELD_TYPES as FIELD_TYPES, FIELDS as FIELDS, check_results, mistake as mistake
+from raft_lab.raft.guard.checks import check_results, mistake
 from raft_lab.raft.guard.numpy_values import without_numpy
 from raft_lab.raft.guard.student_code import student_code
 from raft_lab.raft.guard.work_limit import is_students_file, limited

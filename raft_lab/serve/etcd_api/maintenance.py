@@ -8,7 +8,7 @@ from typing import Any
 
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import EtcdError, server_error
-from raft_lab.kv.protocol.requests import Event
+from raft_lab.kv.protocol.responses import Event
 from raft_lab.kv.store.encoding import crc32c, event_size, hash_kv
 from raft_lab.kv.store.store import Store
 from raft_lab.serve.etcd_api import snapshot_file

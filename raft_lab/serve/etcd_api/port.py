@@ -13,7 +13,7 @@ from aiohttp import web
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.store.watch_stream import LARGEST_MESSAGE
-from raft_lab.serve.addresses import HERE, listen, names_of, written
+from raft_lab.serve.addresses import HERE, listen, local_names, written
 from raft_lab.serve.etcd_api.auth import AuthService
 from raft_lab.serve.etcd_api.grpc_api import Methods
 from raft_lab.serve.etcd_api.json_api import JsonApi
@@ -92,7 +92,7 @@ class ClientPort:
         await self._grpc.start()
 
     async def _start_http(self, services: dict[str, Service]) -> None:
-        json_api = JsonApi(self.metrics, services, names_of(self.host))
+        json_api = JsonApi(self.metrics, services, local_names(self.host))
         app = web.Application(client_max_size=2 * LARGEST_MESSAGE)  # base64 makes messages longer
         app.router.add_route("*", "/{path:.*}", json_api.answer)
         self.http = web.AppRunner(

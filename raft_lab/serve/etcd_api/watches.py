@@ -10,7 +10,7 @@ from typing import Any
 
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import NO_LEADER, EtcdError
-from raft_lab.kv.protocol.requests import WatchResponse
+from raft_lab.kv.protocol.responses import WatchResponse
 from raft_lab.kv.store.store import Store
 from raft_lab.kv.store.watch_stream import WatchStream, cancel, create, notices, poll, progress, skip
 from raft_lab.serve.etcd_api.member import Member

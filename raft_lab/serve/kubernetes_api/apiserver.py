@@ -22,7 +22,7 @@ from raft_lab.kube.api.compaction import SECONDS, compact
 from raft_lab.kube.api.dispatch import bootstrap
 from raft_lab.kv.client import KV
 from raft_lab.kv.protocol.errors import MissingLibrary
-from raft_lab.serve.addresses import HERE, is_loopback, listen, names_of, reached_at, written
+from raft_lab.serve.addresses import HERE, is_loopback, listen, local_names, reached_at, written
 from raft_lab.serve.kubernetes_api.storage import EtcdStorage, Storage
 from raft_lab.serve.live import Live, living
 
@@ -132,7 +132,7 @@ class Kubernetes:
                 text = f"the API listens on {host}: everyone who can reach this machine can change everything"
                 warnings.warn(text, stacklevel=2)
             storage = self._open_storage(stack)
-            self.rest = Rest(storage, names_of(host))
+            self.rest = Rest(storage, local_names(host))
             runner = storage.call(_serve(self.rest, listening))
             stack.callback(lambda: storage.call(_stop_serving(runner)))
             if self._compaction_seconds:

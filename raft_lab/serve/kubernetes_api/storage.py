@@ -6,9 +6,10 @@ from typing import Any, TypeAlias
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.client import KV
-from raft_lab.kv.clients.clients import Program
+from raft_lab.kv.clients.process import Program
 from raft_lab.kv.clients.watch import BaseWatch
-from raft_lab.kv.protocol.requests import WatchCreate, WatchResponse
+from raft_lab.kv.protocol.requests import WatchCreate
+from raft_lab.kv.protocol.responses import WatchResponse
 from raft_lab.serve.event_loop import LoopThread
 from raft_lab.serve.live import Live, Tell
 

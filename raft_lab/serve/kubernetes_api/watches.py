@@ -14,7 +14,7 @@ from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.api.requests import Object, Watch
 from raft_lab.kube.api.watch import WatchStart, bookmark, error_event, events
 from raft_lab.kv.clients.watch import BaseWatch
-from raft_lab.kv.protocol.requests import WatchResponse
+from raft_lab.kv.protocol.responses import WatchResponse
 from raft_lab.serve.kubernetes_api import parsing
 from raft_lab.serve.kubernetes_api.formats import ResponseFormat
 from raft_lab.serve.kubernetes_api.storage import EtcdWatch, Storage

@@ -8,7 +8,7 @@ import random
 import pytest
 
 from raft_lab import History, HistoryError, Operation, check_linearizable
-from raft_lab.histories.first_values import starting_anyhow
+from raft_lab.histories.first_values import with_unknown_first_values
 from raft_lab.histories.models import key_value
 from raft_lab.histories.readings import judge
 
@@ -98,7 +98,7 @@ def test_unknown_first_values_are_like_trying_all(kinds):
             for f in firsts
         )
         expected = any(check_linearizable(one, store).linearizable for store in stores)
-        verdict = check_linearizable(one, starting_anyhow(one, "key-value store"))
+        verdict = check_linearizable(one, with_unknown_first_values(one, "key-value store"))
         assert verdict.linearizable is expected, one.operations
         verdicts[expected] += 1
     assert min(verdicts) > 20, "both answers occur"
