@@ -41,6 +41,18 @@ def test_a_lab_with_the_ring_only_has_at_most_ten_controls(lab: LabPage) -> None
     ]
 
 
+def test_the_arrow_keys_reach_messages_and_links_only_if_those_can_be_clicked(lab: LabPage) -> None:
+    def focus_above_the_first_server() -> str:
+        lab.server("S1").focus()
+        lab.page.keyboard.press("ArrowUp")
+        return str(lab.page.evaluate("document.activeElement.getAttribute('class')")).split()[0]
+
+    lab.show(sample_tapes.election(), options={"show": chosen_parts("ring")})
+    assert focus_above_the_first_server() == "rl-node"
+    lab.button("More").click()
+    assert focus_above_the_first_server() == "rl-link"
+
+
 def test_more_shows_everything_and_less_what_there_was(lab: LabPage) -> None:
     lab.show(sample_tapes.election(), options={"show": chosen_parts("ring")})
     few = len(lab.page.evaluate(CONTROLS))

@@ -16,6 +16,16 @@ export function clamp(value, low, high) {
 }
 
 /**
+ * Return the number that is a fraction of the way from `start` to `end`.
+ * @param {number} start
+ * @param {number} end
+ * @param {number} fraction
+ */
+export function interpolate(start, end, fraction) {
+  return start + (end - start) * fraction;
+}
+
+/**
  * Return the integers from `first` to `last`, including both.
  * @param {number} first
  * @param {number} last

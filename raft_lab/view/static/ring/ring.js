@@ -2,7 +2,7 @@
 
 import { create, setAttribute } from "../common/dom.js";
 import { consume, verticalDirection } from "../common/keyboard.js";
-import { clamp, wrappingAt } from "../common/numbers.js";
+import { clamp, interpolate, wrappingAt } from "../common/numbers.js";
 import { prefersReducedMotion } from "../common/theme.js";
 import { EMPTY_FRAME } from "../run/cluster.js";
 import { RING_WIDTH } from "./circle.js";
@@ -18,6 +18,7 @@ export class Ring {
   /** The time that the picture shows. */
   #timeUs = 0;
   #animationFrame = 0;
+  #isNetworkClickable = true;
 
   /**
    * @param {(subject: Subject, element: SVGElement) => void} onClick called for a click on a server, message or link
@@ -60,6 +61,7 @@ export class Ring {
    * @param {boolean} isClickable
    */
   setNetworkClickable(isClickable) {
+    this.#isNetworkClickable = isClickable;
     this.flight.usesPlainWords = !isClickable;
     for (const layer of [this.links.layer, this.flight.layer]) {
       setAttribute(layer, "aria-hidden", isClickable ? null : "true");
@@ -80,7 +82,7 @@ export class Ring {
     /** @param {number} nowMs */
     const advanceTimers = (nowMs) => {
       const progress = clamp((nowMs - startMs) / durationMs, 0, 1);
-      this.#timeUs = startUs + (stepTimeUs - startUs) * progress;
+      this.#timeUs = interpolate(startUs, stepTimeUs, progress);
       this.nodes.updateTimers(this.#frame, this.#timeUs);
       if (progress < 1) this.#animationFrame = requestAnimationFrame(advanceTimers);
     };
@@ -110,7 +112,7 @@ export class Ring {
   }
 
   /**
-   * Move the focus with the arrow keys: through servers, then messages, then links. Enter is like a click.
+   * Move the focus with the arrow keys: from one thing that can be clicked to the next. Enter is like a click.
    * @param {KeyboardEvent} event
    */
   #onKey(event) {
@@ -121,14 +123,15 @@ export class Ring {
       this.#activate(target);
     } else if (direction) {
       consume(event);
-      const stops = [".rl-node", ".rl-message", ".rl-link"].flatMap((selector) => this.#findAll(selector));
+      const stops = this.#clickableElements();
       wrappingAt(stops, stops.indexOf(target) + direction)?.focus();
     }
   }
 
-  /** @param {string} selector */
-  #findAll(selector) {
-    return /** @type {SVGElement[]} */ ([...this.element.querySelectorAll(selector)]);
+  /** Return the servers and, if they can be clicked, the messages and then the links. */
+  #clickableElements() {
+    const selectors = this.#isNetworkClickable ? [".rl-node", ".rl-message", ".rl-link"] : [".rl-node"];
+    return /** @type {SVGElement[]} */ (selectors.flatMap((selector) => [...this.element.querySelectorAll(selector)]));
   }
 }
 
