@@ -492,7 +492,7 @@ interface Mark {
   /** The label in the timeline, or "". */
   short: string;
   text: string;
-  /** For an attempt to write the record, the places that it reached. It is null for other marks. */
+  /** For an attempt to write the record, the places that it reached; see `routeOf`. It is null for other marks. */
   way: string[] | null;
 }
 

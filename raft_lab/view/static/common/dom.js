@@ -160,19 +160,47 @@ export function fill(element) {
  */
 function updateChildren(parent, content) {
   const hasKeys = keyOf(content[0]) !== undefined;
-  const childrenByKey = hasKeys ? keepWantedChildren(parent, content) : undefined;
-  for (const [position, wanted] of content.entries()) {
-    const childHere = parent.childNodes[position] ?? null;
-    const oldChild = childrenByKey ? childrenByKey.get(keyOf(wanted)) : childHere;
-    const child = reuseOrCreate(wanted, oldChild, parent);
-    if (child !== childHere) {
-      if (childHere && !hasKeys) childHere.replaceWith(child);
-      else parent.insertBefore(child, childHere);
-    }
-    if (typeof wanted === "string") setText(child, wanted);
-    else if (!(wanted instanceof Node)) updateElement(/** @type {Element} */ (child), wanted);
-  }
+  if (hasKeys) updateChildrenByKey(parent, content);
+  else updateChildrenByPosition(parent, content);
   while (parent.childNodes.length > content.length) parent.lastChild?.remove();
+}
+
+/**
+ * @param {Element} parent
+ * @param {Content[]} content
+ */
+function updateChildrenByPosition(parent, content) {
+  for (const [position, wanted] of content.entries()) {
+    const oldChild = parent.childNodes[position];
+    const child = reuseOrCreate(wanted, oldChild, parent);
+    if (!oldChild) parent.append(child);
+    else if (child !== oldChild) oldChild.replaceWith(child);
+    updateNode(child, wanted);
+  }
+}
+
+/**
+ * @param {Element} parent
+ * @param {Content[]} content
+ */
+function updateChildrenByKey(parent, content) {
+  const oldChildren = keepWantedChildren(parent, content);
+  for (const [position, wanted] of content.entries()) {
+    const child = reuseOrCreate(wanted, oldChildren.get(keyOf(wanted)), parent);
+    const childHere = parent.childNodes[position] ?? null;
+    if (child !== childHere) parent.insertBefore(child, childHere);
+    updateNode(child, wanted);
+  }
+}
+
+/**
+ * Make a node show a text or a description. If the content is an existing element, its owner updates it.
+ * @param {ChildNode} node
+ * @param {Content} wanted
+ */
+function updateNode(node, wanted) {
+  if (typeof wanted === "string") setText(node, wanted);
+  else if (!(wanted instanceof Node)) updateElement(/** @type {Element} */ (node), wanted);
 }
 
 /** @param {Content | undefined} content */
@@ -199,7 +227,7 @@ function keepWantedChildren(parent, wanted) {
 /**
  * Return a node that can show the content: the old one if it is of the right kind, and otherwise a new one.
  * @param {Content} wanted
- * @param {ChildNode | null | undefined} oldChild
+ * @param {ChildNode | undefined} oldChild
  * @param {Element} parent
  * @returns {ChildNode}
  */

@@ -30,7 +30,8 @@ export function withNames(text) {
 }
 
 /**
- * Return "…etcd-0" for "eu-west-1a-etcd-0" if the other names are similar. A name that is short enough stays as it is.
+ * Return "…etcd-0" for "eu-west-1a-etcd-0" if the other names are similar. A name that is short enough stays as it is,
+ * and so does a name that is not a server's.
  * @param {Record<string, unknown>} servers all servers, by id
  * @param {string} id
  */
@@ -40,10 +41,12 @@ export function shortName(servers, id) {
   if (name.length <= MAX_LENGTH || !allNames.includes(name)) return name;
 
   const prefixes = new Set(allNames.map((other) => other.slice(0, ETCD_PREFIX_LENGTH)));
-  if (ETCD_MEMBER_ID.test(name) && prefixes.size === allNames.length) return name.slice(0, ETCD_PREFIX_LENGTH);
+  const arePrefixesUnique = prefixes.size === allNames.length;
+  if (ETCD_MEMBER_ID.test(name) && arePrefixesUnique) return name.slice(0, ETCD_PREFIX_LENGTH);
 
   const commonStart = commonPrefixLength(allNames);
   const commonEnd = commonPrefixLength(allNames.map(reversed));
+  // What lies between the common beginning and the common end tells this name apart. Keep at least one letter.
   const start = Math.min(name.length - 1, commonStart);
   const end = Math.max(start + 1, name.length - commonEnd);
   return abbreviated(name, start, end);
@@ -55,7 +58,8 @@ function fullName(id) {
 }
 
 /**
- * Shorten a name around the part that tells it apart from the others.
+ * Shorten a name around the part that tells it apart from the others. If that part is long, leave out its middle.
+ * Otherwise, keep it together with the letters before it that fit.
  * @param {string} name
  * @param {number} start where that part begins
  * @param {number} end where it ends
@@ -67,7 +71,8 @@ function abbreviated(name, start, end) {
   const suffix = end < name.length ? "…" : "";
   const room = MAX_LENGTH - "…".length - suffix.length;
   const earliest = end - room;
-  if (earliest <= 1) return `${name.slice(0, MAX_LENGTH - 1)}…`;
+  const fitsWithBeginning = earliest <= "…".length; // an ellipsis in front would save no room
+  if (fitsWithBeginning) return `${name.slice(0, MAX_LENGTH - 1)}…`;
   return `…${name.slice(firstWordStart(name, earliest, start), end)}${suffix}`;
 }
 

@@ -36,7 +36,7 @@ export function followTheme(element) {
 }
 
 /**
- * Return how light a colour looks, from 0 to 1.
+ * Return how light a colour looks, from 0 to 1. An empty text, as for an element outside the page, counts as white.
  * @param {string} colour "rgb(…)" with channels up to 255, or "color(srgb …)" with channels up to 1
  */
 function lightness(colour) {

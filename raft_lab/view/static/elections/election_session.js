@@ -107,7 +107,7 @@ export class ElectionSession {
   }
 
   /**
-   * Go on from the time on screen.
+   * Go on from the time on screen. If the picture is still on its way to the newest time, go on from that time.
    * @param {number} seconds
    */
   runFor(seconds) {
@@ -139,7 +139,8 @@ export class ElectionSession {
   follow(mark) {
     this.#stop();
     this.followsNow = mark.at >= this.history.nowUs;
-    const fromUs = this.shownUs < mark.at ? this.shownUs : mark.at - REQUEST_US;
+    const isAhead = this.shownUs < mark.at;
+    const fromUs = isAhead ? this.shownUs : mark.at - REQUEST_US; // otherwise go back to where it was sent
     this.#showStretch(fromUs, mark.at, mark);
   }
 
@@ -157,6 +158,7 @@ export class ElectionSession {
    */
   send(request) {
     if (this.isWaiting && request.do === "run") return; // clicks on "Run" must not pile up
+    // "hello" and "all" only ask for the picture. No click of the user waits for their answers.
     const expectsAnswer = request.do !== "hello" && request.do !== "all";
     if (expectsAnswer && !request.quiet) this.#setNotice("");
     try {
@@ -206,23 +208,32 @@ export class ElectionSession {
   /**
    * Add news to the history, and move on to the newest time.
    * @param {Picture} news
-   * @param {boolean} followsRequest whether to follow their first request
+   * @param {boolean} followsRequest whether to show the first request in the news in slow motion
    */
   #showNews(news, followsRequest) {
     const previous = this.history;
-    this.history = previous.with(news);
+    this.#addToHistory(news);
     const { nowUs, picture } = this.history;
     const isAtOtherStep = picture.step !== previous.picture.step;
-    Object.assign(this.model.get("picture"), picture); // for the notebook file and for new views
-    if (picture.live) this.#isPlaying = false; // its time passes without our requests
-    if (news.replaces) this.#announce(picture.result);
     if (isAtOtherStep) this.shareLine = "";
 
     if (!this.followsNow && !isAtOtherStep) return this.view.repaint(); // nothing has happened: stay at the earlier time
+    // A live cluster sends news all the time. A new film for each would cut off the request that is on its way.
     if (picture.live && this.film) return this.film.extend(nowUs, filmLengthMs(previous.nowUs, nowUs));
+
     this.followsNow = true;
+    const fromUs = news.replaces ? nowUs : this.shownUs; // no film leads from one run to another
     const followed = followsRequest ? this.history.attempts(previous.nowUs, nowUs)[0] : undefined;
-    this.#showStretch(news.replaces ? nowUs : this.shownUs, nowUs, followed);
+    this.#showStretch(fromUs, nowUs, followed);
+  }
+
+  /** @param {Picture} news */
+  #addToHistory(news) {
+    this.history = this.history.with(news);
+    const { picture } = this.history;
+    Object.assign(this.model.get("picture"), picture); // for the notebook file and for new views
+    if (picture.live) this.#isPlaying = false; // its time passes without our requests
+    if (news.replaces) this.#announce(picture.result);
   }
 
   // Notices

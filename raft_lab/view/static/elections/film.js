@@ -6,6 +6,7 @@
  * microseconds are the cluster's, and those in milliseconds are the viewer's.
  */
 
+import { interpolate } from "../common/numbers.js";
 import { REQUEST_US } from "./history.js";
 
 /**
@@ -26,9 +27,12 @@ export class Film {
     this.toUs = toUs;
     this.route = route;
     this.legMs = legMs;
-    /** When the slow motion begins. */
+    /** When the slow motion begins. Without a request, the whole film is the part before it. */
     this.sentUs = route ? Math.max(fromUs, route.atUs - REQUEST_US) : toUs;
-    this.beforeMs = toUs > fromUs ? (lengthMs * (this.sentUs - fromUs)) / (toUs - fromUs) : 0;
+    /** When the slow motion ends. */
+    this.answeredUs = route ? route.atUs : toUs;
+    const fractionBefore = toUs > fromUs ? (this.sentUs - fromUs) / (toUs - fromUs) : 0;
+    this.beforeMs = lengthMs * fractionBefore;
     this.slowMotionMs = route ? route.legs.length * legMs : 0;
     this.afterMs = lengthMs - this.beforeMs;
   }
@@ -48,21 +52,21 @@ export class Film {
    * @returns {Moment}
    */
   momentAt(elapsedMs) {
-    const { fromUs, toUs, sentUs, route } = this;
+    const { fromUs, toUs, sentUs, answeredUs, route } = this;
     if (elapsedMs < this.beforeMs) {
-      return { timeUs: fromUs + ((sentUs - fromUs) * elapsedMs) / this.beforeMs, isOver: false };
+      return { timeUs: interpolate(fromUs, sentUs, elapsedMs / this.beforeMs), isOver: false };
     }
     const sinceSentMs = elapsedMs - this.beforeMs;
     if (route && sinceSentMs < this.slowMotionMs) return this.#slowMotionMoment(route, sinceSentMs / this.legMs);
 
     const sinceAnswerMs = sinceSentMs - this.slowMotionMs;
     if (sinceAnswerMs >= this.afterMs) return { timeUs: toUs, isOver: true };
-    const answeredUs = route ? route.atUs : sentUs;
-    return { timeUs: answeredUs + ((toUs - answeredUs) * sinceAnswerMs) / this.afterMs, isOver: false };
+    return { timeUs: interpolate(answeredUs, toUs, sinceAnswerMs / this.afterMs), isOver: false };
   }
 
   /**
-   * Keep the time just before the request's effect, until the request has come far enough to have that effect.
+   * Return a moment of the slow motion. The picture shows a request's effect from `atUs` on, so the time stays below
+   * that until the request has come far enough.
    * @param {Route} route
    * @param {number} legsDone such as 1.5 in the middle of the second leg
    * @returns {Moment}
@@ -70,7 +74,7 @@ export class Film {
   #slowMotionMoment({ atUs, legs, legsUntilEffect }, legsDone) {
     const travel = { leg: legs[Math.floor(legsDone)], fraction: legsDone % 1 };
     if (legsDone >= legsUntilEffect) return { timeUs: atUs, travel, isOver: false };
-    const untilJustBeforeUs = Math.max(0, atUs - 1 - this.sentUs);
-    return { timeUs: this.sentUs + (untilJustBeforeUs * legsDone) / legsUntilEffect, travel, isOver: false };
+    const justBeforeEffectUs = Math.max(this.sentUs, atUs - 1);
+    return { timeUs: interpolate(this.sentUs, justBeforeEffectUs, legsDone / legsUntilEffect), travel, isOver: false };
   }
 }

@@ -1,6 +1,9 @@
 /**
  * The history of an election: spans of time and marks in lanes, and the versions of the election record. The picture of
  * any time is computed from it, so that looking back needs no kernel.
+ *
+ * A span is a period in which a pod or a server is in one state, such as "works". A mark is a single event. Each has a
+ * `lane`, which says whose it is, and a kind in `what`. The record is the Kubernetes object that names the leader.
  */
 
 import { secondsText } from "../common/words.js";
@@ -88,7 +91,8 @@ export class ElectionHistory {
 
   /**
    * Return how much longer a pod waits before it may try to lead: one lease duration after it last saw the record
-   * change, by its own clock. Return undefined if the clock has had another speed since.
+   * change, by its own clock. Return 0 if it has not seen a record yet, and undefined if the speed of its clock has
+   * changed since it did.
    * @param {string} pod
    * @param {number} timeUs
    */
@@ -99,7 +103,8 @@ export class ElectionHistory {
     if (!sighting || !version) return 0;
     const hasClockChanged = marks.some((mark) => mark.what === "clock" && mark.pod === pod && mark.at > sighting.at);
     if (hasClockChanged) return undefined;
-    const waitUs = (version.until - version.at) / Number(clocks[pod] ?? 1);
+    const leaseDurationUs = version.until - version.at;
+    const waitUs = leaseDurationUs / Number(clocks[pod] ?? 1);
     return Math.max(0, sighting.at + waitUs - timeUs);
   }
 
@@ -151,7 +156,7 @@ export class ElectionHistory {
   }
 
   /**
-   * Return the attempts to write the record in a stretch of time.
+   * Return the attempts to write the record in a stretch of time. Only their marks have a `way`.
    * @param {number} afterUs
    * @param {number} untilUs
    */

@@ -1,4 +1,9 @@
-/** The marks on the timeline for single events, their labels, and their legend. */
+/**
+ * The marks on the timeline for single events, their labels, and their legend.
+ *
+ * A mark's `lane` is its row, `what` is its kind, and `short` is its label. An attempt to write the record also has a
+ * `way`: the list of places that the request reached. A click on such a mark shows the request in slow motion.
+ */
 
 import { markup } from "../common/dom.js";
 import { clamp, US_PER_SECOND } from "../common/numbers.js";
@@ -110,10 +115,10 @@ export class Marks {
    */
   #markPart(mark, scale) {
     const { at, lane, what, pod, text } = mark;
-    const key = this.#described.size; // no other mark has this number
+    const key = this.#described.size; // unique, because each mark is added to the map right after this
     const isAttempt = mark.way !== null;
     const fittingSize = clamp(this.#pixelsPerUs * (US_PER_SECOND / SECOND_FOR_FULL_SIZE), SMALLEST_SIZE, 1);
-    const size = lane === "api" ? 1 : fittingSize;
+    const size = lane === "api" ? 1 : fittingSize; // only the marks in the other rows shrink
     /** @param {Event} event */
     const follow = (event) => {
       event.stopPropagation(); // the timeline would go to this time

@@ -25,7 +25,9 @@ const PURPOSE_OF_FAILED_REQUEST = "write its name and the time";
 const CONSEQUENCES = { update: "Its lease starts over.", take: "It now leads, and starts to work." };
 
 /**
- * @param {Mark} mark of an attempt to write the record
+ * Return the route of a request that was lost, refused or successful.
+ * @param {Mark} mark of an attempt to write the record. Its `way` lists the places that the request reached: the API
+ *   server, the leader of etcd's servers, and the followers that stored it.
  * @param {ElectionHistory} history
  * @returns {Route}
  */
@@ -37,16 +39,17 @@ export function routeOf(mark, history) {
     return { atUs: mark.at, legs: [lostLeg], legsUntilEffect: 1 };
   }
 
-  const there = legsToLeader(mark, sender, leader);
+  const outward = legsToLeader(mark, sender, leader);
   const hasSucceeded = mark.what in PURPOSES;
   if (!hasSucceeded) {
-    if (leader) there.push(leg(leader, API, "no", "Someone else has written in the meantime."));
+    if (leader) outward.push(leg(leader, API, "no", "Someone else has written in the meantime."));
     const refusal = leg(API, sender, "no", `${mark.text}.`);
-    return { atUs: mark.at, legs: [...there, refusal], legsUntilEffect: there.length };
+    return { atUs: mark.at, legs: [...outward, refusal], legsUntilEffect: outward.length };
   }
 
-  if (followers.length) there.push(...replicationLegs(leader, followers, history.servers(mark.at)));
-  return { atUs: mark.at, legs: [...there, ...confirmationLegs(mark, sender, leader)], legsUntilEffect: there.length };
+  if (followers.length) outward.push(...replicationLegs(leader, followers, history.servers(mark.at)));
+  const back = confirmationLegs(mark, sender, leader);
+  return { atUs: mark.at, legs: [...outward, ...back], legsUntilEffect: outward.length };
 }
 
 /**

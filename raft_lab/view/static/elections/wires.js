@@ -10,7 +10,7 @@ import { linkKey } from "../run/cluster.js";
 
 const CROSS = "M-6 -6 6 6M6 -6 -6 6";
 const ENVELOPE = "M-7 -5H7V5H-7zM-7 -5 0 1 7 -5";
-/** Where on its wire a lost request stops. */
+/** The middle of a wire, and of the time that a message needs for it. */
 const HALFWAY = 0.5;
 /** A wire ends at least this many pixels from the corners of a station. */
 const CORNER_DISTANCE = 12;
@@ -23,7 +23,7 @@ const CORNER_DISTANCE = 12;
 export class Wires {
   element = makeSvg("svg", { class: "el-wires", "aria-hidden": "true" });
   /**
-   * The shape of each wire, by the key of its ends. Measuring the stations is slow, so we keep them.
+   * The shape of each wire, by the key of its ends. We keep the shapes, because measuring the stations is slow.
    * @type {Map<string, SVGPathElement>}
    */
   #paths = new Map();
@@ -142,11 +142,12 @@ function usesWire({ from, to }, wire) {
 }
 
 /**
- * Return how much of its wire a message has covered. It speeds up in the first half, and slows down in the second.
+ * Return how much of its wire a message has covered. It speeds up in the first half, and slows down in the second. A
+ * lost message stops in the middle.
  * @param {Travel} travel
  */
 function progressOf({ leg, fraction }) {
-  if (prefersReducedMotion()) return HALFWAY;
+  if (prefersReducedMotion()) return HALFWAY; // it rests in the middle of its wire
   if (fraction < HALFWAY) return 2 * fraction * fraction;
   return leg.isLost ? HALFWAY : 1 - 2 * (1 - fraction) ** 2;
 }

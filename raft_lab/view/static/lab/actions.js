@@ -109,7 +109,8 @@ function serverActions(frame, id, command) {
  * @param {Server} server
  */
 function serverVerbs({ can }) {
-  const common = ["timeout", "heartbeat", "propose", can.restart === "" ? "restart" : "crash"];
+  const canRestart = can.restart === ""; // `can` has the reason why an action is impossible, or ""
+  const common = ["timeout", "heartbeat", "propose", canRestart ? "restart" : "crash"];
   const notAmongOthers = [...common, "crash", "restart", "read"];
   const others = Object.keys(can).filter((verb) => !notAmongOthers.includes(verb));
   return [...common.filter((verb) => verb in can), ...others];
@@ -126,7 +127,7 @@ function readActions({ can }, id) {
 }
 
 /**
- * Return the request to the leader to hand over to this server, which must be a running voter.
+ * Return the request to the leader to hand over to this server, in a list that is empty if a transfer makes no sense.
  * @param {Frame} frame
  * @param {string} id
  * @returns {Action[]}
@@ -134,7 +135,9 @@ function readActions({ can }, id) {
 function transferActions(frame, id) {
   const leader = leaderOf(frame);
   const { crashed, role } = frame.servers[id];
-  if (runsPrograms(frame) || !leader || crashed || role === "leader") return [];
+  if (runsPrograms(frame) || !leader) return [];
+  const couldTakeOver = !crashed && role !== "leader";
+  if (!couldTakeOver) return [];
   const refusal = membershipOf(frame, id) === "voter" ? "" : `${id} is not a voting member.`;
   return [simpleAction("transfer_leadership", [leader, id], { name: "Make leader (transfer)", refusal })];
 }

@@ -56,7 +56,7 @@ export class EventList {
     const rows = this.#rows();
     const focusedIndex = rows.findIndex((row) => row.contains(document.activeElement));
     this.#paint();
-    this.#activateRowAround(null);
+    this.#activateRow(this.#activeRow);
     if (focusedIndex >= 0) this.#restoreFocus(rows[focusedIndex], focusedIndex);
   }
 
@@ -213,15 +213,18 @@ export class EventList {
     return [.../** @type {NodeListOf<HTMLElement>} */ (this.#scroller.querySelectorAll(".rl-row"))];
   }
 
+  /** @param {Element} target if it is in no row, the active row stays active */
+  #activateRowAround(target) {
+    this.#activateRow(this.#rows().find((row) => row.contains(target)) ?? this.#activeRow);
+  }
+
   /**
    * Let the Tab key reach only one row and its buttons. The arrow keys choose the row.
-   * @param {Element | null} target if it is in no row, the active row stays active or, if that is gone, the first row
-   *   takes over
+   * @param {HTMLElement | undefined} wanted if it is not in the list, the first row is used instead
    */
-  #activateRowAround(target) {
+  #activateRow(wanted) {
     const rows = this.#rows();
-    const previous = rows.find((row) => row === this.#activeRow);
-    this.#activeRow = rows.find((row) => row.contains(target)) ?? previous ?? rows[0];
+    this.#activeRow = rows.find((row) => row === wanted) ?? rows[0];
     for (const row of rows) {
       const tabindex = row === this.#activeRow ? "0" : "-1";
       for (const element of [row, ...row.querySelectorAll("button")]) setAttribute(element, "tabindex", tabindex);

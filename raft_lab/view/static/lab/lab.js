@@ -181,7 +181,7 @@ class Lab {
 
   /**
    * Start the run automatically once the whole ring is visible, because JupyterLab scrolls on after each cell.
-   * @param {number} firstStep
+   * @param {number} firstStep where the run starts; if the user has left that step by then, nothing is played
    */
   #playOnceVisible(firstStep) {
     const observer = new IntersectionObserver(([{ intersectionRatio }]) => {
@@ -197,9 +197,13 @@ class Lab {
     const { parts } = this;
     const hasTabs = parts.has(...TAB_NAMES);
     const hasSideColumn = hasTabs || parts.has("commands", "network", "members");
-    const bareLayout = parts.has("timeline") ? "timeline" : "ring";
+    const layoutWithoutSideColumn = parts.has("timeline") ? "timeline" : "ring";
     setVisible(this.events.element, parts.has("events"));
-    setData(this.root, { bare: !hasSideColumn && bareLayout, views: !hasTabs && "none", open: parts.showsAll });
+    setData(this.root, { // false removes an attribute
+      bare: hasSideColumn ? false : layoutWithoutSideColumn,
+      views: hasTabs ? false : "none",
+      open: parts.showsAll,
+    });
     this.ring.setNetworkClickable(parts.has("network"));
     this.#repaint();
   }
@@ -249,18 +253,25 @@ class Lab {
     setData(this.root, { playing: session.playing, dead: session.isReadOnly });
   }
 
-  /** Show the current step: little by little if it follows the one on screen, and otherwise at once. */
+  /** Show the current step: little by little if it follows the one on screen or we skipped to it, and else at once. */
   #showCurrentStep() {
     const { cursor, step, frame, hasSkipped } = this.session;
     const wasInterrupted = this.#unfolding.cancel();
     const isNewStep = cursor !== this.#shownStep;
-    const hasParent = step.parent !== NO_STEP;
-    // After skipping ahead, begin with the step before, so that users still see how this one happened.
-    if (isNewStep && hasParent && hasSkipped && step.parent !== this.#shownStep) this.#showInRing(step.parent);
+    const canUnfold = isNewStep && step.parent !== NO_STEP;
+    const followsShownStep = step.parent === this.#shownStep;
+    const isPictureOutdated = isNewStep || wasInterrupted || frame !== this.#shownFrame;
 
-    if (isNewStep && hasParent && step.parent === this.#shownStep) this.#unfold();
-    else if (isNewStep || wasInterrupted || frame !== this.#shownFrame) this.#paintStep({ animate: false });
-    if (this.#unfolding.stepId === NO_STEP) this.#paintExplanation();
+    if (canUnfold && followsShownStep) {
+      this.#unfold();
+    } else if (canUnfold && hasSkipped) {
+      this.#showInRing(step.parent); // begin with the step before, so that users still see how this one happened
+      this.#unfold();
+    } else if (isPictureOutdated) {
+      this.#paintStep({ animate: false });
+    }
+    const isUnfolding = this.#unfolding.stepId !== NO_STEP; // then the explanation comes later, as one of its stages
+    if (!isUnfolding) this.#paintExplanation();
   }
 
   /**
@@ -303,7 +314,7 @@ class Lab {
     const before = tape.frameBefore(cursor);
     this.#shownFrame = frame;
     this.#shownStep = cursor;
-    this.#changes = before && changesBetween(before, frame);
+    this.#changes = before ? changesBetween(before, frame) : undefined;
     const changed = changedFieldsOf(this.#changes ?? {});
     const lost = step.verb === "drop" ? before?.messages[step.message] : undefined;
 
@@ -368,7 +379,7 @@ class Lab {
   #runShortcut(event) {
     if (!this.session.isReady) return false;
     if (event.key === "Escape") return this.controls.cancel();
-    const isAliasOfStep = event.key === "ArrowRight" && event.shiftKey;
+    const isAliasOfStep = event.key === "ArrowRight" && event.shiftKey; // the usual key of the button Step is "."
     const shortcut = this.transport.shortcuts[isAliasOfStep ? "." : event.key];
     if (!shortcut) return false;
     shortcut();

@@ -137,7 +137,7 @@ export class Menu {
 
   /**
    * Place the menu to the right of its anchor. If it would then reach beyond the picture and cover the words there,
-   * place it to the left.
+   * place it to the left, if there is room.
    */
   #placeBesideAnchor() {
     const anchor = this.#anchor;
@@ -152,7 +152,8 @@ export class Menu {
     const onRight = keptFree.right - lab.left;
     const onLeft = keptFree.left - lab.left - menu.width;
     const fitsOnRight = keptFree.right + menu.width <= picture.right;
-    const left = fitsOnRight || onLeft < 0 ? onRight : onLeft;
+    const fitsOnLeft = onLeft >= 0;
+    const left = fitsOnLeft && !fitsOnRight ? onLeft : onRight;
     const top = shape.top + shape.height / 2 - lab.top - TOP_ABOVE_ANCHOR;
     this.element.style.left = `${clamp(left, MARGIN, lab.width - menu.width - MARGIN)}px`;
     this.element.style.top = `${clamp(top, MARGIN, lab.height - menu.height - MARGIN)}px`;

@@ -44,7 +44,7 @@ export function shareDrawer(session, ring, root) {
 function shareLine({ tape, cursor, step }) {
   const stepsInLine = tape.path(cursor).map((id) => tape.step(id)).filter(({ share }) => share !== null);
   const pieces = stepsInLine.map(({ share }) => share ?? "");
-  if (!pieces[0]) return "";
+  if (!pieces[0]) return ""; // the first piece describes how the run began
   const collapsed = collapseRepeats(pieces, "", (count) => `step:${count}`); // timed steps have "" as their piece
   return [...collapsed, step.shareEnd].join(";");
 }

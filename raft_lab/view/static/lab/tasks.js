@@ -51,7 +51,7 @@ export function showQuestion(container, session, question) {
  */
 function runAnswer(session, { answers, chosen }) {
   if (session.link.isRecording && answers[chosen].right) {
-    session.go(0);
+    session.go(0); // the first step
     session.play();
   } else {
     session.request({ do: "answer", number: chosen });

@@ -31,7 +31,7 @@ export class Unfolding {
 
   /** Is the message still moving, while the picture shows the step before? */
   get isMessageArriving() {
-    return this.#pending[0]?.name === "change";
+    return this.#pending[0]?.name === "change"; // the message moves until the server changes
   }
 
   /**

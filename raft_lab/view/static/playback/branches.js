@@ -132,7 +132,7 @@ export class Branches {
   #stepUnderPointer({ steps, tip }, event) {
     const { tape } = this.session;
     const x = event.clientX - event.currentTarget.ownerSVGElement.getBoundingClientRect().left;
-    return steps.find((id) => this.#x(tape.depth(id) + 0.5) >= x) ?? tip;
+    return steps.find((id) => this.#x(tape.depth(id) + 0.5) >= x) ?? tip; // a step reaches halfway to the next one
   }
 
   /**

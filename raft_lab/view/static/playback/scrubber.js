@@ -208,7 +208,7 @@ function highestTerms(tape) {
  * @param {string} serverId
  */
 function rolesAlongBranch(tape, serverId) {
-  const server = { role: "", crashed: true };
+  const server = { role: "", crashed: true }; // a server that has not started yet counts as down
   return tape.branch.map((id) => {
     Object.assign(server, tape.changedServers(id)[serverId]);
     if (server.crashed) return "";
@@ -223,7 +223,7 @@ function rolesAlongBranch(tape, serverId) {
  */
 function stretchesOf(values) {
   const starts = [...values.keys()].filter((depth) => depth === 0 || values[depth] !== values[depth - 1]);
-  const end = Math.max(1, values.length - 1);
+  const end = Math.max(1, values.length - 1); // a branch with a single step still fills the track
   return starts.map((from, index) => ({ value: values[from], from, to: starts[index + 1] ?? end }));
 }
 

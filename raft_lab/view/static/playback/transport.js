@@ -164,8 +164,8 @@ export class Transport {
   }
 
   /**
-   * Say what the button "Step" will do. If the user chose another action here before, it repeats that one, whatever is
-   * due.
+   * Say what the button "Step" will do. It follows the recorded run, so if the user chose an action at this step
+   * earlier, that action comes next, and not the event that is due.
    */
   #nextEventLabel() {
     const { tape, cursor, frame, atTip } = this.session;

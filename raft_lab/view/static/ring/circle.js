@@ -63,9 +63,9 @@ export function seatOf(index, count, beyond = 0) {
 export function chordBetween(from, to, margin) {
   const dx = to.x - from.x;
   const dy = to.y - from.y;
-  const distance = Math.hypot(dx, dy) || 1;
+  const distance = Math.hypot(dx, dy) || 1; // never divide by 0
   const side = { x: -dy / distance, y: dx / distance };
-  const sag = 26 + distance * 0.03;
+  const sag = 26 + distance * 0.03; // how far the control point is from the straight line
   const bend = { x: (from.x + to.x) / 2 + side.x * sag, y: (from.y + to.y) / 2 + side.y * sag };
   const start = Math.min(0.4, margin / distance);
   return { from, bend, to, start, end: 1 - start, length: distance * (1 - 2 * start), side };

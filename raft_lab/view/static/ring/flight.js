@@ -1,4 +1,7 @@
-/** The messages on the ring: they leave their sender, move along, and arrive or get lost. */
+/**
+ * The messages on the ring: they leave their sender, move along, and arrive or get lost. The curve on which a message
+ * moves is its chord, and a wall is the line that shows a partition.
+ */
 
 import { fill, makeSvg, markup, setAttribute, setVisible } from "../common/dom.js";
 import { messageShapePart } from "../common/icons.js";
@@ -61,9 +64,10 @@ export class Flight {
     for (const [id, message] of Object.entries(frame.messages)) {
       if (!starts.has(id)) starts.set(id, this.#birthplace(message, step));
     }
-    this.#computePositions(frame.time_us);
+    this.#positions = this.#positionsAt(frame.time_us);
     this.#paintMessages();
-    this.#moveToPositions(starts, durationMs, delayMs);
+    this.#moveToPositions();
+    this.#animateFrom(starts, { durationMs, delayMs });
 
     if (lost) setAttribute(this.#burst, "transform", shift(this.#placeOfLoss(lost)));
     setVisible(this.#burst, lost !== undefined);
@@ -77,11 +81,12 @@ export class Flight {
    */
   arrive(step, timeUs, durationMs) {
     const starts = this.#positions;
-    this.#computePositions(timeUs);
+    this.#positions = this.#positionsAt(timeUs);
     const message = this.#frame.messages[step.message];
     const destination = message && this.#destination(message, step.verb);
     if (destination) this.#positions.set(step.message, destination);
-    this.#moveToPositions(starts, durationMs, 0);
+    this.#moveToPositions();
+    this.#animateFrom(starts, { durationMs });
   }
 
   /**
@@ -89,8 +94,8 @@ export class Flight {
    * @param {number} timeUs
    */
   glide(timeUs) {
-    this.#computePositions(timeUs);
-    this.#moveToPositions(new Map(), 0, 0);
+    this.#positions = this.#positionsAt(timeUs);
+    this.#moveToPositions();
   }
 
   /** End the movement: put every message in its final place. */
@@ -112,18 +117,24 @@ export class Flight {
     return Math.min(LONGEST_FLIGHT_MS, 0.8 * sinceLastUpdateMs);
   }
 
-  /**
-   * Put the messages in their places. They fly there from where they were.
-   * @param {Map<string, Point>} starts
-   * @param {number} durationMs
-   * @param {number} delayMs
-   */
-  #moveToPositions(starts, durationMs, delayMs) {
+  /** Put the element of each message where the message belongs. */
+  #moveToPositions() {
     for (const element of this.#messages.children) {
       const id = element.getAttribute("data-message") ?? "";
       setAttribute(element, "transform", shift(this.#positions.get(id) ?? CENTRE));
-      const start = starts.get(id);
-      if (!start || !durationMs) continue;
+    }
+  }
+
+  /**
+   * Let the messages fly to their places from where they were.
+   * @param {Map<string, Point>} starts by the id of the message
+   * @param {{durationMs: number, delayMs?: number}} timing
+   */
+  #animateFrom(starts, { durationMs, delayMs = 0 }) {
+    if (!durationMs) return;
+    for (const element of this.#messages.children) {
+      const start = starts.get(element.getAttribute("data-message") ?? "");
+      if (!start) continue;
       const keyframes = [{ offset: 0, transform: shift(start, "px") }];
       element.animate(keyframes, { duration: durationMs, delay: delayMs, easing: EASING, fill: "backwards" });
     }
@@ -143,7 +154,7 @@ export class Flight {
     copy.querySelector("text")?.remove();
     this.#leaving.append(copy);
 
-    const verb = step.message === id ? step.verb : "";
+    const verb = step.message === id ? step.verb : ""; // "" if the step is about something else
     const start = this.#positions.get(id) ?? CENTRE;
     const end = this.#destination(message, verb) ?? start;
     const animation = copy.animate([
@@ -209,19 +220,21 @@ export class Flight {
   }
 
   /**
-   * Compute where every message belongs at this time.
+   * Return where every message belongs at this time, by id.
    * @param {number} timeUs
    */
-  #computePositions(timeUs) {
+  #positionsAt(timeUs) {
     const { messages } = this.#frame;
-    this.#positions = new Map();
+    /** @type {Map<string, Point>} */
+    const positions = new Map();
     for (const ids of idsByLink(messages)) {
       const points = this.#queue(ids.map((id) => messages[id]), timeUs);
-      for (const [index, id] of ids.entries()) this.#positions.set(id, points[index]);
+      for (const [index, id] of ids.entries()) positions.set(id, points[index]);
     }
-    const points = [...this.#positions.values()];
+    const points = [...positions.values()]; // the next two calls change these in place
     if (this.links.labelBox) moveOffLabel(points, this.links.labelBox);
     pushApart(points, [...this.nodes.seats.values()], this.#margin + 7);
+    return positions;
   }
 
   /**
@@ -231,10 +244,11 @@ export class Flight {
    */
   #queue(messages, timeUs) {
     const chord = this.#chordOf(messages[0]);
-    let last = this.#furthestFraction(messages[0]);
-    const endsAtWall = last < FLIGHT_RANGE.last;
-    if (endsAtWall) last = Math.max(0.1, last - fractionOfChord(MESSAGE_DISTANCE / 2, chord)); // in front of it, not on it
-    return queueOnChord(messages.map((message) => fractionFlown(message, timeUs)), chord, last);
+    const furthest = this.#furthestFraction(messages[0]);
+    const endsAtWall = furthest < FLIGHT_RANGE.last;
+    const inFrontOfWall = Math.max(0.1, furthest - fractionOfChord(MESSAGE_DISTANCE / 2, chord));
+    const fractions = messages.map((message) => fractionFlown(message, timeUs));
+    return queueOnChord(fractions, chord, endsAtWall ? inFrontOfWall : furthest);
   }
 
   // Painting
@@ -271,7 +285,7 @@ export class Flight {
   #messagePart(id, message, labels) {
     const { kind, src, dst, held, term } = message;
     const { side } = this.#chordOf(message);
-    const heading = Math.atan2(-side.x, side.y);
+    const heading = Math.atan2(-side.x, side.y); // the direction of flight is at a right angle to `side`
     const text = this.usesPlainWords ? plainLabel(message) : message.label;
     const label = labels.place(text, this.#positions.get(id) ?? CENTRE, heading);
     const clickableWidth = label.isCrowded ? 0 : label.width + Math.abs(label.dx);

@@ -14,15 +14,14 @@ const DESCENT = 3;
 
 /** @type {Side} */
 const ABOVE = { dx: 0, dy: -15, anchor: "middle" };
-/**
- * The sides in the order in which we try them: right, left, below and above.
- * @type {Side[]}
- */
-const SIDES = [{ dx: 14, dy: 4, anchor: "start" }, { dx: -14, dy: 4, anchor: "end" }, {
-  dx: 0,
-  dy: 24,
-  anchor: "middle",
-}, ABOVE];
+/** @type {Side} */
+const BELOW = { dx: 0, dy: 24, anchor: "middle" };
+/** @type {Side} */
+const LEFT = { dx: -14, dy: 4, anchor: "end" };
+/** @type {Side} */
+const RIGHT = { dx: 14, dy: 4, anchor: "start" };
+/** The sides in the order in which we try them. */
+const SIDES = [RIGHT, LEFT, BELOW, ABOVE];
 /** How much of a text is to the left of its anchor. */
 const FRACTION_BEFORE_ANCHOR = { start: 0, middle: 0.5, end: 1 };
 
@@ -72,7 +71,9 @@ export function boxAround({ x, y }, radius) {
  * @param {number} heading
  */
 function isAhead({ dx, dy, anchor }, heading) {
-  const alignment = anchor === "middle" ? Math.sin(heading) * Math.sign(dy) : Math.cos(heading) * Math.sign(dx);
+  const isAboveOrBelow = anchor === "middle";
+  // This is 1 if the message flies straight towards the side, and -1 if it flies away from it.
+  const alignment = isAboveOrBelow ? Math.sin(heading) * Math.sign(dy) : Math.cos(heading) * Math.sign(dx);
   return alignment > 0.8;
 }
 

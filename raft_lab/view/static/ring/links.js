@@ -4,7 +4,7 @@
  */
 
 import { fill, makeSvg, markup } from "../common/dom.js";
-import { clamp, degrees } from "../common/numbers.js";
+import { clamp, degrees, interpolate } from "../common/numbers.js";
 import { isCut, linkKey } from "../run/cluster.js";
 import { areInSameGroup, CENTRE, groupsOf, RING_WIDTH, wallBetween } from "./circle.js";
 
@@ -87,8 +87,8 @@ export class Links {
     const cut = cutDirection(frame, a, b);
     const latency = latencyWords(frame, a, b);
     const needsOwnBar = cut !== null && areInSameGroup(this.#groups, a, b); // otherwise the wall shows the cut
-    const labelX = start.x + (end.x - start.x) * LATENCY_FRACTION;
-    const labelY = start.y + (end.y - start.y) * LATENCY_FRACTION + 4;
+    const labelX = interpolate(start.x, end.x, LATENCY_FRACTION);
+    const labelY = interpolate(start.y, end.y, LATENCY_FRACTION) + 4;
 
     const facts = [`link ${a}–${b}`];
     if (cut) facts.push(cutWords(cut, a, b));

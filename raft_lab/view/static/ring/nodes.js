@@ -122,7 +122,7 @@ export class Nodes {
     const termText = server.term > 0 ? `term ${server.term}` : "";
     const label = [id, role, termText, membership, tallyText].filter(Boolean).join(", ");
     const ballots = Object.entries(news.ballots[id] ?? {}).filter(([voter]) => this.seats.has(voter));
-    const outerSide = position.x < CENTRE.x - 1 ? -1 : 1;
+    const outerSide = position.x < CENTRE.x - 1 ? -1 : 1; // a server in the middle has its badges on the right
     return markup`
       <g class="rl-node" transform=${translation(position)} tabindex="0" role="button"
         aria-haspopup="menu" aria-label=${label} data-server=${id} data-state=${role} data-member=${membership || null}
@@ -290,7 +290,10 @@ function bodyPart(name, { role, term, crashed }, radius) {
  */
 function captionOf(role, membership, tally) {
   if (role === "copy") return { role: "", detail: "" }; // a plain copy of the data, which does not run Raft
-  if (role === "crashed") return { role, detail: ["learner", "not a member"].includes(membership) ? membership : "" };
+  if (role === "crashed") {
+    const hasNoVote = membership === "learner" || membership === "not a member"; // then no majority misses it
+    return { role, detail: hasNoVote ? membership : "" };
+  }
   if (!tally) return { role, detail: membership };
   return { role: membership ? `${role} · ${membership}` : role, detail: tally.about };
 }

@@ -13,6 +13,7 @@ export const MESSAGE_DISTANCE = 26;
 const SHORTEST_CHORD = 60;
 const PICTURE_MARGIN = 12;
 const MAX_ROUNDS = 12;
+const ROUNDING_TOLERANCE = 0.001;
 /** With more messages than this, they may come a little closer to each other. */
 const CROWD = 24;
 
@@ -35,8 +36,8 @@ export function fractionOfChord(distance, chord) {
 export function queueOnChord(wanted, chord, last) {
   const first = Math.min(FLIGHT_RANGE.first, last);
   const gap = fractionOfChord(MESSAGE_DISTANCE, chord);
-  const roomPerLane = Math.max(1, Math.floor((last - first) / gap + 1.001));
-  const laneCount = Math.ceil(wanted.length / roomPerLane);
+  const gapsPerLane = Math.floor((last - first) / gap + ROUNDING_TOLERANCE);
+  const laneCount = Math.ceil(wanted.length / (gapsPerLane + 1));
   const frontToBack = wanted
     .map((fraction, index) => ({ fraction: clamp(fraction, first, last), index }))
     .sort((a, b) => b.fraction - a.fraction);
@@ -83,14 +84,16 @@ export function pushApart(messages, servers, serverDistance) {
     let hasMoved = false;
     for (const [index, message] of messages.entries()) {
       for (let other = index + 1; other < messages.length; other += 1) {
-        const push = pushNeeded(message, messages[other], messageDistance, index + other);
+        const fallbackAngle = index + other;
+        const push = pushNeeded(message, messages[other], messageDistance, fallbackAngle);
         if (!push) continue;
         moveBy(message, push, 0.5);
         moveBy(messages[other], push, -0.5);
         hasMoved = true;
       }
       for (const server of servers) {
-        const push = pushNeeded(message, server, serverDistance, index);
+        const fallbackAngle = index;
+        const push = pushNeeded(message, server, serverDistance, fallbackAngle);
         if (!push) continue;
         moveBy(message, push, 1);
         hasMoved = true;
@@ -107,7 +110,8 @@ export function pushApart(messages, servers, serverDistance) {
  * @param {Point} point
  * @param {Point} other
  * @param {number} wantedDistance
- * @param {number} fallbackAngle the direction to take if they coincide
+ * @param {number} fallbackAngle the direction to take if they coincide. Any number will do, but it should differ from
+ *   pair to pair, so that a pile of messages spreads out.
  */
 function pushNeeded(point, other, wantedDistance, fallbackAngle) {
   let away = { x: point.x - other.x, y: point.y - other.y };

@@ -77,9 +77,8 @@ function* messageChanges(before, after, hasServerChanged) {
   } else if (gone && !hasServerChanged) { // otherwise the change shows that the message has arrived
     yield { field: "messages", words: `${counted(gone, "message is", "messages are")} no longer in flight` };
   }
-  const wasHeldOrReleased = Object.entries(after.messages).some(([id, { held }]) =>
-    before.messages[id]?.held === !held
-  );
+  const stillInFlight = Object.keys(after.messages).filter((id) => before.messages[id]);
+  const wasHeldOrReleased = stillInFlight.some((id) => before.messages[id].held !== after.messages[id].held);
   if (wasHeldOrReleased) yield { field: "messages", words: "a message was held or released" };
 }
 
@@ -140,10 +139,12 @@ function* roleChanges(old, now) {
 function* electionChanges(old, now) {
   if (old.term !== now.term) yield { field: "term", words: `term ${old.term} → ${now.term}` };
   if (old.voted_for !== now.voted_for) {
+    // Every new term clears the vote, so mention a missing vote only within a term.
     if (now.voted_for !== "") yield { field: "vote", words: `voted for ${now.voted_for}` };
     else if (old.term === now.term) yield { field: "vote", words: "vote forgotten" };
   }
   const newVoters = Object.keys(now.votes).filter((voter) => !old.votes[voter]);
+  // A new role already implies the vote that came with it, such as a candidate's own.
   if (newVoters.length && old.role === now.role) yield { field: "votes", words: `vote from ${newVoters.join(", ")}` };
 }
 
@@ -159,7 +160,7 @@ function* logChanges(old, now) {
     yield { field: "disk", words: `on disk up to ${now.durable_index}` };
   }
 
-  if (now.crashed) return;
+  if (now.crashed) return; // a crash loses both of the indices below, which needs no mention
   if (old.commit_index !== now.commit_index) yield { field: "commit", words: `commit index ${now.commit_index}` };
   else if (old.last_applied !== now.last_applied) {
     yield { field: "applied", words: `applied up to ${now.last_applied}` };
@@ -198,7 +199,7 @@ function* leaderChanges(old, now) {
  * @returns {Generator<Change>}
  */
 function* progressChanges(old, now) {
-  if (old.role !== now.role) return;
+  if (old.role !== now.role) return; // a new leader has only set its initial values
   for (const [peer, { match_index = 0, next_index }] of Object.entries(now.progress)) {
     const oldMatch = old.progress[peer]?.match_index ?? 0;
     const oldNext = old.progress[peer]?.next_index;

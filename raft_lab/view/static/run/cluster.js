@@ -101,6 +101,7 @@ export function dueEvents(frame) {
     }
   }
   // Sorting is stable, so a message stays before a timer that is due at the same time.
+  // The test for equality is for two held messages: Infinity - Infinity is not a number.
   return events.sort((a, b) => (a.dueUs === b.dueUs ? 0 : a.dueUs - b.dueUs));
 }
 

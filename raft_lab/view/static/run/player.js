@@ -3,7 +3,7 @@
  * the end lets the cluster run on, as if the user clicked Step again and again.
  */
 
-import { clamp, US_PER_MS } from "../common/numbers.js";
+import { clamp, interpolate, US_PER_MS } from "../common/numbers.js";
 import { dueEvents } from "./cluster.js";
 import { NO_STEP } from "./tape.js";
 
@@ -62,7 +62,7 @@ export class Player {
     const { frame, playing, cursor } = this.session;
     if (!playing || this.#shownStep !== cursor) return frame.time_us;
     const progress = clamp((performance.now() - this.#shownSinceMs) / this.stayMs(), 0, 1);
-    return frame.time_us + (this.#nextStepTimeUs() - frame.time_us) * progress;
+    return interpolate(frame.time_us, this.#nextStepTimeUs(), progress);
   }
 
   /** Return the time of the next step: as recorded, or as the frame predicts it. */
@@ -70,14 +70,18 @@ export class Player {
     const { tape, cursor, frame } = this.session;
     const next = tape.after(cursor);
     const dueUs = next === NO_STEP ? dueEvents(frame)[0]?.dueUs : tape.frame(next).time_us;
-    return Number.isFinite(dueUs) ? Math.max(dueUs, frame.time_us) : frame.time_us;
+    const isAnythingDue = Number.isFinite(dueUs); // false without events, or if only held messages are left
+    return isAnythingDue ? Math.max(dueUs, frame.time_us) : frame.time_us;
   }
 
   #requestTick() {
     this.#animationFrame = requestAnimationFrame((nowMs) => this.#tick(nowMs));
   }
 
-  /** @param {number} nowMs */
+  /**
+   * Move the picture on by one animation frame, and go to the next step when it is due.
+   * @param {number} nowMs
+   */
   #tick(nowMs) {
     const { session } = this;
     if (!session.playing) return;
@@ -85,6 +89,7 @@ export class Player {
 
     const overdueMs = nowMs - this.#shownSinceMs - this.stayMs();
     if (overdueMs >= 0) this.#advance();
+    // The cursor has moved either just now, or since the last tick because the kernel has answered.
     if (this.#shownStep !== session.cursor) {
       this.#shownStep = session.cursor;
       this.#shownSinceMs = nowMs - clamp(overdueMs, 0, MOST_CATCH_UP_MS);

@@ -21,6 +21,9 @@ const EVENT_MARKS = ["election", "leader", "commit", "crash", "violation"];
 const USUAL_ANSWER_STEPS = 12;
 /** While the user drags along the tape, we tell the kernel at most this often. */
 const REPORT_AFTER_MS = 80;
+/** Our messages to the kernel are numbered from 1. These two compare as earlier and as later than all of them. */
+const NO_MESSAGE = 0;
+const STILL_TO_SEND = Infinity;
 const SLOWEST_SPEED = 0.25;
 const FASTEST_SPEED = 8;
 const DAMAGED = "The saved copy of this lab is damaged. Run this cell again.";
@@ -78,8 +81,8 @@ export class Session {
    * @type {Step[]}
    */
   #likelySteps = [];
-  /** The number of the message that told the kernel which step is on screen, or Infinity if it is still to be sent. */
-  #cursorReport = 0;
+  /** The number of the message that told the kernel which step is on screen, or STILL_TO_SEND. */
+  #cursorReport = NO_MESSAGE;
   /** Runs while that message is still to be sent, and is 0 otherwise. */
   #reportTimer = 0;
 
@@ -136,7 +139,10 @@ export class Session {
     return !this.link.isWaiting && !this.#reportTimer;
   }
 
-  /** Does the screen show the step to which all our requests lead, as far as we know? */
+  /**
+   * Does the screen show the step to which all our requests lead, as far as we know? It does if all of them are
+   * answered, or if the kernel learns of this step with the latest request or after it.
+   */
   get isCurrent() {
     return !this.link.isWaiting || this.#cursorReport >= this.link.lastRequest;
   }
@@ -243,7 +249,7 @@ export class Session {
    */
   go(id, { skips = false } = {}) {
     if (!this.tape.has(id)) return;
-    this.#cursorReport = Infinity;
+    this.#cursorReport = STILL_TO_SEND;
     if (!this.#reportTimer) this.#reportTimer = setTimeout(() => this.#reportCursor(), REPORT_AFTER_MS);
     this.#moveCursor(id, { skips });
     this.notify("requests");
@@ -374,10 +380,10 @@ export class Session {
    * Send a request to the kernel. It acts on the step on screen or, if answers are still missing, on the step to which
    * they lead.
    * @param {KernelRequest} request
-   * @returns {number} the number of the message, or 0 if there is no kernel
+   * @returns {number} the number of the message, or NO_MESSAGE if there is no kernel
    */
   #sendRequest(request) {
-    if (this.isReadOnly) return 0;
+    if (this.isReadOnly) return NO_MESSAGE;
     if (this.isKernelSilent) this.link.showNotice("silent", NO_ANSWER_YET);
     else if (this.link.notice.kind) this.link.clearNotice();
     this.#reportCursor();
@@ -390,7 +396,7 @@ export class Session {
     if (!this.#reportTimer) return;
     clearTimeout(this.#reportTimer);
     this.#reportTimer = 0;
-    this.#cursorReport = this.isReadOnly ? 0 : this.link.send({ do: "look", at: this.cursor });
+    this.#cursorReport = this.isReadOnly ? NO_MESSAGE : this.link.send({ do: "look", at: this.cursor });
     this.notify("requests");
   }
 
@@ -425,6 +431,7 @@ export class Session {
   }
 
   /**
+   * Bring our tape in line with the kernel's, and go to the kernel's step unless the user has chosen another one.
    * @param {KernelUpdate} update
    * @param {Answered} answered
    */
@@ -432,7 +439,7 @@ export class Session {
     const { steps, cursor, total, first = 0, likely = [], names = this.names, live = null } = update;
     const kernelKnowsCursor = update.heard >= this.#cursorReport;
     const hasRunByItself = live !== null && (answered === "" || answered === "live");
-    const shouldFollow = hasRunByItself ? this.atTip : kernelKnowsCursor;
+    const shouldFollow = hasRunByItself ? this.atTip : kernelKnowsCursor; // decided before the tape grows
     this.live = live;
     this.names = names;
 
@@ -447,7 +454,7 @@ export class Session {
 
     this.confirmedSize = total;
     this.#likelySteps = likely;
-    if (!this.tape.has(this.cursor)) this.cursor = cursor;
+    if (!this.tape.has(this.cursor)) this.cursor = cursor; // the step on screen is gone, such as a wrong guess
     if (steps.length) {
       this.tape.chooseBranch(this.cursor);
       this.saved.saveSoon();
@@ -464,6 +471,7 @@ export class Session {
   #forgetStepsBefore(first, newSteps) {
     if (first <= this.tape.first) return;
     const keptSteps = this.tape.stepsFrom(first);
+    // If all of our steps are too old, the first new one becomes the root.
     this.tape = new Tape(keptSteps.length ? keptSteps : newSteps.slice(0, 1));
     this.cursor = clamp(this.cursor, first, this.tape.size - 1);
     this.tape.chooseBranch(this.cursor);
@@ -475,10 +483,11 @@ export class Session {
    * @param {boolean} kernelKnowsCursor if not, later steps may still be confirmed
    */
   #takeBackWrongGuesses({ steps, total }, kernelKnowsCursor) {
-    const guessed = steps.filter(({ id }) => id >= this.confirmedSize && this.tape.has(id));
-    const firstDifferent = guessed.find((step) => JSON.stringify(step) !== JSON.stringify(this.tape.step(step.id)));
+    const wasGuessed = (/** @type {Step} */ { id }) => id >= this.confirmedSize && this.tape.has(id);
+    const differs = (/** @type {Step} */ step) => JSON.stringify(step) !== JSON.stringify(this.tape.step(step.id));
+    const firstDifferent = steps.filter(wasGuessed).find(differs);
     if (firstDifferent) this.tape.removeFrom(firstDifferent.id);
-    else if (kernelKnowsCursor) this.tape.removeFrom(total);
+    else if (kernelKnowsCursor) this.tape.removeFrom(total); // our guesses beyond the end of the kernel's tape
   }
 
   /**
@@ -490,7 +499,8 @@ export class Session {
   #followKernel({ steps, cursor }, answered) {
     if (!answered) this.pause(); // something other than this lab has changed the cluster
     const beginning = steps[0]?.parent ?? NO_STEP;
-    if (answered === "answer" && this.tape.has(beginning)) {
+    const showsQuizAnswer = answered === "answer";
+    if (showsQuizAnswer && this.tape.has(beginning)) {
       this.#moveCursor(beginning);
       this.tape.chooseBranch(cursor);
       this.play("answer", steps.length / USUAL_ANSWER_STEPS);

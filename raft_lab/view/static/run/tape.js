@@ -64,7 +64,7 @@ export class Tape {
       this.steps.push(step);
       this.#children[step.id] = [];
       this.#depths[step.id] = step.parent === NO_STEP ? 0 : this.depth(step.parent) + 1;
-      this.children(step.parent).push(step.id);
+      this.#children[step.parent]?.push(step.id); // the root has no parent
     }
     return true;
   }

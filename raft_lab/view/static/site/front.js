@@ -1,6 +1,6 @@
 /**
  * The story on the site's first page. It loops through recorded frames, and clicks lead to others; see
- * course/site/story.py.
+ * website/story.py.
  */
 
 /**
@@ -8,7 +8,7 @@
  * @typedef {object} StoryFrame
  * @property {Record<string, [role: string, isSold: boolean]>} servers
  * @property {string} caption
- * @property {number} seat
+ * @property {number} seat the number of the seat that the servers are selling
  * @property {string[]} message its sender, receiver and text, or empty
  * @property {string} next the frame that follows by itself
  * @property {string} crash the frame after a crash of the leader, or "" if nobody leads
@@ -75,7 +75,7 @@ function animateMessage() {
   message.hidden = !from;
   message.textContent = text;
   if (!from) return;
-  const fractions = PREFERS_REDUCED_MOTION ? [0.5, 0.5] : [0.4, 0.6];
+  const fractions = PREFERS_REDUCED_MOTION ? [0.5, 0.5] : [0.4, 0.6]; // where it starts and where it ends
   const keyframes = fractions.map((fraction) => positionBetween(byId(from), byId(to), fraction));
   message.animate(keyframes, { duration: readingTimeMs(), fill: "both" });
 }
@@ -131,8 +131,8 @@ function crashLeader({ detail: clickCount }) {
   }
   showFrame(frame.crash, { play: false });
   const usesKeyboard = clickCount === 0;
-  const [firstChoice = "crash"] = Object.keys(frame.picks);
-  if (usesKeyboard) byId(firstChoice).focus();
+  const [firstChoice] = Object.keys(frame.picks);
+  if (usesKeyboard) byId(firstChoice ?? "crash").focus(); // with no server to choose, the focus stays on this button
 }
 
 /** @param {string} id */

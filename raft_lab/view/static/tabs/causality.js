@@ -1,7 +1,7 @@
 /**
  * Cause and effect on the branch on screen: when each message was sent and received or lost, how long each server had
- * which role and term, and what clients asked for. All times are depths on that branch. New steps are added without
- * recomputing the rest.
+ * which role and term, and what clients asked for. All times are depths: numbers of steps from the start of that
+ * branch. New steps are added without recomputing the rest.
  */
 
 import { roleWords } from "../run/cluster.js";
@@ -226,7 +226,8 @@ function committersBetween(before, after) {
 function noteCommits(unanswered, committers, depth) {
   for (const operation of unanswered) {
     const { index, term, effectAt } = operation;
-    if (!index || effectAt !== NOT_YET) continue;
+    const hasEntry = index > 0; // a read has none
+    if (!hasEntry || effectAt !== NOT_YET) continue;
     const isCommitted = committers.some((server) => server.commit_index >= index && server.log[index]?.term === term);
     if (isCommitted) operation.effectAt = depth;
   }

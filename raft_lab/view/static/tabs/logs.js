@@ -203,6 +203,7 @@ export class Logs {
    */
   #scrollIntoView(index) {
     const { width, namesWidth } = this.#columns;
+    // The scroll positions that put a neighbour at an edge. Indices begin at 1, so a column ends at `index * width`.
     const atLeftEdge = (index - 2) * width;
     const atRightEdge = (index + 1) * width + namesWidth - this.width;
     if (this.#scrollLeft > atLeftEdge) this.#scrollTo(atLeftEdge);
@@ -287,12 +288,12 @@ function progressMarkers(progress) {
 }
 
 /**
- * Describe the compacted part of a log with the snapshot that replaces it.
+ * Describe the compacted part of a log with the snapshot that replaces it. It is hidden if nothing is compacted.
  * @param {Server} server
  */
 function snapshotPart(server) {
   const columns = server.first_index - 1;
-  const snapshot = server.snapshot ?? { index: columns, term: 0, configuration: "" };
+  const snapshot = server.snapshot ?? { index: columns, term: 0, configuration: "" }; // term 0 has no colour
   const { index, term, configuration } = snapshot;
   const title = `compacted into a snapshot up to entry ${index} of term ${term}; members ${configuration}`;
   return markup`

@@ -16,7 +16,7 @@ const ROUTINE_STEP_WIDTH = 5; // while heartbeats are hidden, their steps are sq
 const LANE_HEIGHT = { usual: 43, smallest: 28 };
 const NAMES_WIDTH = 60;
 const SMALLEST_GAP_BETWEEN_TIMES = 80;
-/** While the diagram scrolls, it is drawn again after this many pixels. */
+/** The diagram is divided into blocks of this width. It is drawn again whenever it has scrolled on by a block. */
 const BLOCK_WIDTH = 350;
 /**
  * The height of the line in a lane, by role.
@@ -286,17 +286,24 @@ export class SpaceTime {
   }
 
   /**
-   * Go to the step at the position of a click. For a click on a message, go to its arrival or, if it is still in
-   * flight, to its sending.
-   * @param {any} event
+   * Go to the step that was clicked.
+   * @param {MouseEvent} event
    */
   #onClick(event) {
+    this.session.visit(this.session.tape.branch[this.#clickedDepth(event)] ?? NO_STEP);
+  }
+
+  /**
+   * Return the depth at the position of a click. For a click on a message, return that of its arrival or, if it is
+   * still in flight, of its sending.
+   * @param {any} event
+   */
+  #clickedDepth(event) {
     const messageId = event.target.closest("[data-arrow]")?.getAttribute("data-arrow");
     const arrow = this.#causality.arrows.get(messageId);
+    if (arrow) return arrow.to === NOT_YET ? arrow.from : arrow.to;
     const x = event.clientX - event.currentTarget.getBoundingClientRect().x;
-    let depth = this.#depthAt(x - STEP_WIDTH / 2);
-    if (arrow) depth = arrow.to === NOT_YET ? arrow.from : arrow.to;
-    this.session.visit(this.session.tape.branch[depth] ?? NO_STEP);
+    return this.#depthAt(x - STEP_WIDTH / 2);
   }
 }
 

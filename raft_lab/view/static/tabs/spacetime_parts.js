@@ -49,8 +49,9 @@ export function spotPart(event, layout, tape) {
   const { id, depth, server, verb, marks } = event;
   const laneY = layout.lanes.get(server);
   const top = AXIS_HEIGHT - 4;
-  const hasSpot = laneY !== undefined && verb !== "drop";
-  const hasLine = laneY === undefined && verb !== "drop" && verb !== "start";
+  const isLoss = verb === "drop"; // the cross at the end of its arrow already shows it
+  const hasSpot = laneY !== undefined && !isLoss;
+  const hasLine = laneY === undefined && !isLoss && verb !== "start";
   const isBroken = marks.includes("violation");
   const isDimmed = layout.highlighted !== null && !layout.highlighted.has(depth);
   const classes = ["rl-st-spot", isDimmed && "rl-st-dim", depth > layout.cursorDepth && "rl-st-later"];
@@ -134,17 +135,17 @@ function endX({ to }, layout) {
 }
 
 /**
+ * Return the classes of an arrow. If some steps are highlighted, the arrows between them show their labels, and all
+ * others are dimmed. Otherwise, only the arrows of the step on screen show their labels.
  * @param {Arrow} arrow
  * @param {DiagramLayout} layout
  */
 function arrowClasses({ from, to, isLost }, { cursorDepth, highlighted }) {
   const isInFlight = to === NOT_YET;
-  let isDimmed = false;
-  let showsLabel = from === cursorDepth || to === cursorDepth;
-  if (highlighted) {
-    showsLabel = highlighted.has(from) && (isInFlight || highlighted.has(to));
-    isDimmed = !showsLabel;
-  }
+  const showsLabel = highlighted
+    ? highlighted.has(from) && (isInFlight || highlighted.has(to))
+    : from === cursorDepth || to === cursorDepth;
+  const isDimmed = highlighted !== null && !showsLabel;
   return [
     "rl-st-arrow",
     isDimmed && "rl-st-dim",
@@ -176,6 +177,7 @@ export function barPart(operation, layout) {
   const width = Math.max(9, endX(operation, layout) - x);
   const indent = clamp(layout.scrollLeft - x, 0, width - 40); // keeps the text visible while the diagram scrolls
   const hasEffect = effectAt !== NOT_YET;
+  const diamondX = layout.x(hasEffect ? effectAt : 0); // without an effect, the diamond has no shape and is not seen
   const classes = [
     "rl-st-bar",
     to === NOT_YET && "rl-st-open",
@@ -188,7 +190,7 @@ export function barPart(operation, layout) {
       <rect height="12" rx="2.5" x=${x.toFixed(1)} y=${y} width=${width.toFixed(1)} />
       <text x=${(x + indent + 5).toFixed(1)} y=${y + 9.5}>${barText(operation, width - indent - 8)}</text>
       <path class="rl-st-point" d=${hasEffect && DIAMOND}
-        transform="translate(${layout.x(hasEffect ? effectAt : 0).toFixed(1)} ${y + 6})" />
+        transform="translate(${diamondX.toFixed(1)} ${y + 6})" />
     </g>`;
 }
 

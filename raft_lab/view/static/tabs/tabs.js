@@ -68,10 +68,9 @@ export class Tabs {
   /** Return the names of the tabs that the notebook chose and that have something to show at this step. */
   #availableTabs() {
     const [frame] = this.#step ?? [];
-    return TAB_NAMES.filter((name) => this.parts.has(name)).filter((name) => {
-      const view = this.views.get(name);
-      return frame && view?.fits ? view.fits(frame) : true;
-    });
+    const chosen = TAB_NAMES.filter((name) => this.parts.has(name));
+    if (!frame) return chosen;
+    return chosen.filter((name) => this.views.get(name)?.fits?.(frame) ?? true); // a view without `fits` always fits
   }
 
   #paint() {
