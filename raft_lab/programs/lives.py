@@ -172,19 +172,25 @@ class Runner:
         """
         process, unread = self._nearest_process(life)
         try:
-            for step in unread:
-                response = self._read(process, step)
-                if response.problem:
-                    if step != life:
-                        self._note_earlier_failure(life, response)
-                    return
+            if not self._read_all(process, unread, life):
+                return
             _WAITING[self, life] = process
         finally:
-            if (self, life) not in _WAITING:
+            if (self, life) not in _WAITING:  # it has failed, or an error was raised
                 process.stop()
         if len(_WAITING) > MOST_PROCESSES:
             longest_waiting = next(iter(_WAITING))
             _WAITING.pop(longest_waiting).stop()
+
+    def _read_all(self, process: Process, unread: list[Life], life: Life) -> bool:
+        """Let a process read the `unread` steps of a life, until it fails. Return whether it got through them all."""
+        for step in unread:
+            response = self._read(process, step)
+            if response.problem:
+                if step != life:
+                    self._note_earlier_failure(life, response)
+                return False
+        return True
 
     def _note_earlier_failure(self, life: Life, failed: _Response) -> None:
         """Store a response for a life whose latest line the program never got to read."""

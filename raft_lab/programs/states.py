@@ -108,22 +108,43 @@ def _log(done: Fields, old: Log, received: Message | None) -> Log:
     Either "log" lists all entries after the snapshot. Or "entries" lists only a new end, which replaces the old log
     from the index "from" on.
     """
-    is_whole = done.has(NAMES["log"])
-    listed = entries_of(done.get(NAMES["log"] if is_whole else NAMES["entries"], []))
-    # Many programs begin their log with a dummy entry of term 0, so that real entries count from 1.
-    dummies = 1 if is_whole and listed and listed[0].term <= 0 else 0
-    entries = listed[dummies:]
-    _check_entries(done, entries)
+    if done.has(NAMES["log"]):
+        first_index, entries = _whole_log(done)
+    else:
+        first_index, entries = _new_end(done, old)
+    log = _with_snapshot(old, done.get(_SNAPSHOT_INDEX, 0), done.get(_SNAPSHOT_TERM, 0), received)
+    return with_end(log, first_index, entries)
 
+
+def _whole_log(done: Fields) -> tuple[int, list[Entry]]:
+    """Return the index of the first real entry in "log", and all real entries."""
+    listed = entries_of(done.get(NAMES["log"], []))
+    # Many programs begin their log with a dummy entry of term 0, so that real entries count from 1.
+    has_dummy = bool(listed) and listed[0].term <= 0
+    entries = listed[1:] if has_dummy else listed
+    _check_entries(done, entries)
     snapshot_index = done.get(_SNAPSHOT_INDEX, 0)
-    first_listed = done.get(NAMES["first"], snapshot_index + 1 - dummies)  # the index of `listed[0]`
-    known_up_to = snapshot_index if is_whole else max(snapshot_index, old.last_index)
-    if not 0 <= first_listed <= known_up_to + 1:
-        raise Failed(
-            f'wrote a `done` whose entries begin at index {first_listed}, with a gap. Is "snapshot_index" missing?'
-        )
-    log = _with_snapshot(old, snapshot_index, done.get(_SNAPSHOT_TERM, 0), received)
-    return with_end(log, first_listed + dummies, entries)
+    if has_dummy:
+        dummy_index = _first_listed_index(done, default=snapshot_index, known_up_to=snapshot_index)
+        return dummy_index + 1, entries
+    return _first_listed_index(done, default=snapshot_index + 1, known_up_to=snapshot_index), entries
+
+
+def _new_end(done: Fields, old: Log) -> tuple[int, list[Entry]]:
+    """Return the index from which "entries" replaces the old log, and these entries."""
+    entries = entries_of(done.get(NAMES["entries"], []))
+    _check_entries(done, entries)
+    snapshot_index = done.get(_SNAPSHOT_INDEX, 0)
+    known_up_to = max(snapshot_index, old.last_index)
+    return _first_listed_index(done, default=snapshot_index + 1, known_up_to=known_up_to), entries
+
+
+def _first_listed_index(done: Fields, default: int, known_up_to: int) -> int:
+    """Return the index in "from", or else `default`. Refuse it if it is negative, or leaves a gap in the log."""
+    index = done.get(NAMES["first"], default)
+    if index < 0 or index > known_up_to + 1:
+        raise Failed(f'wrote a `done` whose entries begin at index {index}, with a gap. Is "snapshot_index" missing?')
+    return index
 
 
 def _check_entries(done: Fields, entries: list[Entry]) -> None:
@@ -142,10 +163,10 @@ def _with_snapshot(log: Log, index: int, term: int, received: Message | None) ->
     # at the same entry. Otherwise, it has compacted its own log.
     known = received.snapshot if isinstance(received, rpc.InstallSnapshot) else old
     members = known.configuration if known.last_included_index == index else log.configuration_at(index)
-    kept = (
-        log.after(index) if index >= old.last_included_index else ()
-    )  # after an older snapshot, they would leave a gap
-    return Log(Snapshot(members, index, term), kept)
+    snapshot = Snapshot(members, index, term)
+    if index < old.last_included_index:  # the log's entries would leave a gap after this older snapshot
+        return Log(snapshot)
+    return Log(snapshot, log.after(index))
 
 
 def entries_of(given: list[Any]) -> list[Entry]:

@@ -150,7 +150,8 @@ class Clients(Reconfiguration):
             has_read_index = read.index != 0
             reached = self.match_index(read.follower) if read.follower else self.last_applied
             needed = max(read.index, self.log.first_index - 1)  # a follower that needs a snapshot gets it first
-            if not has_read_index or not self.is_confirmed(read, confirmed_round) or reached < needed:
+            is_ready = has_read_index and self.is_confirmed(read, confirmed_round) and reached >= needed
+            if not is_ready:
                 still_waiting.append(read)
             elif read.follower:  # a heartbeat tells the follower that it can answer
                 self.send(self._entries_message(read.follower, reached, (), reads=(read.id,)))

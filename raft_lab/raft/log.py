@@ -183,7 +183,9 @@ class Log:
             (0, 3)
         """
         count = self._upto(index)
-        return self._entries.shared[count - 1].term if self._entries and count else self.snapshot.last_included_term
+        if self._entries and count:
+            return self._entries.shared[count - 1].term
+        return self.snapshot.last_included_term  # `index` is the snapshot's last one
 
     def matches(self, index: int, term: int) -> bool:
         """Return whether the log has an entry at `index` with `term` (the consistency check, section 5.3).
@@ -329,8 +331,10 @@ class Log:
         count = index - later_end  # how many entries up to `index` are in neither snapshot
         if earlier_end == later_end and self._entries and other._entries:  # the same as the last line, but quicker
             return self._entries.begins_like(other._entries, count)
-        if index <= later_end:  # one snapshot covers it. That knows only the term of its last entry.
-            return index < later_end or self.term(index) == other.term(index)
+        if index < later_end:  # it is inside one snapshot, so nothing is left to compare
+            return True
+        if index == later_end:  # that snapshot still knows the term of its last entry
+            return self.term(index) == other.term(index)
         return self.after(later_end, count) == other.after(later_end, count)
 
     def __iter__(self) -> Iterator[tuple[int, Entry]]:

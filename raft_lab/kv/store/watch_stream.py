@@ -66,17 +66,19 @@ def create(stream: WatchStream, store: Store, request: WatchCreate) -> tuple[Wat
     """
     key = request.key or FIRST_KEY
     used_ids = {*stream.ended, *(watcher.id for watcher in stream.watchers)}
-    if request.range_end not in (b"", FROM_KEY) and request.range_end <= key:
+    has_end_key = request.range_end not in (b"", FROM_KEY)  # these two mean a single key, and a range without an end
+    if has_end_key and request.range_end <= key:
         return stream, _refusal(store, "mvcc: watcher range is empty")
     if request.watch_id and request.watch_id in used_ids:
         return stream, _refusal(store, "mvcc: duplicate watch ID provided on the WatchStream")
 
     watch_id = request.watch_id
-    if not watch_id:
+    if not watch_id:  # the client lets the server choose
         watch_id = next(number for number in count(stream.next_id) if number not in used_ids)
         stream = replace(stream, next_id=watch_id + 1)
     begin, end = span(key, request.range_end)
-    next_revision = request.start_revision or store.revision + 1
+    starts_now = not request.start_revision
+    next_revision = store.revision + 1 if starts_now else request.start_revision
     watcher = Watcher(watch_id, request, begin, end, next_revision, synced=next_revision > store.revision)
     return replace(stream, watchers=(*stream.watchers, watcher)), WatchResponse(store.revision, watch_id, created=True)
 

@@ -122,12 +122,15 @@ def _within_revision_bounds(kvs: list[etcd.KeyValue], op: etcd.Range) -> list[et
 
 def _in_requested_order(kvs: list[etcd.KeyValue], op: etcd.Range) -> list[etcd.KeyValue]:
     """Sort keys as the request asks. They are already sorted by key, which is also the order for unknown options."""
-    order = op.sort_order
-    if order == etcd.SortOrder.NONE and op.sort_target != etcd.SortTarget.KEY:
-        order = etcd.SortOrder.ASCEND
-        if op.limit > 0 and not _has_revision_bounds(op):
-            # In this case, etcd applies the limit before it sorts. It keeps one extra key to see if there are more.
-            kvs = kvs[: op.limit + 1]
-    if order not in (etcd.SortOrder.ASCEND, etcd.SortOrder.DESCEND) or op.sort_target not in _SORT_KEYS:
+    has_only_a_target = op.sort_order == etcd.SortOrder.NONE and op.sort_target != etcd.SortTarget.KEY
+    if has_only_a_target and op.limit > 0 and not _has_revision_bounds(op):
+        # In this case, etcd applies the limit before it sorts. It keeps one extra key to see if there are more.
+        kvs = kvs[: op.limit + 1]
+    sort_key = _SORT_KEYS.get(op.sort_target)
+    if sort_key is None:  # an unknown target
         return kvs
-    return sorted(kvs, key=_SORT_KEYS[op.sort_target], reverse=order == etcd.SortOrder.DESCEND)
+    if op.sort_order == etcd.SortOrder.ASCEND or has_only_a_target:
+        return sorted(kvs, key=sort_key)
+    if op.sort_order == etcd.SortOrder.DESCEND:
+        return sorted(kvs, key=sort_key, reverse=True)
+    return kvs

@@ -98,7 +98,10 @@ def _reachable_from(definition: Any) -> Iterator[tuple[Any, list[Binding]]]:
         used = _bindings_of(value)
         yield value, used
         for binding in used:
-            waiting += functions_in(binding.value) or [binding.value]
+            if functions := functions_in(binding.value):
+                waiting += functions
+            else:  # a class or another object, which may lead to more code
+                waiting.append(binding.value)
 
 
 def _is_written_by_student(value: Any, own_package: str) -> bool:

@@ -66,12 +66,16 @@ class _Budget(threading.local):
         """Count one loop round or call at an offset in `code`. Return whether the budget is used up."""
         if self.left is None:
             return False
+        if self.left < 0:  # the handler goes on after it was stopped; keep the place where that happened
+            return True
         self.left -= 1
-        if self.left == -1:  # used up just now. If the handler goes on, keep the place where that happened.
+        if self.left < 0:
             self._stop(code, offset, _ENDLESS_LOOP)
-        elif self.left >= 0 and self.left % _DEPTH_CHECKED_EVERY == 0 and _is_near_recursion_limit():
+            return True
+        if self.left % _DEPTH_CHECKED_EVERY == 0 and _is_near_recursion_limit():
             self._stop(code, offset, _ENDLESS_RECURSION)
-        return self.left < 0
+            return True
+        return False
 
     def _stop(self, code: CodeType, offset: int, why: str) -> None:
         self.left = -1
