@@ -181,10 +181,12 @@ def chosen(wanted: Collection[str]) -> list[str]:
         RaftLabError: one of them is not a lesson with exercises.
     """
     by_number = {task.lesson.split("-")[0]: task.lesson for task in GRADED.values()}
+    if not wanted:
+        return list(by_number.values())
     for lesson in wanted:
         if lesson not in by_number and lesson not in by_number.values():
             raise RaftLabError(f"there is no lesson {lesson!r} with exercises; choose from {', '.join(by_number)}")
-    return [name for number, name in by_number.items() if not wanted or name in wanted or number in wanted]
+    return [name for number, name in by_number.items() if name in wanted or number in wanted]
 
 
 def for_instructors(notebook: dict[str, Any], lesson: str, seed: int = 0) -> dict[str, Any]:
@@ -205,13 +207,15 @@ def for_instructors(notebook: dict[str, Any], lesson: str, seed: int = 0) -> dic
 def solved(task: Task, cell: str) -> str:
     """Return the answer's cell without its marks, and with its draft as a comment, followed by the solution."""
     before, draft, after = split(cell)
-    indent = before[-1].removesuffix(BEGIN)
+    *above, begin_mark = before
+    _, *below = after
+    indent = begin_mark.removesuffix(BEGIN)
     comment = [f"#     {line.removeprefix(indent)}" for line in draft if line.strip()]
     if comment:
         comment.insert(0, "# A draft:")
     solution = ["# BEGIN SOLUTION", *task.solution.splitlines(), "# END SOLUTION"]
     indented = [(indent + line).rstrip() for line in comment + solution]
-    return "\n".join([*before[:-1], *indented, *after[1:]])
+    return "\n".join([*above, *indented, *below])
 
 
 def split(cell: str) -> AnswerCell:

@@ -133,17 +133,17 @@ class AnswerChecker:
 
     def _differs_elsewhere(self, first: Sandbox, number: int) -> str:
         """Repeat a sample in a process whose sets have another order. Return what to say if results differ, or ''."""
-        # A function has calls to repeat, a class of servers has steps, and a plain value has neither.
-        steps = {} if first.repeats else _sample_of(first.known)
-        if not first.repeats and not steps:
-            return ""
-        with Sandbox(REPEATS, self.silence_s) as second:
-            self._load(second, number, describe=False)
-            if not all(repeat(second) for repeat in first.repeats):
-                return NOT_THE_SAME_VALUE
-            if not second.does(steps, to_the_end=True, are_alike=_are_alike):
-                return NOT_THE_SAME
-        return ""
+        if first.repeats:  # the answer is a function, and these are its calls
+            with Sandbox(REPEATS, self.silence_s) as second:
+                self._load(second, number, describe=False)
+                gives_the_same = all(repeat(second) for repeat in first.repeats)
+            return "" if gives_the_same else NOT_THE_SAME_VALUE
+        if steps := _sample_of(first.known):  # it is a class of servers
+            with Sandbox(REPEATS, self.silence_s) as second:
+                self._load(second, number, describe=False)
+                does_the_same = second.does(steps, to_the_end=True, are_alike=_are_alike)
+            return "" if does_the_same else NOT_THE_SAME
+        return ""  # there is nothing to repeat, as for a plain value
 
 
 def _sample_of(steps: Mapping[StepInput, Outcome | str]) -> dict[StepInput, Outcome | str]:

@@ -141,21 +141,29 @@ class ClassList:
         Raises:
             RaftLabError: two students share a value, although the column is for their own IDs or addresses.
         """
+        shared = self._first_shared_value(column, rows)
+        if shared is None:
+            return True
+        if _OWN_IDS.fullmatch(self.header[column]):
+            value, first_owner, second_owner = shared
+            raise RaftLabError(
+                f"{self._path}: {first_owner} and {second_owner} both have {value} in the column "
+                f"{self.header[column]}. Correct one of them"
+            )
+        return False
+
+    def _first_shared_value(self, column: int, rows: list[Row]) -> tuple[str, str, str] | None:
+        """Return a value that two different students have in a column, followed by their names, or None."""
         owners: dict[str, str] = {}
         for row in rows:
-            if plain(row[column]) in _NO_ID or _ROUNDED.search(row[column]):  # a placeholder, or a damaged number
+            value = row[column]
+            if plain(value) in _NO_ID or _ROUNDED.search(value):  # a placeholder, or a damaged number
                 continue
             name = self._person_in(row).name
-            first_owner = owners.setdefault(comparable_id(row[column]), name)
-            if plain(first_owner) == plain(name):  # the value is new, or the student is listed twice
-                continue
-            if _OWN_IDS.fullmatch(self.header[column]):
-                raise RaftLabError(
-                    f"{self._path}: {first_owner} and {name} both have {row[column]} in the column "
-                    f"{self.header[column]}. Correct one of them"
-                )
-            return False
-        return True
+            first_owner = owners.setdefault(comparable_id(value), name)
+            if plain(first_owner) != plain(name):  # the same student may be listed twice
+                return value, first_owner, name
+        return None
 
     def _rows_by_person(self, rows: list[Row]) -> dict[Person, list[Row]]:
         rows_by_person: defaultdict[Person, list[Row]] = defaultdict(list)

@@ -62,25 +62,36 @@ def in_time(submission: Submission, due: str, roster: Roster | None, latest: boo
     """
     extension = _extension(submission.student, due, roster)
     own_due = extension or due
-    times_matter = bool(due) or latest
+    has_deadline = bool(due)
+    times_matter = has_deadline or latest
     notebooks = []
     files_by_remark = defaultdict(list)
     for notebook in submission.notebooks:
         reported = _reported_time(notebook, submission.student, roster)
         time = _known_time(reported, own_due)
-        # Canvas's mark is about the deadline of the class, so it says nothing about an extension.
-        is_marked_late = reported == LATE and not extension
-        can_compare_times = bool(time and own_due)
-        is_late = time > own_due if can_compare_times else is_marked_late
-        has_unknown_time = not time and reported != ON_TIME
-        has_code = bool(notebook.cells or notebook.files)
+        is_late = _is_late(reported, time, own_due, has_extension=bool(extension))
         if is_late:
-            files_by_remark[_late_remark(time, counted=not due)].append(notebook.name)
-        elif times_matter and has_unknown_time and has_code:
+            files_by_remark[_late_remark(time, counted=not has_deadline)].append(notebook.name)
+        elif times_matter and _is_work_of_unknown_time(notebook, reported, time):
             files_by_remark[_UNKNOWN].append(notebook.name)
-        notebooks.append(replace(notebook, handed_in=time, too_late=is_late and bool(due)))
+        notebooks.append(replace(notebook, handed_in=time, too_late=is_late and has_deadline))
     remarks = tuple(f"{remark}: {', '.join(names)}." for remark, names in files_by_remark.items())
     return replace(submission, notebooks=tuple(notebooks), remarks=remarks, latest=latest)
+
+
+def _is_late(reported: str, time: str, own_due: str, has_extension: bool) -> bool:
+    """Compare a file's time with its student's deadline. If one of them is missing, go by Canvas's mark."""
+    if time and own_due:
+        return time > own_due
+    # Canvas's mark is about the deadline of the class, so it says nothing about an extension.
+    return reported == LATE and not has_extension
+
+
+def _is_work_of_unknown_time(notebook: Notebook, reported: str, time: str) -> bool:
+    """Return whether a file has code, but neither a known time nor Canvas's word that it came in time."""
+    if time or reported == ON_TIME:
+        return False
+    return bool(notebook.cells or notebook.files)
 
 
 def unchecked(submissions: Sequence[Submission], due: str, roster: Roster | None) -> Iterator[str]:
@@ -194,7 +205,8 @@ def _known_time(text: str, due: str) -> str:
     time = local_time(text)
     is_only_a_day = not isinstance(read_date(text), datetime)
     is_on_the_due_day = time.partition(" ")[0] == due.partition(" ")[0]
-    if is_only_a_day and is_on_the_due_day and time > due:
+    day_ends_after_deadline = time > due  # `local_time` turns a day into its last minute
+    if is_only_a_day and is_on_the_due_day and day_ends_after_deadline:
         return ""
     return time
 

@@ -62,6 +62,17 @@ def entries(path: Path) -> list[tuple[tuple[str, ...], Zipped]]:
     Raises:
         RaftLabError: the zip file is damaged, too large, or needs a password.
     """
+    archive = _opened(path)
+    files = [(_parts(entry), Zipped(archive, entry)) for entry in archive.infolist() if not is_link(entry)]
+    files = [(parts, file) for parts, file in files if parts and parts[0] != "__MACOSX"]
+    is_all_in_one_folder = all(parts[0] == path.stem for parts, _ in files)
+    if is_all_in_one_folder:
+        return [(parts[1:], file) for parts, file in files if len(parts) > 1]  # without that folder's own entry
+    return files
+
+
+def _opened(path: Path) -> zipfile.ZipFile:
+    """Open a zip file. Raise a `RaftLabError` if it is damaged, too large, or needs a password."""
     try:
         archive = zipfile.ZipFile(path)
     except (zipfile.BadZipFile, ValueError, NotImplementedError) as error:
@@ -74,11 +85,7 @@ def entries(path: Path) -> list[tuple[tuple[str, ...], Zipped]]:
         )
     if any(entry.flag_bits & _ENCRYPTED for entry in listed):
         raise RaftLabError(f"{path} needs a password. Unpack it, and grade the folder")
-    files = [(_parts(entry), Zipped(archive, entry)) for entry in listed if not is_link(entry)]
-    files = [(parts, file) for parts, file in files if parts and parts[0] != "__MACOSX"]
-    if all(parts[0] == path.stem for parts, _ in files):
-        return [(parts[1:], file) for parts, file in files if len(parts) > 1]
-    return files
+    return archive
 
 
 def _parts(entry: zipfile.ZipInfo) -> tuple[str, ...]:

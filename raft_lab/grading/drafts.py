@@ -57,4 +57,5 @@ def _lessons_folder() -> Path:
 
 def _bare_code(source: str) -> str:
     """Return a cell without comments, blank lines and imports from this package."""
-    return "\n".join(re.findall(r"^(?![ \t]*(?:#|from raft_lab|$)).*\S", source, re.MULTILINE))
+    lines = (line.rstrip() for line in source.split("\n"))
+    return "\n".join(line for line in lines if line and not line.lstrip(" \t").startswith(("#", "from raft_lab")))

@@ -18,6 +18,7 @@ from raft_lab.grading.roster import Roster
 
 _MOST_COPIES = 4  # one student may have the same lesson under several names, such as "ada", "ada final" and "old"
 _NO_NAME = ""  # the student of a file or folder whose name does not suggest a person
+_ROOT: Parts = ()  # the outermost folder, which is always that of a class
 _NAMES_NOBODY = (
     "{} does not name a student: put each student's notebooks into a separate folder, or rename it like "
     "alice_01-leader-election.ipynb; to grade the folder of one student, use --student NAME"
@@ -106,7 +107,6 @@ class Folders:
     def __init__(self, root: Path, lessons: Collection[str] = (), roster: Roster | None = None) -> None:
         self.students: defaultdict[str, list[File]] = defaultdict(list)
         self.others: dict[str, str] = {}
-        self.unclear: set[str] = set()
         self._lessons = lessons or {task.lesson for task in GRADED.values()}
         self._roster = roster
         self._guess = cache(self._guess_student)
@@ -115,14 +115,16 @@ class Folders:
         self._found_in: defaultdict[str, set[Parts | None]] = defaultdict(set)
 
         files = files_of_a_class(root)
-        class_folders = self._find_class_folders(files)
+        doubtful_folders = self._doubtful_folders(files)
+        class_folders = {folder for folder, contents in doubtful_folders.items() if contents.are_of_a_class()}
+        class_folders.add(_ROOT)
         for parts, path in files.items():
             self._add(parts, path, depth=self._depth_of_student(parts, class_folders))
         if not self.students:
             advice = [text for text in self.others.values() if text]
             nothing = f"there is nothing to grade: {root} contains neither folders nor notebooks"
             raise RaftLabError(advice[0] if advice else nothing)
-        self.unclear |= {student for student, folders in self._found_in.items() if len(folders) > 1}
+        self.unclear = self._unclear_names(doubtful_folders)
         self._remove_blackboards_titles()
 
     def remarks(self) -> Iterator[str]:
@@ -151,22 +153,25 @@ class Folders:
     def _is_listed(self, name: str) -> bool:
         return self._roster is not None and bool(self._roster.students_called(name))
 
-    def _find_class_folders(self, files: Collection[Parts]) -> set[Parts]:
-        """Return the folders that contain the work of several students, and note the names of doubtful ones."""
-        class_folders: set[Parts] = {()}
-        for folder, contents in self._contents_of_folders(files).items():
-            if not folder:
-                continue  # the root is always that of a class
-            guess = self._guess(folder[-1])
-            if guess.is_certain:
-                continue
-            if guess.student and contents.are_unclear():
-                self.unclear.add(folder[-1])
-            if contents.are_of_a_class():
-                class_folders.add(folder)
-        return class_folders
+    def _doubtful_folders(self, files: Collection[Parts]) -> dict[Parts, _Contents]:
+        """Return the folders below the root whose names do not prove that they belong to one student."""
+        return {
+            folder: contents
+            for folder, contents in self._contents_of_folders(files).items()
+            if folder != _ROOT and not self._guess(folder[-1]).is_certain
+        }
+
+    def _unclear_names(self, doubtful_folders: dict[Parts, _Contents]) -> set[str]:
+        """Return the names that occur in several folders, and those of folders that may have several students' work."""
+        names = {student for student, folders in self._found_in.items() if len(folders) > 1}
+        for folder, contents in doubtful_folders.items():
+            may_be_a_person = self._guess(folder[-1]).student != _NO_NAME
+            if may_be_a_person and contents.are_unclear():
+                names.add(folder[-1])
+        return names
 
     def _contents_of_folders(self, files: Collection[Parts]) -> dict[Parts, _Contents]:
+        """Return what the names directly inside each folder suggest."""
         folders: defaultdict[Parts, _Contents] = defaultdict(_Contents)
         for parts in files:
             lesson = self._lesson_in(parts[-1].casefold())
@@ -184,6 +189,7 @@ class Folders:
     def _lesson_in(self, file_name: str) -> str:
         """Return the lesson that is a part of a file's name, else the whole name of a notebook or archive, else ''."""
         lesson = next((lesson for lesson in self._lessons if lesson in file_name), None)
+        # The names of the work may include a program's whole name, such as raft.py. That alone is no lesson.
         if lesson is not None and lesson != file_name:
             return lesson
         return file_name if file_name.endswith((".ipynb", ".zip")) else ""
@@ -251,13 +257,16 @@ class Folders:
         def usernames_after(title_length: int) -> list[str]:
             return ["_".join(words[title_length:]) for words in split_names]
 
-        choices = [usernames_after(length) for length in range(_count_shared_words(split_names) + 1)]
-        best = max(choices, key=lambda usernames: sum(map(self._is_listed, usernames)))
-        if any(map(self._is_listed, best)):
-            return best
+        def count_listed(title_length: int) -> int:
+            return sum(map(self._is_listed, usernames_after(title_length)))
+
+        shared_length = _count_shared_words(split_names)
+        best_length = max(range(shared_length + 1), key=count_listed)  # from no title up to all shared words
+        if count_listed(best_length) > 0:
+            return usernames_after(best_length)
         if len(names) == 1:  # there is no other name to compare it with
             return list(names)
-        return choices[-1]
+        return usernames_after(shared_length)
 
 
 def _is_no_homework(file_name: str, student: str) -> bool:

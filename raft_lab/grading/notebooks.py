@@ -121,12 +121,20 @@ def _contents(name: str, path: Path | Zipped) -> list[NamedBytes]:
     refuse_unreadable(path)
     may_have_code = READ.search(name) or _ends_with(name, ".txt")
     data = path.read_bytes() if may_have_code else b""  # other files are refused later by their names alone
-    files = _likely_homework(list(unpacked(name, data)))
-    if not files:  # an empty archive is reported like an empty file
-        files = [NamedBytes(name, b"")]
-    if len(files) == 1 and _ends_with(files[0].name, ".zip"):  # there is nothing but another archive
-        files = _likely_homework(list(unpacked(files[0].name, files[0].data))) or files
+    files = _unpacked_homework(NamedBytes(name, data))
     _refuse_whole_class(files)
+    return files
+
+
+def _unpacked_homework(file: NamedBytes) -> list[NamedBytes]:
+    """Return the homework in a file, which may be an archive. If that has only a zip file, unpack this one, too."""
+    files = _likely_homework(list(unpacked(file.name, file.data)))
+    if not files:  # an empty archive is reported like an empty file
+        return [NamedBytes(file.name, b"")]
+    if len(files) == 1 and _ends_with(files[0].name, ".zip"):
+        inner_archive = files[0]
+        if inner_files := list(unpacked(inner_archive.name, inner_archive.data)):
+            return _likely_homework(inner_files)
     return files
 
 

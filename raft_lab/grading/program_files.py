@@ -25,17 +25,7 @@ def read_programs(student: str, files: Sequence[File], names: Sequence[str]) -> 
         files: all that the student handed in.
         names: what the program may be called. In each upload, the first name that is present counts.
     """
-    unreadable = []
-    uploads: defaultdict[str, Upload] = defaultdict(dict)  # by time
-    # What a platform or the student's name has added in front of the name of a file or folder
-    prefix = re.compile(rf"(?:^|(?<=/))(?:{PREFIX}|{re.escape(student)}_)(?=\w)", re.IGNORECASE)
-    for file in files:
-        try:
-            for name, data in _contents(file):
-                uploads[file.time][PurePosixPath(prefix.sub("", name))] = data
-        except (Unreadable, OSError) as error:
-            unreadable.append(Notebook.from_error(file.name, error))
-
+    uploads, unreadable = _read_uploads(student, files)
     programs = []
     for time, upload in uploads.items():
         for main in _main_files(upload, names)[:MOST_NOTEBOOKS]:
@@ -44,6 +34,22 @@ def read_programs(student: str, files: Sequence[File], names: Sequence[str]) -> 
     if not programs:
         return [*unreadable, _no_program(names, uploads.values())]
     return unreadable + programs
+
+
+def _read_uploads(student: str, files: Sequence[File]) -> tuple[dict[str, Upload], list[Notebook]]:
+    """Return the uploads by their times, and the files that could not be read."""
+    uploads: defaultdict[str, Upload] = defaultdict(dict)
+    unreadable = []
+    # What a platform or the student's name has added in front of the name of a file or folder
+    prefix = re.compile(rf"(?:^|(?<=/))(?:{PREFIX}|{re.escape(student)}_)(?=\w)", re.IGNORECASE)
+    for file in files:
+        try:
+            for name, data in _contents(file):
+                original_path = PurePosixPath(prefix.sub("", name))
+                uploads[file.time][original_path] = data
+        except (Unreadable, OSError) as error:
+            unreadable.append(Notebook.from_error(file.name, error))
+    return uploads, unreadable
 
 
 def _contents(file: File) -> Iterable[NamedBytes]:

@@ -98,16 +98,17 @@ def _write_by_write(tokens: tuple[int, ...], may_write: Callable[..., Any]) -> s
         if not (isinstance(given, tuple) and len(given) == 2 and is_truth_value(given[0])):
             return f"may_write must return True or False, and what to remember, but yours returned {given!r:.60}."
         allowed, seen = given
-        highest = max(tokens[: number + 1])
-        if allowed == (token >= highest):
-            continue
-        arrived = ", ".join(map(str, tokens[: number + 1]))
-        if allowed:
+        so_far = tokens[: number + 1]
+        highest = max(so_far)
+        is_outdated = token < highest
+        arrived = ", ".join(map(str, so_far))
+        if allowed and is_outdated:
             return (
                 f"Writes arrive with the tokens {arrived}. Token {token} is from a former leader, because "
                 f"{highest} is newer. You must refuse its write, but your function allows it."
             )
-        return f"Writes arrive with the tokens {arrived}. The last one is not outdated, but yours refuses it."
+        if not allowed and not is_outdated:
+            return f"Writes arrive with the tokens {arrived}. The last one is not outdated, but yours refuses it."
     return ""
 
 
