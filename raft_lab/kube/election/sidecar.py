@@ -65,7 +65,8 @@ class SidecarElector(LeaderElector):
         if raw:  # the object has a record
             if old != self.observed_record:
                 self.set_observed_record(old)
-            if self.observed_time_us + self.config.lease_duration_us > now_us and not is_mine:
+            has_expired = now_us >= self.observed_time_us + self.config.lease_duration_us
+            if not is_mine and not has_expired:
                 return False
         if is_mine:
             record = replace(record, acquire_time_us=old.acquire_time_us)  # leader_transitions becomes 0

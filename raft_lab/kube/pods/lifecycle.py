@@ -97,10 +97,8 @@ class PodLifecycle:
         starts = previous.starts + 1 if previous else 1
         inherited = previous.settings if previous else self.settings
         settings = inherited.with_changes(changes)
-        if not identity and settings.unique_identity:
-            identity = f"{name}_{starts}"
-        elif not identity:
-            identity = previous.identity if previous else name
+        if not identity:
+            identity = _default_identity(name, starts, settings, previous)
 
         clock = PodClock(lambda: self.now_us, settings.speed, to_us(settings.offset))
         pod: Pod  # the callbacks use it only after it exists
@@ -233,7 +231,10 @@ class PodLifecycle:
         self._latest_views[pod.name] = seen
         step = self._clients.heard  # the latest step of the cluster that the pods know of
         self.views.append((step.id, tuple(self._latest_views.values())))
+        self._mark_intervals(pod, seen)
 
+    def _mark_intervals(self, pod: Pod, seen: PodView) -> None:
+        """Begin or end the pod's intervals on the timeline, so that they match its present state."""
         is_paused = seen.state == PAUSED
         facts = {
             BELIEVES: seen.believes,
@@ -244,6 +245,15 @@ class PodLifecycle:
         }
         for fact, is_true in facts.items():
             self.timeline.mark(self.now_us, pod.name, fact, is_true)
+
+
+def _default_identity(name: str, starts: int, settings: Settings, previous: Pod | None) -> str:
+    """Return the identity of a new process for which the user has not chosen one."""
+    if settings.unique_identity:
+        return f"{name}_{starts}"
+    if previous:
+        return previous.identity
+    return name
 
 
 def _latency_us(latency: tuple[float, float]) -> tuple[int, int]:

@@ -102,17 +102,31 @@ class Observer:
     def _client_of(self, revision: int) -> str:
         """Return the name of the client that has just written this revision, or "" if it has no name of its own."""
         for asked in islice(reversed(self.clients.asked), LATEST_CALLS):
-            response = asked.call.outcome
-            # The outcome may be any response, or an error. Only that of a transaction says whether it succeeded.
-            wrote = not only_reads(asked.call.request) and getattr(response, "succeeded", True)
-            if wrote and getattr(response, "revision", 0) == revision:
-                return "" if _GENERATED_NAME.match(asked.client) else _SESSION_NUMBER.sub("", asked.client)
+            if _wrote_revision(asked.call.request, asked.call.outcome, revision):
+                return _chosen_name(asked.client)
         return ""
 
     def _lease_expired(self, revision: int, holder: str) -> None:
         """Record that the lease of this revision has expired, unless a later write has replaced it."""
         if self.leases[-1].revision == revision:
             self.timeline.mark(self.clients.now_us, holder, MAY, False)
+
+
+def _wrote_revision(request: Any, outcome: object, revision: int) -> bool:
+    """Return whether a request to etcd wrote this revision. `outcome` may be any response, or an error."""
+    if only_reads(request):
+        return False
+    if not getattr(outcome, "succeeded", True):  # only the response to a transaction has this field
+        return False
+    outcome_revision: int = getattr(outcome, "revision", 0)
+    return outcome_revision == revision
+
+
+def _chosen_name(client: str) -> str:
+    """Return a client's name without its session number, or "" if the whole name was generated."""
+    if _GENERATED_NAME.match(client):
+        return ""
+    return _SESSION_NUMBER.sub("", client)
 
 
 def _watch_key(key: bytes, on_event: Callable[[Event], None]) -> Program:

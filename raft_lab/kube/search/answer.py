@@ -153,14 +153,7 @@ def can_two_work(
     counts = _fault_counts(faults)
     units_us = _units_us(durations)
 
-    limits = [
-        f"two pods with lease_duration={lease_duration:g}, renew_deadline={renew_deadline:g} and "
-        f"retry_period={retry_period:g}",
-        ", ".join(f"{name}={count}" for name, count in faults.items() if count) or "no faults",
-        "nothing else fails, and no pod starts twice",
-        f"all times are multiples of {units_us[-1] / SECOND:g} s",
-        "a request takes less than that, unless its pod is cut off or paused",
-    ]
+    limits = _general_limits(lease_duration, renew_deadline, retry_period, faults, shortest_unit_us=units_us[-1])
     if may_take_over is not None:
         may_take_over = checked(may_take_over, bool, "True or False")
         limits.append("your function was asked about 12 records; it may decide otherwise about others")
@@ -196,7 +189,23 @@ def _fault_counts(faults: Mapping[str, Any]) -> dict[Verb, int]:
     return counts
 
 
+def _general_limits(
+    lease_duration: float, renew_deadline: float, retry_period: float, faults: Mapping[str, Any], shortest_unit_us: int
+) -> list[str]:
+    """Describe the limits that every search has, for an answer without a run."""
+    allowed_faults = [f"{name}={count}" for name, count in faults.items() if count]
+    return [
+        f"two pods with lease_duration={lease_duration:g}, renew_deadline={renew_deadline:g} and "
+        f"retry_period={retry_period:g}",
+        ", ".join(allowed_faults) if allowed_faults else "no faults",
+        "nothing else fails, and no pod starts twice",
+        f"all times are multiples of {shortest_unit_us / SECOND:g} s",
+        "a request takes less than that, unless its pod is cut off or paused",
+    ]
+
+
 def _listed(counts: dict[Verb, int]) -> tuple[Verb, ...]:
+    """Return each fault as many times as it may happen, for `Question.faults`."""
     return tuple(fault for fault, count in counts.items() for _ in range(count))
 
 

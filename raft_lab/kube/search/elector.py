@@ -122,7 +122,7 @@ class Elector(NamedTuple):
 
         Each counter stops where further seconds make no difference, which keeps the number of situations finite.
         """
-        longest_overdue = self.longest_delay(rules) + 1
+        longest_overdue = self.longest_delay(rules) + 1  # the extra second tells "too late" from "just in time"
         return self._replace(
             record_age=min(self.record_age + 1, len(rules.takes) - 1),
             wakes_in=max(self.wakes_in - 1, -longest_overdue),
@@ -170,7 +170,8 @@ class Elector(NamedTuple):
     def _after_failure(self, rules: Rules) -> Elector:
         """Sleep until the next attempt, or go on at once if it is due."""
         transitions = self.transitions if self.leads else 0  # a candidate will read the number again
-        wakes_in = min(self.retries_in, self.gives_up_in) if self.turn else rules.retry
+        leader_wakes_in = min(self.retries_in, self.gives_up_in)  # for its next attempt, or to give up
+        wakes_in = leader_wakes_in if self.turn else rules.retry
         sleeping = self._replace(phase=Phase.SLEEPING, age_at_attempt=0, wakes_in=wakes_in, transitions=transitions)
         if wakes_in == 0:
             return sleeping.step(None, rules)

@@ -173,9 +173,10 @@ class Pod(NamedTuple):
             return Move(Verb.ANSWER, self._with_reply(self._reply_to_read(lease)))
         if self.has_written:  # the same record again changes nothing, not even the resourceVersion
             return Move(Verb.ANSWER, self._with_reply(ApiReply(Outcome.WRITTEN)))
-        # A create needs a missing Lease, and an update needs the present resourceVersion.
-        is_refused = lease.exists if self.elector.phase is Phase.CREATING else not self.knows_version
-        if is_refused:
+        is_create = self.elector.phase is Phase.CREATING
+        already_exists = is_create and lease.exists
+        is_conflict = not is_create and not self.knows_version  # an update needs the present resourceVersion
+        if already_exists or is_conflict:
             return Move(Verb.ANSWER, self._with_reply(ApiReply(Outcome.REFUSED)))
         return self._write_lease(lease)
 
@@ -186,6 +187,8 @@ class Pod(NamedTuple):
         return ApiReply(Outcome.RECORD, names_me=self.is_holder, changed=changed, transitions=lease.transitions)
 
     def _write_lease(self, lease: LeaseState) -> Move:
+        """Perform the pod's write. It renews the pod's turn, or begins one if the pod has none."""
+        # Its own write outdates what it knows, too: it learns the new resourceVersion only when it hears the reply.
         holder = self.outdated()._replace(is_holder=True, has_written=True)
         written = lease._replace(exists=True, transitions=self.elector.transitions)
         if self.elector.turn:

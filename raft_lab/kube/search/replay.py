@@ -114,14 +114,21 @@ def _follow(run: list[Step], electors: Electors, unit_us: int, pod_ahead: str | 
         elif step.verb in _TAKE_ONE_MESSAGE:
             due_us += _MESSAGE_US
         elif step.verb in _EVENTS:
-            at_us = due_us - _EARLY_US if step.verb in (Verb.MEND, Verb.RESUME) else due_us
-            electors.run(max(at_us - electors.now_us, 1) / SECOND)  # `run` needs a positive time
-            _cause(step.verb, electors, pod, rest_of_run_s=unit_us / SECOND * (ticks_left + 1))
+            _run_to_event(step.verb, electors, due_us)
+            units_left = ticks_left + 1  # the steps after the last tick also take time in the lab
+            _cause(step.verb, electors, pod, rest_of_run_s=unit_us / SECOND * units_left)
         if step.verb in _CHANGE_THE_LEASE:
             lease_versions += 1
             _wait_for_versions(electors, lease_versions, patience_s)
             # Count from the real time of the write. Half a message later, the reply is still on its way.
             due_us = electors.now_us + _MESSAGE_US // 2
+
+
+def _run_to_event(event: Verb, electors: Electors, due_us: int) -> None:
+    """Let time pass until an event is due. The end of a pause or a cut comes a little earlier."""
+    if event in (Verb.MEND, Verb.RESUME):
+        due_us -= _EARLY_US
+    electors.run(max(due_us - electors.now_us, 1) / SECOND)  # `run` needs a positive time
 
 
 def _cause(event: Verb, electors: Electors, pod: str, rest_of_run_s: float) -> None:

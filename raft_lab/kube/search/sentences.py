@@ -47,13 +47,9 @@ def _timed_sentences(run: list[Step], unit_s: float) -> Iterator[tuple[float, st
     """Yield when something happens, in seconds, and what. Attempts that change nothing are left out."""
     now_s = 0.0
     last_writes: dict[str, _LeaseWrite] = {}
-    # A step has only the pods before it, so the next step shows its effect. The last step has no next one.
-    for step, next_step in zip(run, [*run[1:], run[-1]], strict=True):
+    for step, before, after in _with_electors(run):
         pod = PODS[step.pod]
-        before = step.before[step.pod].elector
-        after = next_step.before[step.pod].elector
         last_write = last_writes.get(pod)
-        wrote_earlier = last_write is not None and last_write.at_s < now_s
         match step.verb:
             case Verb.TICK:
                 now_s += unit_s
@@ -62,12 +58,28 @@ def _timed_sentences(run: list[Step], unit_s: float) -> Iterator[tuple[float, st
                 yield now_s, _takes_the_lease(pod, before.age_at_attempt * unit_s)
             case Verb.RENEW:
                 last_writes[pod] = _LeaseWrite(now_s, "renewed")
-            case Verb.HEAR if wrote_earlier and before.phase in WRITES and after.leads:
+            case Verb.HEAR if _is_late_success(before, after, last_write, now_s):
                 yield now_s, _hears_late(pod, before)
             case Verb.HEAR | Verb.WAKE if before.turn and not after.turn:
                 yield now_s, f"{pod} stops working, because it could not renew the lease."
             case verb if verb in _SENTENCES:
                 yield now_s, _SENTENCES[verb].format(pod=pod, since=_since(last_write, now_s))
+
+
+def _with_electors(run: list[Step]) -> Iterator[tuple[Step, Elector, Elector]]:
+    """Yield each step, and the elector of its pod before and after it.
+
+    A step has only the pods before it, so the next step shows its effect. The last step seems to change nothing.
+    """
+    next_steps = [*run[1:], run[-1]]
+    for step, next_step in zip(run, next_steps, strict=True):
+        yield step, step.before[step.pod].elector, next_step.before[step.pod].elector
+
+
+def _is_late_success(before: Elector, after: Elector, last_write: _LeaseWrite | None, now_s: float) -> bool:
+    """Return whether a pod hears the reply to a write of an earlier second, and then believes that it leads."""
+    wrote_earlier = last_write is not None and last_write.at_s < now_s
+    return wrote_earlier and before.phase in WRITES and after.leads
 
 
 def _takes_the_lease(pod: str, waited_s: float) -> str:

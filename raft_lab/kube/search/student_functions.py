@@ -52,7 +52,9 @@ def takeover_table(may_take_over: MayTakeOver, lease: int, unit_us: int) -> tupl
         decisions = [may_take_over(record, _OBSERVED_US, now_us) for record in records]
         takes.append(any(decisions))
     # The last item covers all longer times, and a shorter table means fewer situations.
-    while len(takes) > lease + 1 and takes[-1] == takes[-2]:
+    # But an elector counts a record's age only up to the last index, and must still see its own lease expire.
+    shortest_length = lease + 1
+    while len(takes) > shortest_length and takes[-1] == takes[-2]:
         takes.pop()
     return tuple(takes)
 
