@@ -59,7 +59,9 @@ class SetOrder:
         counts = range(answered)
         first_without_order = bisect_left(counts, True, lo=1, key=lambda count: self._order(count) is None)
         explained = first_without_order - 1
-        return explained, self._order(explained) or []
+        order = self._order(explained)
+        assert order is not None  # zero results always have an order, which is why the search begins at 1
+        return explained, order
 
     def _order(self, count: int) -> list[int] | None:
         """Return an order that explains the first `count` results, or None if there is none."""

@@ -165,7 +165,9 @@ def _check_that_moments_are_listed(history: History) -> None:
     """Refuse a saved history that has times or steps, but not for all of its moments."""
     moments = {mark.at for mark in history.marks}
     for operation in history.operations:
-        moments |= {operation.called, operation.returned or 0}
+        moments.add(operation.called)
+        if operation.returned is not None:
+            moments.add(operation.returned)
     first = min(moments, default=0)
     last = max(moments, default=0)
     for listed in (history.times_us, history.steps):

@@ -168,6 +168,15 @@ def _search_all(groups: list[list[Operation]], model: Model, budget: int) -> lis
     others only look for an earlier failure. If none has failed, the unfinished ones get the rest of the budget.
     """
     searches = [Search(group, model) for group in groups]
+    searches = _run_with_equal_shares(searches, budget)
+    if any(search.failed for search in searches):
+        return searches
+    return _run_with_rest_of_budget(searches, budget)
+
+
+def _run_with_equal_shares(searches: list[Search], budget: int) -> list[Search]:
+    """Run each search for its share of the budget. In the result, `_locate_failure` has replaced the failed ones."""
+    searches = list(searches)
     equal_share = budget // max(1, len(searches))
     first_failure = inf  # the moment at which the earliest impossible operation returned
     for index, search in enumerate(searches):
@@ -177,9 +186,12 @@ def _search_all(groups: list[list[Operation]], model: Model, budget: int) -> lis
         if search.failed:
             searches[index] = _locate_failure(search, until=first_failure)
             first_failure = min(first_failure, _moment_of_failure(searches[index]))
-    if first_failure < inf:
-        return searches
+    return searches
 
+
+def _run_with_rest_of_budget(searches: list[Search], budget: int) -> list[Search]:
+    """Continue the unfinished searches until one fails. In the result, `_locate_failure` has replaced that one."""
+    searches = list(searches)
     for index, search in enumerate(searches):
         if search.found_order:
             continue

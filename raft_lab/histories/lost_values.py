@@ -53,6 +53,7 @@ class LostValues:
             result_now = self._model.reply(state, observer)
             if self._can_become(result_now, observer.result):
                 continue  # the present value explains it
+            # The argument of a cas is (old, new), and a successful cas has observed the old value.
             observed = observer.argument[0] if observer.kind == "cas" else observer.result
             can_still_be_written = self._sources_of(observed) & unplaced
             if not can_still_be_written:
@@ -63,6 +64,7 @@ class LostValues:
         """Return the operations that can leave `value`, or leave something that appends can turn into it."""
         if value not in self._sources:
             sources = self._writers.get(ANY, 0)
+            # With appends, any written value may be the beginning of `value`. Without them, it must be `value` itself.
             candidates = self._writers.keys() if self._has_appends else [value]
             for written in candidates:
                 if self._can_become(written, value):

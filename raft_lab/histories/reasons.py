@@ -81,7 +81,8 @@ class _Explanation:
             if read.kind != "read":
                 continue
             other_elements = frozenset(read.result or ())
-            if elements - other_elements and other_elements - elements:
+            one_contains_the_other = elements <= other_elements or other_elements <= elements
+            if not one_contains_the_other:
                 result = self._show(read.result)
                 return f", but {self._show(read)} by {read.client} returned {result}: each lacks what the other has"
         return ""
@@ -89,12 +90,13 @@ class _Explanation:
     def _earlier_operations(self) -> Iterator[Operation]:
         """Yield the placed operations on the same keys that returned before the impossible call, the latest first."""
         own_keys = set(self.model.keys(self.impossible) or ())
+        names_no_keys = not own_keys  # then an operation on any key may contradict the impossible one
         for operation in reversed(self.placed):
             if operation.returned is None or operation.returned >= self.impossible.called:
                 continue
             keys = self.model.keys(operation)
-            # An operation that names no keys may touch any of them.
-            if not own_keys or keys is None or own_keys.intersection(keys):
+            may_touch_own_key = keys is None or not own_keys.isdisjoint(keys)  # None stands for any key
+            if names_no_keys or may_touch_own_key:
                 yield operation
 
     def _had_already_returned(self, earlier: Operation) -> str:

@@ -164,7 +164,8 @@ class Recorder:
     def _request_for(self, op: Any, client: str, seq: int) -> _Request:
         """Return the request to which a command belongs. It is a new one, unless a session repeats the command."""
         if not client:
-            name = EARLIER if self.moment == 0 else ""  # `operations` names the clients that have no name yet
+            is_in_first_logs = self.moment == 0  # no action has been recorded yet
+            name = EARLIER if is_in_first_logs else ""  # `operations` names the clients that have no name yet
             return self._new_command(name, op)
         request = self._session_commands.get((client, seq, op))
         if request is None:
@@ -239,7 +240,9 @@ class Recorder:
         is_about_the_session = bool(request.client) and reply in (EXPIRED, ANSWERED)
         if not is_about_the_session:
             request.answer(self.moment, reply)
-        elif reply == EXPIRED and request.attempts == 1:  # with several attempts, another one may have been applied
+            return
+        was_only_attempt = request.attempts == 1  # with several attempts, another one may have been applied
+        if reply == EXPIRED and was_only_attempt:
             request.refuse(self.moment)
 
 
@@ -276,7 +279,8 @@ def _term_of_applied_entry(server: str, index: int, before: World, after: World)
     """Return the term of an entry that a server has just applied. The same step may have put it into a snapshot."""
     for world in (after, before):
         log = world.servers[server].log
-        if log.snapshot.last_included_index <= index <= log.last_index:
+        log_knows_the_term = log.snapshot.last_included_index <= index <= log.last_index
+        if log_knows_the_term:
             return log.term(index)
     return 0  # neither log has the entry; no request waits for term 0
 

@@ -140,11 +140,18 @@ def _meaning_of_first_items(events: list[Event]) -> Literal["key", "version"] | 
     calls = [event for event in events if _is_plain_call(event)]
     if not calls or not all(is_pair(call.value) for call in calls):
         return None
-    # The pair of a plain cas is [old new]. Only in [key [old new]] does its first item name something.
-    names_something = [call.kind != "cas" or isinstance(call.value[1], tuple) for call in calls]
-    if all(names_something) and all(call.value[0] is None for call in calls):
-        return "version"  # a client cannot know the version before the call, so it sends nil
-    return "key" if any(names_something) else None
+    if not any(map(_pair_begins_with_name, calls)):
+        return None
+    # A client cannot know the version before the call, so it sends nil.
+    all_names_are_nil = all(_pair_begins_with_name(call) and call.value[0] is None for call in calls)
+    return "version" if all_names_are_nil else "key"
+
+
+def _pair_begins_with_name(call: Event) -> bool:
+    """Return whether the first item of a call's pair is a key or a version."""
+    if call.kind == "cas":  # a plain cas has the pair [old new]; only [key [old new]] begins with a name
+        return isinstance(call.value[1], tuple)
+    return True
 
 
 def _is_plain_call(event: Event) -> bool:

@@ -63,8 +63,8 @@ def _is_from_porcupines_example(request: Fields) -> bool:
 
 def _join_events(events: list[Record]) -> list[Record]:
     """Join Porcupine's calls and returns to operations. The position of an event in the file is its time."""
-    operations = []
-    unfinished: dict[Any, Fields] = {}  # by Id
+    operations: list[Record] = []
+    unfinished: dict[Any, int] = {}  # by Id, the index in `operations` of each call that has not returned yet
     for time, (line, event) in enumerate(events):
         if not event.keys() >= {"kind", "id", "value"} or type(event["kind"]) is not bool:
             raise WrongFile('an event needs "Kind" (false for a call, true for its return), "Value" and "Id"', line)
@@ -73,12 +73,14 @@ def _join_events(events: list[Record]) -> list[Record]:
         if is_return:
             if number not in unfinished:
                 raise WrongFile(f"the operation with the Id {number!r} returns, but was never called", line)
-            unfinished.pop(number).update({"output": event["value"], "return": time})
+            operation = operations[unfinished.pop(number)]
+            operation.fields.update({"output": event["value"], "return": time})
         else:
             if number in unfinished:
                 raise WrongFile(f"the operation with the Id {number!r} is called twice", line)
-            unfinished[number] = {"clientid": event.get("clientid", number), "input": event["value"], "call": time}
-            operations.append(Record(line, unfinished[number]))
+            unfinished[number] = len(operations)
+            fields = {"clientid": event.get("clientid", number), "input": event["value"], "call": time}
+            operations.append(Record(line, fields))
     return operations
 
 

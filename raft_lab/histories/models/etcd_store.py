@@ -55,7 +55,8 @@ def _apply(state: _State, operation: Operation) -> tuple[_State, Any]:
     for part in txn.branch(holds):
         data, reply = _apply_part(data, part, old_revision + 1)
         replies.append(reply)
-    revision = old_revision if data is old_data else old_revision + 1
+    has_written = data is not old_data  # `_apply_part` returns the same object unless it writes
+    revision = old_revision + 1 if has_written else old_revision
     if operation.unknown and not _can_have_created(operation, revision):
         return state, None  # it cannot have happened here, so it counts as if it had never happened
     return (revision, data), (revision, holds, tuple(replies))

@@ -71,7 +71,9 @@ def _merge_field(obj: dict[str, Any], name: str, value: Any, path: tuple[str, ..
         obj.pop(name, None)
     elif field_path in MERGE_KEYS and isinstance(value, list):
         obj[name] = _merged_list(obj.get(name, []), value, MERGE_KEYS[field_path])
-    elif not name.startswith("$setElementOrder/"):
+    elif name.startswith("$setElementOrder/"):
+        pass  # new items are always added at the end
+    else:
         obj[name] = strategically_merged(obj.get(name), value, field_path)
 
 

@@ -44,12 +44,15 @@ def read(keys: Range, resource_version: str) -> Program:
         return (yield keys)
     # Any member may answer from its own state, as kube-apiserver does from its cache.
     response = yield replace(keys, serializable=True)
-    waited_us = 0
+    if response.revision >= oldest_acceptable:
+        return response
+    # That member may only be behind, so ask for the newest state at once. After that, wait for the store to get there.
+    response = yield keys
+    waited_us = POLL_US  # the first attempt counts toward the timeout like the others
     while response.revision < oldest_acceptable:
         if waited_us >= FRESHNESS_TIMEOUT_US:
             raise errors.too_large_resource_version(oldest_acceptable, response.revision)
-        if waited_us:  # the first time, that member may only be behind, so ask for the newest state at once
-            yield Pause(POLL_US)
+        yield Pause(POLL_US)
         response = yield keys
         waited_us += POLL_US
     return response
@@ -102,10 +105,11 @@ def list_objects(request: List) -> Program:
         keys = Range(position.key, end, limit=limit, revision=position.revision)
         response: RangeResponse = yield from _read_part(request, keys, prefix)
         items += _selected_objects(response, is_selected)
-        revision = position.revision or response.revision
+        has_read_newest_state = position.revision == 0
+        revision = response.revision if has_read_newest_state else position.revision
         if not response.more:
             return _as_list(kind, items, {"resourceVersion": str(revision)})
-        next_key = response.kvs[-1].key + b"\0"
+        next_key = response.kvs[-1].key + b"\0"  # the smallest key after the last one that was read
         if request.limit and len(items) >= request.limit:
             return _as_list(kind, items, _page_metadata(request, response, _Position(revision, next_key), prefix))
         position = _Position(0 if has_lost_revision else revision, next_key)

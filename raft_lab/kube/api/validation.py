@@ -74,6 +74,10 @@ def annotations_are_too_long(annotations: Mapping[str, str]) -> bool:
     return sum(len(key.encode()) + len(value.encode()) for key, value in annotations.items()) > MOST_ANNOTATION_BYTES
 
 
+def _is_config_key(key: str) -> bool:
+    return not CONFIG_KEY.objection(key) and key not in (".", "..")
+
+
 # Each of the following functions yields what is wrong with one part of an object.
 
 
@@ -117,7 +121,8 @@ def _owner(path: str, owner: Mapping[str, Any]) -> Iterator[Cause]:
 
 def _qualified_name(path: str, text: str) -> Iterator[Cause]:
     prefix, slash, name = text.rpartition("/")
-    if (slash and SUBDOMAIN.objection(prefix)) or QUALIFIED.objection(name):
+    has_invalid_prefix = bool(slash and SUBDOMAIN.objection(prefix))  # the prefix is optional
+    if has_invalid_prefix or QUALIFIED.objection(name):
         yield invalid_value(path, text, QUALIFIED.message)
 
 
@@ -177,12 +182,14 @@ def _port(path: str, port: dict[str, Any], needs_name: bool) -> Iterator[Cause]:
 
 def _config_map(config: Object) -> Iterator[Cause]:
     data, binary = config.get("data", {}), config.get("binaryData", {})
-    for field, entries in (("data", data), ("binaryData", binary)):
-        for key in entries:
-            if CONFIG_KEY.objection(key) or key in (".", ".."):
-                yield invalid_value(f"{field}[{key}]", key, CONFIG_KEY.message)
-            elif field == "data" and key in binary:
-                yield invalid_value(f"{field}[{key}]", key, "duplicate of key present in binaryData")
+    for key in data:
+        if not _is_config_key(key):
+            yield invalid_value(f"data[{key}]", key, CONFIG_KEY.message)
+        elif key in binary:
+            yield invalid_value(f"data[{key}]", key, "duplicate of key present in binaryData")
+    for key in binary:
+        if not _is_config_key(key):
+            yield invalid_value(f"binaryData[{key}]", key, CONFIG_KEY.message)
     text_bytes = sum(len(text.encode()) for text in data.values())
     binary_bytes = sum(len(encoded) * 3 // 4 for encoded in binary.values())  # base64 has four letters for three bytes
     if text_bytes + binary_bytes > MOST_CONFIG_BYTES:

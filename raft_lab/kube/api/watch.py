@@ -31,14 +31,16 @@ def start_watch(request: Watch) -> Program:
     key, end = key_range(request)
     revision = parse_resource_version(request.resource_version)
     first_events: list[Object] = []
-    if revision == 0 or request.initial_events:
+    names_no_revision = revision == 0  # the resourceVersion is "" or "0"
+    if names_no_revision or request.initial_events:
         existing = yield from read(Range(key, end), request.resource_version)
         objects = map(from_store, existing.kvs)
         first_events = [_event("ADDED", obj) for obj in objects if is_selected(obj)]
         revision = existing.revision
     if request.initial_events and request.bookmarks:
         first_events.append(bookmark(request, revision, ends_initial_events=True))
-    store_watch = WatchCreate(key, end, revision + 1, prev_kv=True, progress_notify=request.bookmarks)
+    first_unseen_revision = revision + 1
+    store_watch = WatchCreate(key, end, first_unseen_revision, prev_kv=True, progress_notify=request.bookmarks)
     return WatchStart(tuple(first_events), store_watch)
 
 

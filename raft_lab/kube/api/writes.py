@@ -159,7 +159,10 @@ def _write(kind: Kind, request: Update | Patch, change: Callable[[Object | None]
     """
     key = kind.key(request.namespace, request.name)
     current = yield etcd.Range(key)
-    while current.kvs:
+    while True:
+        if not current.kvs:
+            # The object does not exist. Unless this request may create it, `change` raises NotFound.
+            return (yield from _insert(kind, request, change(None), clock))
         kv = current.kvs[0]
         before = from_store(kv)
         draft = change(before)
@@ -180,8 +183,6 @@ def _write(kind: Kind, request: Update | Patch, change: Callable[[Object | None]
         if response.succeeded:
             return ApiResponse(200, with_resource_version(after, response.revision), draft.unknown_fields)
         current = response.responses[0]  # the failed transaction has read the key again
-    # The object does not exist. Unless this request may create it, `change` raises NotFound.
-    return (yield from _insert(kind, request, change(None), clock))
 
 
 def _is_finalized(obj: Object) -> bool:
@@ -214,7 +215,9 @@ def delete(request: Delete, clock: Clock) -> Program:
         raise ApiError(403, "Forbidden", message, kind.details(request.name))
     key = kind.key(request.namespace, request.name)
     current = yield etcd.Range(key)
-    while current.kvs:  # as in `_write`, repeat until nobody else wrote in between
+    while True:  # as in `_write`, repeat until nobody else wrote in between
+        if not current.kvs:
+            raise errors.not_found(kind, request.name)
         kv = current.kvs[0]
         before = from_store(kv)
         _check_preconditions(kind, request, before["metadata"])
@@ -232,7 +235,6 @@ def delete(request: Delete, clock: Clock) -> Program:
         if response.succeeded:
             return ApiResponse(200, body)
         current = response.responses[0]  # the failed transaction has read the key again
-    raise errors.not_found(kind, request.name)
 
 
 def _check_preconditions(kind: Kind, request: Delete, stored: Object) -> None:
@@ -283,13 +285,17 @@ def _with_address(kind: Kind, obj: Object, namespace: str, name: str) -> Object:
     """Return the object with the request's namespace and name, or refuse it if it has others. A create has no name."""
     meta = dict(obj["metadata"])
     if kind.namespaced:
-        if meta.setdefault("namespace", namespace) != namespace:
+        meta.setdefault("namespace", namespace)
+        if meta["namespace"] != namespace:
             why = "the namespace of the provided object does not match the namespace sent on the request"
             raise errors.bad_request(why)
     else:
         meta.pop("namespace", None)
-    if name and meta.setdefault("name", name) != name:
-        raise errors.bad_request(f"the name of the object ({meta['name']}) does not match the name on the URL ({name})")
+    if name:
+        meta.setdefault("name", name)
+        if meta["name"] != name:
+            why = f"the name of the object ({meta['name']}) does not match the name on the URL ({name})"
+            raise errors.bad_request(why)
     return {**obj, "metadata": meta}
 
 
