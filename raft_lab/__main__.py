@@ -19,22 +19,38 @@ def installed(checkout: Path) -> str:
     python = str(folder / ("Scripts/python.exe" if os.name == "nt" else "bin/python"))
     record = folder / "raft_lab.txt"  # which checkout was installed, with which requirements
     wanted = f"{checkout}\n{(checkout / 'pyproject.toml').read_text(encoding='utf-8')}"
-    done = record.read_text(encoding="utf-8") if record.exists() else ""
-    if done == wanted:
+    recorded = record.read_text(encoding="utf-8") if record.exists() else ""
+    if recorded == wanted:
         return python
-    was_moved = done and not done.startswith(f"{checkout}\n")  # then its programs do not start any more
-    is_old = f"import sys; sys.exit(sys.version_info < {OLDEST_PYTHON})"
-    if was_moved or not Path(python).exists() or _call(python, "-c", is_old):
-        check_python()
-        if _call(sys.executable, "-m", "venv", "--clear", str(folder)):
-            sys.exit(1)
+    was_moved = recorded and not recorded.startswith(f"{checkout}\n")  # then its programs do not start any more
+    if was_moved or not _is_usable(python):
+        _create_environment(folder)
+    _install(checkout, python)
+    record.write_text(wanted, encoding="utf-8")
+    return python
+
+
+def _is_usable(python: str) -> bool:
+    """Return whether this Python exists and is new enough."""
+    fail_if_old = f"import sys; sys.exit(sys.version_info < {OLDEST_PYTHON})"
+    return Path(python).exists() and _call(python, "-c", fail_if_old) == 0
+
+
+def _create_environment(folder: Path) -> None:
+    """Replace what is in `folder` with a new virtual environment. Stop if that fails."""
+    check_python()
+    if _call(sys.executable, "-m", "venv", "--clear", str(folder)) != 0:
+        sys.exit(1)
+
+
+def _install(checkout: Path, python: str) -> None:
+    """Install the checkout into the environment of `python`. Stop if that fails."""
     sys.stderr.write("Installing raft_lab and JupyterLab into the folder .venv. This takes a few minutes.\n")
     _call(python, "-m", "ensurepip", stdout=subprocess.DEVNULL)  # uv creates environments without pip
     has_grpc = "ARM64" not in sys.version  # on Windows, grpcio has no package for this processor
-    if _call(python, "-m", "pip", "install", "-q", "-e", f"{checkout}[serve]" if has_grpc else str(checkout)):
+    requirement = f"{checkout}[serve]" if has_grpc else str(checkout)
+    if _call(python, "-m", "pip", "install", "-q", "-e", requirement) != 0:
         sys.exit(1)
-    record.write_text(wanted, encoding="utf-8")
-    return python
 
 
 def check_python() -> None:
@@ -65,7 +81,7 @@ def main() -> int:
     return _call(*command)
 
 
-if __package__:
+if __package__:  # started with `python -m raft_lab`: there is nothing to install, so the real `main` replaces ours
     check_python()
     from raft_lab.cli.dispatch import main
 

@@ -48,8 +48,12 @@ def _quoted(word: str) -> str:
         return word
     if os.name == "nt" or not _SPECIAL.search(word):
         return f'"{word}"'
-    if "\\" in word and not re.search("[`!]", word):  # in single quotes, fish reads two backslashes as one
-        return '"' + re.sub(r'([\\"$])', r"\\\1", word) + '"'
+    # Single quotes protect the special characters, except that fish reads two backslashes in them as one.
+    needs_double_quotes = "\\" in word
+    can_be_escaped = not re.search("[`!]", word)  # in double quotes, shells disagree on a backslash before these
+    if needs_double_quotes and can_be_escaped:
+        escaped = re.sub(r'([\\"$])', r"\\\1", word)
+        return f'"{escaped}"'
     return shlex.quote(word)
 
 

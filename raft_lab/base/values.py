@@ -126,10 +126,12 @@ class Chain(Generic[T]):
         """Create the chain that consists of `previous` and then `item`."""
         position = previous.length if previous else 0
         items = previous.shared if previous else []
-        if len(items) == position:
+        if len(items) == position:  # no longer chain uses the list yet
             items.append(item)
-        # Check even after appending: another thread may have been quicker.
-        if item not in items[position : position + 1]:  # a longer chain has a different item there
+        # The list now has an item at `position`. It may be that of a longer chain, or of a thread that appended first.
+        # Unlike `==`, `in` does not compare an object with itself, so the item that we have just appended costs little.
+        can_share = item in items[position : position + 1]
+        if not can_share:
             items = [*items[:position], item]
         self.shared = items
         self.length = position + 1

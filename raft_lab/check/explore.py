@@ -87,9 +87,9 @@ class Report(Value):
         return self._result()
 
     def _result(self) -> str:
-        for finding in (self.counterexample, self.failure, self.found):
-            if finding:
-                return f"{finding}\n({self._effort()}.)"
+        finding = self.counterexample or self.failure or self.found  # a search ends with at most one of these
+        if finding:
+            return f"{finding}\n({self._effort()}.)"
         lines = [self._nothing_is_broken()]
         if self.has_goal:
             lines.append("None of these runs makes your condition (until=…) true.")
@@ -193,8 +193,8 @@ def explore(
     system = RaftSystem(world, bounds, chosen, symmetries(world) if symmetry else ())
 
     difference = None
-    looks_for_any_mistake = not chosen_names and not has_questions
-    if single_steps and looks_for_any_mistake:
+    has_chosen_invariants = bool(chosen_names)  # an empty collection chooses none
+    if single_steps and not has_chosen_invariants and not has_questions:
         difference = single_step_difference(world.behaviour)
     report = _Exploration(system, reach or {}, until, cluster.code()).run()
     if not report.failure and (why := impurity(world.behaviour)):  # what such a class did proves nothing

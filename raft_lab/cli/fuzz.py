@@ -24,6 +24,7 @@ from raft_lab.raft import Server, switched
 if TYPE_CHECKING:
     from raft_lab.check.counterexample import Counterexample
     from raft_lab.check.fuzz.report import FuzzReport
+    from raft_lab.programs.server import Program
 
 _DEFAULT_RUNS = 100
 _DEFAULT_ACTIONS = 400
@@ -149,6 +150,7 @@ def _random_runs(options: argparse.Namespace) -> "FuzzReport":
     count = _number_of_runs(options)
     if count < 1 or options.workers < 1:
         raise RaftLabError("--seeds and --workers must be at least 1")
+    # Only if `fuzz` gets a number does it check single steps and search briefly. With --seed, it makes just the runs.
     seeds = count if options.seed is None else range(options.seed, options.seed + count)
     server = Server if options.server is None else load_server(options.server)
     server = switched(server, off=options.without, on=options.rules)
@@ -269,20 +271,12 @@ def _fuzz_program(options: argparse.Namespace) -> int:
     """Try one level after the other, until the program fails one."""
     from raft_lab.programs.level_mixes import LEVELS
     from raft_lab.programs.levels import RUNS, attempt, supported
-    from raft_lab.programs.starting import program
 
     if _has_options_for_classes(options):
         raise RaftLabError("for a program, the only options are --level, --seed, --seeds and --save")
     if options.seeds is not None and options.seeds < 1:
         raise RaftLabError("--seeds must be at least 1")
-    try:
-        server = program(options.server)
-    except HandlerError as error:
-        advice = "lessons/write-your-own-raft.md says what a program must do."
-        if options.server.endswith(".py"):
-            advice += f" To test a class instead, write {options.server}:Class."
-        raise RaftLabError(f"{error}\n{advice}") from None
-
+    server = _load_program(options.server)
     levels = [LEVELS[options.level - 1]] if options.level else supported(server)
     for level in levels:
         result = attempt(server, level, options.seed or 0, options.seeds or RUNS)
@@ -295,6 +289,19 @@ def _fuzz_program(options: argparse.Namespace) -> int:
         if not result.passed:
             return _RUN_WENT_WRONG
     return _NOTHING_FOUND
+
+
+def _load_program(place: str) -> "type[Program]":
+    """Return the class of servers that run this program. If that fails, add advice to the error."""
+    from raft_lab.programs.starting import program
+
+    try:
+        return program(place)
+    except HandlerError as error:
+        advice = "lessons/write-your-own-raft.md says what a program must do."
+        if place.endswith(".py"):
+            advice += f" To test a class instead, write {place}:Class."
+        raise RaftLabError(f"{error}\n{advice}") from None
 
 
 def _has_options_for_classes(options: argparse.Namespace) -> bool:

@@ -109,15 +109,21 @@ def _folder_for_saved_results(options: argparse.Namespace) -> Path | None:
 
 def _check_outputs(options: argparse.Namespace, saved_results: Path | None) -> None:
     """Check that everything can be written, and that no output would replace an input or another output."""
-    files = _output_files(options) + _given(options.roster, options.corrections)
-    if options.folder.is_file():
-        files.append(options.folder)
-    if len({file.resolve() for file in files}) < len(files):
-        raise RaftLabError("two options name the same file, which would be overwritten")
+    _refuse_same_file_twice(options)
     for file in _output_files(options):
         refuse_unwritable(file)
     for folder in _given(options.reports, options.gradescope, options.feedback, saved_results):
         refuse_unwritable(folder, folder=True)
+
+
+def _refuse_same_file_twice(options: argparse.Namespace) -> None:
+    inputs = _given(options.roster, options.corrections)
+    if options.folder.is_file():  # the submissions are a zip file or a single notebook
+        inputs.append(options.folder)
+    files = _output_files(options) + inputs
+    distinct_files = {file.resolve() for file in files}
+    if len(distinct_files) < len(files):
+        raise RaftLabError("two options name the same file, which would be overwritten")
 
 
 def _read_roster(options: argparse.Namespace) -> Roster | None:

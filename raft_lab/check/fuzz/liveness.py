@@ -177,7 +177,9 @@ class _QuietPeriod:
         timers_left = self._allowed_timers()
         for step in range(STEPS):
             due = self._schedule.next(self._stepper.world)
-            if due is None or not timers_left:
+            if due is None:  # nothing will ever happen again
+                break
+            if timers_left == 0:
                 break
             due_us, action = due
             if isinstance(action, Heartbeat | Timeout) and action.actor in self.healthy:
@@ -221,8 +223,10 @@ class _QuietPeriod:
         if leader is None:
             return None
         leadership = _Leadership(leader.id, leader.current_term)
-        is_time_to_retry = self._entry is None and step % RETRY_STEPS == 0
-        if leadership == self._asked and not is_time_to_retry:
+        is_new_leader = leadership != self._asked
+        was_refused = self._entry is None
+        is_time_to_retry = was_refused and step % RETRY_STEPS == 0
+        if not (is_new_leader or is_time_to_retry):
             return None
         self._asked = leadership
         self._entry = None
@@ -237,7 +241,10 @@ class _QuietPeriod:
         if goal == ELECTION:
             return self._leader() is not None
         if goal == ANSWERS:
-            return self._asked is not None and self._stepper.clients.requests[-1].result is not None
+            if self._asked is None:  # the latest request is not yet that of the present command
+                return False
+            latest_request = self._stepper.clients.requests[-1]
+            return latest_request.result is not None
         return self._entry is not None and self._is_everywhere(self._entry)
 
     def _is_everywhere(self, entry: Accepted) -> bool:

@@ -86,8 +86,10 @@ class _Game:
             self.actions.append(action)
             done, broken = run.stepper.check(action)
             violations = self.plan.counts(broken)
-            if violations or done is None:  # after a handler has failed, the run cannot go on
+            if violations:
                 return violations
+            if done is None:  # a handler has failed. That does not count in this campaign, but the run cannot go on.
+                return []
             run.note_answers(done)
             self.events.update(events_of(before, action, done))
         violation = self._check_the_end()

@@ -90,8 +90,9 @@ class _Shrinker:
         while size > 1:
             self._leave_out_blocks(size)
             size //= 2
-        while self._leave_out_blocks(1):
-            pass
+        has_shrunk = True
+        while has_shrunk:  # once an action is gone, another one may not be needed any more
+            has_shrunk = self._leave_out_blocks(1)
 
     def _leave_out_blocks(self, size: int) -> bool:
         """Try to leave out each block of `size` actions, the last one first. Return whether any could be left out."""
@@ -158,8 +159,9 @@ def _perform_until_broken(
         for violation in broken:
             if violation.invariant == wanted:
                 return performed, violation
-        handler_has_failed = done is None
-        if handler_has_failed or (broken and not ignores_others):
+        if done is None:  # a handler has failed, so the run cannot go on. `broken` has only that failure.
+            return performed, broken[0]
+        if broken and not ignores_others:
             return performed, broken[0]
     return performed, _check_the_end(stepper, wanted)
 
@@ -192,9 +194,12 @@ def _action_without(action: Action, name: str) -> Action | None:
             return None
         case act.Partition(groups):
             return act.Partition(tuple(group - {name} for group in groups))
+        case _ if action.actor == name:
+            return None
         case act.Reconfigure(voters=voters, learners=learners):
-            action = replace(action, voters=voters - {name}, learners=learners - {name})
-    return None if action.actor == name else action
+            return replace(action, voters=voters - {name}, learners=learners - {name})
+        case _:
+            return action
 
 
 def _plainer(action: Action) -> Iterator[Action]:

@@ -87,7 +87,9 @@ class Stepper:
         strong = tuple(operation for operation in history.operations if not operation.kind.endswith("(local)"))
         model = machine(server, history.start)
         verdict = check_linearizable(replace(history, operations=strong), model, budget=LINEARIZABILITY_STEPS)
-        return Violation(LINEARIZABILITY, verdict.reason) if verdict.linearizable is False else None
+        if verdict.linearizable is False:  # None means that the search gave up, and then the run counts as correct
+            return Violation(LINEARIZABILITY, verdict.reason)
+        return None
 
     def adapt(self, action: Action) -> Action | None:
         """Return an action from another run as it can happen here, or None if it cannot.
