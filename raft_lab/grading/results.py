@@ -220,10 +220,10 @@ class Results(Value):
         """If all lessons were graded, leave out those that nobody handed in, and say so. Otherwise return `self`."""
         if set(self.exercises) != set(GRADED):  # the instructor has chosen the exercises
             return self
-        marks_for_work = [mark for mark in self._all_marks() if mark.notebook or mark.corrected]
-        lessons = {GRADED[mark.exercise].lesson for mark in marks_for_work}
-        all_lessons = {task.lesson for task in GRADED.values()}
-        if not lessons or lessons == all_lessons:
+        lessons = {GRADED[mark.exercise].lesson for mark in self._all_marks() if _is_for_work_handed_in(mark)}
+        if not lessons:  # leaving out all lessons would leave nothing to show
+            return self
+        if lessons == {task.lesson for task in GRADED.values()}:  # there is nothing to leave out
             return self
         shortened = []
         for result in self.results:
@@ -284,6 +284,11 @@ class Results(Value):
         return as_csv(rows)
 
 
+def _is_for_work_handed_in(mark: Mark) -> bool:
+    """Return whether the answer came from a notebook, or the instructor has set its points."""
+    return bool(mark.notebook or mark.corrected)
+
+
 def _points_as_cells(result: Result, exercises: tuple[str, ...]) -> list[str]:
     """Return the points for each exercise, their sum, the most that was possible, and the percentage."""
     points = {mark.exercise: mark.points for mark in result.marks}
@@ -306,10 +311,13 @@ def _mistakes_in(result: Result, only_to_check: bool) -> Iterator[Mistake]:
     for reason in result.unread:
         yield Mistake(UNREAD, reason, _NO_LAYER)
     for mark in result.marks:
-        if mark.passed or mark.summary in result.unread:  # an unreadable notebook is listed only once
+        if mark.passed:
             continue
-        if mark.needs_a_look() or not only_to_check:
-            yield _mistake_of(mark)
+        if mark.summary in result.unread:  # the unreadable notebook is already listed above
+            continue
+        if only_to_check and not mark.needs_a_look():
+            continue
+        yield _mistake_of(mark)
 
 
 def _mistake_of(mark: Mark) -> Mistake:

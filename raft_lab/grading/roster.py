@@ -91,17 +91,22 @@ class Roster(ClassList):
         if is_group:
             return []  # the number is only that of the member who handed in
         by_id = self._with_id_of(submission)
-        # The ID decides if it is from the list's own platform, where another number means another student with that
-        # name. An email address from Gradescope decides only if it is on the list.
-        has_listed_address = submission.is_from_gradescope and bool(by_id)
-        if self._has_number_of_this_platform(submission) or has_listed_address:
+        if self._is_decided_by_id(submission):
             return [] if self._contradiction(submission) else by_id
         # The number may be from another system and equal an ID by chance, so the name must not contradict it.
         by_name = self._exactly(submission.name) or self._despite_damage(submission.name)
         if by_name:
             by_both = [student for student in by_name if student in by_id]
-            return by_both or by_name
+            return by_both if by_both else by_name  # the ID can only choose among students with this name
         return [student for student in by_id if resembles(self.people[student].name, submission.name)]
+
+    def _is_decided_by_id(self, submission: _NameAndId) -> bool:
+        """Return whether only a student with the submission's ID can match it, even if another has its name."""
+        if self._has_number_of_this_platform(submission):
+            return True  # on the list's own platform, another number means another student with that name
+        if submission.is_from_gradescope:
+            return bool(self._with_id_of(submission))  # an email address decides only if it is on the list
+        return False
 
     def _has_number_of_this_platform(self, submission: _NameAndId) -> bool:
         return submission.platform is self.platform and submission.id.isdigit()
@@ -234,13 +239,16 @@ class Roster(ClassList):
             if not owners:  # the student is not on the list, and keeps the name of the submission
                 owners = [result.student]
             for student in owners:
-                remarks = result.remarks
-                is_own_work = roster.students_called(result.student) == [student]
-                if student in self.rows and not is_own_work:
-                    remarks += (f"This includes the work that {result.student} handed in.",)
                 so_far = best.get(student, Result(student, key="", marks=blank_marks))
-                best[student] = _merged(so_far, result, remarks)
+                best[student] = _merged(so_far, result, roster._remarks_for(student, result))
         return Results(tuple(best.values()))
+
+    def _remarks_for(self, student: str, result: Result) -> tuple[str, ...]:
+        """Return a result's remarks for a student who gets its points. If it is a group's work, say who handed in."""
+        is_own_work = self.students_called(result.student) == [student]
+        if student in self.rows and not is_own_work:
+            return (*result.remarks, f"This includes the work that {result.student} handed in.")
+        return result.remarks
 
     def gradebook(self, results: Results, title: str) -> str:
         """Return the points as CSV that the platform can import; see `gradebook.as_table`."""

@@ -96,22 +96,28 @@ def compared_with_output(mark: Mark, task: Task, notebooks: Sequence[Notebook]) 
     if not mark.source:
         mark = replace(mark, source=_source_of_own_cell(task, notebooks)[:LONGEST_CODE])
 
-    records: list[Record] = []
-    for notebook in notebooks:
-        for shown in results_shown(task, notebook):
-            if shown.points > mark.points:
-                remark = f"The notebook shows “{shown.words}”, so an instructor should look at this answer."
-                records_in_cell = [record for record in shown.cell.records if record.task == task.name]
-                return _flagged(mark, remark, records_in_cell, shown.cell.source)
-        records += records_of(task, notebook)
+    if better := _first_better_result(mark, task, notebooks):
+        remark = f"The notebook shows “{better.words}”, so an instructor should look at this answer."
+        records_in_cell = [record for record in better.cell.records if record.task == task.name]
+        return _flagged(mark, remark, records_in_cell, better.cell.source)
 
     # A cell may hide its verdict. It still has a record if the answer earned points.
+    records = [record for notebook in notebooks for record in records_of(task, notebook)]
     was_warned = any(record.warning for record in records)
     has_lost_all_points = bool(records) and not mark.points
     if was_warned or has_lost_all_points:
         remark = "The notebook's check gave this answer points, so an instructor should look at it."
         return _flagged(mark, remark, records)
     return mark
+
+
+def _first_better_result(mark: Mark, task: Task, notebooks: Sequence[Notebook]) -> Shown | None:
+    """Return the first result in the notebooks that has more points than the mark, or None if there is none."""
+    for notebook in notebooks:
+        for shown in results_shown(task, notebook):
+            if shown.points > mark.points:
+                return shown
+    return None
 
 
 def _source_of_own_cell(task: Task, notebooks: Sequence[Notebook]) -> str:

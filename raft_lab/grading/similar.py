@@ -72,7 +72,11 @@ def same_answers(results: Results) -> list[SameAnswers]:
         students = [student for student, own in answers.items() if shared <= own]
         matches.append(SameAnswers(exercises, students))
     matches.sort(key=lambda match: (-len(match.students), -len(match.exercises), match.students))
+    return _without_subgroups(matches)
 
+
+def _without_subgroups(matches: Sequence[SameAnswers]) -> list[SameAnswers]:
+    """Leave out each match whose students are all part of one earlier match."""
     groups: list[SameAnswers] = []
     for match in matches:
         is_part_of_a_group = any(set(match.students) <= set(group.students) for group in groups)

@@ -58,7 +58,8 @@ class Submission(Value):
         if not self.latest:
             return in_time
         last_time = max((notebook.handed_in for notebook in in_time), default="")
-        return [notebook for notebook in in_time if notebook.handed_in in (last_time, "")]  # '' may be the latest, too
+        unknown_time = ""  # such a notebook may be the latest, too
+        return [notebook for notebook in in_time if notebook.handed_in in (last_time, unknown_time)]
 
 
 def _cell_names(notebook: Notebook) -> set[str]:

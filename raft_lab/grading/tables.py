@@ -98,7 +98,9 @@ def _is_strict_csv(lines: list[str], delimiter: str) -> bool:
 def _header_rank(table: list[list[str]], weight: Callable[[str], int]) -> tuple[int, bool, int]:
     """Rank a table's first row as its header: by the expected columns, then by having several, then by coming first."""
     cells = [cell for cell in table[0] if cell]
-    return sum(map(weight, cells)), len(cells) > 1, len(table)
+    has_several_columns = len(cells) > 1
+    row_count = len(table)  # the earlier the header is in the file, the more rows its table has
+    return sum(map(weight, cells)), has_several_columns, row_count
 
 
 def as_csv(rows: Iterable[Iterable[str]], formulas: bool = False) -> str:

@@ -32,7 +32,10 @@ def with_unknown_first_values(history: History, name: str) -> Model:
     known_after = _moments_after_which_keys_are_known(history)
 
     def reads(operation: Operation) -> bool:
-        """Return whether an operation changes nothing. A read that shows a first value does change what is known."""
+        """Return whether an operation changes nothing. A read that shows a first value does change what is known.
+
+        So an answered read counts only if all its keys were certainly known before it was called.
+        """
         if not model.reads(operation):
             return False
         if operation.unknown:  # without an answer, it shows no value
@@ -125,11 +128,12 @@ def _with_unknown_value(model: Model) -> Model:
     """Return a model of a single value, changed so that its state is None until an operation shows the value."""
 
     def step(state: Any, operation: Operation) -> tuple[bool, Any]:
-        if state is None:
-            observed = [value for _, value in values_observed(operation)]
-            state = observed[0] if observed else model.initial
-        if state is None:  # a read of nil has shown nothing
+        if state is not None:
+            return model.step(state, operation)
+        observed = [value for _, value in values_observed(operation)]
+        first_value = observed[0] if observed else model.initial
+        if first_value is None:  # a read of nil has shown nothing
             return True, None
-        return model.step(state, operation)
+        return model.step(first_value, operation)
 
     return replace(model, initial=None, step=step, reply=None)

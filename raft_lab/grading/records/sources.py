@@ -24,7 +24,16 @@ def definition_of(function: FunctionType) -> Definition:
     Raises:
         CannotRecord: the source is not known, for example because `exec` has made the function from a string.
     """
-    code = function.__code__
+    definition = _find_definition(function.__code__)
+    if isinstance(definition, ast.FunctionDef):
+        definition.decorator_list = []
+    _Portable().visit(definition)
+    _spell_out_private_names(definition, function.__code__)
+    return definition
+
+
+def _find_definition(code: CodeType) -> Definition:
+    """Return the `def` or `lambda` from which this code was compiled, or raise `CannotRecord`."""
     for source in _sources(code):
         try:
             tree = ast.parse(source)
@@ -32,12 +41,7 @@ def definition_of(function: FunctionType) -> Definition:
             continue
         matches = [node for node in ast.walk(tree) if isinstance(node, Definition) and _is_source_of(node, code)]
         if matches:
-            definition = matches[-1]  # of lambdas inside each other, the innermost one comes last
-            if isinstance(definition, ast.FunctionDef):
-                definition.decorator_list = []
-            _Portable().visit(definition)
-            _spell_out_private_names(definition, code)
-            return definition
+            return matches[-1]  # of lambdas inside each other, the innermost one comes last
     raise CannotRecord(f"the source code of {code.co_name} cannot be found")
 
 

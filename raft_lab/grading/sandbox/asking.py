@@ -95,6 +95,7 @@ class Asker(ABC):
         remaining = iter(steps.items())
         while batch := dict(islice(remaining, BATCH)):
             self._ask_for([step for step in batch if step not in self.known], to_the_end)
+            # If the answer stopped at a failure, the later steps are not known, and are compared as None.
             if not all(are_alike(self.known.get(step), expected) for step, expected in batch.items()):
                 return False
         return True

@@ -94,15 +94,15 @@ def find(cells: Sequence[Cell], task: Task, predefined: Collection[str]) -> Note
         NoAnswer: the notebook neither checks nor defines an answer.
     """
     search = _Search(cells, task, predefined)
-    answers = [  # the most likely ones first
+    likely_answers = [  # the most likely ones first
         *search.checked_in(search.own_cells),
         *search.checked_in(search.other_cells),
         *search.defined_in(search.own_cells),
     ]
-    note = "" if answers else _IN_ANOTHER_CELL  # because only the definitions in other cells remain
-    answers += search.defined_in(search.other_cells)
+    answers = [*likely_answers, *search.defined_in(search.other_cells)]
     if not answers:
         raise search.why_nothing_was_found()
+    note = "" if likely_answers else _IN_ANOTHER_CELL
     answers += search.with_later_corrections(answers[0])
     return NotebookAnswers(cells, _without_duplicates(answers), note, _compiler_flags(search.slicer.statements))
 

@@ -46,16 +46,22 @@ class _Kernel:
         """
         waiting = statements
         while waiting:
-            failures = []
-            for statement in waiting:
-                error = self._try(statement)
-                if error is not None:
-                    failures.append((statement, error))
+            failures = self._try_each(waiting)
             to_repeat = [statement for statement, _ in failures if self._is_still_needed(statement)]
-            if len(to_repeat) == len(waiting):
+            has_progressed = len(to_repeat) < len(waiting)
+            if not has_progressed:
                 _, first_error = failures[0]
                 raise first_error
             waiting = to_repeat
+
+    def _try_each(self, statements: Sequence[Statement]) -> list[tuple[Statement, BaseException]]:
+        """Run each statement once, and return those that failed, with their errors."""
+        failures = []
+        for statement in statements:
+            error = self._try(statement)
+            if error is not None:
+                failures.append((statement, error))
+        return failures
 
     def _try(self, statement: Statement) -> BaseException | None:
         """Run a statement, and return its error if it fails."""
@@ -74,4 +80,5 @@ class _Kernel:
 
     def _is_still_needed(self, failed: Statement) -> bool:
         """Return whether a failed statement should define a name that neither it nor a later statement has defined."""
-        return any(self.defined_at.get(name, -1) < failed.place for name in failed.binds - {UNKNOWN_NAMES})
+        never = -1  # a place before the first statement
+        return any(self.defined_at.get(name, never) < failed.place for name in failed.binds - {UNKNOWN_NAMES})

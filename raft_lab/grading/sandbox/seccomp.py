@@ -94,11 +94,12 @@ def _refuse_new_calls() -> list[bytes]:
 
 def _refuse_by_rule(rule: Mapping[str, Any], call_number: int) -> list[bytes]:
     """Translate one line of `system_calls.toml`."""
-    argument, operator, value = rule.get("when") or rule.get("unless") or _ALWAYS
     if "unless" in rule:
-        comparison = _instruction(BPF_JMP_JEQ, value, skip_if_true=1)
+        argument, operator, value = rule["unless"]
+        comparison = _instruction(BPF_JMP_JEQ, value, skip_if_true=1)  # a call that matches skips the refusal
     else:
-        comparison = _instruction(BPF_JMP_JEQ, value, skip_if_false=1)
+        argument, operator, value = rule.get("when", _ALWAYS)
+        comparison = _instruction(BPF_JMP_JEQ, value, skip_if_false=1)  # only a call that matches reaches the refusal
     for_this_call = [
         _instruction(BPF_LD_W_ABS, _ARGUMENTS_OFFSET + _ARGUMENT_SIZE * argument),
         _instruction(BPF_ALU_AND, value if operator == "&" else _ALL_BITS),

@@ -123,7 +123,8 @@ class Slicer:
         while waiting:
             name, used_at = waiting.pop()
             start = self._last_replacement(name, before=min(used_at, end))  # a chosen statement may be below `end`
-            if name in covered_from and covered_from[name] <= start:
+            is_already_covered = name in covered_from and covered_from[name] <= start
+            if is_already_covered:
                 continue
             covered_from[name] = start
             for statement in (*self._giving_value_to(name, start, end), *self._star_imports(start, end)):
@@ -150,7 +151,9 @@ class Slicer:
             return statements
         if definitions := self._binding.get(name):
             statements += [statement for statement in touching if statement.cell == definitions[0].cell]
-        return statements or self._binding.get(UNKNOWN_NAMES, [])
+        if statements:
+            return statements
+        return self._binding.get(UNKNOWN_NAMES, [])
 
     def _star_imports(self, start: int, end: int) -> Iterator[Statement]:
         for statement in self._binding.get(UNKNOWN_NAMES, ()):

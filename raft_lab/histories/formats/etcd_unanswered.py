@@ -49,9 +49,9 @@ def _answer_writes_that_were_read(operations: list[Operation]) -> list[Operation
             if (key, value) not in writers:
                 raise HistoryError(f"no request in the file wrote {value!r} to {key!r}, but {_ADVICE}")
             writer, *other_writers = writers[key, value]
-            write = settled[writer.position]
             if other_writers:
                 continue  # the read does not show which of them has happened
+            write = settled[writer.position]
             if write.unknown and write.called <= read_returned:
                 settled[writer.position] = _with_answer(write, writer.if_comparisons_hold, revision, read_returned)
     return settled
@@ -86,7 +86,7 @@ def _values_read(operation: Operation) -> Iterator[tuple[str, str, int]]:
 
 
 def _with_answer(write: Operation, holds: bool, revision: int, returned: int) -> Operation:
-    """Return the write with an answer. That is only possible if all its parts are puts, whose replies are empty."""
+    """Return the write with an answer, or unchanged unless all its parts are puts, whose replies are empty."""
     executed = Txn.of(write.argument).branch(holds)
     if any(kind_of_part(part) != "put" for part in executed):
         return write
@@ -103,7 +103,8 @@ def _free_revisions(operations: list[Operation]) -> tuple[int, ...]:
     possible_writers = sum(map(_may_have_changed_data, operations))  # each of them creates at most one revision
     if len(unexplained) > possible_writers:
         raise HistoryError(f"the file has {len(explained):,} of {newest - _FIRST_REVISION:,} changes, but {_ADVICE}")
-    return (*unexplained, newest + 1)
+    first_unseen = newest + 1
+    return (*unexplained, first_unseen)
 
 
 def _revision_after(operation: Operation) -> int:
