@@ -52,12 +52,14 @@ def _appends_more_noops(case: Case) -> bool:
     was_leader = case.before.is_leader and case.before.current_term == actual.current_term
     if was_leader or not (expected.is_leader and actual.is_leader):
         return False
-    end = expected.log.last_index
-    is_longer = actual.log.first_index <= end + 1 <= actual.log.last_index
-    if not is_longer or not actual.log.same_prefix(expected.log, end):
+    extra_indexes = range(expected.log.last_index + 1, actual.log.last_index + 1)
+    if not extra_indexes:
+        return False
+    has_compacted_extra_entries = extra_indexes.start < actual.log.first_index
+    if has_compacted_extra_entries or not actual.log.same_prefix(expected.log, expected.log.last_index):
         return False
     noop = Entry(actual.current_term, Noop())
-    return all(actual.log.entry(index) == noop for index in range(end + 1, actual.log.last_index + 1))
+    return all(actual.log.entry(index) == noop for index in extra_indexes)
 
 
 def _waits(case: Case) -> bool:
@@ -83,6 +85,7 @@ def _refuses_vote_in_silence(case: Case) -> bool:
         if not is_refusal:
             return False
     expected = case.expected.state
+    # Raft's refusal may be waiting for the disk, which makes it part of the state.
     return replace(case.actual.state, waiting=expected.waiting) == expected
 
 

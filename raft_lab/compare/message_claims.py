@@ -148,7 +148,10 @@ def _compare_match_index(case: Case, expected: _ReplicationReply, actual: _Repli
 
 
 def _compare_hints(case: Case, expected: rpc.AppendEntriesReply, actual: rpc.AppendEntriesReply) -> Contrast | None:
-    """Check that a refusal names the refused index, and suggests no later entry to try next."""
+    """Check that a refusal names the refused index, and suggests no later entry to try next.
+
+    A free class may also suggest a later one, up to the first entry that its log lacks.
+    """
     refused_index = expected.prev_log_index
     if actual.prev_log_index != refused_index:
         return Contrast(f"The reply's prevLogIndex should be {refused_index};", f"yours is {actual.prev_log_index}.")
@@ -195,6 +198,11 @@ def sending(case: Case) -> Contrast | None:
     for sent in case.actual.messages:
         if contrast := _check_message(case, sent):
             return contrast
+    return _check_handover(case)
+
+
+def _check_handover(case: Case) -> Contrast | None:
+    """Check that a leader tells its successor to start an election when Raft does."""
     if not case.expected.state.is_leader:
         return None  # a leader that leaves the cluster need not appoint a successor
     for sent in case.expected.messages:
@@ -357,10 +365,15 @@ def _compare_rounds_in_replies(case: Case) -> Contrast | None:
         return Contrast(
             f"The reply should carry the round of its request, {expected.round};", f"yours carries {actual.round}."
         )
+    return _compare_lease_starts(case, expected, actual)
+
+
+def _compare_lease_starts(case: Case, expected: _ReplicationReply, actual: _ReplicationReply) -> Contrast | None:
+    """Check a reply's `sent_at`. The leader's lease begins then, so an earlier time is safe, and a later one is not."""
     request = case.message
     if not isinstance(request, _Replication):
         return None
-    # The leader's lease begins at this time. So an earlier one is safe, and a later one is not.
+    # A reply may return the time of its request even where Raft's does not, but not to a leader of an old term.
     latest = expected.sent_at if case.is_stale else request.sent_at
     if actual.sent_at > latest:
         return Contrast("The reply's sent_at should be that of its request;", f"yours is {actual.sent_at}.")

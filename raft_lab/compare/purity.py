@@ -213,9 +213,17 @@ def _try_step(server: type[Server], situation: Situation) -> Outcome | None:
     try:
         return server.step(situation.state, event, situation.now)
     except HandlerError as error:
-        if "takes too long" in str(error) or "without an end" in str(error):
+        if _is_about_endless_work(error):
             raise
         return None
+
+
+def _is_about_endless_work(error: HandlerError) -> bool:
+    """Return whether an error reports endless work or an endlessly nested value. Only its text shows that.
+
+    The texts come from `work_limit.py` and `step.py` in `raft/guard/`.
+    """
+    return "takes too long" in str(error) or "without an end" in str(error)
 
 
 def as_bag(outcome: Outcome | None) -> object:

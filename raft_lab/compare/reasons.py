@@ -126,7 +126,8 @@ def _append_rule(follower: State, request: rpc.AppendEntries) -> str:
     if not log.matches(request.prev_log_index, request.prev_log_term):
         return "append: other term before"
     for index, entry in enumerate(request.entries, start=request.prev_log_index + 1):
-        if log.first_index <= index <= log.last_index and log.term(index) != entry.term:
+        is_stored = log.first_index <= index <= log.last_index
+        if is_stored and log.term(index) != entry.term:
             return "append: conflict"
     last_new_index = request.prev_log_index + len(request.entries)
     return "append: short" if last_new_index < log.last_index else "append: new"

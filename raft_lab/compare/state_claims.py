@@ -5,7 +5,7 @@ from raft_lab.compare.allowances import leads_without_noop
 from raft_lab.compare.case import Case, Contrast, compare_values
 from raft_lab.compare.wording import log_in_words, role_in_words
 from raft_lab.raft import Log, Server, Snapshot, messages as rpc
-from raft_lab.raft.machine import Session
+from raft_lab.raft.machine import Machine, Session
 from raft_lab.raft.state import Candidate, Compact, Follower, Leader, PreCandidate
 
 # Terms and roles
@@ -109,7 +109,9 @@ def _deletes_the_conflict(case: Case) -> bool:
         return False
     index = request.prev_log_index
     expected_log = case.expected.state.log
-    if not case.before.commit_index < index <= expected_log.last_index:
+    is_committed = index <= case.before.commit_index
+    is_missing = index > expected_log.last_index
+    if is_committed or is_missing:
         return False
     conflicts = expected_log.term(index) != request.prev_log_term
     return conflicts and case.actual.state.log == expected_log.truncate(index)
@@ -130,11 +132,24 @@ def state_machine(case: Case) -> Contrast | None:
     actual = case.actual.state.machine
     if expected == actual:
         return None
+    if contrast := _compare_keys(expected, actual):
+        return contrast
+    if contrast := _compare_sessions(expected, actual):
+        return contrast
+    return Contrast("The state machine should be the result of the applied entries;", "with your code, it is not.")
+
+
+def _compare_keys(expected: Machine, actual: Machine) -> Contrast | None:
+    """Name the first key whose values differ. Return None if there is none, or if the data is not a map."""
     if isinstance(expected.data, FrozenMap) and isinstance(actual.data, FrozenMap):
         for key in sorted(expected.data.keys() | actual.data.keys(), key=str):
             name = f"In the state machine, {key}"
             if contrast := compare_values(name, expected.data.get(key, "unset"), actual.data.get(key, "unset")):
                 return contrast
+    return None
+
+
+def _compare_sessions(expected: Machine, actual: Machine) -> Contrast | None:
     for client in sorted(expected.sessions.keys() | actual.sessions.keys()):
         expected_session = expected.sessions.get(client)
         actual_session = actual.sessions.get(client)
@@ -143,7 +158,7 @@ def state_machine(case: Case) -> Contrast | None:
                 f"{client}'s session should now be {_session_in_words(expected_session)};",
                 f"with your code, it is {_session_in_words(actual_session)}.",
             )
-    return Contrast("The state machine should be the result of the applied entries;", "with your code, it is not.")
+    return None
 
 
 def _session_in_words(session: Session | None) -> str:
@@ -168,14 +183,23 @@ def progress(case: Case) -> Contrast | None:
         tracked = ", ".join(sorted(actual.progress)) or "no server"
         return Contrast(f"The leader should track the progress of {wanted};", f"your code tracks {tracked}.")
     for peer in sorted(expected.progress):
-        match_index = expected.progress[peer].match_index
-        if contrast := compare_values(f"matchIndex for {peer}", match_index, actual.progress[peer].match_index):
+        if contrast := _compare_indexes(case, peer, expected, actual):
             return contrast
-        allowed = range(match_index + 1, _highest_next_index(case, peer, expected) + 1)
-        next_index = actual.progress[peer].next_index
-        if next_index not in allowed:
-            return compare_values(f"nextIndex for {peer}", " or ".join(map(str, allowed)), next_index)
     return None
+
+
+def _compare_indexes(case: Case, peer: str, expected: Leader, actual: Leader) -> Contrast | None:
+    """Compare matchIndex and nextIndex for one `peer`."""
+    match_index = expected.progress[peer].match_index
+    if contrast := compare_values(f"matchIndex for {peer}", match_index, actual.progress[peer].match_index):
+        return contrast
+    first_unconfirmed = match_index + 1
+    highest = _highest_next_index(case, peer, expected)
+    allowed = range(first_unconfirmed, highest + 1)
+    next_index = actual.progress[peer].next_index
+    if next_index in allowed:
+        return None
+    return compare_values(f"nextIndex for {peer}", " or ".join(map(str, allowed)), next_index)
 
 
 def _highest_next_index(case: Case, peer: str, expected: Leader) -> int:

@@ -116,7 +116,7 @@ def _uncommitted_sale_is_shown(world: World) -> bool:
 
 
 def _owners_of_seat_14(world: World) -> list[str]:
-    """Return what each running server shows for the seat."""
+    """Return what each running server shows for the seat: its owner, or '' if it is free."""
     return [state.machine.data.get("seat14", "") for state in _running(world)]
 
 

@@ -16,25 +16,30 @@ def not_allowed(answer: object) -> str:
     """Return why an answer could not be graded because of what it uses, or ''."""
     if package_of(answer) not in _OWN_PACKAGES:  # it was imported from a module, not written in a notebook
         return ""
-    used = _what_is_used(answer)
-    if foreign_packages := used - LIBRARIES - _OWN_PACKAGES - _OUTSIDE_WORLD:
+    packages = _packages_used(answer)
+    if foreign_packages := packages - LIBRARIES - _OWN_PACKAGES - _OUTSIDE_WORLD:
         return f"Not allowed: {NOT_ALLOWED.format(min(foreign_packages))}."
     if isinstance(answer, type):  # `refuse_impure` checks whether a class uses the outside world
         return ""
-    if outside_world := used & _OUTSIDE_WORLD:
+    if outside_world := (packages | _names_used(answer)) & _OUTSIDE_WORLD:
         return f"Your function uses {min(outside_world)}, but it may use only its arguments."
     return ""
 
 
-def _what_is_used(answer: object) -> set[str]:
-    """Return the packages that an answer's code uses, and the names by which it reaches the outside world."""
+def _packages_used(answer: object) -> set[str]:
+    """Return the packages that an answer's code imports, and those from which its outside values come."""
     code = student_code(answer)
     used = {module.split(".")[0] for module in imports_in(code.codes)}
     for function in code.functions:
-        packages = {name: package_of(value) for name, value in outside_values(function).items()}
-        used.update(packages.values())
-        # A student's own `open` or `time` is harmless. But IPython also defines `open`, and that one is real.
-        redefined = {name for name, package in packages.items() if package != "IPython"}
-        suspicious = _OUTSIDE_WORLD.intersection(global_names(function.__code__))
-        used.update(suspicious - redefined)
+        used.update(package_of(value) for value in outside_values(function).values())
+    return used
+
+
+def _names_used(answer: object) -> set[str]:
+    """Return the global names that an answer's code uses but the student has not defined, such as built-in ones."""
+    used: set[str] = set()
+    for function in student_code(answer).functions:
+        # A student's own `open` or `input` is harmless. But IPython also defines `open`, and that one is real.
+        redefined = {name for name, value in outside_values(function).items() if package_of(value) != "IPython"}
+        used.update(name for name in global_names(function.__code__) if name not in redefined)
     return used

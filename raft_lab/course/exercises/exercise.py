@@ -188,11 +188,10 @@ class Exercise:
         try:
             refuse_impure(answer)
             difference = self.compared(answer)
-            looked = self._known_to_pass(answer, seed) if difference is None else None
+            if difference is None and (looked := self._known_to_pass(answer, seed)) is not None:
+                return self._passed(looked)
         except HandlerError as error:
             return Verdict(False, str(error), layer=SITUATIONS)
-        if looked is not None:
-            return self._passed(looked)
         return self._judge_by_short_runs(answer, seed, difference)
 
     def refusal(self, answer: object) -> str:
@@ -229,11 +228,14 @@ class Exercise:
         This is done even if the small situations showed a `difference`, because a run that does harm shows why the
         rule exists. The verdict then still names the small situations as the layer that found the mistake.
         """
-        layer = EXPLORATION if difference is None else SITUATIONS
-        tried = 0 if difference is None else difference.tried
+        if difference is None:
+            layer, tried = EXPLORATION, 0
+        else:
+            layer, tried = SITUATIONS, difference.tried
         try:
             counterexample, states = self.shortest_run(answer)
-            tried = tried or states
+            if tried == 0:  # the small situations gave no count, so report that of the exploration
+                tried = states
             missed_goal = self._missed_goal(answer) if counterexample is None else ""
         except HandlerError as error:
             return Verdict(False, str(error), layer=layer, states=tried)
@@ -252,7 +254,7 @@ class Exercise:
         return self._passed(Looked(states_explored, actions))
 
     def _known_to_pass(self, answer: type[Server], seed: int) -> Looked | None:
-        """Return how much the searches would try, if the answer is known to pass them without running them.
+        """Return how much the searches would try, if the answer is known to pass them; otherwise None.
 
         In the grader, an answer is a proxy for a class in another process. Such a proxy has `does_as_raft`, which
         compares the class with Raft in all steps of the searches at once. That is much quicker.

@@ -125,7 +125,7 @@ def _repair(cluster: Cluster, most_refusals: int) -> tuple[AppendEntries, int] |
     for refusals in range(most_refusals + 1):
         request = next((m for m in cluster.messages if isinstance(m, AppendEntries) and m.dst == "S2"), None)
         if request is None:
-            break
+            return None  # the leader has stopped trying
         cluster.deliver(request)
         reply = next(m for m in cluster.messages if isinstance(m, AppendEntriesReply) and m.src == "S2")
         if reply.success:
@@ -192,10 +192,14 @@ LESSON.exercise(
 
 
 # --- Figure 8 ---
+def _stores_entry_2_of_term_2(log: Log) -> bool:
+    has_entry_2 = log.first_index <= 2 <= log.last_index
+    return has_entry_2 and log.term(2) == 2
+
+
 def _holders(world: World) -> set[str]:
     """Return the servers that store entry 2 of term 2."""
-    logs = ((name, state.log) for name, state in world.servers.items())
-    return {name for name, log in logs if log.first_index <= 2 <= log.last_index and log.term(2) == 2}
+    return {name for name, state in world.servers.items() if _stores_entry_2_of_term_2(state.log)}
 
 
 def _on_majority(world: World) -> bool:
