@@ -65,7 +65,7 @@ def refuse_large(op: etcd.Request) -> None:
     """Refuse a request that is too large for the log. Reads have no limit, since etcd does not log them."""
     match op:
         case etcd.Put(key, value) if len(key) + len(value) < LARGEST_REQUEST // 2:
-            return  # the usual case, checked quickly
+            return  # the usual case: so far below the limit that there is no need to compute the exact size
         case etcd.Put() | etcd.DeleteRange() | etcd.Txn() if not etcd.only_reads(op):
             if request_size(op) > LARGEST_REQUEST:
                 raise errors.TOO_LARGE

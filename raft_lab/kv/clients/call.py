@@ -217,8 +217,9 @@ class Caller:
             match answer:
                 case Rejected(leader) if self._is_own_request(action):
                     self._on_rejected(leader, now_us)
-                case Accepted() if self._is_own_request(action) and self._session_is_open:
-                    call.accepted += 1  # before the session is open, the accepted command is the one that opens it
+                case Accepted() if self._is_own_request(action):
+                    if self._session_is_open:  # otherwise, the server has only accepted the command that opens it
+                        call.accepted += 1
                 case ReadDone(read_id, _, store) if read_id == self._read_id and call.is_read:
                     self._finish_read(call, store, now_us)
                 case Applied(_, command, reply) if command.client == self.session:
@@ -231,14 +232,18 @@ class Caller:
 
     def _on_rejected(self, leader: str | None, now_us: int) -> None:
         """Try the leader that the server has named, or else the next server."""
-        if leader is None or leader == self.target:
+        if leader is None or leader == self.target:  # it has named no other server
             self._choose_next_server()
-            at_once = False
+            self._was_just_redirected = False
+            self._send_at(now_us + self.patience.pause_us)
+            return
+        self.target = leader
+        if self._was_just_redirected:  # servers may name each other, so pause every second time
+            self._was_just_redirected = False
+            self._send_at(now_us + self.patience.pause_us)
         else:
-            self.target = leader
-            at_once = not self._was_just_redirected  # servers may name each other, so pause every second time
-        self._was_just_redirected = at_once
-        self._send_at(now_us if at_once else now_us + self.patience.pause_us)
+            self._was_just_redirected = True
+            self._send_at(now_us)
 
     def _on_applied(self, call: Call, command: Command, reply: Any, now_us: int) -> None:
         """Process the reply to a command of this client's session. It may be a late copy of an earlier command."""

@@ -303,14 +303,18 @@ class Clients(Processes):
                 # Time has just run up to the end of its pause, so the process has already taken this turn by itself.
                 process.woken_at = None
                 return
-            was_pausing = process.asked is None
-            if process.sends is None:
+            if process.asked is None:  # this turn ends its pause; sending a request is its next turn
                 self._give_early_turn(process)
-            if was_pausing:
-                return  # its turn was to end the pause; sending a request is its next turn
-            if process.sends is not None:
-                self.cluster.perform(process.sends)
-                self.catch_up()
+            else:
+                self._send_early(process)
+
+    def _send_early(self, process: Process) -> None:
+        """Let a process that waits for an answer send its request now, if it can."""
+        if process.sends is None:
+            self._give_early_turn(process)  # in this turn, it chooses what to send
+        if process.sends is not None:
+            self.cluster.perform(process.sends)
+            self.catch_up()
 
     def _give_early_turn(self, process: Process) -> None:
         """Give a process a turn that is not due. It goes on the tape, so that it happens again after going back."""
@@ -434,7 +438,10 @@ class Clients(Processes):
         else:  # without the beginning, programs cannot repeat what they did, so they are lost
             self.start_over(start)
             self.heard = now
-        # A watch may have begun on another branch, but the user can still look at it.
+        self._restart_missing_watches()
+
+    def _restart_missing_watches(self) -> None:
+        """Restart the watches that were not repeated, such as those of another branch. Users can still look at them."""
         for handle in self._handles.values():
             if isinstance(handle, Watch) and handle not in self.watches:
                 self.add_watch(handle.request, watch=handle)
@@ -457,8 +464,10 @@ class Clients(Processes):
 
 def _free_name(wanted: str, taken: set[str]) -> str:
     """Return the first name that is not taken: `wanted`, or else `wanted` with 2, 3 and so on. For "", begin at c1."""
-    stem = wanted or "c"
-    name = wanted or "c1"
+    if wanted:
+        stem, name = wanted, wanted
+    else:
+        stem, name = "c", "c1"
     number = 1
     while name in taken:
         number += 1
@@ -475,7 +484,9 @@ def _lasts_until(asked: TimedCall, step: Step) -> bool:
     """Return whether a call is still under way, or has returned at this step or later."""
     if asked.call.outcome is None:
         return True
-    return (asked.returned or 0) >= step.id  # a call whose outcome is unknown has no `returned`
+    if asked.returned is None:  # its outcome is unknown, so it counts only if nothing is deleted
+        return _is_true_beginning(step)
+    return asked.returned >= step.id
 
 
 def _steps_between(earlier: Step, later: Step) -> list[Step] | None:

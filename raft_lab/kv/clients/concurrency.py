@@ -48,6 +48,19 @@ def acquire(name: str | bytes, lease: int, value: str | bytes = b"") -> Program:
     """
     queue = _queue_prefix(name)
     key = key_of(name, lease)
+    own_revision, is_first = yield from _join_queue(queue, key, lease, value)
+    if is_first:
+        return Turn(key, own_revision)
+
+    yield from wait_for_earlier_keys(queue, own_revision)
+    own_key = yield etcd.Range(key)  # the lease may have ended during the wait
+    if not own_key.kvs or own_key.kvs[0].create_revision != own_revision:
+        raise SessionExpired(f"lease {lease:x} was over before it was the turn of {key.decode()}")
+    return Turn(key, own_revision)
+
+
+def _join_queue(queue: bytes, key: bytes, lease: int, value: str | bytes) -> Program:
+    """Make sure that the client's key is in the queue. Return the revision that created it, and whether it is first."""
     put_own_key = etcd.Put(key, etcd.as_bytes(value), lease)
     get_first_key = _first_in(queue)
     response = yield etcd.Txn(
@@ -62,14 +75,8 @@ def acquire(name: str | bytes, lease: int, value: str | bytes = b"") -> Program:
         own_revision = own_key.kvs[0].create_revision
         if value:
             yield put_own_key
-
     is_first = not first_key.kvs or first_key.kvs[0].create_revision == own_revision
-    if not is_first:
-        yield from wait_for_earlier_keys(queue, own_revision)
-        own_key = yield etcd.Range(key)  # the lease may have ended during the wait
-        if not own_key.kvs or own_key.kvs[0].create_revision != own_revision:
-            raise SessionExpired(f"lease {lease:x} was over before it was the turn of {key.decode()}")
-    return Turn(key, own_revision)
+    return own_revision, is_first
 
 
 def _queue_prefix(name: str | bytes) -> bytes:

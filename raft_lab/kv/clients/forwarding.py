@@ -73,16 +73,25 @@ class ForwardingCaller(Caller):
             self._finish_if_member_has_applied(call, world, now_us)
             return None
 
-        if not call.is_read:
-            if self.served and is_lost(world, self.target, call.request):
-                self._wait_for_entry(call, _LOST)
-                return None
-            self._paused_leader = self._paused_leader or _paused_leader_of(world, self.target)
-            if self._paused_leader in world.paused:
-                call.accepted = 1  # the leader will append the write when it continues
-                self._continue_in(self.patience.pause_us, call, now_us)
-                return None
+        if call.is_read:
+            return self._try_to_send(call, world, now_us)
+        return self._send_write(call, world, now_us)
 
+    def _send_write(self, call: Call, world: World, now_us: int) -> Action | None:
+        """Return the write's action, or None if it is lost, waits at a paused leader, or cannot be sent now."""
+        if self.served and is_lost(world, self.target, call.request):
+            self._wait_for_entry(call, _LOST)
+            return None
+        if self._paused_leader is None:  # once set, it stays, even if the member learns of another leader
+            self._paused_leader = _paused_leader_of(world, self.target)
+        if self._paused_leader in world.paused:
+            call.accepted = 1  # the leader will append the write when it continues
+            self._continue_in(self.patience.pause_us, call, now_us)
+            return None
+        return self._try_to_send(call, world, now_us)
+
+    def _try_to_send(self, call: Call, world: World, now_us: int) -> Action | None:
+        """Return the next action, and wait for its answer. If nothing can be sent now, return None and pause."""
         action = self._next_action(call, world)
         if action is None or action.refusal(world) is not None:
             self._continue_in(self.patience.pause_us, call, now_us)
@@ -125,12 +134,12 @@ class ForwardingCaller(Caller):
         if call.outcome is not None or self._reply is None:
             self.due_us = self._deadline_us(call)
             return
-        member = world.servers.get(self.member or "")
-        # A client without a member has nothing more to wait for.
-        if member is None or member.last_applied >= self._entry.log_index:
-            self._finish(call, self._reply)
-        else:
+        member = world.servers.get(self.member or "")  # None if the client has no member
+        member_is_behind = member is not None and member.last_applied < self._entry.log_index
+        if member_is_behind:
             self._continue_in(_CATCH_UP_CHECK_US, call, now_us)
+        else:
+            self._finish(call, self._reply)
 
     def _outcome_after_deadline(self, call: Call) -> Outcome:
         """Answer like etcd, whose clients cannot know that a write has reached no leader."""

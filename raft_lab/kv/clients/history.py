@@ -83,11 +83,12 @@ def _other_writes(steps: Sequence[Step], path: Sequence[Step]) -> Iterator[Opera
             assert isinstance(command, Command)
             request = parse_request(command.op) if isinstance(command.op, str) else command.op
             position = bisect_left(path, step.id, key=lambda step: step.id)
+            just_before_step = _moment_after(position - 1)
             yield Operation(
                 f"step {step.id}",
                 REQUEST,
                 argument=request,
-                called=_moment_after(position - 1),
+                called=just_before_step,
                 returned=_moment_of(_position_of_commit(answer.index, path)),
                 result=world.ghosts.reply(answer.index, world.behaviour),
             )
@@ -121,7 +122,7 @@ def _expiries_of_leases(path: Sequence[Step]) -> Iterator[Operation]:
             continue
         # The command has the time at which the leader proposed it. These are positions in `path`.
         proposed_at = bisect_left(path, command.time_us, key=lambda step: step.schedule.now_us)
-        committed_at = max(proposed_at, _position_of_commit(index, path))
+        committed_at = max(proposed_at, _position_of_commit(index, path))  # it must not return before it is called
         yield Operation(
             client="time",
             kind=LEASES_END,

@@ -79,9 +79,10 @@ class BaseWatch:
         """Advance `next_revision` past everything that a response has reported."""
         if response.created and not self.next_revision:  # a watch "from now on" learns where it begins
             self.next_revision = response.revision + 1
+        is_progress_notification = not (response.events or response.created or response.canceled)
         if response.events:
             self.next_revision = max(self.next_revision, response.events[-1].kv.mod_revision + 1)
-        elif not response.created and not response.canceled:  # a progress notification: nothing has changed up to here
+        elif is_progress_notification:  # nothing has changed up to its revision
             self.next_revision = max(self.next_revision, response.revision + 1)
 
     def hand_over(self) -> tuple[WatchResponse, ...]:
@@ -162,8 +163,9 @@ class Watch(BaseWatch):
     def latest(self, store: Store, count: int) -> tuple[Event, ...]:
         """Return up to `count` of the latest events in the watch's range from `store`, the newest revision first."""
         begin, end = span(self.request.key or FIRST_KEY, self.request.range_end)
-        first_watched = max(self.request.start_revision, self._first_revision, store.base_revision + 1)
-        oldest = max(first_watched, store.revision - _REVISIONS_TO_SEARCH)
+        first_watched = max(self.request.start_revision, self._first_revision)
+        first_with_events = store.base_revision + 1
+        oldest = max(first_watched, first_with_events, store.revision - _REVISIONS_TO_SEARCH)
         events: list[Event] = []
         for revision in reversed(range(oldest, store.revision + 1)):
             events += events_in_range(store, revision, begin, end)

@@ -58,7 +58,7 @@ class Checked(Message):
             value = getattr(self, name)
             if type(value) is simple_type:
                 is_too_large = simple_type is int and abs(value) > LARGEST
-                if not is_too_large:
+                if not is_too_large:  # otherwise, `_convert` raises the error
                     continue
             if type(value) is str and simple_type is bytes:
                 value = value.encode()

@@ -296,14 +296,15 @@ class Txn(Message, repr=True):
     def _check_list(self, field: str, item_type: type | UnionType, description: str) -> None:
         """Check that a field is a list of this type, and store it as a tuple."""
         items = getattr(self, field)
-        is_list = isinstance(items, tuple | list)
-        if is_list and any(isinstance(item, Response) for item in items):
+        if not isinstance(items, tuple | list):
+            raise _not_a_list_of(description, field, items)
+        if any(isinstance(item, Response) for item in items):
             raise TypeError(
                 f"{field} of Txn contains a response, so that request has already run, outside the transaction. "
                 'Write Put("x", "1") instead of store.put("x", "1"), and Range("x") instead of store.get("x")'
             )
-        if not is_list or not all(isinstance(item, item_type) for item in items):
-            raise TypeError(f"{field} of Txn is a list of {description}, not {items!r:.100}")
+        if not all(isinstance(item, item_type) for item in items):
+            raise _not_a_list_of(description, field, items)
         object.__setattr__(self, field, tuple(items))
 
     def __str__(self) -> str:
@@ -314,6 +315,10 @@ class Txn(Message, repr=True):
         if self.failure:
             text += " else {" + "; ".join(map(str, self.failure)) + "}"
         return text
+
+
+def _not_a_list_of(description: str, field: str, items: object) -> TypeError:
+    return TypeError(f"{field} of Txn is a list of {description}, not {items!r:.100}")
 
 
 Operation: TypeAlias = Range | Put | DeleteRange | Txn | None

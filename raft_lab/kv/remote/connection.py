@@ -104,36 +104,53 @@ class RemoteConnection:
             Unknown: if a write may or may not have been carried out.
         """
         self._check_open()
-        can_repeat = only_reads(request) or isinstance(request, LeaseKeepAlive)
+        if only_reads(request) or isinstance(request, LeaseKeepAlive):
+            return self._ask_until_timeout(request)
+        return self._ask_for_write(request)
+
+    def _ask_until_timeout(self, request: Request) -> Any:
+        """Ask all members in turn, round after round. The request must be safe to repeat."""
         started_s = time.monotonic()
         while True:
             errors = []
             for index in self._members_from_current():
-                self._current = index
                 outcome = self._ask_member(index, request)
                 if not isinstance(outcome, EtcdError):
                     return outcome
-                if self._is_final(outcome):
-                    raise outcome
-                may_have_happened = not failures.member_cannot_serve(outcome)
-                if may_have_happened and not can_repeat:
-                    self._current = (index + 1) % len(self.channels)  # the next request avoids this member
-                    raise self._unknown_outcome(request, outcome, time.monotonic() - started_s)
                 errors.append(outcome)
-            if not can_repeat or time.monotonic() - started_s > self.timeout_s:
+            if time.monotonic() - started_s > self.timeout_s:
                 raise self.no_answer(errors)
             time.sleep(failures.RETRY_PAUSE_S)
+
+    def _ask_for_write(self, request: Request) -> Any:
+        """Ask each member at most once, and stop as soon as one may have carried out the request."""
+        started_s = time.monotonic()
+        errors = []
+        for index in self._members_from_current():
+            outcome = self._ask_member(index, request)
+            if not isinstance(outcome, EtcdError):
+                return outcome
+            may_have_happened = not failures.member_cannot_serve(outcome)
+            if may_have_happened:
+                self._current = (index + 1) % len(self.channels)  # the next request avoids this member
+                raise self._unknown_outcome(request, outcome, time.monotonic() - started_s)
+            errors.append(outcome)
+        raise self.no_answer(errors)
 
     def _members_from_current(self) -> list[int]:
         current = self._current
         return [*range(current, len(self.channels)), *range(current)]
 
     def _ask_member(self, index: int, request: Request) -> Any:
-        """Return a member's response, or the error as an `EtcdError`."""
+        """Switch to a member, and return its response or an `EtcdError`. If the error is final, raise it instead."""
+        self._current = index
         try:
             return wire.to_value(self.call(self.channels[index], wire.method_of(request), wire.to_message(request)))
-        except grpc.RpcError as error:
-            return wire.error_of(error)
+        except grpc.RpcError as grpc_error:
+            error = wire.error_of(grpc_error)
+        if self._is_final(error):
+            raise error
+        return error
 
     def _is_final(self, error: EtcdError) -> bool:
         """Return whether an error is etcd's answer to the request, so that it is useless to ask again."""

@@ -74,6 +74,7 @@ class KeySpace:
 
     def count(self, begin: bytes, end: bytes | None) -> int:
         """Return the number of keys with begin <= key < end."""
+        # If `end` is before `begin`, `stop` can be before `start`.
         return sum(max(0, stop - start) for _, start, stop in self._slices(begin, end))
 
     def _slices(self, begin: bytes, end: bytes | None) -> Iterator[tuple[Block, int, int]]:

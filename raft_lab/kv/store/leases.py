@@ -23,10 +23,14 @@ def grant(store: Store, op: etcd.LeaseGrant, clock_us: int) -> tuple[Store, etcd
     if op.id and op.id in store.leases:
         raise errors.LEASE_EXISTS
     ttl = max(op.ttl, SHORTEST_TTL)
-    # etcd chooses a random id; here all servers must choose the same.
-    lease_id = op.id or next(number for number in count(store.revision) if number not in store.leases)
+    lease_id = _unused_id(store) if op.id == 0 else op.id
     lease = GrantedLease(lease_id, ttl, deadline_us=clock_us + ttl * _SECOND_US)
     return _with_lease(store, lease), etcd.LeaseGrantResponse(store.revision, lease_id, ttl)
+
+
+def _unused_id(store: Store) -> int:
+    """Choose the id of a new lease. etcd chooses a random one, but here all servers must choose the same."""
+    return next(number for number in count(store.revision) if number not in store.leases)
 
 
 def _with_lease(store: Store, lease: GrantedLease) -> Store:
