@@ -37,14 +37,16 @@ def why_stuck(step: Step) -> str:
 
 def why_waiting(step: Step, leader: State) -> str:
     """Return what keeps a leader from committing its next entry, or '' if it can exchange messages with a quorum."""
-    entry = _next_entry_to_commit(leader)
+    index = _next_entry_to_commit(leader)
     counted = {peer for peer in leader.configuration.members if _round_trip_us(step, leader.id, peer) < _NEVER_US}
-    if entry and isinstance(leader.role, Leader):  # a server that has already stored the entry counts, too
-        counted |= {peer for peer, progress in leader.role.progress.items() if progress.match_index >= entry}
+    if index is not None and isinstance(leader.role, Leader):  # a server that has already stored the entry counts, too
+        counted |= {peer for peer, progress in leader.role.progress.items() if progress.match_index >= index}
     if leader.configuration.has_quorum(counted):
         return ""
     missing = _missing_servers(step.world, leader.configuration, counted, leader.id)
-    return f"Entry {entry} waits for {missing}." if entry else f"New entries will need {missing}."
+    if index is None:
+        return f"New entries will need {missing}."
+    return f"Entry {index} waits for {missing}."
 
 
 def _running(world: World) -> list[State]:
@@ -78,12 +80,12 @@ def _log_rank(state: State) -> tuple[int, int]:
     return state.log.last_term, state.log.last_index
 
 
-def _next_entry_to_commit(leader: State) -> int:
-    """Return the index of the first uncommitted entry of the leader's own term, or 0 if there is none."""
+def _next_entry_to_commit(leader: State) -> int | None:
+    """Return the index of the first uncommitted entry of the leader's own term, or None if there is none."""
     for index in range(leader.commit_index + 1, leader.log.last_index + 1):
         if leader.log.term(index) == leader.current_term:
             return index
-    return 0
+    return None
 
 
 # The explanations
@@ -156,13 +158,17 @@ class _Outlook:
     def may_make_progress(self, server: State) -> bool:
         """Return whether a running server may still win an election or commit something."""
         heard_leaders = [leader for leader in self._leaders if self._can_reach(leader, server)]
+        if self._quorum_may_confirm_more(server, heard_leaders):
+            return True
+        return self._gets_late_entries(server, {leader.id for leader in heard_leaders})
+
+    def _quorum_may_confirm_more(self, server: State, heard_leaders: list[State]) -> bool:
+        """Return whether a quorum may confirm more of the server's log than is already committed."""
         confirmed_by = partial(self._confirmed_index, server, hears_a_leader=bool(heard_leaders))
         committed = self._step.world.ghosts.committed.last_index
-        # It makes progress if a quorum confirms more than is committed. A leader may send it another configuration.
-        for state in (server, *heard_leaders):
-            if state.configuration.quorum_min(confirmed_by) > committed:
-                return True
-        return self._gets_late_entries(server, {leader.id for leader in heard_leaders})
+        # A leader may send the server its own configuration, so a quorum of that one is enough, too.
+        configurations = (state.configuration for state in (server, *heard_leaders))
+        return any(configuration.quorum_min(confirmed_by) > committed for configuration in configurations)
 
     def _can_reach(self, sender: State, receiver: State) -> bool:
         return _one_way_us(self._step, sender.id, receiver.id) < _NEVER_US

@@ -180,9 +180,14 @@ class Tape:
         return step
 
     def let_go(self, start: Step, now: Step) -> bool:
-        """Delete the steps before `start`, and the old ghosts of `now`. Return False if a branch began in them."""
+        """Delete the steps before `start`, and the old ghosts of `now`. Return whether that was possible.
+
+        If a later step branches off before `start`, nothing is deleted, because that step would lose its parent.
+        """
         kept = self.steps[start.id - self.first :]
-        if any(step.parent is None or step.parent.id < start.id for step in kept[1:]):
+        after_start = kept[1:]
+        all_keep_their_parent = all(step.parent is not None and step.parent.id >= start.id for step in after_start)
+        if not all_keep_their_parent:
             return False
         for by_step in (self._children, self._latest, self.names):
             for number in range(self.first, start.id):

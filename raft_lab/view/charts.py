@@ -90,7 +90,7 @@ def timeline(cluster: Cluster) -> "go.Figure":
 
 def _tenures(server: str, history: Sequence[Step], places: Sequence[float], axis_end: float) -> list[_Tenure]:
     """Return a server's tenures, except those without a length. `places` has the place of each step on the axis."""
-    tenures: list[_Tenure] = []
+    tenures: list[_Tenure] = []  # the last one lasts until the end of the axis, unless another one cuts it short
     for place, step in zip(places, history, strict=True):
         if server not in step.world.servers:  # it joins later
             continue

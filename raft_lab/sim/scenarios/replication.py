@@ -64,7 +64,9 @@ def _replicate(director: Director, index: int, *followers: str) -> None:
     """Let S1 replicate its log up to `index` to these followers, as far as the handlers allow."""
     cluster = director.cluster
     for follower in followers:
-        while cluster["S1"].is_leader and cluster[follower].log.last_index < index and cluster.messages:
+        while cluster[follower].log.last_index < index:
+            if not cluster["S1"].is_leader or not cluster.messages:
+                break
             before = cluster.now
             director.ask("S1", follower, "AppendEntries")
             if cluster.now is before:  # there was nothing to deliver

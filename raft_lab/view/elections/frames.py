@@ -56,7 +56,8 @@ class ElectionRecording:
 
     def whole(self) -> Json:
         """Return everything up to now."""
-        return {**self.news(), **self._sent}
+        news = self.news()  # this also adds the new spans, marks and versions to `_sent`
+        return {**news, **self._sent}
 
     def news(self) -> Json:
         """Return what has happened since the last call.
@@ -122,15 +123,20 @@ class ElectionRecording:
 
     def _script(self) -> str:
         """Return the lines of Python that do the same as users did since the picture was opened."""
-        history = set(self.electors.cluster.history)
-        fork = self._opened_at  # becomes the last step that the present run shares with the one that was opened
-        while fork not in history and fork.parent is not None:
-            fork = fork.parent
+        fork = self._last_shared_step()
         lines = [self.code]
         if fork is not self._opened_at:  # users went back to a time before the picture was opened
             lines.append(f"electors.goto({fork.schedule.now_us / SECOND:.12g})")
         lines.append(self.electors.code(since=fork))
         return "\n".join(line for line in lines if line)
+
+    def _last_shared_step(self) -> Step:
+        """Return the last step that the present run shares with the run at the time when the picture was opened."""
+        history = set(self.electors.cluster.history)
+        step = self._opened_at
+        while step not in history and step.parent is not None:
+            step = step.parent
+        return step
 
     # --- Spans ---
     def _ended_pod_spans(self) -> Iterator[Json]:

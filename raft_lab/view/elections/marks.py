@@ -153,12 +153,14 @@ class Marks:
         views = self._electors.views
         for _, pods in views[self._handled_views :]:
             for pod in pods:
-                observed_us = pod.observed_us or 0
-                is_new = observed_us > self._last_observed_us.get(pod.name, 0) + _ROUNDING_US
-                if pod.state == RUNNING and not pod.believes and is_new:
-                    self._last_observed_us[pod.name] = observed_us
+                is_on_standby = pod.state == RUNNING and not pod.believes
+                if not is_on_standby or pod.observed_us is None:
+                    continue
+                is_new = pod.observed_us > self._last_observed_us.get(pod.name, 0) + _ROUNDING_US
+                if is_new:
+                    self._last_observed_us[pod.name] = pod.observed_us
                     text = f"{pod.name} sees that the record has changed"
-                    yield mark(pod.name, "saw", observed_us, text, pod=pod.name)
+                    yield mark(pod.name, "saw", pod.observed_us, text, pod=pod.name)
         self._handled_views = len(views)
 
 

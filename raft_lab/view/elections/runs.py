@@ -40,17 +40,19 @@ def ends_of_runs(steps: Iterable[Step]) -> dict[UserActions, Step]:
 
 def encode_runs(ends: dict[UserActions, Step]) -> list[Json]:
     """Return the menu of runs. Leave out a run if it is only the beginning of another one."""
-    continued: set[int] = set()
-    for end in ends.values():
-        continued.update(step.id for step in end.path()[:-1])
     menu: list[Json] = []
     in_earlier_runs: set[UserAction] = set()
-    for run, end in ends.items():
-        if end.id not in continued:
-            title = _title(run, in_earlier_runs) if menu else "the first run"
-            menu.append({"tip": end.id, "title": title})
-            in_earlier_runs.update(run)
+    for run, end in _without_beginnings(ends).items():
+        title = _title(run, in_earlier_runs) if menu else "the first run"
+        menu.append({"tip": end.id, "title": title})
+        in_earlier_runs.update(run)
     return menu
+
+
+def _without_beginnings(ends: dict[UserActions, Step]) -> dict[UserActions, Step]:
+    """Return the runs whose end does not lie on the way to the end of another run."""
+    on_the_way = {step.id for end in ends.values() for step in end.path()[:-1]}
+    return {run: end for run, end in ends.items() if end.id not in on_the_way}
 
 
 def _title(run: UserActions, in_earlier_runs: set[UserAction]) -> str:

@@ -65,11 +65,11 @@ class ServerHistory:
         for server in world.servers.values():
             what = _state_of(server, world, leader)
             term = server.current_term if what in (LEADS, STALE) else 0  # only a leader's span shows its term
-            span = self.open_spans.get(server.id)
-            if span is not None and span["what"] == what and span["term"] == term:
-                continue
-            if span is not None:
-                self._ended_spans.append({**span, "to": now_us})
+            old_span = self.open_spans.get(server.id)  # a follower has none
+            if old_span is not None:
+                if old_span["what"] == what and old_span["term"] == term:
+                    continue
+                self._ended_spans.append({**old_span, "to": now_us})
                 del self.open_spans[server.id]
             if what != FOLLOWS:
                 text = f"{server.id}, term {term}" if term else ""

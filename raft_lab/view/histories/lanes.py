@@ -173,8 +173,9 @@ def _operations_to_draw(operations: list[Operation], verdict: Linearizability | 
     last_moment = _moment_of_trouble(verdict)
     if last_moment is None:
         last_moment = operations[-1].called
-    if verdict is not None and verdict.impossible is not None and verdict.impossible.key is not None:
-        keys = (verdict.impossible.key, None)  # an operation without a key may concern any key
+    impossible = None if verdict is None else verdict.impossible
+    if impossible is not None and impossible.key is not None:
+        keys = (impossible.key, None)  # an operation without a key may concern any key
         operations = [operation for operation in operations if operation.key in keys]
     return [operation for operation in operations if operation.called <= last_moment][-AROUND:]
 

@@ -59,8 +59,9 @@ class Recording:
 
     def _first_worth_sending(self, end: int) -> int:
         """Return the number of the oldest step to send. If a live cluster is far ahead, skip whole chunks."""
+        is_live = self._cluster.driver is not None
         missed = end - (self.first + len(self._steps))
-        if self._cluster.driver is None or missed <= MOST_AT_ONCE:
+        if not is_live or missed <= MOST_AT_ONCE:
             return self._tape.first
         start_of_chunk = (end - MOST_AT_ONCE) // CHUNK * CHUNK
         return max(self._tape.first, start_of_chunk)
@@ -92,23 +93,19 @@ class Recording:
         encoded = encode_step(step)
         if not holds_store(step.world):
             return encoded
-        change = self._remember_store(step)
-        if step.parent is None:
-            encoded["frame"]["store"] = self._stores[step.id]
-        elif change:
-            encoded["patch"]["store"] = change
-        return encoded
-
-    def _remember_store(self, step: Step) -> Json:
-        """Put the key-value store of a step into `_stores`, and return how it differs from that of the step before.
-
-        Watches are not part of the world, so the changes are found by comparing with what the browser already has.
-        """
         store = encode_store(self._cluster, step.world)
-        before = {} if step.parent is None else self._stores.get(step.parent.id, {})
-        change = merge_patch(before, store)
-        self._stores[step.id] = store if change else before  # steps share an unchanged store, to save memory
-        return change
+        if step.parent is None:
+            self._stores[step.id] = store
+            encoded["frame"]["store"] = store
+            return encoded
+        # Watches are not part of the world, so the changes are found by comparing with what the browser already has.
+        before = self._stores.get(step.parent.id, {})
+        if change := merge_patch(before, store):
+            self._stores[step.id] = store
+            encoded["patch"]["store"] = change
+        else:
+            self._stores[step.id] = before  # steps share an unchanged store, to save memory
+        return encoded
 
     def whole(self, title: str, ahead: int = 0) -> Json:
         """Return the whole tape with all branches and `ahead` more steps, for a view that opens at the current step."""

@@ -21,4 +21,4 @@ def chosen_parts(show: str | Iterable[str] | None) -> list[str]:
     for name in names:
         if name not in (*PARTS, RING, EVERYTHING):
             raise ValueError(f"a lab has no part {name!r}; its parts are {', '.join((RING, *PARTS, EVERYTHING))}")
-    return [name for name in names if name != RING]
+    return [name for name in names if name != RING]  # a lab always shows the ring

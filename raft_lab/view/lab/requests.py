@@ -108,15 +108,28 @@ def run_until(cluster: Cluster, what: str) -> None:
         raise ActionRefused(f"a cluster can run until one of {', '.join(_GOALS)}, not until {what!r}"[:200])
     if what == "event":
         _refuse_hopeless_election(cluster)
+    if _can_be_copied(cluster):
+        _run_copy_first(cluster, what)
+    else:
+        _run_directly(cluster, what)
+
+
+def _run_copy_first(cluster: Cluster, what: str) -> None:
+    """Try to reach the goal on a copy first, so that a run that leads nowhere does not fill the user's tape."""
     begun_us = cluster.schedule.now_us
-    # Try it on a copy first, so that a run that leads nowhere does not fill the user's tape.
-    is_copy = _can_be_copied(cluster)
-    ahead = Cluster.resume(cluster.world, cluster.schedule) if is_copy else cluster
-    steps = _run_towards(_GOALS[what], ahead, stop_at_error=is_copy)
+    copy = Cluster.resume(cluster.world, cluster.schedule)
+    steps = _run_towards(_GOALS[what], copy, stop_at_error=True)
     if steps is None:
-        raise ActionRefused(_why_not_reached(what, cluster, ahead, passed_us=ahead.schedule.now_us - begun_us))
-    if is_copy:
-        cluster.step(steps)  # if the last step failed on the copy, it fails here too, and says why
+        raise ActionRefused(_why_not_reached(what, cluster, copy, passed_us=copy.schedule.now_us - begun_us))
+    cluster.step(steps)  # if the last step failed on the copy, it fails here too, and says why
+
+
+def _run_directly(cluster: Cluster, what: str) -> None:
+    """Run the cluster itself towards the goal. It keeps the new steps even if it does not get there."""
+    begun_us = cluster.schedule.now_us
+    steps = _run_towards(_GOALS[what], cluster, stop_at_error=False)
+    if steps is None:
+        raise ActionRefused(_why_not_reached(what, cluster, cluster, passed_us=cluster.schedule.now_us - begun_us))
 
 
 def _refuse_hopeless_election(cluster: Cluster) -> None:
