@@ -186,11 +186,11 @@ class Kubernetes:
 
 
 async def _compact_regularly(storage: Storage, seconds: float) -> None:
-    version = revision = 0
+    key_version = revision = 0  # what each compaction passes on to the next; the first only learns the revision
     while True:
         await asyncio.sleep(seconds)
         with contextlib.suppress(RaftLabError):  # the store does not answer; try again after the next interval
-            version, revision = await storage.ask(compact(version, revision))
+            key_version, revision = await storage.ask(compact(key_version, revision))
 
 
 async def _serve(rest: Rest, listening: socket.socket) -> web.AppRunner:

@@ -11,7 +11,8 @@ from raft_lab.kube.api.selectors import field_of
 from raft_lab.kube.api.times import parse_time
 
 _JSON_MEDIA_TYPES = ("application/json", "application/*", "*/*")
-_FORMAT_NAMES = ("", "Table", "PartialObjectMetadata", "PartialObjectMetadataList")
+_WHOLE_OBJECTS = ""  # the format that a client gets if it names none
+_NAMED_FORMATS = ("Table", "PartialObjectMetadata", "PartialObjectMetadataList")
 
 
 @dataclass
@@ -19,13 +20,13 @@ class ResponseFormat:
     """The format that a client asked for."""
 
     kind: Kind
-    name: str = ""  # "", "Table" or "PartialObjectMetadata"
+    name: str = _WHOLE_OBJECTS  # this, "Table" or "PartialObjectMetadata"
     include: str = "Metadata"  # how much of the object each row of a table contains: this, "Object" or "None"
     sent_columns: bool = False  # whether a watch has already sent the names of the columns
 
     def answer(self, body: Object, now_us: int, *, with_columns: bool = True) -> Object:
         """Return an object or a list in this format. A Status stays unchanged."""
-        if not self.name or body.get("kind") == "Status":
+        if self.name == _WHOLE_OBJECTS or body.get("kind") == "Status":
             return body
         if self.name == "Table":
             return self._table(body, now_us, with_columns)
@@ -67,13 +68,15 @@ def _format_name(choice: str) -> str | None:
     """Return the format in a choice such as "application/json;as=Table;v=v1;g=meta.k8s.io"; None if we lack it."""
     media_type, *assignments = (part.strip() for part in choice.split(";"))
     parameters = dict(assignment.split("=", 1) for assignment in assignments if "=" in assignment)
-    name = parameters.get("as", "")
-    if media_type not in _JSON_MEDIA_TYPES or name not in _FORMAT_NAMES:
+    if media_type not in _JSON_MEDIA_TYPES:
         return None
+    name = parameters.get("as", _WHOLE_OBJECTS)
+    if name == _WHOLE_OBJECTS:
+        return name
     has_known_version = parameters.get("g") == "meta.k8s.io" and parameters.get("v") in ("v1", "v1beta1")
-    if name and not has_known_version:
-        return None
-    return name
+    if name in _NAMED_FORMATS and has_known_version:
+        return name
+    return None
 
 
 def metadata_only(obj: Object) -> Object:

@@ -14,7 +14,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.kube.api.dispatch import answer
 from raft_lab.kube.api.errors import ApiError, timeout
 from raft_lab.kube.api.kinds import KINDS, Kind
-from raft_lab.kube.api.requests import ApiResponse, Create, Delete, Get, List, Patch, Request, Update, Watch
+from raft_lab.kube.api.requests import ApiResponse, Create, Delete, Get, List, Object, Patch, Request, Update, Watch
 from raft_lab.kv.clients.process import Program, one_request
 from raft_lab.kv.protocol.requests import Range
 from raft_lab.serve.addresses import is_from_other_site
@@ -127,8 +127,7 @@ class Rest:
         response = _json(http, result.code, response_format.answer(result.body, now_us()))
         if http.query.get("fieldValidation", "Warn") == "Warn":
             for field in result.unknown_fields:
-                # 299 is the code of a general warning, and "-" stands for its sender (RFC 7234).
-                response.headers.add("Warning", "299 - " + json.dumps(f'unknown field "{field}"'))
+                response.headers.add("Warning", _warning(f'unknown field "{field}"'))
         return response
 
     async def _health(self, check: str, verbose: bool) -> web.Response:
@@ -160,15 +159,20 @@ class Rest:
         """Delete the selected objects one by one, with the options of `options`. Return their list."""
         listing = await self.ask(selection)
         for item in listing.body["items"]:
-            meta = item["metadata"]
-            try:
-                await self.ask(replace(options, name=meta["name"], uid=options.uid or meta["uid"]), client)
-            except ApiError as error:
-                has_preconditions = options.uid or options.resource_version
-                is_gone_already = error.code in (404, 409)  # 409: the name now belongs to a new object
-                if has_preconditions or not is_gone_already:
-                    raise
+            await self._delete_listed(item["metadata"], options, client)
         return listing
+
+    async def _delete_listed(self, meta: Object, options: Delete, client: str) -> None:
+        """Delete the listed object with this metadata, but not a newer object that has taken its name."""
+        uid = options.uid or meta["uid"]  # the client's own precondition comes first
+        try:
+            await self.ask(replace(options, name=meta["name"], uid=uid), client)
+        except ApiError as error:
+            if options.uid or options.resource_version:
+                raise  # a client that has set preconditions must learn that they were not met
+            is_gone_already = error.code in (404, 409)  # 409: the name now belongs to a new object
+            if not is_gone_already:
+                raise
 
 
 async def _read_request(http: web.Request, target: Target) -> Request:
@@ -253,6 +257,11 @@ def _json(http: web.Request, code: int, body: Any) -> web.Response:
     else:
         text = json.dumps(body, ensure_ascii=False, separators=(",", ":"))
     return web.Response(status=code, body=text.encode("utf-8", "replace") + b"\n", headers=HEADERS)
+
+
+def _warning(text: str) -> str:
+    """Return the value of a Warning header: 299 is the code of a general warning, and "-" its sender (RFC 7234)."""
+    return "299 - " + json.dumps(text)
 
 
 def _is_for_people(http: web.Request) -> bool:

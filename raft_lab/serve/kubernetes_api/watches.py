@@ -25,6 +25,7 @@ BOOKMARK_SECONDS = 60.0
 SLACK_SECONDS = 1.0  # how long after its timeout a client that does not read is disconnected
 LAST_BOOKMARK_SECONDS = 1.5  # how long before its timeout a watch sends its last bookmark
 MOST_WAITING = 10_000  # a client that is more responses behind is disconnected. It can come back for what it missed.
+_NEVER = inf  # a time that the clock does not reach
 
 
 def now_us() -> int:
@@ -36,7 +37,8 @@ async def stream(
     storage: Storage, http: web.Request, request: Watch, start: WatchStart, format: ResponseFormat
 ) -> web.StreamResponse:
     """Answer an HTTP request with the events of a watch, from its `start` on, in the client's format."""
-    seconds = parsing.parse_int(http.query, "timeoutSeconds") or random.uniform(*TIMEOUT_SECONDS)  # noqa: S311
+    seconds = _duration_seconds(http)
+    # Normally, `_changes` ends in time. The deadline interrupts a write to a client that does not read.
     deadline = asyncio.timeout(seconds + SLACK_SECONDS)
     queue = asyncio.Queue[WatchResponse](MOST_WAITING)
 
@@ -67,6 +69,13 @@ async def stream(
     return answer
 
 
+def _duration_seconds(http: web.Request) -> float:
+    """Return how long a watch lasts: as long as the client asks, or a random time if it names none."""
+    if requested := parsing.parse_int(http.query, "timeoutSeconds"):
+        return requested
+    return random.uniform(*TIMEOUT_SECONDS)  # noqa: S311
+
+
 def _line(event: Object) -> bytes:
     return json.dumps(event, separators=(",", ":"), ensure_ascii=False).encode() + b"\n"
 
@@ -82,7 +91,7 @@ async def _changes(
     def next_bookmark_at() -> float:
         return min(clock() + BOOKMARK_SECONDS, last_bookmark_at)
 
-    bookmark_at = next_bookmark_at() if request.bookmarks else inf  # inf means never
+    bookmark_at = next_bookmark_at() if request.bookmarks else _NEVER
     revision = start.create.start_revision - 1  # the client knows everything up to this revision
     yield start.events
     while clock() < end:
@@ -99,7 +108,7 @@ async def _changes(
         if clock() >= bookmark_at:
             yield (bookmark(request, revision),)
             was_the_last = clock() >= last_bookmark_at
-            bookmark_at = inf if was_the_last else next_bookmark_at()
+            bookmark_at = _NEVER if was_the_last else next_bookmark_at()
 
 
 async def _next_response(queue: asyncio.Queue[WatchResponse], until: float) -> WatchResponse | None:

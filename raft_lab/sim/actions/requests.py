@@ -41,8 +41,7 @@ class Propose(OnServer):
         return f"a command is one of {', '.join(kind.__name__ for kind in command_types)}, not {self.op!r}"
 
     def refused_by(self, state: State) -> str | None:
-        is_well_formed = isinstance(self.client, str) and type(self.seq) is int and self.seq >= 0
-        if not is_well_formed or (self.seq > 0 and not self.client):
+        if not _is_valid_session(self.client, self.seq):
             return "a session has a name, and its commands are numbered from 1: client='alice', seq=1"
         if not can_be_written(f"{self.op}{self.client}"):
             return f"a command is text that can be written as UTF-8, not {self.op!r}"
@@ -160,7 +159,8 @@ class Boot(Action):
 
     def perform(self, world: World, now: int = 0) -> Transition:
         beginning = world.ghosts.committed.snapshot
-        if beginning.last_included_index:  # a long run has deleted its first configuration: start without any
+        has_first_configuration = beginning.last_included_index == 0  # a long run deletes it with its old entries
+        if not has_first_configuration:  # the server starts without any configuration
             data = getattr(world.behaviour, "first_data", FrozenMap())
             beginning = Snapshot(Configuration(frozenset()), machine=Machine(data))
         state = world.behaviour.initial(self.server, Log(beginning))
@@ -196,6 +196,15 @@ class Swap(Action):
 
     def perform(self, world: World, now: int = 0) -> Transition:
         return Transition(replace(world, behaviour=self.behaviour))
+
+
+def _is_valid_session(client: object, seq: object) -> bool:
+    """Return whether a command can have this client and this number."""
+    if not isinstance(client, str) or type(seq) is not int:
+        return False
+    if client:
+        return seq >= 0
+    return seq == 0  # a command outside a session has no number
 
 
 def misnamed(name: object) -> str | None:

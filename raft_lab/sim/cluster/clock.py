@@ -162,8 +162,8 @@ class Clock(Simulation):
     def next_due(self) -> Due | None:
         """Return when something is due next, for a server or a client, and what happens then; None if nothing is."""
         for_servers = self.schedule.next(self.world)
-        for_clients = self._next_for_clients()  # if both are due at the same time, the client goes first
-        if for_clients is not None and (for_servers is None or for_clients.at_us <= for_servers.at_us):
+        for_clients = self._next_for_clients()
+        if for_servers is None or _client_goes_first(for_clients, for_servers):
             return for_clients
         return for_servers
 
@@ -180,9 +180,11 @@ class Clock(Simulation):
         with self.lock, contextlib.suppress(RaftLabError):
             for_clients = self._next_for_clients()
             step = self.now
-            while len(steps) < count and not self.tape.children(step):
+            while len(steps) < count:
+                if self.tape.children(step):
+                    break  # the tape already continues from here
                 due = step.schedule.next(step.world)
-                if due is None or (for_clients is not None and for_clients.at_us <= due.at_us):
+                if due is None or _client_goes_first(for_clients, due):
                     break
                 now_us = max(due.at_us, step.schedule.now_us)
                 step = self._after(step, due.action, timed=True, now_us=now_us, number=len(self.tape) + len(steps))
@@ -301,3 +303,8 @@ class Clock(Simulation):
         raise ActionRefused(
             f"it has not happened after {max_steps} steps (the clock shows {self.time_ms:.1f} ms). {why}"
         )
+
+
+def _client_goes_first(for_clients: Due | None, for_servers: Due) -> bool:
+    """Return whether a client moves before the servers do. It also does if both are due at the same time."""
+    return for_clients is not None and for_clients.at_us <= for_servers.at_us

@@ -90,14 +90,13 @@ class _Led(Goal):
 
     def why_hopeless(self, steps_taken: int) -> str:
         leader = self.cluster.leader
-        if leader is not None and self._is_a_majority_running():
-            return ""
-        why = self._why_stuck()
-        if not why:
-            return ""
         if leader is None:
-            return f"{_NEEDS_A_CHANGE} {why}"
-        return f"{_NEEDS_A_CHANGE} {leader} leads, but no majority knows it. {why}"
+            why = self._why_stuck()
+            return f"{_NEEDS_A_CHANGE} {why}" if why else ""
+        if self._is_a_majority_running():
+            return ""  # they may still hear of this leader, or elect another
+        why = self._why_stuck()
+        return f"{_NEEDS_A_CHANGE} {leader} leads, but no majority knows it. {why}" if why else ""
 
     def why_late(self) -> str:
         if self.name is None or self.cluster.leader is None:
@@ -143,7 +142,8 @@ class _Committed(Goal):
         if world.ghosts.wiped:  # after disks were lost, servers may commit other entries than before
             for state in world.servers.values():
                 if state.commit_index:
-                    yield state.log.truncate(state.commit_index + 1)
+                    first_uncommitted = state.commit_index + 1
+                    yield state.log.truncate(first_uncommitted)
 
     def _may_appear(self) -> bool:
         """Return whether a log or a message contains the command, or it may be waiting where we cannot see it."""

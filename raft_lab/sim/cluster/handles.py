@@ -170,7 +170,9 @@ class ReadHandle(Handle):
     def _steps_until_crash(self) -> list[Step]:
         """Return the steps in which the server can answer the client: those until it crashes."""
         path = self.cluster.now.path()
-        later = path[path.index(self.step) :] if self.step in path else []
+        if self.step not in path:  # the read was undone
+            return []
+        later = path[path.index(self.step) :]
         return list(itertools.takewhile(lambda step: step.action != Crash(self.server), later))
 
     @property
@@ -180,8 +182,9 @@ class ReadHandle(Handle):
             return "rejected"
         if self._done() is not None:
             return "done"
-        waits = self.cluster.now in self._steps_until_crash() and self.id in self.cluster.world.waiting_reads()
-        return "pending" if waits else "unknown"
+        if self.cluster.now not in self._steps_until_crash():
+            return "unknown"  # the server has crashed since, or the read was undone
+        return "pending" if self.id in self.cluster.world.waiting_reads() else "unknown"
 
     @property
     def data(self) -> Any:

@@ -32,8 +32,10 @@ class TimeTravel(Simulation):
         """
         with self.lock:
             step = self.now
-            for _ in range(min(step_count(count), len(self.tape))):
-                step = step.parent or step
+            for _ in range(step_count(count)):
+                if step.parent is None:  # the beginning
+                    break
+                step = step.parent
             return self._enter(step)
 
     def forward(self, count: int = 1) -> Step:
@@ -55,8 +57,11 @@ class TimeTravel(Simulation):
         """
         with self.lock:
             step = self.now
-            for _ in range(min(step_count(count), len(self.tape))):
-                step = self.tape.onward(step) or step
+            for _ in range(step_count(count)):
+                following = self.tape.onward(step)
+                if following is None:  # the end of the branch
+                    break
+                step = following
             return self._enter(step)
 
     def goto(self, step: int | Step) -> Step:
@@ -163,11 +168,14 @@ class TimeTravel(Simulation):
         Steps keep their numbers. They are deleted in blocks of 256, and only if no branch that stays began there.
         """
         with self.lock:
-            start = (len(self.tape) - keep) // _BLOCK * _BLOCK
-            if start <= self.tape.first or not self.tape.let_go(self.tape[start], self.now):
+            oldest_needed = len(self.tape) - keep
+            start = oldest_needed // _BLOCK * _BLOCK  # the first step of its block
+            if start <= self.tape.first:  # there is no whole block to delete yet
                 return False
-            self.origin = f"cluster = …  # the steps before step {start} were deleted"
-            return True
+            were_deleted = self.tape.let_go(self.tape[start], self.now)
+            if were_deleted:
+                self.origin = f"cluster = …  # the steps before step {start} were deleted"
+            return were_deleted
 
 
 def step_code(step: Step) -> str:

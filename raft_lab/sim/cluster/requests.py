@@ -137,9 +137,7 @@ class Requests(Simulation):
             self._refuse_unknown(new_voters | removed)
             if new_voters == present.voters and new_learners == present.learners and not present.is_joint:
                 raise ActionRefused(f"nothing would change: the configuration is {present}")
-            # Check this before new servers are started. Exactly the running leaders can send heartbeats.
-            if refusal := actions.Heartbeat(target).refusal(self.world):
-                raise ActionRefused(f"only a running leader can change the configuration: {refusal}")
+            self._refuse_unless_running_leader(target)  # check it now, so that a refused call starts no servers
 
             for name in sorted(new_learners.difference(self.servers)):
                 self.boot(name)
@@ -152,6 +150,11 @@ class Requests(Simulation):
                 f"there is no server {unknown[0]!r}; a new server starts as a learner: "
                 f"cluster.reconfigure(learners={{{unknown[0]!r}}})"
             )
+
+    def _refuse_unless_running_leader(self, server: str) -> None:
+        # Only a running leader can send heartbeats, so that action's guard makes this check and explains it.
+        if refusal := actions.Heartbeat(server).refusal(self.world):
+            raise ActionRefused(f"only a running leader can change the configuration: {refusal}")
 
     def boot(self, server: str) -> Step:
         """Start a new server with an empty disk. It waits until a leader adds it to the configuration.
