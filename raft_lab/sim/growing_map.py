@@ -55,9 +55,11 @@ class GrowingMap(Mapping[K, V]):
         """Return a map with one more item. Items are copied only if this map is extended in two different ways."""
         shared = self._shared
         with _APPENDING:
-            if len(shared.in_order) == self._length:
+            was_never_extended = len(shared.in_order) == self._length
+            if was_never_extended:
                 shared.append(key, value)
-        if shared.in_order[self._length] != (key, value):  # another branch of the run has added something else
+        next_shared_item = shared.in_order[self._length]
+        if next_shared_item != (key, value):  # another branch of the run has added something else
             shared = _Items({**self, key: value})
         return GrowingMap(shared, self._length + 1)
 

@@ -88,16 +88,16 @@ class Saving(Clock, TimeTravel):
         failure = self._repeat_steps(content, known)
         names = decode(content.get("names", []), tuple[tuple[int, str], ...])
         if failure:
-            names = [(number, name) for number, name in names if number < len(self.tape)]
-        for number, name in names:
-            self.name(name, number)
-
-        saved_at = decode(content["cursor"], int)
-        if failure:
-            self.goto(min(saved_at, len(self.tape) - 1))
+            last_repeated = len(self.tape) - 1
+            for number, name in names:
+                if number <= last_repeated:
+                    self.name(name, number)
+            self.goto(min(decode(content["cursor"], int), last_repeated))
             self.differs = failure
         else:
-            self.goto(saved_at)
+            for number, name in names:
+                self.name(name, number)
+            self.goto(decode(content["cursor"], int))
             self.differs = trace.difference(self.world, decode(content["outcome"], str))
 
         if content["version"] == trace.WITH_CLIENTS:

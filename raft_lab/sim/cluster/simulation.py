@@ -215,13 +215,19 @@ class Simulation:
         if not isinstance(action, Action):
             raise ActionRefused(f"{action!r} is not an action; cluster.enabled() lists those that are possible now")
         with self.lock:
-            now_us = self.schedule.now_us
-            if isinstance(action, actions.Wait | actions.Stall) and action.refusal(self.world) is None:
-                now_us += action.us
+            now_us = self.schedule.now_us + self._time_taken_us(action)
             if isinstance(action, actions.Wait) and self._is_anything_due_before(now_us):
                 ms = f"{action.us / 1000:.12g}"
                 raise ActionRefused(f"something is due within {ms} ms: let it happen with cluster.run({ms})")
             return self._do(action, timed=False, now_us=now_us)
+
+    def _time_taken_us(self, action: Action) -> int:
+        """Return how far an action moves the clock. Only those that let time pass move it at all."""
+        if not isinstance(action, actions.Wait | actions.Stall):
+            return 0
+        if action.refusal(self.world) is not None:
+            return 0  # its duration may be invalid, and `_do` will refuse it
+        return action.us
 
     def _is_anything_due_before(self, time_us: int) -> bool:
         due = self.schedule.next(self.world)
@@ -285,9 +291,10 @@ class Simulation:
                 attach_clients(self)
             if refusal := self._refusal(action):
                 raise ActionRefused(refusal)
-            known = self.tape.visited(self.now, action, timed)
-            step = known or self.tape.add(self._after(self.now, action, timed, now_us, len(self.tape)))
-            return self._enter(step)
+            if known := self.tape.visited(self.now, action, timed):
+                return self._enter(known)
+            step = self._after(self.now, action, timed, now_us, len(self.tape))
+            return self._enter(self.tape.add(step))
 
     def _refusal(self, action: Action) -> str | None:
         """Return why the action is impossible in this run, or None."""

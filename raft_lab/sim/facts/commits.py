@@ -60,15 +60,18 @@ def _commits_of_leader(step: ServerStep) -> Iterator[Commit]:
     configurations = _configurations_used(step)
     final_index = list(configurations)[-1]
     first = step.old.commit_index + 1
-    for index, configuration in configurations.items():
-        last = step.new.commit_index
-        if index != final_index:
-            last = min(last, _last_committed_under(step, configuration, index))
-        if last >= first:
-            fact = _commit_by_majority(step, Entries(first, last), configuration)
-            needs_new_entry = max(index, last) > step.old.log.last_index  # the configuration, or a committed entry
-            yield Commit(fact, follows_append=needs_new_entry)
-            first = last + 1
+    for configuration_index, configuration in configurations.items():
+        if configuration_index == final_index:
+            last = step.new.commit_index
+        else:
+            last = min(step.new.commit_index, _last_committed_under(step, configuration, configuration_index))
+        if last < first:
+            continue  # it committed nothing under this configuration
+        fact = _commit_by_majority(step, Entries(first, last), configuration)
+        configuration_is_new = configuration_index > step.old.log.last_index
+        commits_new_entry = last > step.old.log.last_index
+        yield Commit(fact, follows_append=configuration_is_new or commits_new_entry)
+        first = last + 1
 
 
 def _configurations_used(step: ServerStep) -> dict[int, Configuration]:

@@ -85,8 +85,11 @@ def _refusal(step: ServerStep, m: rpc.AppendEntriesReply) -> Fact:
         return step.fact("retries", next=after.next_index, peer=m.src)
     if step.is_program:
         return step.fact("receives", what=message_name(m))
-    if after and m.prev_log_index == after.match_index == after.next_index - 1:  # it refuses what it had confirmed
-        return step.fact("stays_there", peer=m.src, match=after.match_index)
+    if after:
+        refuses_confirmed_entry = m.prev_log_index == after.match_index
+        cannot_go_further_back = after.next_index == after.match_index + 1
+        if refuses_confirmed_entry and cannot_go_further_back:
+            return step.fact("stays_there", peer=m.src, match=after.match_index)
     return step.fact("known_refusal", what=message_name(m))
 
 
@@ -103,8 +106,10 @@ def _why_not_committed(step: ServerStep, confirmed_index: int) -> list[Fact]:
     """Say why a leader has not committed a confirmed entry, if the reason is not simply a missing majority."""
     leader, log = step.new, step.new.log
     index = min(confirmed_index, log.last_index)
-    if not leader.is_leader or index <= max(leader.commit_index, log.snapshot.last_included_index):
+    if not leader.is_leader:
         return []
+    if index <= leader.commit_index or index <= log.snapshot.last_included_index:
+        return []  # the entry is already committed
     if log.term(index) != leader.current_term and leader.configuration.has_quorum(step.holders(index)):
         return [step.fact("majority_of_old_term", index=index, term=log.term(index))]
     if leader.durable_index < index:

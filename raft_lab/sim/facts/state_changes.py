@@ -118,14 +118,22 @@ def _log_changes(step: ServerStep) -> list[Fact]:
         return []
     if isinstance(message, rpc.InstallSnapshot) and _has_later_snapshot(step):
         return list(_installed_snapshot(step, message.src))
+    return _deleted_and_appended(step)
+
+
+def _deleted_and_appended(step: ServerStep) -> list[Fact]:
+    """Say which entries the server has deleted from the end of its log, and which it has appended."""
+    old, new, message = step.old.log, step.new.log, step.message
     leader = message.src if isinstance(message, rpc.AppendEntries | rpc.InstallSnapshot) else ""
     last_kept = new.common_with(old)
-    is_appended = last_kept < new.last_index
+    has_deleted = last_kept < old.last_index
+    has_appended = last_kept < new.last_index
     facts = []
-    if last_kept < old.last_index:
-        kind = "deletes_needlessly" if leader and not is_appended else "deletes"
+    if has_deleted:
+        # A follower needs to delete entries only to replace them with the leader's.
+        kind = "deletes_needlessly" if leader and not has_appended else "deletes"
         facts.append(step.fact(kind, entries=Entries(last_kept + 1, old.last_index)))
-    if is_appended:
+    if has_appended:
         facts.append(_appended(step, Entries(last_kept + 1, new.last_index), leader))
     return facts
 

@@ -104,7 +104,8 @@ def leader_completeness(state: State, ghosts: Ghosts) -> Reasons:
         return
     log, committed = state.log, ghosts.committed
     last = ghosts.committed_by_term(state.current_term)
-    if last >= max(log.first_index, committed.first_index) and not log.same_prefix(committed, last):
+    is_after_both_snapshots = last >= max(log.first_index, committed.first_index)
+    if is_after_both_snapshots and not log.same_prefix(committed, last):
         index = _first_difference(log, committed)
         yield (
             f"{state.id} leads term {state.current_term}, "
@@ -126,7 +127,7 @@ def snapshot_is_the_prefix(state: State, ghosts: Ghosts) -> Reasons:
     snapshot, committed = state.log.snapshot, ghosts.committed
     index = snapshot.last_included_index
     if index <= committed.snapshot.last_included_index:
-        return
+        return  # there is no snapshot, or the ghosts no longer have its entries to compare it with
     if index > committed.last_index:
         yield f"{state.id}'s snapshot ends with entry {index}, but the last committed entry is {committed.last_index}."
     if snapshot.last_included_term != committed.term(index):
@@ -234,7 +235,9 @@ def terms_only_grow(change: Change) -> Reasons:
 def votes_stay(change: Change) -> Reasons:
     """Within a term, a server never changes or forgets its vote."""
     old, new = change.old, change.new
-    if new.current_term != old.current_term or old.voted_for in (None, new.voted_for):
+    if new.current_term != old.current_term:
+        return
+    if old.voted_for is None or old.voted_for == new.voted_for:
         return
     if isinstance(change.action, Crash) and old.disk is not None:
         return  # a vote that was not on disk had not been sent
@@ -325,7 +328,7 @@ def leader_append_only(change: Change) -> Reasons:
 @raft_invariant("Committed Stays", Scope.STEP, "§5.4.3")
 def committed_stays(change: Change) -> Reasons:
     """A running server's commitIndex and lastApplied never decrease, and committed entries stay in its log."""
-    old, new, committed = change.old, change.new, change.ghosts.committed
+    old, new = change.old, change.new
     is_recorded_restart = getattr(change.action, "restarts", False)  # in a run that was read from logs
     if isinstance(change.action, (Crash, Restart)) or is_recorded_restart:
         return
@@ -333,8 +336,13 @@ def committed_stays(change: Change) -> Reasons:
         yield f"{new.id}'s commitIndex went back from {old.commit_index} to {new.commit_index}."
     if new.last_applied < old.last_applied:
         yield f"{new.id}'s lastApplied went back from {old.last_applied} to {new.last_applied}."
-    if new.log is old.log:
-        return
+    if new.log is not old.log:
+        yield from _lost_committed_entries(change)
+
+
+def _lost_committed_entries(change: Change) -> Reasons:
+    """Yield how a server has deleted or changed committed entries, whether or not it knew that they were committed."""
+    old, new, committed = change.old, change.new, change.ghosts.committed
     last_known = min(old.commit_index, old.log.last_index)
     if not new.log.same_prefix(old.log, last_known):
         yield f"{new.id} changed its log up to entry {last_known}, which it knew was committed."
@@ -429,12 +437,18 @@ def crash_keeps_the_disk(change: Change) -> Reasons:
         return
     if Disk(new.current_term, new.voted_for, new.log) != old.on_disk and not _campaigns_at_restart(change):
         yield f"After a crash, {new.id}'s term, vote or log is not what it had on disk."
-    if isinstance(change.action, Restart):
-        return  # what a server forgets is checked at the crash
-    # The commit index may be on disk, too, as in etcd. But it cannot have grown, or cover other entries.
-    commit_is_old = new.commit_index <= old.commit_index and new.log.same_prefix(old.log, new.commit_index)
-    if new.is_leader or not commit_is_old:
+    if isinstance(change.action, Crash) and _remembers_too_much(old, new):
         yield f"After a crash, {new.id} remembers more than it had on disk."
+
+
+def _remembers_too_much(before_crash: State, crashed: State) -> bool:
+    """Return whether a crashed server still leads, or has a commit index that it cannot have had on disk."""
+    # The commit index may be on disk, too, as in etcd. But it cannot have grown, or cover other entries.
+    if crashed.commit_index > before_crash.commit_index:
+        return True
+    if not crashed.log.same_prefix(before_crash.log, crashed.commit_index):
+        return True
+    return crashed.is_leader
 
 
 def _campaigns_at_restart(change: Change) -> bool:
@@ -573,7 +587,8 @@ def fresh_reads(change: Change) -> Reasons:
             )
         if answer.index < ghosts.committed.snapshot.last_included_index:
             continue  # a long run no longer knows that state
-        if answer.index > ghosts.committed.last_index or answer.data != ghosts.machine(answer.index).data:
+        is_committed = answer.index <= ghosts.committed.last_index
+        if not is_committed or answer.data != ghosts.machine(answer.index).data:
             yield f"{name} answered a read with data that is not the state at entry {answer.index}."
 
 
@@ -594,8 +609,10 @@ def stored_reply(change: Change) -> Reasons:
     """A client gets a reply only after its command is committed, and the same reply if it sends the command again."""
     name, committed = change.new.id, change.ghosts.committed
     for answer in change.answers:
-        if not isinstance(answer, Applied) or answer.index < committed.first_index:
+        if not isinstance(answer, Applied):
             continue
+        if answer.index < committed.first_index:
+            continue  # a program reports no index, or a long run no longer knows that entry
         if answer.index > committed.last_index:
             yield f"{name} replied to the command in entry {answer.index}, which is not committed."
         expected = change.ghosts.reply(answer.index, change.behaviour)

@@ -1,6 +1,6 @@
 """What an invariant is, and how one gets into the list `INVARIANTS`.
 
-Raft's own invariants are in invariants.py. Import the list from there, so that it is complete.
+Raft's own invariants are in of_raft.py. The package imports that module, so the list always contains them.
 """
 
 from collections.abc import Callable, Iterator

@@ -21,7 +21,9 @@ def line_in(text: str, beginning: str) -> str:
 
     If there is no such line, return the whole text without white space.
     """
-    start = max(text.find(beginning, 0, _LONGEST_INTRODUCTION), 0)
+    start = text.find(beginning, 0, _LONGEST_INTRODUCTION)
+    if start == -1:  # not found
+        start = 0
     introduction, line = text[:start], text[start:]
     line = _without_email_quotes(line, introduction)
     line = "".join(line.split())

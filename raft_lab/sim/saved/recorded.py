@@ -150,8 +150,10 @@ def _unpack(world: World, name: str, data: Any, read: Reader) -> Outcome:
     before = world.servers[name]
     outcome = unpack_outcome(before, data, read)
     if changes is None or "machine" in changes:
-        return outcome
-    machine = _machine_from_log(world.behaviour, before, outcome.state) or before.machine
+        return outcome  # `pack` has left nothing out
+    machine = _machine_from_log(world.behaviour, before, outcome.state)
+    if machine is None:  # today's handlers fail on these entries
+        machine = before.machine
     return replace(outcome, state=replace(outcome.state, machine=machine))
 
 

@@ -182,8 +182,10 @@ def _check_end(parts: list[str], end: str, version: int) -> None:
     if len(end) < _HASH_LENGTH:
         raise Unreadable("it was cut short. Copy the whole line again, up to end= and the characters after that")
     state_hash, line_hash = end[:_HASH_LENGTH], end[_HASH_LENGTH:]
-    if version < VERSION or not line_hash:
-        return  # only lines with clients have a hash of the line, and only since version 2
+    if version < VERSION:
+        return  # version 1 has no hash of the line
+    if not line_hash:
+        return  # only lines with clients have one
     if line_hash != _hash(";".join([*parts, f"end={state_hash}"])):
         raise Unreadable("a part of it was lost or changed; copy the whole line again")
 
@@ -202,10 +204,16 @@ def _why_not_a_line(text: str, kind: str) -> str:
 
 
 def _read_moves(texts: list[str], known: ServerClasses, most_steps: int) -> list[Part]:
-    parts = [Part(text, _timed_steps(text) or read_action(text, known)) for text in texts]
+    parts = [_read_move(text, known) for text in texts]
     if sum(map(_timed_steps, texts)) > most_steps:
         raise Unreadable(f"it takes more than {most_steps} steps")
     return parts
+
+
+def _read_move(text: str, known: ServerClasses) -> Part:
+    if count := _timed_steps(text):
+        return Part(text, count)
+    return Part(text, read_action(text, known))
 
 
 @contextlib.contextmanager
