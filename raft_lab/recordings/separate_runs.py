@@ -49,11 +49,26 @@ def _put_errors_in_place(log: list[Seen], own_logs: list[list[Seen]]) -> None:
     """
     errors = [line for line in log if line.error and line.time_us is None]
     for error in errors:
-        from_same_file = (own_log for own_log in own_logs if own_log[0].source.file == error.source.file)
-        destination = next(from_same_file, log)
+        destination = _log_of_file(error.source.file, own_logs, default=log)
         log.remove(error)
-        earlier = [index for index, line in enumerate(destination) if line.source.line < error.source.line]
-        destination.insert(earlier[-1] + 1 if earlier else 0, error)
+        _insert_by_line_number(error, destination)
+
+
+def _log_of_file(file: str, logs: list[list[Seen]], default: list[Seen]) -> list[Seen]:
+    """Return the first of these logs that was read from this file, or `default` if there is none."""
+    for log in logs:
+        if log[0].source.file == file:
+            return log
+    return default
+
+
+def _insert_by_line_number(new: Seen, log: list[Seen]) -> None:
+    """Insert a line after the last one with a lower line number, or at the beginning if there is none."""
+    position = 0
+    for index, line in enumerate(log):
+        if line.source.line < new.source.line:
+            position = index + 1
+    log.insert(position, new)
 
 
 def _is_each_a_whole_run(logs: list[list[Seen]]) -> bool:
@@ -108,36 +123,58 @@ def tests_in(lines: Sequence[Seen]) -> list[TestRun]:
     If no line reports the start or the result of a test, a new test begins where all servers begin again with nothing.
     """
     has_markers = any(line.test_marker for line in lines)
-    beginnings = set() if has_markers else set(_new_beginnings(lines))
-    tests = [TestRun()]
-    for index, line in enumerate(lines):
-        if marker := _MARKER.match(line.test_marker):
-            _read_marker(marker, line, tests)
-            continue
-        if index in beginnings:
-            tests.append(TestRun())
-        if line.error.startswith(_ENDS_GO_PROGRAM):
-            tests[-1].outcome = Outcome.FAILED
-        tests[-1].lines.append(line)
-
+    tests = _split_at_markers(lines) if has_markers else _split_at_new_beginnings(lines)
     for previous, test in pairwise(tests):
         test.lines = list(_without_late_lines(test.lines, previous.lines))
     return [test for test in tests if any(line.says for line in test.lines)]
 
 
-def _read_marker(marker: re.Match[str], line: Seen, tests: list[TestRun]) -> None:
-    """Begin a new test, or record the result of the last one."""
-    is_start = bool(marker["started"] or marker["title"])
-    if is_start and tests[-1].lines:  # without lines, Go and MIT's tests have announced the same test
-        tests.append(TestRun())
-    test = tests[-1]
-    if go_name := marker["started"] or marker["ended"]:
-        test.name = go_name
-    elif marker["title"] and not test.name:
+def _split_at_markers(lines: Sequence[Seen]) -> list[TestRun]:
+    tests = [TestRun()]
+    for line in lines:
+        marker = _MARKER.match(line.test_marker)
+        if marker is None:
+            _add_line(tests[-1], line)
+        elif marker["started"] or marker["title"]:
+            if tests[-1].lines:  # without lines, Go and MIT's tests have announced the same test
+                tests.append(TestRun())
+            _record_start(tests[-1], marker)
+        else:
+            _record_result(tests[-1], marker, line)
+    return tests
+
+
+def _split_at_new_beginnings(lines: Sequence[Seen]) -> list[TestRun]:
+    beginnings = set(_new_beginnings(lines))
+    tests = [TestRun()]
+    for index, line in enumerate(lines):
+        if index in beginnings:
+            tests.append(TestRun())
+        _add_line(tests[-1], line)
+    return tests
+
+
+def _add_line(test: TestRun, line: Seen) -> None:
+    """Add a line to a test. If it shows that the program has crashed, the test has failed."""
+    if line.error.startswith(_ENDS_GO_PROGRAM):
+        test.outcome = Outcome.FAILED
+    test.lines.append(line)
+
+
+def _record_start(test: TestRun, marker: re.Match[str]) -> None:
+    """Give a test the name that Go reports. MIT's title serves only if the test has no name yet."""
+    if marker["started"]:
+        test.name = marker["started"]
+    elif not test.name:
         test.name = marker["title"]
-    if not is_start:
-        test.outcome = Outcome.FAILED if marker["result"] == "FAIL" else Outcome.PASSED
-        test.lines.append(line)
+
+
+def _record_result(test: TestRun, marker: re.Match[str], line: Seen) -> None:
+    """Record how a test ended, and keep the line that says so."""
+    if marker["ended"]:  # Go repeats the name here, but MIT's tests do not
+        test.name = marker["ended"]
+    test.outcome = Outcome.FAILED if marker["result"] == "FAIL" else Outcome.PASSED
+    test.lines.append(line)
 
 
 def _without_late_lines(lines: Sequence[Seen], previous_test: Sequence[Seen]) -> Iterator[Seen]:
@@ -169,10 +206,13 @@ def _new_beginnings(lines: Sequence[Seen]) -> Iterator[int]:
     """Yield the indexes of the lines at which all servers go back to an empty log, or to term 0."""
     reached: dict[str, _Reached] = {}
     for index, line in enumerate(lines):
-        if line.writer or not line.says:  # only the readers of etcd and Consul name writers; they find new runs, too
+        if line.writer:
+            continue  # only the readers of etcd and Consul name writers, and they find new runs themselves
+        if not line.says:
             continue
         before = reached.get(line.server, _AT_START)
-        if before != _AT_START and _begins_again(line.says, before) and _all_begin_again(lines[index:], reached):
+        has_gone_back = before != _AT_START and _begins_again(line.says, before)
+        if has_gone_back and _all_begin_again(lines[index:], reached):
             yield index
             reached.clear()
             before = _AT_START

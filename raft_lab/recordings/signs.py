@@ -67,12 +67,14 @@ def while_running(lines: Iterable[Seen]) -> Iterator[Seen]:
     for line in lines:
         if SignKind.BEGINS in line.signs or SignKind.STARTS in line.signs:
             stopping_since_us.pop(line.writer, None)
-        since_us = stopping_since_us.get(line.writer)
-        is_shutting_down = since_us is not None and line.sort_time_us - since_us <= _LONGEST_SHUTDOWN_US
-        if not FINAL_SIGNS.isdisjoint(line.signs):
+        announces_stop = not FINAL_SIGNS.isdisjoint(line.signs)
+        if announces_stop:
             stopping_since_us[line.writer] = line.sort_time_us
             yield line
-        elif not is_shutting_down:
+            continue
+        since_us = stopping_since_us.get(line.writer)
+        is_shutting_down = since_us is not None and line.sort_time_us - since_us <= _LONGEST_SHUTDOWN_US
+        if not is_shutting_down:
             yield line
 
 
@@ -118,19 +120,30 @@ class _Restarts:
 
     def signs_in(self, line: Seen) -> list[Sign]:
         """Return what the next line shows about a restart."""
-        writer = line.writer
-        signs = []
-        if SignKind.BLANK in line.signs and writer in self._last_election:
-            del self._last_election[writer]
-            signs.append(Sign(SignKind.ANEW, writer, "", line))
+        signs: list[Sign] = []
+        if SignKind.BLANK in line.signs:
+            signs += self._after_empty_data_directory(line)
         if SignKind.STARTS in line.signs:
-            election = self._last_election.pop(writer, None)
-            if election and self._is_restart(line, election):
-                signs += self._signs_of_restart(line, election.line)
-            self._has_started.add(writer)
-            self._has_announced_stop.discard(writer)
+            signs += self._after_start(line)
         if not FINAL_SIGNS.isdisjoint(line.signs):
-            self._has_announced_stop.add(writer if is_member_id(writer) else line.source.file)
+            self._has_announced_stop.add(line.writer if is_member_id(line.writer) else line.source.file)
+        return signs
+
+    def _after_empty_data_directory(self, line: Seen) -> list[Sign]:
+        """Forget the leader that a member had found. If there was one, return that the member has lost its data."""
+        election = self._last_election.pop(line.writer, None)
+        if election is None:
+            return []
+        return [Sign(SignKind.ANEW, line.writer, "", line)]
+
+    def _after_start(self, start: Seen) -> list[Sign]:
+        """Record that a member has started. If it had found a leader before, return the signs of its restart."""
+        signs: list[Sign] = []
+        election = self._last_election.pop(start.writer, None)
+        if election is not None and self._is_restart(start, election):
+            signs += self._signs_of_restart(start, election.line)
+        self._has_started.add(start.writer)
+        self._has_announced_stop.discard(start.writer)
         return signs
 
     def _is_restart(self, start: Seen, election: Sign) -> bool:

@@ -1,13 +1,13 @@
 """Work out a server's next state from what a line of its log says, and put the change into words."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
 from raft_lab.base.words import names
 from raft_lab.raft import Configuration, Entry, Log, Noop, Snapshot
 from raft_lab.raft.state import Candidate, Follower, Leader, Role, State
-from raft_lab.recordings.seen import LoggedEntries, LoggedRole, ReplayError, Says, Seen
+from raft_lab.recordings.seen import NOBODY, LoggedEntries, LoggedRole, ReplayError, Says, Seen
 from raft_lab.sim import World
 from raft_lab.sim.recording import RecordedMessage
 from raft_lab.sim.wording import Entries
@@ -51,9 +51,9 @@ def next_state(old: State, says: Says, world: World) -> NextState:
 
 
 def _next_vote(old: State, says: Says, term: int) -> str | None:
-    if says.vote is not None:
-        return says.vote or None
-    return old.voted_for if term == old.current_term else None
+    if says.vote is None:  # the line does not mention the vote, which lasts until the term changes
+        return old.voted_for if term == old.current_term else None
+    return None if says.vote == NOBODY else says.vote
 
 
 def _next_role(old: State, says: Says, term: int, restarts: bool, world: World) -> Role:
@@ -65,7 +65,7 @@ def _next_role(old: State, says: Says, term: int, restarts: bool, world: World) 
             voters = [voter for voter in world.servers if votes.get((voter, term)) == old.id]
             return Candidate(frozenset((old.id, *voters)))
         case None if term == old.current_term and not restarts:
-            return old.role
+            return old.role  # the line names no role, and nothing has ended the old one
     return Follower()
 
 
@@ -113,16 +113,25 @@ def _log_in_snapshot(own: Log, index: int, term: int | None, world: World) -> Lo
 
     A line does not show these entries. But they are committed, so we can take them from a log that we know.
     """
-    committed = world.ghosts.committed
-    own_agrees = own.same_prefix(committed, min(index, committed.last_index, own.last_index))
-    of_others = [server.log for server in world.servers.values() if server.commit_index >= index]
-    best_first = [own, committed, *of_others] if own_agrees else [committed, *of_others, own]
-    for log in best_first:
+    for log in _sources_of_committed_entries(own, index, world):
         reaches_index = log.snapshot.last_included_index <= index <= log.last_index
         if reaches_index and (term is None or term == log.term(index)):
             # Its own later entries stay, so that `with_end` can reuse those that have not changed.
             return own if log is own else log.truncate(index + 1)
     return Log(Snapshot(own.configuration, index, term or 0))  # no log has these entries
+
+
+def _sources_of_committed_entries(own: Log, index: int, world: World) -> list[Log]:
+    """Return the logs that may have the committed entries up to `index`, the best first.
+
+    The server's own log is the best, unless it contradicts what is known to be committed.
+    """
+    committed = world.ghosts.committed
+    of_others = [server.log for server in world.servers.values() if server.commit_index >= index]
+    last_comparable = min(index, committed.last_index, own.last_index)
+    if own.same_prefix(committed, last_comparable):
+        return [own, committed, *of_others]
+    return [committed, *of_others, own]
 
 
 def with_end(log: Log, first_index: int, entries: list[Entry]) -> Log:
@@ -131,14 +140,19 @@ def with_end(log: Log, first_index: int, entries: list[Entry]) -> Log:
     old_end = log.after(start - 1)
     new_end = tuple(entries[start - first_index :])
     # Keep the entries that are the same, so that the old and the new log share their memory.
-    kept = min(len(old_end), len(new_end))
-    if old_end[:kept] != new_end[:kept]:
-        kept = next(offset for offset in range(kept) if old_end[offset] != new_end[offset])
+    kept = _length_of_common_beginning(old_end, new_end)
     if kept < len(old_end):
         log = log.truncate(start + kept)
     if kept < len(new_end):
         log = log.append(*new_end[kept:])
     return log
+
+
+def _length_of_common_beginning(old: Sequence[Entry], new: Sequence[Entry]) -> int:
+    shorter = min(len(old), len(new))
+    if old[:shorter] == new[:shorter]:  # one comparison is quicker than the loop below
+        return shorter
+    return next(offset for offset in range(shorter) if old[offset] != new[offset])
 
 
 def check_log(old: State, line: Seen) -> None:
@@ -154,12 +168,15 @@ def check_log(old: State, line: Seen) -> None:
     if old.commit_index == 0 or old.log.first_index > 1:
         return  # we know no committed entry 1 to compare with
     entries = says.log.entries
-    if not entries and says.commit_index == 0 and not says.restarts:
-        raise ReplayError(
-            f"{line.source}: {old.id} starts again with an empty log. If a new run begins here, put each run in "
-            'its own file. If the server restarted, log the event "restart".'
-        )
-    if not entries or not old.log.last_index or entries[0] == old.log.entry(1):
+    if not entries:
+        if says.commit_index == 0 and not says.restarts:
+            raise ReplayError(
+                f"{line.source}: {old.id} starts again with an empty log. If a new run begins here, put each run in "
+                'its own file. If the server restarted, log the event "restart".'
+            )
+        return
+    first_entry_has_changed = old.log.last_index > 0 and entries[0] != old.log.entry(1)
+    if not first_entry_has_changed:
         return
     may_stand_for_snapshot = entries[0].value == Noop()
     was_later_in_log = entries[0] in old.log.after(0, old.commit_index)

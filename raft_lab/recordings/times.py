@@ -24,8 +24,13 @@ def time_of(value: object) -> int | None:
         return _time_of_number(float(value))
     if isinstance(value, int | float) and not isinstance(value, bool):
         return _time_of_number(value)
+    return _time_of_text(str(value or ""))
+
+
+def _time_of_text(text: str) -> int | None:
+    """Return the first time in a text, or None if it has no valid one. A time without a zone is taken as UTC."""
     try:
-        date = _date_in(str(value or ""))
+        date = _date_in(text)
         if date is None:
             return None
         if date.tzinfo is None:

@@ -94,7 +94,8 @@ class RaftSystem:
         self.names = tuple(start.servers)
         self._ghosts_component = len(self.names)
         self._bounds_component = len(self.names) + 1
-        orders = renamings or [tuple(range(len(self.names)))]
+        identity = tuple(range(len(self.names)))
+        orders = renamings or [identity]  # without symmetry, every server keeps its place
         self.renamings = tuple((*order, self._ghosts_component, self._bounds_component) for order in orders)
         self.behaviour = MemoizedServer(start.behaviour)
         self.options = Moves(bounds, self.behaviour, self.names, frozenset(start.ghosts.reads))
@@ -284,6 +285,7 @@ class RaftSystem:
         if any(invariant.ask(world) for invariant in self._scopes["servers"]):
             return False
         servers = vector[:GHOSTS]
+        # Comparing each server with those before it covers every pair once.
         return not any(self._clashes(server, servers[:position]) for position, server in enumerate(servers))
 
     def breaks(self, doubt: Doubt, vector: Vector) -> bool:

@@ -47,10 +47,8 @@ class Clock:
         has_caught_up = self._perform_due(deadline_s)
 
         if start_new_programs is not None:
-            # An idle cluster's time stays at its last action. Move it forward, or the programs would start in the past.
-            lag_us = int(self._target_us) - self.cluster.schedule.now_us
-            if has_caught_up and not self.paused and lag_us >= TOLERATED_LAG_US:
-                self.cluster.wait(lag_us / 1000)
+            if has_caught_up:
+                self._skip_idle_time()
             start_new_programs()
             deadline_s = max(deadline_s, time.monotonic() + WORK_SECONDS / 2)  # new programs always get some time
             has_caught_up = self._perform_due(deadline_s)
@@ -60,6 +58,12 @@ class Clock:
         # The machine is too slow. Let the cluster's time slow down, so that the backlog does not grow without end.
         self._target_us = min(self._target_us, self.cluster.schedule.now_us + self._longest_jump_us())
         return 0
+
+    def _skip_idle_time(self) -> None:
+        """Move an idle cluster's time forward. It stays at the last action, so new programs would start in the past."""
+        lag_us = int(self._target_us) - self.cluster.schedule.now_us
+        if not self.paused and lag_us >= TOLERATED_LAG_US:
+            self.cluster.wait(lag_us / 1000)
 
     def _longest_jump_us(self) -> float:
         return LONGEST_JUMP_US * max(1.0, self.speed)
@@ -91,8 +95,8 @@ class Clock:
     def _next_action(self) -> tuple[int, Action] | None:
         """Return when the next action is due, and that action. Return None if there is none.
 
-        If a client and a server are due at the same time, the client goes first. While time is stopped, only clients
-        act.
+        If a client and a server are due at the same time, the client goes first. While time is stopped, a client's
+        action is returned only if no server's action comes before it, and a server's action never is.
         """
         schedule = self.cluster.schedule
         of_clients = self.clients.next()

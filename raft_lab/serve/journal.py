@@ -222,15 +222,8 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
                 saved[row.name] = _disk_of(state)
             states[row.name] = state
 
-        # Servers that are no longer members stay down.
-        most_up_to_date = max(states.values(), key=lambda state: (state.log.last_term, state.log.last_index))
-        not_members = frozenset(name for name in states if name not in most_up_to_date.configuration.members)
-
-        # The ghosts are what the invariants remember about the past. The file has only some of that: the latest
-        # snapshot was committed, and each server has cast the vote that it has saved.
-        votes = {(state.id, state.current_term): state.voted_for for state in states.values() if state.voted_for}
-        ghosts = Ghosts(Log(latest_snapshot), votes=FrozenMap(votes))
-
+        not_members = _not_members(states)  # they stay down
+        ghosts = _saved_ghosts(states, latest_snapshot)
         self._saved = saved
         self.peers = self._read_peers()
         return World(FrozenMap(states), ghosts, crashed=not_members, behaviour=behaviour)
@@ -263,6 +256,21 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
         except sqlite3.Error as error:
             reason = "another process is using it" if "locked" in str(error) else str(error)
             raise JournalError(f"{self.path}: {reason}") from None
+
+
+def _not_members(states: Mapping[str, State]) -> frozenset[str]:
+    """Return the servers that are not members according to the most up-to-date log."""
+    most_up_to_date = max(states.values(), key=lambda state: (state.log.last_term, state.log.last_index))
+    return frozenset(name for name in states if name not in most_up_to_date.configuration.members)
+
+
+def _saved_ghosts(states: Mapping[str, State], latest_snapshot: Snapshot) -> Ghosts:
+    """Return what the invariants remember about the past, as far as the file has it.
+
+    It shows only that the latest snapshot was committed, and that each server has cast the vote that it has saved.
+    """
+    votes = {(state.id, state.current_term): state.voted_for for state in states.values() if state.voted_for}
+    return Ghosts(Log(latest_snapshot), votes=FrozenMap(votes))
 
 
 def _disks_in(world: World) -> Iterator[tuple[str, Disk | None]]:

@@ -126,14 +126,19 @@ class _NewConnection(asyncio.Protocol):
     def data_received(self, data: bytes) -> None:
         """Hand the connection to gRPC or to the HTTP server, as soon as enough bytes have come to decide."""
         self._first_bytes += data
-        # HTTP/1 begins with a word such as GET. Other protocols, such as TLS, go to gRPC, which refuses them.
-        could_be_http_1 = self._first_bytes[:1].isalpha()
-        if self._first_bytes.startswith(_HTTP_2_BEGINS) or not could_be_http_1:
-            self._client.pause_reading()
-            # The loop keeps only a weak reference to a task, so we must keep one.
-            self._connecting = asyncio.get_running_loop().create_task(self._relay_to_grpc())
-        elif len(self._first_bytes) >= len(_HTTP_2_BEGINS):
+        if not self._first_bytes[:1].isalpha():  # HTTP begins with a word such as GET or PRI
+            self._hand_over_to_grpc()  # it refuses other protocols, such as TLS
+        elif len(self._first_bytes) < len(_HTTP_2_BEGINS):
+            return  # too few bytes to tell the versions of HTTP apart
+        elif self._first_bytes.startswith(_HTTP_2_BEGINS):
+            self._hand_over_to_grpc()
+        else:
             self._hand_over_to_http()
+
+    def _hand_over_to_grpc(self) -> None:
+        self._client.pause_reading()
+        # The loop keeps only a weak reference to a task, so we must keep one.
+        self._connecting = asyncio.get_running_loop().create_task(self._relay_to_grpc())
 
     def _hand_over_to_http(self) -> None:
         new_handler = self._port.http.server  # calling aiohttp's server creates the protocol for one connection

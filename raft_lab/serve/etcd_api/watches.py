@@ -208,7 +208,9 @@ class ClientStream:
     def _collect_changes(self) -> None:
         """Queue responses for the changes that concern the watchers. Skip the revisions before the first one."""
         store = self._service.store
+        # If the service has noted no changes, none of the revisions so far concerns the stream.
         skip_up_to = store.revision if self._changes_after is None else self._changes_after
-        self._state, responses = poll(skip(self._state, skip_up_to), store)
+        skipped = skip(self._state, skip_up_to)
+        self._state, responses = poll(skipped, store)
         self._changes_after = None
         self._unsent += responses
