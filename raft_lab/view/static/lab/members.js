@@ -84,14 +84,13 @@ export class Members {
     const changing = this.markedServers(frame);
     return Object.keys(frame.servers).map((id) => {
       const membership = this.#wantedMembership(id, frame);
+      const isChanged = changing.has(id);
       const choose = () => {
         this.choose(id, frame);
         host.repaint();
       };
       return markup`
-        <button class="rl-button rl-member" data-member=${id} data-standing=${membership} data-changed=${
-        changing.has(id)
-      }
+        <button class="rl-button rl-member" data-member=${id} data-standing=${membership} data-changed=${isChanged}
           click=${choose}>${id} ${membership}</button>`;
     });
   }

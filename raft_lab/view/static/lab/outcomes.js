@@ -64,7 +64,8 @@ export function outcomeOf(question, tape, stepId) {
   if (!path.includes(question.at)) return undefined;
   const judge = JUDGES[question.kind];
   const atQuestion = tape.frame(question.at);
-  for (const id of path.slice(tape.depth(question.at) + 1)) {
+  const stepsAfterQuestion = path.slice(tape.depth(question.at) + 1);
+  for (const id of stepsAfterQuestion) {
     const outcome = judge({ atQuestion, before: tape.frame(tape.step(id).parent), after: tape.frame(id) }, question);
     if (outcome) return outcome;
   }

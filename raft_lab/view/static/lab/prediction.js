@@ -54,7 +54,7 @@ export class Prediction {
     if (!choicesOf(question, this.session.frame).some((choice) => choice.key === key)) return false;
     if (this.#chosen.has(key)) this.#chosen.delete(key);
     else this.#chosen.add(key);
-    this.#isSubmitted = !allowsSeveralAnswers(question);
+    if (!allowsSeveralAnswers(question)) this.#isSubmitted = true;
     this.update();
     return true;
   }

@@ -7,6 +7,8 @@ import { asPng, stillPicture } from "./still_picture.js";
 
 /** The browser may need the address of a download for a while after the click. */
 const KEEP_DOWNLOAD_MS = 10_000;
+/** The piece that a timed step adds to the line, before such steps are counted. */
+const TIMED_STEP = "";
 
 /**
  * @param {Session} session
@@ -42,10 +44,13 @@ export function shareDrawer(session, ring, root) {
  * @param {Session} session
  */
 function shareLine({ tape, cursor, step }) {
-  const stepsInLine = tape.path(cursor).map((id) => tape.step(id)).filter(({ share }) => share !== null);
-  const pieces = stepsInLine.map(({ share }) => share ?? "");
-  if (!pieces[0]) return ""; // the first piece describes how the run began
-  const collapsed = collapseRepeats(pieces, "", (count) => `step:${count}`); // timed steps have "" as their piece
+  const pieces = tape.path(cursor)
+    .map((id) => tape.step(id).share)
+    .filter((piece) => piece !== null) // the line leaves these steps out
+    .map((piece) => piece ?? TIMED_STEP);
+  const [beginning] = pieces;
+  if (!beginning) return "";
+  const collapsed = collapseRepeats(pieces, TIMED_STEP, (count) => `step:${count}`);
   return [...collapsed, step.shareEnd].join(";");
 }
 

@@ -26,7 +26,7 @@ const TRACK_MARKS = {
 const MARGIN = 8;
 const FIRST_LANE_Y = 31;
 const LANE_HEIGHT = 4;
-const MARK_SLOT = 2; // marks of one kind that fall into the same slot are drawn only once
+const MARK_SLOT = 2; // consecutive marks of one kind in the same slot are drawn only once
 const ROOM_FOR_TERM = { withWord: 44, numberOnly: 12 };
 
 /**
@@ -135,7 +135,8 @@ export class Scrubber {
   #forkPath() {
     const { tape } = this.session;
     const stepsAfterForks = tape.branch.filter((id) => tape.siblings(id).length > 1);
-    return stepsAfterForks.map((id) => `M${this.#x(tape.depth(id) - 1).toFixed(1)} 21v6`).join("");
+    const forks = stepsAfterForks.map((id) => tape.step(id).parent);
+    return forks.map((id) => `M${this.#x(tape.depth(id)).toFixed(1)} 21v6`).join("");
   }
 
   /** Return the shapes of the marks, by kind. */

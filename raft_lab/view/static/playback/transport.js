@@ -198,18 +198,31 @@ export class Transport {
   #branchSwitcher() {
     const { session } = this;
     const { tape, cursor } = session;
-    const isForkAhead = tape.children(cursor).length > 1;
-    const alternatives = isForkAhead ? tape.children(cursor) : lastAlternatives(tape, cursor);
-    if (!alternatives.length) return null;
+    const nextSteps = tape.children(cursor);
+    if (nextSteps.length > 1) {
+      return this.#switcherPart(nextSteps, markup`<small> ahead</small>`, (firstStep) => {
+        tape.chooseBranch(firstStep); // the step on screen stays, and only its future changes
+        session.notify("cursor");
+      });
+    }
+    const earlierAlternatives = lastAlternatives(tape, cursor);
+    if (!earlierAlternatives.length) return null;
+    return this.#switcherPart(earlierAlternatives, null, (firstStep) => session.go(firstStep));
+  }
 
-    const current = alternatives.findIndex((id) => tape.isOnBranch(id));
+  /**
+   * Describe "branch 2 of 3" between the buttons for the previous and the next branch of a fork.
+   * @param {number[]} alternatives the first step of each branch
+   * @param {Content[] | null} suffix follows the numbers
+   * @param {(firstStep: number) => void} switchTo
+   */
+  #switcherPart(alternatives, suffix, switchTo) {
+    const { session } = this;
+    const current = alternatives.findIndex((id) => session.tape.isOnBranch(id));
     /** @param {1 | -1} direction */
     const switchBranch = (direction) => {
-      const firstStep = wrappingAt(alternatives, current + direction);
       session.pause();
-      if (!isForkAhead) return session.go(firstStep);
-      tape.chooseBranch(firstStep); // the step on screen stays, and only its future changes
-      session.notify("cursor");
+      switchTo(wrappingAt(alternatives, current + direction));
     };
     return markup`
       <span class="rl-branch" role="group" aria-label="Branches">
@@ -217,7 +230,7 @@ export class Transport {
           ${iconPart("left")}
         </button>
         <span>
-          <small>branch </small>${current + 1} of ${alternatives.length}${isForkAhead && markup`<small> ahead</small>`}
+          <small>branch </small>${current + 1} of ${alternatives.length}${suffix}
         </span>
         <button class="rl-icon-button" aria-label="Next branch" click=${() => switchBranch(1)}>
           ${iconPart("right")}

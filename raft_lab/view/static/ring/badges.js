@@ -56,7 +56,8 @@ function readsBadge(server, radius) {
  */
 function diskBadge({ crashed, waiting, durable_index, last_index }, radius) {
   const hasUnwrittenEntries = (durable_index ?? last_index) < last_index;
-  if (crashed || (!waiting && !hasUnwrittenEntries)) return null;
+  const isWriting = Boolean(waiting) || hasUnwrittenEntries;
+  if (crashed || !isWriting) return null;
   const text = waiting ? `disk: ${waiting}` : "disk";
   return { className: "rl-disk", text, width: 44, distance: 17, y: -radius * 0.74, isAngular: true };
 }
@@ -79,11 +80,18 @@ function watchesBadge(frame, id) {
  */
 function dataBadge(server) {
   const waitingCommand = latestUnappliedCommand(server);
-  const data = Object.entries(server.machine ?? {}).map(([key, value]) => (key ? `${key} = ${value}` : value));
-  const text = shortened(waitingCommand?.text || data.join(", "), MAX_DATA_LENGTH);
+  const text = shortened(waitingCommand?.text || machineText(server), MAX_DATA_LENGTH);
   if (!text) return null;
   const width = text.length * LETTER_WIDTH + 16;
   return { className: waitingCommand ? "rl-data rl-waits" : "rl-data", text, width, distance: 14 + width / 2, y: 0 };
+}
+
+/**
+ * Return the content of a server's state machine, such as "x = 1, y = 2". Content without keys has the key "".
+ * @param {Server} server
+ */
+function machineText({ machine }) {
+  return Object.entries(machine ?? {}).map(([key, value]) => (key ? `${key} = ${value}` : value)).join(", ");
 }
 
 /** @param {Server} server */

@@ -94,21 +94,32 @@ export function pointOn({ from, bend, to, start, end, side }, fraction, offset =
  * @returns {string[][]}
  */
 export function groupsOf(frame) {
-  const ungrouped = new Set(Object.keys(frame.servers));
   const groups = [];
-  for (const first of ungrouped) {
-    ungrouped.delete(first);
-    const group = [first];
-    for (const member of group) { // this also visits the members that are added below
-      for (const other of ungrouped) {
-        if (isCut(frame, member, other) && isCut(frame, other, member)) continue;
-        group.push(other);
-        ungrouped.delete(other);
-      }
-    }
-    groups.push(group);
+  let ungrouped = Object.keys(frame.servers);
+  while (ungrouped.length > 0) {
+    const group = connectedServers(frame, ungrouped[0], ungrouped);
+    groups.push([...group]);
+    ungrouped = ungrouped.filter((id) => !group.has(id));
   }
   return groups;
+}
+
+/**
+ * Return a server and all that are connected to it, directly or through others. A link counts if one direction works.
+ * @param {Frame} frame
+ * @param {string} first
+ * @param {string[]} ids the servers to consider
+ */
+function connectedServers(frame, first, ids) {
+  const connected = new Set([first]);
+  for (const member of connected) { // this also visits the members that are added below
+    for (const other of ids) {
+      if (connected.has(other)) continue;
+      const isCutBothWays = isCut(frame, member, other) && isCut(frame, other, member);
+      if (!isCutBothWays) connected.add(other);
+    }
+  }
+  return connected;
 }
 
 /**

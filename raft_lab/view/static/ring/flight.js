@@ -60,10 +60,7 @@ export class Flight {
       for (const id of goneIds) this.#animateLeaving(id, oldMessages[id], step, durationMs);
     }
 
-    const starts = new Map(this.#positions);
-    for (const [id, message] of Object.entries(frame.messages)) {
-      if (!starts.has(id)) starts.set(id, this.#birthplace(message, step));
-    }
+    const starts = this.#startsOfFlights(step);
     this.#positions = this.#positionsAt(frame.time_us);
     this.#paintMessages();
     this.#moveToPositions();
@@ -107,7 +104,7 @@ export class Flight {
 
   /**
    * Return how long the flight that begins now takes. If frames come quickly, it is shortened so that it ends before
-   * the next one.
+   * the next one. The first frame, and any frame with reduced motion, gets 0, which means no animation.
    */
   #nextFlightMs() {
     const nowMs = performance.now();
@@ -115,6 +112,18 @@ export class Flight {
     this.#lastUpdateMs = nowMs;
     if (prefersReducedMotion() || this.#frame === EMPTY_FRAME) return 0;
     return Math.min(LONGEST_FLIGHT_MS, 0.8 * sinceLastUpdateMs);
+  }
+
+  /**
+   * Return where the flight of each message begins, by id: where it was before or, if it is new, where it appears.
+   * @param {Step | null} step
+   */
+  #startsOfFlights(step) {
+    const starts = new Map(this.#positions);
+    for (const [id, message] of Object.entries(this.#frame.messages)) {
+      if (!starts.has(id)) starts.set(id, this.#birthplace(message, step));
+    }
+    return starts;
   }
 
   /** Put the element of each message where the message belongs. */
@@ -209,7 +218,8 @@ export class Flight {
   }
 
   /**
-   * Return where a new message appears: at its sender or, for a duplicate, at the original.
+   * Return where a new message appears: at its sender or, for a duplicate, at the original. If no single step led here,
+   * it appears near the start of its chord.
    * @param {Message} message
    * @param {Step | null} step
    */
@@ -244,11 +254,13 @@ export class Flight {
    */
   #queue(messages, timeUs) {
     const chord = this.#chordOf(messages[0]);
+    const fractions = messages.map((message) => fractionFlown(message, timeUs));
     const furthest = this.#furthestFraction(messages[0]);
     const endsAtWall = furthest < FLIGHT_RANGE.last;
+    if (!endsAtWall) return queueOnChord(fractions, chord, furthest);
+
     const inFrontOfWall = Math.max(0.1, furthest - fractionOfChord(MESSAGE_DISTANCE / 2, chord));
-    const fractions = messages.map((message) => fractionFlown(message, timeUs));
-    return queueOnChord(fractions, chord, endsAtWall ? inFrontOfWall : furthest);
+    return queueOnChord(fractions, chord, inFrontOfWall);
   }
 
   // Painting

@@ -157,18 +157,12 @@ export class Nodes {
     const roleY = isAbove ? -this.radius - 17 : this.radius + 26;
     const detailY = isAbove ? roleY - 16.5 : roleY + 16.5;
 
-    const placedMajorities = [];
-    let left = detailEnd + GAP_BEFORE_MAJORITY;
-    for (const { group, width } of majorities) {
-      placedMajorities.push(markup`<g transform="translate(${left.toFixed(1)} ${detailY - 4.5})">${group}</g>`);
-      left += width + GAP_BEFORE_MAJORITY;
-    }
     const hasMajorities = counts.length > 0; // then the style sheet aligns the detail by its end
     return markup`
       <text class="rl-node-role" x=${middle.toFixed(1)} y=${roleY}>${role}</text>
       <text class="rl-node-votes" x=${(hasMajorities ? detailEnd : middle).toFixed(1)} y=${detailY}
         data-counted=${hasMajorities}>${detail}</text>
-      ${placedMajorities}`;
+      ${majoritiesInRow(majorities, detailEnd, detailY - 4.5)}`;
   }
 
   /**
@@ -270,9 +264,8 @@ function bodyPart(name, { role, term, crashed }, radius) {
   const fittingFontSize = (2 * radius - 8) / (0.62 * name.length);
   const arm = radius * 0.6;
   const cross = markup`<path class="rl-cross" d="M${-arm} ${-arm} ${arm} ${arm}M${arm} ${-arm} ${-arm} ${arm}" />`;
-  const crown = markup`<path class="rl-crown" d=${CROWN} transform="translate(0 ${-radius * 0.57}) scale(${
-    radius / 38
-  })" />`;
+  const crownTransform = `translate(0 ${-radius * 0.57}) scale(${radius / 38})`;
+  const crown = markup`<path class="rl-crown" d=${CROWN} transform=${crownTransform} />`;
   return markup`
     <path class="rl-shape" d=${nodeOutline(crashed ? "follower" : role, radius)} />
     ${crashed && cross}
@@ -296,6 +289,22 @@ function captionOf(role, membership, tally) {
   }
   if (!tally) return { role, detail: membership };
   return { role: membership ? `${role} · ${membership}` : role, detail: tally.about };
+}
+
+/**
+ * Describe pictures of majorities side by side, with a gap before each.
+ * @param {{group: Content[], width: number}[]} majorities
+ * @param {number} x where the first gap begins
+ * @param {number} y of their middle
+ */
+function majoritiesInRow(majorities, x, y) {
+  const parts = [];
+  let left = x + GAP_BEFORE_MAJORITY;
+  for (const { group, width } of majorities) {
+    parts.push(markup`<g transform="translate(${left.toFixed(1)} ${y})">${group}</g>`);
+    left += width + GAP_BEFORE_MAJORITY;
+  }
+  return parts;
 }
 
 /**
