@@ -174,12 +174,14 @@ class Replication(Election):
             return
         if m.success:
             self.note_match(m.src, m.match_index)
-        # Ignore a rejection of an earlier request, or of entries that the follower has already confirmed.
-        elif m.prev_log_index == known.next_index - 1 and m.prev_log_index > known.match_index:
-            # Go back by at least one entry, but not to entries that the follower has confirmed.
-            next_index = max(known.match_index + 1, min(self.retry_from(m), m.prev_log_index))
-            self.note_progress(m.src, replace(known, next_index=next_index))
-            self.send_append_entries(m.src)
+        else:
+            rejects_latest_request = m.prev_log_index == known.next_index - 1
+            has_confirmed_that_entry = m.prev_log_index <= known.match_index
+            if rejects_latest_request and not has_confirmed_that_entry:
+                # Go back by at least one entry, but not to entries that the follower has confirmed.
+                next_index = max(known.match_index + 1, min(self.retry_from(m), m.prev_log_index))
+                self.note_progress(m.src, replace(known, next_index=next_index))
+                self.send_append_entries(m.src)
         self.answer_reads()  # this answer may complete a heartbeat round (6.4)
 
     def hear(self, m: AppendEntriesReply | InstallSnapshotReply) -> Progress | None:

@@ -41,7 +41,11 @@ def _why_majorities_are_unknown(
     lines: Sequence[Seen], servers: Sequence[str], members: frozenset[str], size: int
 ) -> str:
     """Say why these lines do not show what a majority did. Return '' if they do show it."""
-    expected = {*servers, *(members or _gaps_in_numbering(servers))}
+    expected = set(servers)
+    if members:
+        expected.update(members)
+    else:  # no line lists the members, so guess them from the names
+        expected.update(_gaps_in_numbering(servers))
     without_lines = expected - {line.server for line in lines if not line.is_hearsay}
     if without_lines:
         return f"These logs have no lines from {names(in_natural_order(without_lines))}."

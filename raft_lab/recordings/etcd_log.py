@@ -175,10 +175,10 @@ class _MemberLog:
         if ran_until_us - self._term_began_us >= _SAVED_AFTER_US:
             return True
         # Otherwise, another member must have heard of such a term before the start.
-        return any(
-            term < heard_term <= self._term and heard_us < (start.time_us or 0)
-            for heard_term, heard_us in self._heard_by_others.first_heard_us.items()
-        )
+        start_us = start.time_us or 0
+        first_heard_us = self._heard_by_others.first_heard_us
+        lost_terms = range(term + 1, self._term + 1)
+        return any(heard_us < start_us for heard_term, heard_us in first_heard_us.items() if heard_term in lost_terms)
 
     def _forget_terms_after(self, term: int) -> None:
         """Discard what the member logged about later terms. It had not saved them, so they never had an effect."""
@@ -208,6 +208,8 @@ class _MemberLog:
                 return self._read_new_role(line, line.term)
             case LineKind.ASKED_FOR_VOTE | LineKind.VOTED | LineKind.REFUSED_VOTE | LineKind.GOT_ANSWER:
                 return self._read_voting(line, line.term)
+            case LineKind.HEARD_OTHER_TERM if line.parts["message"] in _SENT_BY_LEADERS:
+                return self._read_message_from_leader(line)
             case LineKind.HEARD_OTHER_TERM:
                 return self._read_other_term(line, line.term)
             case LineKind.FOUND_LEADER:
@@ -251,18 +253,20 @@ class _MemberLog:
         signs = {SignKind.BEHIND: Clue(other)} if _is_refused_for_its_log(line) else {}
         return self._about(member, line, signs=signs, received=request, sent=refusal)
 
+    def _read_message_from_leader(self, line: EtcdLine) -> Seen:
+        """Read a line about a message from the leader of another term, which may be higher or lower."""
+        # If this member's own election failed, its higher term now makes the leader step down.
+        disturbs = self._was_rejected and line.parts["higher_or_lower"] == "lower"
+        signs = {SignKind.DISTURBS: Clue()} if disturbs else {}
+        return self._about(line.other, line, _leads(int(line.parts["other_term"])), signs=signs, is_hearsay=True)
+
     def _read_other_term(self, line: EtcdLine, own_term: int) -> Seen | None:
-        """Read a line about a message whose term is higher or lower than the member's own."""
-        sender = line.other
-        senders_term = int(line.parts["other_term"])
-        if line.parts["message"] in _SENT_BY_LEADERS:
-            # If this member's own election failed, its higher term now makes the leader step down.
-            disturbs = self._was_rejected and line.parts["higher_or_lower"] == "lower"
-            signs = {SignKind.DISTURBS: Clue()} if disturbs else {}
-            return self._about(sender, line, _leads(senders_term), signs=signs, is_hearsay=True)
+        """Read a line about any other message from another term. Only a higher term matters: the member adopts it."""
         if line.parts["higher_or_lower"] != "higher":
             return None
 
+        sender = line.other
+        senders_term = int(line.parts["other_term"])
         self._last_change = _TermChange(own_term, senders_term, line.time_us or 0)
         signs = {SignKind.OUTBID: Clue(detail=sender)}
         if line.parts["message"] == "MsgVote":

@@ -108,14 +108,19 @@ class _Succession:
     def _advance(self, leader: str, line: Seen) -> Reign:
         """Begin a new reign if the line shows one, and return the current reign."""
         term = line.says.term_or(0)
-        reign = self._current.get(line.run)
-        if reign is None and self._joins_last_reign(leader, line):
-            reign = self.reigns[-1]
-        elif reign is None or term > self._highest_term[line.run]:
-            reign = Reign(leader, line)
-            self.reigns.append(reign)
+        if line.run not in self._current:  # this is the first news of a leader in this run
+            reign = self.reigns[-1] if self._joins_last_reign(leader, line) else self._begin_reign(leader, line)
+        elif term > self._highest_term[line.run]:
+            reign = self._begin_reign(leader, line)
+        else:
+            reign = self._current[line.run]
         self._current[line.run] = reign
         self._highest_term[line.run] = max(term, self._highest_term[line.run])
+        return reign
+
+    def _begin_reign(self, leader: str, line: Seen) -> Reign:
+        reign = Reign(leader, line)
+        self.reigns.append(reign)
         return reign
 
     def _joins_last_reign(self, leader: str, line: Seen) -> bool:
@@ -158,7 +163,9 @@ class _Evidence:
         """Return whether a sign is too long after the end to explain it."""
         if sign.kind is SignKind.KILLED:
             return False  # only the next start shows a crash, however late that is
-        return sign.time_us > min(self._back_us, self._end_us + _NOTICED_WITHIN_US) + _TOLERANCE_US
+        is_after_leaders_return = sign.time_us > self._back_us + _TOLERANCE_US
+        is_long_after_end = sign.time_us > self._end_us + _NOTICED_WITHIN_US + _TOLERANCE_US
+        return is_after_leaders_return or is_long_after_end
 
     def add(self, sign: Sign) -> None:
         """Take the next sign about the leader."""

@@ -56,9 +56,9 @@ def _classify_new_beginnings(unsolved: _SignsByKind, signs: Sequence[Sign]) -> N
     began_anew = unsolved.pop(SignKind.ANEW, {})
     from_others = [sign for sign in signs if sign.writer not in began_anew and is_member_id(sign.writer)]
     for member, beginnings in began_anew.items():
-        if not from_others:
+        if not from_others:  # all members with logs began again
             kind = SignKind.RESTORED
-        elif from_others[-1].time_us > beginnings[0].time_us:
+        elif from_others[-1].time_us > beginnings[0].time_us:  # another member went on with its old data
             kind = SignKind.ALONE
         else:
             kind = SignKind.ANEW  # the logs of the others end too early to tell

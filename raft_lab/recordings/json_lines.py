@@ -176,13 +176,15 @@ def _logged_entries(server: str, fields: dict[str, Any]) -> LoggedEntries | None
     written = fields.get("log", fields.get("entries"))
     if not isinstance(written, list):
         return None
-    first_index = _number(fields.get("first"))
+    stated_index = _number(fields.get("first"))  # of the first entry that is written; None if the line does not say
     keeps_earlier = "log" not in fields and "first" in fields
     entries, has_terms = _read_entries(server, written)
-    if has_terms and entries and entries[0].term == 0:  # a dummy entry, at index 0 or at the end of a snapshot
-        dummy_index = first_index or 0
+    begins_with_dummy = has_terms and bool(entries) and entries[0].term == 0
+    if begins_with_dummy:  # it is at index 0, or at the end of a snapshot
+        dummy_index = stated_index or 0
         return LoggedEntries(dummy_index + 1, entries[1:], keeps_earlier)
-    return LoggedEntries(first_index or 1, entries, keeps_earlier, has_terms)
+    first_index = stated_index or 1  # real entries begin at index 1, even if the program counts from 0
+    return LoggedEntries(first_index, entries, keeps_earlier, has_terms)
 
 
 class _CachedLog(NamedTuple):

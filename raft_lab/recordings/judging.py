@@ -120,9 +120,7 @@ class Judge:
         server = step.action.actor
         old = step.parent.world.servers[server]
         new = step.world.servers[server]
-        # A candidate may crash after it has logged its new term, but before its disk has the term and its own vote. It
-        # has not sent anything then, so it may forget both.
-        if step.action.restarts and isinstance(old.role, Candidate) and new.current_term == old.current_term - 1:
+        if step.action.restarts and _lost_unsaved_term(old, new):
             self._unsaved_terms.add((server, old.current_term))
         excused = self._excused_rules(new)
         return tuple(
@@ -195,3 +193,13 @@ class Judge:
             if server != line.server:
                 lines += takewhile(lambda later: later.sort_time_us <= end_us, to_come)
         return sorted(lines, key=lambda later: later.sort_time_us)
+
+
+def _lost_unsaved_term(before_restart: State, after_restart: State) -> bool:
+    """Return whether a restart has only undone the start of an election.
+
+    A candidate may crash after it has logged its new term, but before its disk has the term and its own vote. It has
+    not sent anything then, so it may forget both.
+    """
+    is_one_term_back = after_restart.current_term == before_restart.current_term - 1
+    return isinstance(before_restart.role, Candidate) and is_one_term_back

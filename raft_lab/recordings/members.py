@@ -22,12 +22,19 @@ _NO_LINES = _Lifetime(0, 0)
 def names_of(signs: Sequence[Sign]) -> dict[str, str]:
     """Return the members' names by their ids, and also by the streams that only one member wrote."""
     known = _names_by_address(signs) | _stated_names(signs)
-    lifetimes = _lifetimes(signs)
-    names = {stream: name for stream, name in known.items() if name and not is_member_id(stream)}  # ids follow below
+    of_streams = {stream: name for stream, name in known.items() if name and not is_member_id(stream)}
+    of_ids = {member: name for member, name in known.items() if is_member_id(member)}
+    return of_streams | _unambiguous_names(of_ids, _lifetimes(signs))
 
+
+def _unambiguous_names(names_by_id: dict[str, str], lifetimes: dict[str, _Lifetime]) -> dict[str, str]:
+    """Return the names by id. If ids share a name, mark the old ones, or leave out all if they run at the same time."""
+    oldest_first = sorted(names_by_id, key=lambda member: lifetimes.get(member, _NO_LINES))
     ids_by_name: dict[str, list[str]] = defaultdict(list)
-    for member in sorted(filter(is_member_id, known), key=lambda member: lifetimes.get(member, _NO_LINES)):
-        ids_by_name[known[member]].append(member)
+    for member in oldest_first:
+        ids_by_name[names_by_id[member]].append(member)
+
+    names: dict[str, str] = {}
     for name, ids in ids_by_name.items():
         # A member that joins again gets a new id. But ids that run at the same time are different members, which their
         # common name cannot tell apart.

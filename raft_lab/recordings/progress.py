@@ -77,9 +77,9 @@ class _Servers:
 
     def __init__(self, lines: Sequence[Seen]) -> None:
         self.with_logs = {line.server for line in lines if line.says and not line.is_hearsay}
-        self.named = {line.server for line in lines if line.says}
-        self.named |= {line.says.vote or line.server for line in lines}  # also servers that only get votes
-        self.named.discard("")
+        self.named = {line.server for line in lines}
+        self.named |= {line.says.vote for line in lines if line.says.vote}  # also servers that only get votes
+        self.named.discard("")  # from lines that are about no server
         self.terms: Counter[str] = Counter()
         self.votes: defaultdict[int, dict[str, str]] = defaultdict(dict)
         self.commit_index = 0
@@ -273,8 +273,12 @@ def _split_votes(time: _LeaderlessTime, servers: _Servers) -> str:
     cluster_size = len(servers.named)
     results: Counter[str] = Counter()
     for term in time.terms:
-        counts = sorted(Counter(servers.votes[term].values()).values(), reverse=True)
-        if counts and sum(counts) == cluster_size and counts[0] <= cluster_size / 2:
+        counts = sorted(Counter(servers.votes[term].values()).values(), reverse=True)  # the votes for each candidate
+        if not counts:
+            continue  # the lines show no votes in this term
+        have_all_voted = sum(counts) == cluster_size
+        has_winner = counts[0] > cluster_size / 2
+        if have_all_voted and not has_winner:
             results["-".join(map(str, counts))] += 1
     if not results:
         return ""

@@ -85,14 +85,8 @@ def _tests_in_all(runs: list[list[Seen]]) -> list[TestRun]:
 
 def _replay_best_test(tests: list[TestRun], file_names: list[str]) -> Replay:
     """Replay a test that broke a rule. If none did, replay the first that failed or did not end, or else the last."""
-    reports_outcomes = any(test.outcome is not Outcome.UNKNOWN for test in tests)
-    # If the logs report outcomes, a test without one did not end. If they report none, that means nothing.
-    unremarkable = Outcome.PASSED if reports_outcomes else Outcome.UNKNOWN
-    failed = [test for test in tests if test.outcome is Outcome.FAILED]
-    unfinished = [test for test in tests if test.outcome not in (Outcome.FAILED, unremarkable)]
-    went_well = [test for test in tests if test.outcome is unremarkable]
-
-    shown, *remaining = failed + unfinished + went_well
+    suspects, went_well = _split_by_outcome(tests)
+    shown, *remaining = suspects + went_well
     result = _replay_lines(shown.lines, file_names)
     errors = []
     for test in remaining:
@@ -103,11 +97,20 @@ def _replay_best_test(tests: list[TestRun], file_names: list[str]) -> Replay:
         except ReplayError as error:
             errors.append(error)
             continue
-        # A failed or unfinished test is only replaced by one that broke a rule. Others give way to any later test.
-        if candidate.violations or shown.outcome is unremarkable:
+        if candidate.violations or not suspects:  # without a suspect, each test replaces the one before it
             shown, result = test, candidate
     result.test = _about_tests(tests, shown, errors)
     return result
+
+
+def _split_by_outcome(tests: list[TestRun]) -> tuple[list[TestRun], list[TestRun]]:
+    """Return the suspects, which are the failed tests followed by the unfinished ones, and then all other tests."""
+    if all(test.outcome is Outcome.UNKNOWN for test in tests):
+        return [], tests  # these logs report no outcomes, so a missing one means nothing
+    failed = [test for test in tests if test.outcome is Outcome.FAILED]
+    unfinished = [test for test in tests if test.outcome is Outcome.UNKNOWN]
+    passed = [test for test in tests if test.outcome is Outcome.PASSED]
+    return failed + unfinished, passed
 
 
 def _about_tests(tests: list[TestRun], shown: TestRun, errors: list[ReplayError]) -> str:

@@ -192,16 +192,18 @@ class Replay:
 
         if self.violations:
             yield f"✗ {self.violations[0]}"
+            yield from self._pauses
+            if doubt:
+                yield f"? {doubt}"
         elif doubt:
             yield f"? {doubt}"
+            yield from self._pauses
         elif self._pauses:
             yield f"No rule of Raft was broken ({checked} rules checked), but these logs show other problems:"
+            yield from self._pauses
         else:
             yield f"✓ No rule of Raft was broken. These logs are enough to check {checked} rules."
-        yield from self._pauses
 
-        if self.violations and doubt:
-            yield f"? {doubt}"
         if behaviour.note:
             yield f"  {behaviour.note}"
         if len(self.violations) > 1:

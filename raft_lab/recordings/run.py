@@ -43,7 +43,8 @@ class _RunBuilder:
         got_votes = {line.says.vote for line in lines if line.says.vote}
         servers = in_natural_order({line.server for line in lines} | got_votes)
         members = next((line.says.members for line in lines if line.says.members), frozenset[str]())
-        size = max(line.says.cluster_size or 0 for line in lines) or len(members)
+        stated_size = max(line.says.cluster_size or 0 for line in lines)
+        size = stated_size or len(members)  # 0 if the lines give neither a size nor the members
 
         empty_log = Log(Snapshot(Configuration(members or frozenset(servers))))
         states = {name: State(name, 0, None, empty_log) for name in servers}
@@ -99,21 +100,30 @@ class _RunBuilder:
         record = self._record_of(line)
         now_us = max(cluster.schedule.now_us, line.sort_time_us - self._begin_us)
         self._not_yet_sent.difference_update(line.sent)
+        self._deliver_messages(line, now_us)
+        if record:
+            self._add_step(line, record, now_us)
+        self.judge.note(line, old_state)
+
+    def _deliver_messages(self, line: Seen, now_us: int) -> None:
+        """Add a step for each message in flight that a line receives."""
         for message in line.received:
             if message in self._in_flight:
-                cluster._do(Arrive(self._in_flight.pop(message), str(line.source)), timed=True, now_us=now_us)
-        if record:
-            if len(cluster.tape) > MOST_STEPS:
-                raise ReplayError(f"these logs have more than {MOST_STEPS:,} steps; replay only the part that matters")
-            self._in_flight.update(zip(self._messages_that_arrive(line), record.sent, strict=True))
-            step = cluster._do(record, timed=True, now_us=now_us)
-            # A step is frozen, but its violations must be replaced: the lines do not prove all of them.
-            object.__setattr__(step, "violations", self.judge.verdict(line, step))
-        self.judge.note(line, old_state)
+                self.cluster._do(Arrive(self._in_flight.pop(message), str(line.source)), timed=True, now_us=now_us)
+
+    def _add_step(self, line: Seen, record: Record, now_us: int) -> None:
+        """Add the step in which a line's server changes its state and sends its messages, and judge that step."""
+        if len(self.cluster.tape) > MOST_STEPS:
+            raise ReplayError(f"these logs have more than {MOST_STEPS:,} steps; replay only the part that matters")
+        self._in_flight.update(zip(self._messages_that_arrive(line), record.sent, strict=True))
+        step = self.cluster._do(record, timed=True, now_us=now_us)
+        # A step is frozen, but its violations must be replaced: the lines do not prove all of them.
+        object.__setattr__(step, "violations", self.judge.verdict(line, step))
 
     def _messages_that_arrive(self, line: Seen) -> list[MessageId]:
         """Return the messages that a line sends and that another server's line receives."""
-        return [message for message in line.sent if self._receivers.get(message, line.server) != line.server]
+        received = [message for message in line.sent if message in self._receivers]
+        return [message for message in received if self._receivers[message] != line.server]
 
     def _record_of(self, line: Seen) -> Record | None:
         """Return the action that a line adds to the run, or None if it adds nothing."""
