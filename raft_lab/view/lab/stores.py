@@ -89,8 +89,10 @@ def _encode_last_request(state: State) -> Json:
 
 def _stored_reply(state: State, command: Command) -> Any:
     """Return the reply to a command if its client's session still has it, or else None."""
+    if command.seq == 0:  # it opens a session, or belongs to none
+        return None
     session = state.machine.sessions.get(command.client)
-    if session is None or not command.seq or session.seq != command.seq:
+    if session is None or session.seq != command.seq:  # a session keeps only its latest reply
         return None
     return session.reply
 

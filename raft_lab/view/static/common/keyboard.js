@@ -37,8 +37,10 @@ export function handleShortcuts(root, runShortcut) {
   leaveWithShiftEnter(root);
   root.addEventListener("keydown", (event) => {
     const target = /** @type {HTMLElement} */ (event.target);
-    if (target.matches("input[type=text], input[type=number]")) return event.stopPropagation();
-    if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return;
+    const isTyping = target.matches("input[type=text], input[type=number]");
+    if (isTyping) return event.stopPropagation();
+    if (event.defaultPrevented) return; // another listener has handled it
+    if (event.ctrlKey || event.metaKey || event.altKey) return; // these belong to the notebook or the browser
     if (operatesControl(event.key, target)) return event.stopPropagation();
     if (runShortcut(event)) consume(event);
   });

@@ -128,11 +128,8 @@ function writeToNotebook(notebook, id, attributes) {
   const metadata = notebook.getMetadata("widgets");
   const saved = { version_major: 2, version_minor: 0, ...metadata?.[STATE_MIME_TYPE] };
 
-  // Drop our earlier copy, since no output may show the widget now. A copy with a layout was saved by JupyterLab,
-  // perhaps as a part of another widget, so it stays.
-  const { [id]: earlierCopy, ...models } = saved.state ?? {};
-  if (earlierCopy?.state.layout) models[id] = earlierCopy;
-
+  // The loop adds the widget again, but only if an output still shows it.
+  const models = withoutOurCopy(saved.state ?? {}, id);
   for (const { cell, index, output } of outputsShowing(notebook, id)) {
     models[id] = {
       model_name: state._model_name,
@@ -144,6 +141,19 @@ function writeToNotebook(notebook, id, attributes) {
     cell.updateOutputs(index, index + 1, [withStillPicture(output, stillPicture, id)], "silent-change");
   }
   notebook.setMetadata("widgets", { ...metadata, [STATE_MIME_TYPE]: { ...saved, state: models } });
+}
+
+/**
+ * Return the saved widgets without the copy of this widget that we saved earlier. Our copies have no layout. A copy
+ * with a layout was saved by JupyterLab, perhaps as a part of another widget, so it stays.
+ * @param {Record<string, any>} models by id
+ * @param {string} id
+ * @returns {Record<string, any>}
+ */
+function withoutOurCopy(models, id) {
+  const { [id]: earlierCopy, ...others } = models;
+  const wasSavedByJupyterLab = Boolean(earlierCopy?.state.layout);
+  return wasSavedByJupyterLab ? { ...others, [id]: earlierCopy } : others;
 }
 
 /**

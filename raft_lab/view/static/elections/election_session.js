@@ -217,7 +217,8 @@ export class ElectionSession {
     const isAtOtherStep = picture.step !== previous.picture.step;
     if (isAtOtherStep) this.shareLine = "";
 
-    if (!this.followsNow && !isAtOtherStep) return this.view.repaint(); // nothing has happened: stay at the earlier time
+    const staysInPast = !this.followsNow && !isAtOtherStep; // nothing has happened that the user would miss
+    if (staysInPast) return this.view.repaint();
     // A live cluster sends news all the time. A new film for each would cut off the request that is on its way.
     if (picture.live && this.film) return this.film.extend(nowUs, filmLengthMs(previous.nowUs, nowUs));
 
@@ -276,8 +277,8 @@ export class ElectionSession {
    * @param {ElectionRequest} request
    */
   #replayOrRequest(targetUs, request) {
-    const isRecorded = !this.followsNow && targetUs !== undefined && targetUs <= this.history.nowUs;
-    if (!isRecorded) return this.stopAndSend(request);
+    const isRecorded = targetUs !== undefined && targetUs <= this.history.nowUs;
+    if (this.followsNow || !isRecorded) return this.stopAndSend(request);
     this.#stop();
     this.#showStretch(this.shownUs, targetUs);
   }
@@ -303,16 +304,29 @@ export class ElectionSession {
    */
   #showStretch(fromUs, toUs, followed) {
     cancelAnimationFrame(this.#animationFrame);
-    if (toUs > fromUs && !this.notice.isRefusal) this.#setNotice("");
-    const request = followed ?? mostInteresting(this.history.attempts(fromUs, toUs));
-    const hasMotion = toUs > fromUs || request !== undefined;
-    const wantsMotion = followed !== undefined || !prefersReducedMotion();
-    if (!hasMotion || !wantsMotion || document.hidden) return this.#jumpTo(toUs);
+    const timePasses = toUs > fromUs;
+    if (timePasses && !this.notice.isRefusal) this.#setNotice("");
+    if (document.hidden) return this.#jumpTo(toUs);
 
+    // The user has asked to see this request, so it moves even if they prefer reduced motion.
+    if (followed) return this.#runFilm(this.#filmOf(fromUs, toUs, followed, LEG_MS.followed), { explainsLegs: true });
+
+    if (!timePasses || prefersReducedMotion()) return this.#jumpTo(toUs);
+    const request = mostInteresting(this.history.attempts(fromUs, toUs));
+    this.#runFilm(this.#filmOf(fromUs, toUs, request, LEG_MS.passing), { explainsLegs: false });
+  }
+
+  /**
+   * Return the film of a stretch of time.
+   * @param {number} fromUs
+   * @param {number} toUs
+   * @param {Mark | undefined} request the request to show in slow motion, if there is one
+   * @param {number} legMs how long each leg of it takes
+   */
+  #filmOf(fromUs, toUs, request, legMs) {
     const lengthMs = this.#isPlaying ? PLAY_SLICE_MS : filmLengthMs(fromUs, toUs);
     const route = request && routeOf(request, this.history);
-    const film = new Film(fromUs, toUs, lengthMs, route, followed ? LEG_MS.followed : LEG_MS.passing);
-    this.#runFilm(film, { explainsLegs: followed !== undefined });
+    return new Film(fromUs, toUs, lengthMs, route, legMs);
   }
 
   /** @param {number} timeUs */

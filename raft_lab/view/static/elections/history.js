@@ -138,13 +138,14 @@ export class ElectionHistory {
   /**
    * Return when the record's renewTime got its present value.
    * @param {number} timeUs
-   * @returns {number | undefined}
+   * @returns {number | undefined} undefined if there is no record yet
    */
   renewedAtUs(timeUs) {
     const versions = this.versionsUpTo(timeUs);
     const present = renewTimeOf(versions.at(-1));
     const lastWithOtherValue = versions.findLastIndex((version) => renewTimeOf(version) !== present);
-    return versions[lastWithOtherValue + 1]?.at;
+    const firstWithPresentValue = lastWithOtherValue + 1; // 0 if the value has never changed
+    return versions[firstWithPresentValue]?.at;
   }
 
   /**

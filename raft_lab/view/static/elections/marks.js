@@ -101,7 +101,9 @@ export class Marks {
 
     const visible = picture.marks.filter(({ at, lane }) => scale.fromUs <= at && at <= untilUs && scale.rows.has(lane));
     for (const mark of visible) {
-      if (!this.#described.has(mark)) this.#described.set(mark, this.#markPart(mark, scale));
+      if (this.#described.has(mark)) continue;
+      const uniqueKey = this.#described.size;
+      this.#described.set(mark, this.#markPart(mark, uniqueKey, scale));
     }
     const refusals = picture.pods.map((pod) => refusalLabel(visible.filter((mark) => mark.pod === pod), scale));
     return markup`
@@ -111,11 +113,11 @@ export class Marks {
 
   /**
    * @param {Mark} mark
+   * @param {number} key
    * @param {Scale} scale
    */
-  #markPart(mark, scale) {
+  #markPart(mark, key, scale) {
     const { at, lane, what, pod, text } = mark;
-    const key = this.#described.size; // unique, because each mark is added to the map right after this
     const isAttempt = mark.way !== null;
     const fittingSize = clamp(this.#pixelsPerUs * (US_PER_SECOND / SECOND_FOR_FULL_SIZE), SMALLEST_SIZE, 1);
     const size = lane === "api" ? 1 : fittingSize; // only the marks in the other rows shrink

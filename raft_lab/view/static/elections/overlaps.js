@@ -75,8 +75,7 @@ export function overlapFlags(overlaps, scale) {
 }
 
 /**
- * Find room for a flag: above its overlap, or else to the left of a flag that is in the way. If its whole text fits
- * nowhere, try a shorter one.
+ * Find room for the flag of an overlap. If its whole text fits nowhere, try a shorter one.
  * @param {Overlap} overlap
  * @param {Flag[]} placed
  * @param {Scale} scale
@@ -84,17 +83,25 @@ export function overlapFlags(overlaps, scale) {
  */
 function placeFlag({ lanes, what, from, to }, placed, scale) {
   const shortText = what === "works" ? `⚠ ${lanes.length} work` : `${lanes.length} believe`;
+  const wholeText = `${shortText} for ${secondsText(to - from)}`;
   const middle = (Math.max(0, scale.x(from)) + scale.x(to)) / 2;
-  const inTheWay = placed.filter(({ left, width }) => left + width > middle);
-  for (const text of [`${shortText} for ${secondsText(to - from)}`, shortText]) {
-    const width = text.length * BAR_LETTER_WIDTH + FLAG.padding;
-    const candidates = [middle - width / 2, ...inTheWay.map(({ left }) => left - GAP_BETWEEN_FLAGS - width)];
-    for (const left of candidates) {
-      const flag = { text, width, left: clamp(left, 0, scale.width - width) };
-      if (placed.every((other) => areApart(flag, other))) return flag;
-    }
-  }
-  return undefined;
+  return flagNear(middle, wholeText, placed, scale) ?? flagNear(middle, shortText, placed, scale);
+}
+
+/**
+ * Return a flag that is centred on an x, or else is to the left of a flag that is in the way.
+ * @param {number} x
+ * @param {string} text
+ * @param {Flag[]} placed
+ * @param {Scale} scale
+ * @returns {Flag | undefined} undefined if none of these places is free
+ */
+function flagNear(x, text, placed, scale) {
+  const width = text.length * BAR_LETTER_WIDTH + FLAG.padding;
+  const inTheWay = placed.filter((other) => other.left + other.width > x);
+  const leftEdges = [x - width / 2, ...inTheWay.map((other) => other.left - GAP_BETWEEN_FLAGS - width)];
+  const candidates = leftEdges.map((left) => ({ text, width, left: clamp(left, 0, scale.width - width) }));
+  return candidates.find((flag) => placed.every((other) => areApart(flag, other)));
 }
 
 /**

@@ -36,20 +36,29 @@ export function routeOf(mark, history) {
   const [reachedApi, leader = "", ...followers] = mark.way ?? [];
   if (!reachedApi) {
     const lostLeg = { ...leg(sender, API, "write", `${mark.text}.`), isLost: true };
-    return { atUs: mark.at, legs: [lostLeg], legsUntilEffect: 1 };
+    return routeAround(mark, { before: [lostLeg], after: [] });
   }
 
-  const outward = legsToLeader(mark, sender, leader);
+  const toLeader = legsToLeader(mark, sender, leader);
   const hasSucceeded = mark.what in PURPOSES;
   if (!hasSucceeded) {
-    if (leader) outward.push(leg(leader, API, "no", "Someone else has written in the meantime."));
+    const fromLeader = leader ? [leg(leader, API, "no", "Someone else has written in the meantime.")] : [];
     const refusal = leg(API, sender, "no", `${mark.text}.`);
-    return { atUs: mark.at, legs: [...outward, refusal], legsUntilEffect: outward.length };
+    return routeAround(mark, { before: [...toLeader, ...fromLeader], after: [refusal] });
   }
 
-  if (followers.length) outward.push(...replicationLegs(leader, followers, history.servers(mark.at)));
-  const back = confirmationLegs(mark, sender, leader);
-  return { atUs: mark.at, legs: [...outward, ...back], legsUntilEffect: outward.length };
+  const replication = followers.length ? replicationLegs(leader, followers, history.servers(mark.at)) : [];
+  return routeAround(mark, { before: [...toLeader, ...replication], after: confirmationLegs(mark, sender, leader) });
+}
+
+/**
+ * Return a route with the legs before and after the moment of a mark, when the picture shows the request's effect.
+ * @param {Mark} mark
+ * @param {{before: Leg[], after: Leg[]}} legs
+ * @returns {Route}
+ */
+function routeAround({ at }, { before, after }) {
+  return { atUs: at, legs: [...before, ...after], legsUntilEffect: before.length };
 }
 
 /**

@@ -80,10 +80,9 @@ export class Timeline {
     );
     /** @param {PointerEvent} event */
     const seek = (event) => this.#seek(event, scale);
+    const chartHeight = scale.height + 2;
     fill(this.#chart)`
-      <svg class="el-lanes" aria-hidden="true" viewBox="0 0 ${scale.width} ${scale.height + 2}" height=${
-      scale.height + 2
-    }
+      <svg class="el-lanes" aria-hidden="true" viewBox="0 0 ${scale.width} ${chartHeight}" height=${chartHeight}
         pointerdown=${seek} pointermove=${seek}>
         <defs>${this.#hatchingPattern("believes", 45)}${this.#hatchingPattern("clash", -45)}</defs>
         <g>${rowLines}</g>
@@ -228,8 +227,10 @@ function firstUncoveredPart(bar, overlaps, scale) {
   let left = Math.max(0, bar.left);
   for (const { from, to } of overlaps) {
     const covered = { left: scale.x(from), right: scale.x(to) };
-    if (covered.right <= left || covered.left >= bar.right) continue;
-    if (covered.left > left + 1) return { left, right: covered.left };
+    const missesRestOfBar = covered.right <= left || covered.left >= bar.right;
+    if (missesRestOfBar) continue;
+    const leavesGapBefore = covered.left > left + 1; // a single pixel does not count as a gap
+    if (leavesGapBefore) return { left, right: covered.left };
     left = covered.right;
   }
   return { left, right: bar.right };
