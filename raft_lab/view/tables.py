@@ -76,7 +76,9 @@ class Tables:
         """One row per server and one column per index: the logs side by side. Committed entries have a check mark."""
         rows = [_ledger_row(state) for state in self._states]
         indexes = sorted({index for row in rows for index in row})
-        return _frame(rows, columns=indexes or None).set_axis(list(self._cluster.servers)).fillna("")
+        columns = indexes or None  # if all logs are empty, let pandas choose
+        by_server = _frame(rows, columns).set_axis(list(self._cluster.servers))
+        return by_server.fillna("")  # for the indexes that a log lacks
 
     @property
     def snapshots(self) -> pd.DataFrame:

@@ -60,8 +60,7 @@ def write_pages(site: Path, lessons: Path, repository: str) -> None:
     titles = {}
     for page, lesson in notebooks.items():
         titles[page] = _first_heading("\n".join(cell.source for cell in lesson.cells)) or page
-        with_a_script = {key: state for key, state in lesson.widgets.items() if "_esm" in state}
-        widgets = {key: _move_to_files(state, site) for key, state in with_a_script.items()}
+        widgets = _write_widget_files(lesson, site)
         write(page, "lesson.html", title=titles[page], cells=lesson.cells, widgets=widgets, python=_python_to_html)
     for page, text in texts.items():
         write(page, "text.html", title=_first_heading(text) or page, text=text)
@@ -119,6 +118,11 @@ def _run_notebook(path: Path) -> _RecordedLesson:
     client.on_cell_executed = note_new_widgets
     _, *cells = client.execute().cells  # without the one that we inserted
     return _RecordedLesson(cells, widgets)
+
+
+def _write_widget_files(lesson: _RecordedLesson, site: Path) -> dict[str, Json]:
+    """Write the files of the widgets that have a script (`_esm`), and return the states of these widgets by id."""
+    return {key: _move_to_files(state, site) for key, state in lesson.widgets.items() if "_esm" in state}
 
 
 def _move_to_files(state: Json, site: Path) -> Json:

@@ -14,6 +14,10 @@ const SHORTEST_CHORD = 60;
 const PICTURE_MARGIN = 12;
 const MAX_ROUNDS = 12;
 const ROUNDING_TOLERANCE = 0.001;
+/** Points that are closer than this count as coinciding. */
+const SAME_PLACE = 0.1;
+/** A push goes this much further than needed, so that rounding cannot leave the points too close. */
+const EXTRA_PUSH = 0.1;
 /** With more messages than this, they may come a little closer to each other. */
 const CROWD = 24;
 
@@ -37,7 +41,8 @@ export function queueOnChord(wanted, chord, last) {
   const first = Math.min(FLIGHT_RANGE.first, last);
   const gap = fractionOfChord(MESSAGE_DISTANCE, chord);
   const gapsPerLane = Math.floor((last - first) / gap + ROUNDING_TOLERANCE);
-  const laneCount = Math.ceil(wanted.length / (gapsPerLane + 1));
+  const messagesPerLane = gapsPerLane + 1; // one behind each gap, and one at the front
+  const laneCount = Math.ceil(wanted.length / messagesPerLane);
   const frontToBack = wanted
     .map((fraction, index) => ({ fraction: clamp(fraction, first, last), index }))
     .sort((a, b) => b.fraction - a.fraction);
@@ -117,11 +122,11 @@ function pushNeeded(point, other, wantedDistance, fallbackAngle) {
   let away = { x: point.x - other.x, y: point.y - other.y };
   let distance = Math.hypot(away.x, away.y);
   if (distance >= wantedDistance) return undefined;
-  if (distance < 0.1) {
+  if (distance < SAME_PLACE) {
     away = { x: Math.cos(fallbackAngle), y: Math.sin(fallbackAngle) };
     distance = 1;
   }
-  const factor = (wantedDistance - distance + 0.1) / distance;
+  const factor = (wantedDistance - distance + EXTRA_PUSH) / distance;
   return { x: away.x * factor, y: away.y * factor };
 }
 

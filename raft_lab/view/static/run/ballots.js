@@ -83,17 +83,33 @@ function isInFlight(frame, kind, src, dst) {
  * @returns {Set<string>}
  */
 function refusersOf(tape, stepId, candidate) {
-  const { role, term } = tape.frame(stepId).servers[candidate];
   const refusers = new Set();
-  for (let id = stepId; tape.step(id).parent !== NO_STEP; id = tape.step(id).parent) {
-    const earlier = tape.frame(id).servers[candidate];
-    const isSameCampaign = earlier?.role === role && earlier.term === term;
-    if (!isSameCampaign) break;
-
-    const step = tape.step(id);
+  for (const step of campaignSteps(tape, stepId, candidate)) {
     if (step.verb !== "deliver" || step.actor !== candidate) continue;
     const message = tape.frame(step.parent).messages[step.message];
     if (message?.kind.endsWith("VoteReply") && !message.ok) refusers.add(message.src);
   }
   return refusers;
+}
+
+/**
+ * Return the steps since a candidate got its current role and term, newest first. Leave out the tape's first step,
+ * which has no frame before it.
+ * @param {Tape} tape
+ * @param {number} stepId
+ * @param {string} candidate
+ * @returns {Step[]}
+ */
+function campaignSteps(tape, stepId, candidate) {
+  const { role, term } = tape.frame(stepId).servers[candidate];
+  const steps = [];
+  let step = tape.step(stepId);
+  while (step.parent !== NO_STEP) {
+    const earlier = tape.frame(step.id).servers[candidate];
+    const isSameCampaign = earlier?.role === role && earlier.term === term;
+    if (!isSameCampaign) break;
+    steps.push(step);
+    step = tape.step(step.parent);
+  }
+  return steps;
 }

@@ -150,10 +150,8 @@ export function membershipWords(frame, id) {
   const configuration = isJoint(own) ? own : frame.quorum;
   const { voters, old, learners } = configuration;
   if (learners.includes(id)) return "learner";
-  if (isJoint(configuration)) {
-    if (old.includes(id)) return voters.includes(id) ? "old + new" : "old";
-    return voters.includes(id) ? "new" : "not a member";
-  }
-  const areMembersKnown = voters.length > 0;
-  return areMembersKnown && !voters.includes(id) ? "not a member" : "";
+  if (old.includes(id)) return voters.includes(id) ? "old + new" : "old";
+  if (voters.includes(id)) return isJoint(configuration) ? "new" : "";
+  const areMembersKnown = voters.length > 0 || old.length > 0;
+  return areMembersKnown ? "not a member" : "";
 }

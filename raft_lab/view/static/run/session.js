@@ -388,7 +388,8 @@ export class Session {
     else if (this.link.notice.kind) this.link.clearNotice();
     this.#reportCursor();
     this.#lastRequestKind = request.do;
-    return this.link.request(this.isCurrent ? { at: this.cursor, ...request } : request);
+    if (!this.isCurrent) return this.link.request(request); // without `at`, it acts where the earlier requests lead
+    return this.link.request({ at: this.cursor, ...request });
   }
 
   /** Tell the kernel which step is on screen, if the user has moved. */
@@ -438,15 +439,15 @@ export class Session {
   #applyUpdate(update, answered) {
     const { steps, cursor, total, first = 0, likely = [], names = this.names, live = null } = update;
     const kernelKnowsCursor = update.heard >= this.#cursorReport;
-    const hasRunByItself = live !== null && (answered === "" || answered === "live");
-    const shouldFollow = hasRunByItself ? this.atTip : kernelKnowsCursor; // decided before the tape grows
+    const shouldFollow = this.#shouldFollow(live, answered, kernelKnowsCursor); // decided before the tape grows
     this.live = live;
     this.names = names;
 
     this.#forgetStepsBefore(first, steps);
     this.#takeBackWrongGuesses(update, kernelKnowsCursor);
     const hasNoGap = this.tape.add(steps);
-    if (!hasNoGap || this.tape.size < total) { // an earlier message was lost
+    const hasAllSteps = hasNoGap && this.tape.size >= total;
+    if (!hasAllSteps) { // an earlier message was lost
       this.cursor = clamp(this.cursor, 0, this.tape.size - 1);
       this.catchUp();
       return;
@@ -461,6 +462,18 @@ export class Session {
     }
     this.notify("steps");
     if (shouldFollow && cursor !== this.cursor) this.#followKernel(update, answered);
+  }
+
+  /**
+   * Should an update take us to the kernel's step? If a live cluster has run by itself, we follow it only from the end
+   * of the branch. Otherwise, we follow unless the user has made a move that the kernel did not know about.
+   * @param {LiveClock | null} live
+   * @param {Answered} answered
+   * @param {boolean} kernelKnowsCursor
+   */
+  #shouldFollow(live, answered, kernelKnowsCursor) {
+    const hasRunByItself = live !== null && (answered === "" || answered === "live");
+    return hasRunByItself ? this.atTip : kernelKnowsCursor;
   }
 
   /**

@@ -91,7 +91,8 @@ function victoryTally(frame, id) {
     const server = frame.servers[voter];
     return server?.voted_for === id && server.term === term && !stillInFlight.has(voter);
   });
-  if (counts.some(({ have, need }) => have < need)) return undefined;
+  const showsMajority = counts.every(({ have, need }) => have >= need);
+  if (!showsMajority) return undefined; // voters may have moved on to a later term since
   return { about: "votes", unit: "vote", counts: counts.map(withoutSurplus), anonymous: true };
 }
 
@@ -102,6 +103,7 @@ function victoryTally(frame, id) {
  * @returns {Count}
  */
 function withoutSurplus(count) {
+  // `countMajority` lists the supporters first, so the first `need` members are a majority of supporters.
   const members = count.members.map(({ id, counts }, position) => ({ id, counts: counts && position < count.need }));
   return { ...count, members, have: Math.min(count.have, count.need) };
 }

@@ -120,15 +120,25 @@ export class Tape {
    * @returns {Frame}
    */
   frame(id) {
-    const withoutFrame = [];
-    for (let ancestor = id; ancestor !== NO_STEP && !this.#frames[ancestor]; ancestor = this.step(ancestor).parent) {
-      withoutFrame.push(ancestor);
-    }
-    for (const ancestor of withoutFrame.reverse()) {
+    for (const ancestor of this.#stepsWithoutFrame(id)) {
       const { frame, parent, patch } = this.step(ancestor);
       this.#frames[ancestor] = frame ?? /** @type {Frame} */ (merged(this.#frames[parent], patch));
     }
     return this.#frames[id];
+  }
+
+  /**
+   * Return the steps whose frames we must compute to get this step's frame, oldest first.
+   * @param {number} id
+   * @returns {number[]}
+   */
+  #stepsWithoutFrame(id) {
+    const ids = [];
+    for (let ancestor = id; ancestor !== NO_STEP; ancestor = this.step(ancestor).parent) {
+      if (this.#frames[ancestor]) break;
+      ids.push(ancestor);
+    }
+    return ids.reverse();
   }
 
   /**

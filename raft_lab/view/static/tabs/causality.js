@@ -98,20 +98,42 @@ export class Causality {
     const step = tape.step(id);
     const frame = tape.frame(id);
     const before = tape.frameBefore(id);
-
-    const received = this.#endArrow(step, depth);
-    const isHeartbeatStep = step.verb === "heartbeat" || Boolean(received?.isHeartbeat);
-    const sent = this.#startArrows(frame, before, depth, isHeartbeatStep);
     const committers = committersBetween(before, frame);
-    const hasNews = step.marks.length > 0 || committers.length > 0 || sent.some((arrow) => !arrow.isHeartbeat);
-    const isRoutine = isHeartbeatStep && !hasNews;
-    const server = step.actor || (received?.message.dst ?? "");
-    this.events.push({ depth, id, server, verb: step.verb, marks: step.marks, sent, received, committers, isRoutine });
 
+    this.#addEvent(step, frame, before, committers, depth);
     this.#extendLanes(frame, before, depth);
+    this.#updateOperations(step, committers.map((committer) => frame.servers[committer]), depth);
+  }
+
+  /**
+   * Add a step's event, with the arrows that end and start at it.
+   * @param {Step} step
+   * @param {Frame} frame
+   * @param {Frame | undefined} before
+   * @param {string[]} committers the ids of the servers whose commit index has grown
+   * @param {number} depth
+   */
+  #addEvent(step, frame, before, committers, depth) {
+    const { id, verb, marks } = step;
+    const received = this.#endArrow(step, depth);
+    const isHeartbeatStep = verb === "heartbeat" || Boolean(received?.isHeartbeat);
+    const sent = this.#startArrows(frame, before, depth, isHeartbeatStep);
+    const hasNews = marks.length > 0 || committers.length > 0 || sent.some((arrow) => !arrow.isHeartbeat);
+    const isRoutine = isHeartbeatStep && !hasNews;
+    const server = step.actor || (received?.message.dst ?? ""); // "" if the step concerns the whole cluster
+    this.events.push({ depth, id, server, verb, marks, sent, received, committers, isRoutine });
+  }
+
+  /**
+   * Note which client requests a step starts, commits and answers.
+   * @param {Step} step
+   * @param {Server[]} committers
+   * @param {number} depth
+   */
+  #updateOperations(step, committers, depth) {
     if (step.ask) this.#startOperation(step, step.ask, depth);
     const unanswered = this.operations.filter(({ to }) => to === NOT_YET);
-    noteCommits(unanswered, committers.map((committer) => frame.servers[committer]), depth);
+    noteCommits(unanswered, committers, depth);
     noteAnswers(unanswered, step, depth);
   }
 
@@ -241,12 +263,16 @@ function noteCommits(unanswered, committers, depth) {
  */
 function noteAnswers(unanswered, step, depth) {
   for (const { kind, id, index, term, what = "done" } of step.answers ?? []) {
-    for (const operation of unanswered) {
-      if (kind === "read" && operation.readId === id) {
+    if (kind === "read") {
+      const reads = unanswered.filter(({ readId }) => readId === id);
+      for (const operation of reads) {
         operation.to = depth;
         operation.effectAt = depth;
         operation.outcome = what;
-      } else if (kind === "applied" && operation.index === index && operation.server === step.actor) {
+      }
+    } else if (kind === "applied") {
+      const commands = unanswered.filter((operation) => operation.index === index && operation.server === step.actor);
+      for (const operation of commands) {
         operation.to = depth;
         operation.outcome = term === operation.term ? what : "lost"; // another leader's entry may have replaced it
       }

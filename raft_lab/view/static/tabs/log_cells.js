@@ -129,7 +129,9 @@ function changeOf(index, entry, { server, before }) {
   if (!before) return null;
   const oldEntry = before.log[index];
   if (!oldEntry || !isSameEntry(oldEntry, entry)) return "new";
-  return before.commit_index < index && index <= server.commit_index ? "committed" : null;
+  const wasCommitted = index <= before.commit_index;
+  const isCommitted = index <= server.commit_index;
+  return isCommitted && !wasCommitted ? "committed" : null;
 }
 
 /**

@@ -203,9 +203,12 @@ export class Logs {
    */
   #scrollIntoView(index) {
     const { width, namesWidth } = this.#columns;
-    // The scroll positions that put a neighbour at an edge. Indices begin at 1, so a column ends at `index * width`.
-    const atLeftEdge = (index - 2) * width;
-    const atRightEdge = (index + 1) * width + namesWidth - this.width;
+    const columnStart = (index - 1) * width; // indices begin at 1
+    const columnEnd = columnStart + width;
+    const visibleWidth = this.width - namesWidth;
+    // The scroll positions that put a neighbour at an edge
+    const atLeftEdge = columnStart - width;
+    const atRightEdge = columnEnd + width - visibleWidth;
     if (this.#scrollLeft > atLeftEdge) this.#scrollTo(atLeftEdge);
     else if (this.#scrollLeft < atRightEdge) this.#scrollTo(atRightEdge);
   }

@@ -241,8 +241,10 @@ export class SpaceTime {
     const labels = [];
     let previous = { x: -Infinity, timeUs: -1 };
     for (let depth = low; depth <= high; depth += 1) {
+      if (depth % STEPS_PER_TIME_LABEL !== 0) continue;
       const x = this.#x(depth);
-      if (depth % STEPS_PER_TIME_LABEL !== 0 || x - previous.x < SMALLEST_GAP_BETWEEN_TIMES) continue;
+      const hasRoom = x - previous.x >= SMALLEST_GAP_BETWEEN_TIMES;
+      if (!hasRoom) continue;
       const timeUs = tape.frame(tape.branch[depth] ?? 0).time_us;
       if (timeUs === previous.timeUs) continue;
       labels.push(markup`<text class="rl-st-time" x=${Math.max(26, x).toFixed(1)} y="12">${clockText(timeUs)}</text>`);

@@ -49,9 +49,7 @@ export function spotPart(event, layout, tape) {
   const { id, depth, server, verb, marks } = event;
   const laneY = layout.lanes.get(server);
   const top = AXIS_HEIGHT - 4;
-  const isLoss = verb === "drop"; // the cross at the end of its arrow already shows it
-  const hasSpot = laneY !== undefined && !isLoss;
-  const hasLine = laneY === undefined && !isLoss && verb !== "start";
+  const figure = figureOf(event, layout);
   const isBroken = marks.includes("violation");
   const isDimmed = layout.highlighted !== null && !layout.highlighted.has(depth);
   const classes = ["rl-st-spot", isDimmed && "rl-st-dim", depth > layout.cursorDepth && "rl-st-later"];
@@ -59,13 +57,25 @@ export function spotPart(event, layout, tape) {
     <g class=${classes} transform="translate(${layout.x(depth).toFixed(1)} ${laneY ?? top})"
       data-verb=${verb} data-about=${server || null} data-depth=${depth}>
       <title>Step ${id}: ${tape.step(id).sentence}</title>
-      <path class="rl-st-rule" d=${hasLine && `M0 0V${layout.bottom - AXIS_HEIGHT + 4}`} />
-      <path class="rl-st-dot" d=${hasSpot && (SPOT_SHAPES[verb] ?? SMALL_RING)} />
+      <path class="rl-st-rule" d=${figure === "line" && `M0 0V${layout.bottom - AXIS_HEIGHT + 4}`} />
+      <path class="rl-st-dot" d=${figure === "spot" && (SPOT_SHAPES[verb] ?? SMALL_RING)} />
       <path class="rl-crown" d=${marks.includes("leader") && CROWN} transform="translate(0 -14) scale(0.55)" />
       <text class=${["rl-st-tick", isBroken && "rl-st-broken"]} y="16">
         ${isBroken ? "✗ broken" : commitLabel(event, tape.frame(id))}
       </text>
     </g>`;
+}
+
+/**
+ * Choose how a step is drawn.
+ * @param {DiagramEvent} event
+ * @param {DiagramLayout} layout
+ * @returns {"spot" | "line" | "nothing"}
+ */
+function figureOf({ server, verb }, { lanes }) {
+  if (verb === "drop") return "nothing"; // the cross at the end of its arrow already shows it
+  if (lanes.has(server)) return "spot";
+  return verb === "start" ? "nothing" : "line";
 }
 
 /**
@@ -135,16 +145,15 @@ function endX({ to }, layout) {
 }
 
 /**
- * Return the classes of an arrow. If some steps are highlighted, the arrows between them show their labels, and all
- * others are dimmed. Otherwise, only the arrows of the step on screen show their labels.
+ * Return the classes of an arrow. If some steps are highlighted, the arrows that are not in focus are dimmed.
  * @param {Arrow} arrow
  * @param {DiagramLayout} layout
  */
-function arrowClasses({ from, to, isLost }, { cursorDepth, highlighted }) {
+function arrowClasses(arrow, layout) {
+  const { from, to, isLost } = arrow;
+  const { cursorDepth, highlighted } = layout;
   const isInFlight = to === NOT_YET;
-  const showsLabel = highlighted
-    ? highlighted.has(from) && (isInFlight || highlighted.has(to))
-    : from === cursorDepth || to === cursorDepth;
+  const showsLabel = isInFocus(arrow, layout);
   const isDimmed = highlighted !== null && !showsLabel;
   return [
     "rl-st-arrow",
@@ -154,6 +163,17 @@ function arrowClasses({ from, to, isLost }, { cursorDepth, highlighted }) {
     isLost && "rl-st-lost",
     showsLabel && "rl-st-speaks",
   ];
+}
+
+/**
+ * Does an arrow run between highlighted steps or, if all steps look the same, start or end at the step on screen?
+ * @param {Arrow} arrow
+ * @param {DiagramLayout} layout
+ */
+function isInFocus({ from, to }, { cursorDepth, highlighted }) {
+  if (highlighted === null) return from === cursorDepth || to === cursorDepth;
+  if (to === NOT_YET) return highlighted.has(from);
+  return highlighted.has(from) && highlighted.has(to);
 }
 
 /** @param {Arrow} arrow */
