@@ -60,10 +60,15 @@ def _mark_named_in(
 ) -> tuple[str, Mark]:
     """Return the student and the mark that a line is about. The `marks` are by student and task."""
     name, task = line["student"], line["task"]
+    is_known_task = task in POINTS
+    if not is_known_task:
+        raise _WrongCell(f"task {task!r}")
     students = roster.students_called(name) if roster else []
+    if len(students) > 1:  # namesakes
+        raise _WrongCell(f"student {name!r}")
     student = students[0] if students else name
-    if len(students) > 1 or task not in marks.get(student, {}):
-        raise _WrongCell(f"student {name!r}" if task in POINTS else f"task {task!r}")
+    if task not in marks.get(student, {}):  # we have not graded anyone of this name
+        raise _WrongCell(f"student {name!r}")
     return student, marks[student][task]
 
 

@@ -1,7 +1,7 @@
 """Write the points in the columns of the class list, so that Canvas or Moodle can import them."""
 
 from raft_lab.grading.class_list import ClassList, Platform, Row
-from raft_lab.grading.results import Result, Results
+from raft_lab.grading.results import Mark, Result, Results
 from raft_lab.grading.tables import as_csv, number
 
 _CANVAS_IDS = ("id", "sis user id", "sis login id", "integration id", "root account")  # as its import expects them
@@ -42,8 +42,12 @@ def _has_a_grade(result: Result) -> bool:
         return False
     if not result.unread:
         return True
-    # The mark for an unreadable file has the sentence about that file as its summary.
-    return any(mark.started and mark.summary not in result.unread for mark in result.marks)
+    return any(mark.started and not _is_for_an_unreadable_file(mark, result) for mark in result.marks)
+
+
+def _is_for_an_unreadable_file(mark: Mark, result: Result) -> bool:
+    """Saved results have no flag for this. But such a mark's summary is one of the complaints in `result.unread`."""
+    return mark.summary in result.unread
 
 
 def _scaled_points(result: Result, class_list: ClassList) -> str:

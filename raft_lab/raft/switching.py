@@ -68,10 +68,11 @@ def switched(server: type[Server], *, off: Collection[str] = (), on: Collection[
             f"rules are switched on a class, as in without(Server, 'durable vote'), not on {server!r:.100}. "
             "For a running cluster, use cluster.switch('durable vote', on=False)"
         )
-    for name in (*off, *on):
-        if rule(name).optional and name not in on:
+    for name in off:
+        if rule(name).optional:
             raise RaftLabError(f"{name!r} is off unless you ask for it")
-        if not rule(name).optional and name in on:
+    for name in on:
+        if not rule(name).optional:
             raise RaftLabError(f"{name!r} is on unless you turn it off")
     if set(off) <= set(server.rules_off) and set(on) <= set(server.rules_on):
         return server
@@ -99,18 +100,19 @@ def turned(server: type[Server], name: str, on: bool) -> type[Server]:
     """
     if rule(name).holds(server) == on:
         raise RaftLabError(f"{name!r} is already {'on' if on else 'off'}")
-    switches = [*server.rules_on, *server.rules_off]  # the rules that differ from their default
-    if name in switches:  # back to the default
-        switches.remove(name)
-    else:
-        switches.append(name)
-    optional = [other for other in switches if rule(other).optional]
-    needed = [other for other in switches if not rule(other).optional]
-    result = switched(base(server), on=optional, off=needed)
-    if result.rules_on == server.rules_on and result.rules_off == server.rules_off:
-        # The switch is still there, so the student's class has inherited it from a class with switched rules.
-        raise RaftLabError(f"{base(server).__name__} itself was written with {name!r} {'off' if on else 'on'}")
-    return result
+    original = base(server)
+    if name in (*original.rules_on, *original.rules_off):  # a student's class can extend one with switched rules
+        raise RaftLabError(f"{original.__name__} itself was written with {name!r} {'off' if on else 'on'}")
+    if rule(name).optional:
+        return switched(original, on=_toggled(server.rules_on, name), off=server.rules_off)
+    return switched(original, on=server.rules_on, off=_toggled(server.rules_off, name))
+
+
+def _toggled(names: tuple[str, ...], name: str) -> tuple[str, ...]:
+    """Remove `name` if it is among the names, and add it otherwise."""
+    if name in names:
+        return tuple(other for other in names if other != name)
+    return (*names, name)
 
 
 def base(server: Any) -> Any:
@@ -139,7 +141,7 @@ copyreg.pickle(_Switched, _pickled)  # type: ignore[arg-type]
 
 @functools.cache
 def _subclass(server: type[Server], off: tuple[str, ...], on: tuple[str, ...]) -> type[Server]:
-    """Create the class with these switches. The cache makes equal switches give the very same class."""
+    """Create the class with these switches. The same switches in the same order give the very same class."""
     methods: dict[str, Any] = {}
     for name in (*on, *off):
         methods |= rule(name).methods
@@ -154,7 +156,10 @@ def _subclass(server: type[Server], off: tuple[str, ...], on: tuple[str, ...]) -
 
 
 def modified(server: Any) -> str:
-    """Describe how `server` differs from Raft, or return ''. Pictures, reports and saved runs show this."""
+    """Describe how `server` differs from Raft, or return ''. Pictures, reports and saved runs show this.
+
+    A server with optional rules is still Raft, so these are not mentioned.
+    """
     if not (isinstance(server, type) and issubclass(server, Server)):
         return ""
     parts = [f"without {name}" for name in server.rules_off]

@@ -60,7 +60,10 @@ class Ghosts(Value):
         return self._server_that_applied(index - 1, behaviour).apply_command(value)
 
     def committed_by_term(self, term: int) -> int:
-        """Return the last index that was committed in `term` or earlier."""
+        """Return the last index that was committed in `term` or earlier.
+
+        The terms of compacted commits are forgotten, so these count as earlier. Without any later commit, return 0.
+        """
         if self.commit_terms is None:
             return 0
         count = bisect_right(self.commit_terms.shared, term, hi=self.commit_terms.length)
@@ -90,10 +93,12 @@ class Ghosts(Value):
             return ghosts
         # First note the new commits that are already in the server's snapshot, and then those in its log.
         snapshot = after.log.snapshot
-        if ghosts.committed.last_index < snapshot.last_included_index <= commit_index:
+        if snapshot.last_included_index > commit_index:  # only wrong handlers do this, and it proves no commit
+            return ghosts
+        if snapshot.last_included_index > ghosts.committed.last_index:
             ghosts = ghosts._note_snapshot(snapshot, after.current_term, behaviour, logs)
         known = ghosts.committed.last_index
-        if snapshot.last_included_index <= known < commit_index:
+        if commit_index > known:
             ghosts = ghosts.commit(after.log.after(known, commit_index - known), after.current_term, behaviour)
         return ghosts
 
@@ -134,10 +139,13 @@ class Ghosts(Value):
     def crash(self, before: State) -> Ghosts:
         """Return the ghosts after a server has crashed. A vote that had not reached its disk does not count."""
         disk = before.disk
-        if disk is None:
+        if disk is None:  # no write is pending, so everything is on the disk
             return self
-        first_lost_term = disk.current_term if disk.voted_for is None else disk.current_term + 1
-        lost = {(voter, term) for voter, term in self.votes if voter == before.id and term >= first_lost_term}
+
+        def is_on_disk(term: int) -> bool:
+            return term < disk.current_term or (term == disk.current_term and disk.voted_for is not None)
+
+        lost = {(voter, term) for voter, term in self.votes if voter == before.id and not is_on_disk(term)}
         if not lost:
             return self
         return replace(self, votes=FrozenMap({key: vote for key, vote in self.votes.items() if key not in lost}))

@@ -52,27 +52,17 @@ def broken_by(before: World, action: Action, done: Transition) -> list[Violation
         []
     """
     after = done.world
-    if after.servers is before.servers and after.network is before.network and not done.answers:
-        return []  # only the clock or a link has changed, or a server was paused or woken
     promises = getattr(after.behaviour, "promises", None)  # a class can name the invariants to check; None means all
-    if promises == frozenset():
-        return []
     scopes = _promised(promises)
-    changed = [state for state in after.servers.values() if state is not before.servers.get(state.id)]
-    violations = _broken_by_program(before, action, done)
-    for new in changed or _unchanged_actor(action, done):
-        old = before.servers.get(new.id)
-        if old is not None:  # a server that has just been added has no earlier state
-            change = Change(old, new, after.ghosts, action, after.behaviour, done.sent, done.answers)
-            violations += _broken_by_change(scopes, change, after)
-    for state in changed:
-        violations += _broken_by_state(scopes, state, after)
-    # A new commit can contradict any server, not only those that changed.
-    has_new_commit = after.ghosts.committed is not before.ghosts.committed
-    affected = after.servers.values() if has_new_commit else changed
-    for state in affected:
-        violations += _check(scopes[Scope.HISTORY], state, after.ghosts)
-    violations += _check(scopes[Scope.WORLD], after)
+    violations = []
+    if _concerns_servers(before, done):
+        changed = [state for state in after.servers.values() if state is not before.servers.get(state.id)]
+        violations += _broken_by_program(before, action, done)
+        violations += _broken_by_step(scopes, changed, before, action, done)
+        for state in changed:
+            violations += _broken_by_state(scopes, state, after)
+        violations += _broken_by_history(scopes, changed, before, after)
+    violations += _check(scopes[Scope.WORLD], after)  # users' own invariants can also be about links and pauses
     return _with_note_on_lost_disks(violations, after)
 
 
@@ -96,11 +86,37 @@ def _broken_by_program(before: World, action: Action, done: Transition) -> list[
     return list(check(before, action, done)) if check else []
 
 
-def _unchanged_actor(action: Action, done: Transition) -> list[State]:
-    """Return the server that acted, if it sent or answered something. That can be wrong without a change of state."""
-    if action.actor in done.world.servers and (done.sent or done.answers):
-        return [done.world.servers[action.actor]]
-    return []
+def _concerns_servers(before: World, done: Transition) -> bool:
+    """Return False if only the clock or a link has changed, or a server was paused or woken."""
+    after = done.world
+    return after.servers is not before.servers or after.network is not before.network or bool(done.answers)
+
+
+def _broken_by_step(
+    scopes: ByScope, changed: list[State], before: World, action: Action, done: Transition
+) -> list[Violation]:
+    """Check what each server has done in this step."""
+    after = done.world
+    acting = changed
+    if not changed and action.actor in after.servers and (done.sent or done.answers):
+        acting = [after.servers[action.actor]]  # a message or an answer can be wrong without a change of state
+    violations = []
+    for new in acting:
+        old = before.servers.get(new.id)
+        if old is not None:  # a server that has just been added has no earlier state
+            change = Change(old, new, after.ghosts, action, after.behaviour, done.sent, done.answers)
+            violations += _broken_by_change(scopes, change, after)
+    return violations
+
+
+def _broken_by_history(scopes: ByScope, changed: list[State], before: World, after: World) -> list[Violation]:
+    """Compare servers with what has happened before. A new commit can contradict any server, even an unchanged one."""
+    has_new_commit = after.ghosts.committed is not before.ghosts.committed
+    affected = after.servers.values() if has_new_commit else changed
+    violations = []
+    for state in affected:
+        violations += _check(scopes[Scope.HISTORY], state, after.ghosts)
+    return violations
 
 
 def _broken_by_change(scopes: ByScope, change: Change, after: World) -> list[Violation]:

@@ -315,3 +315,8 @@ def test_a_crash_without_the_durable_vote_loses_only_the_vote():
     forgetful = without(VotesForAnyLog, "durable vote")
     state = Cluster(3, server=forgetful).world.servers["S1"]
     assert forgetful.crashed(state).extra == {"promises": 7}
+
+
+def test_an_optional_rule_cannot_be_turned_off_by_also_turning_it_on():
+    with pytest.raises(RaftLabError, match="is off unless you ask for it"):
+        switched(Server, off=["pre-vote"], on=["pre-vote"])

@@ -5,6 +5,7 @@ from concurrent.futures import ProcessPoolExecutor
 import pytest
 
 from raft_lab import INVARIANTS, Cluster, RaftLabError, Server, explore, fuzz, invariant
+from raft_lab.sim.copies import Copy
 
 
 def at_most_one_term(world):
@@ -35,6 +36,15 @@ def test_a_cluster_stops_at_it_like_at_any_other():
     cluster.timeout("S1")
     [(_, violation)] = cluster.violations
     assert violation.invariant == "One Term"
+
+
+@pytest.mark.parametrize("server", [Server, Copy])
+def test_it_is_asked_after_a_step_that_changes_no_server_and_for_a_class_that_promises_nothing(server):
+    invariant("All Links Work", lambda world: not world.cuts)
+
+    step = Cluster(3, server=server).cut("S1", "S2")
+
+    assert [violation.invariant for violation in step.violations] == ["All Links Work"]
 
 
 def test_fuzz_asks_it_also_in_other_processes():

@@ -13,8 +13,9 @@ from raft_lab.raft.log import Log
 
 
 def without_numpy(value: Any) -> Any:
-    """Return `value` with Python's own values in place of numpy's, at every depth. Arrays stay as they are.
+    """Return `value` with Python's own values in place of numpy's single values. Other arrays stay as they are.
 
+    This looks inside plain tuples, lists, sets and dicts, logs and dataclasses.
     If there is nothing to replace, return the very same object.
     """
     kind = type(value)

@@ -53,10 +53,8 @@ def _write_field(value: Any, before: Step) -> str:
             return "yes" if value else "no"
         case int():
             return str(value)
-        case str() if value.startswith(_JSON_VALUE):
-            return "{" + escape(value[1:])  # the unescaped bracket tells this text from a dataclass
         case str():
-            return escape(value)
+            return _write_text(value)
         case frozenset():
             return write_names(sorted(value))
         case tuple():
@@ -66,6 +64,16 @@ def _write_field(value: Any, before: Step) -> str:
         case _ if dataclasses.is_dataclass(value):
             return escape(json.dumps(encode(value), separators=(",", ":")))
     raise TraceError(f"a {type(value).__name__} cannot be saved; a command must be text or a dataclass")
+
+
+def _write_text(text: str) -> str:
+    """Escape a text so that it cannot be mistaken for a dataclass, which is written as escaped JSON.
+
+    A text that begins like such JSON keeps its first bracket unescaped.
+    """
+    if text.startswith(_JSON_VALUE):
+        return "{" + escape(text[1:])
+    return escape(text)
 
 
 def _write_message(message: Message, before: Step) -> str:
@@ -143,7 +151,7 @@ def _read_bool(text: str) -> bool:
 
 
 def _read_number(text: str) -> int:
-    if not text.lstrip("-").isdecimal() or len(text) > _MOST_DIGITS:
+    if not text.removeprefix("-").isdecimal() or len(text) > _MOST_DIGITS:
         raise Unreadable(f"expected a whole number, found {text[:40]!r}")
     return int(text)
 

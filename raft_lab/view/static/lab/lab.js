@@ -255,23 +255,24 @@ class Lab {
 
   /** Show the current step: little by little if it follows the one on screen or we skipped to it, and else at once. */
   #showCurrentStep() {
-    const { cursor, step, frame, hasSkipped } = this.session;
+    const { cursor, step, frame } = this.session;
     const wasInterrupted = this.#unfolding.cancel();
     const isNewStep = cursor !== this.#shownStep;
-    const canUnfold = isNewStep && step.parent !== NO_STEP;
-    const followsShownStep = step.parent === this.#shownStep;
-    const isPictureOutdated = isNewStep || wasInterrupted || frame !== this.#shownFrame;
-
-    if (canUnfold && followsShownStep) {
+    if (isNewStep && this.#canUnfold()) {
+      // After a skip, begin with the step before, so that users still see how this one happened.
+      if (step.parent !== this.#shownStep) this.#showInRing(step.parent);
       this.#unfold();
-    } else if (canUnfold && hasSkipped) {
-      this.#showInRing(step.parent); // begin with the step before, so that users still see how this one happened
-      this.#unfold();
-    } else if (isPictureOutdated) {
+    } else if (isNewStep || wasInterrupted || frame !== this.#shownFrame) {
       this.#paintStep({ animate: false });
     }
     const isUnfolding = this.#unfolding.stepId !== NO_STEP; // then the explanation comes later, as one of its stages
     if (!isUnfolding) this.#paintExplanation();
+  }
+
+  /** Whether the present step is animated: it follows the step that is shown, or the user has skipped ahead to it. */
+  #canUnfold() {
+    const { step, hasSkipped } = this.session;
+    return step.parent !== NO_STEP && (step.parent === this.#shownStep || hasSkipped);
   }
 
   /**
