@@ -125,6 +125,14 @@ def test_a_committed_entry_cannot_be_overwritten_so_the_puzzle_stays_open() -> N
     assert tasks.FIGURE_8.check(cluster).reached == (True, False, False)
 
 
+def test_a_snapshot_in_place_of_the_entry_does_not_count_as_overwriting_it() -> None:
+    cluster = tasks.FIGURE_8.begin()
+    cluster.run_until(lambda c: c["S1"].commit_index == 3)
+    cluster.compact("S1")
+
+    assert tasks.FIGURE_8.check(cluster).reached == (True, False, False)
+
+
 def test_what_took_too_many_actions_is_told_so() -> None:
     cluster = tasks.TWO_LEADERS.begin()
     for _ in range(4):

@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 from IPython.core.completer import IPCompleter, provisionalcompleter
 
-from raft_lab import Cluster, Timing
+from raft_lab import ActionRefused, Cluster, Timing
 from raft_lab.view.lab import Lab
 from raft_lab.view.lab.ask import QUESTIONS
 from raft_lab.view.lab.options import LabOptions
@@ -155,3 +155,21 @@ def test_the_tables_list_themselves():
     listed = re.findall(r"^  (\w+) ", repr(Cluster(3).tables), flags=re.MULTILINE)
 
     assert sorted(listed) == [name for name in dir(Cluster(3).tables) if not name.startswith("_")]
+
+
+def test_a_refused_change_of_members_starts_no_server():
+    cluster = Cluster(3)
+    before = cluster.run_until(leader=True)
+
+    with pytest.raises(ActionRefused, match="name"):
+        cluster.reconfigure(learners={"S4", "S5 "})
+
+    assert cluster.now is before
+
+
+def test_the_code_of_a_run_has_the_exact_delay():
+    cluster = Cluster(3)
+    cluster.timeout("S1")
+    cluster.delay("S1", "S2", ms=1234.567)
+
+    assert cluster.code().endswith("ms=1234.567)")

@@ -206,7 +206,10 @@ def _on_majority(world: World) -> bool:
     return len(_holders(world)) >= 3
 
 
-def _has_another_entry_2(log: Log) -> bool:
+def _has_another_entry_2(world: World, server: str) -> bool:
+    log = world.servers[server].log
+    if log.first_index > 2:  # the entry is in a snapshot, so it is the one that was committed
+        log = world.ghosts.committed
     return log.last_index >= 2 and log.term(2) != 2
 
 
@@ -216,7 +219,7 @@ def _overwritten(run: Run) -> bool:
     for step in run:
         if _on_majority(step.world):
             in_a_majority |= _holders(step.world)
-        if any(_has_another_entry_2(step.world.servers[name].log) for name in sorted(in_a_majority)):
+        if any(_has_another_entry_2(step.world, name) for name in sorted(in_a_majority)):
             return True
     return False
 
@@ -224,7 +227,7 @@ def _overwritten(run: Run) -> bool:
 def _new_leader_lacks_it(run: Run) -> bool:
     """Return whether a server with a different entry 2 leads after a majority has stored the one of term 2."""
     for step in dropwhile(lambda step: not _on_majority(step.world), run):
-        if any(_has_another_entry_2(step.world.servers[name].log) for name in leaders(step.world)):
+        if any(_has_another_entry_2(step.world, name) for name in leaders(step.world)):
             return True
     return False
 

@@ -55,7 +55,9 @@ def acquire(name: str | bytes, lease: int, value: str | bytes = b"") -> Program:
     yield from wait_for_earlier_keys(queue, own_revision)
     own_key = yield etcd.Range(key)  # the lease may have ended during the wait
     if not own_key.kvs or own_key.kvs[0].create_revision != own_revision:
-        raise SessionExpired(f"lease {lease:x} was over before it was the turn of {key.decode()}")
+        raise SessionExpired(
+            f"lease {lease:x} was over before it was the turn of {key.decode(errors='backslashreplace')}"
+        )
     return Turn(key, own_revision)
 
 

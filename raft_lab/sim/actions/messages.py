@@ -80,4 +80,4 @@ class Delay(OnMessage):
 
     def call(self, *arguments: str) -> str:
         """Return the call as Python code: the `arguments` that name the message, and then the delay."""
-        return super().call(*arguments, f"ms={self.us / 1000:g}")
+        return super().call(*arguments, f"ms={self.us / 1000:.12g}")

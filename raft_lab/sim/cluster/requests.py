@@ -139,10 +139,20 @@ class Requests(Simulation):
                 raise ActionRefused(f"nothing would change: the configuration is {present}")
             self._refuse_unless_running_leader(target)  # check it now, so that a refused call starts no servers
 
-            for name in sorted(new_learners.difference(self.servers)):
-                self.boot(name)
+            self._boot_all(sorted(new_learners.difference(self.servers)))
             step = self.perform(actions.Reconfigure(target, new_voters, new_learners, single))
             return Proposal(self, step, target, "new configuration")
+
+    def _boot_all(self, names: list[str]) -> None:
+        """Start all of these servers, or none of them: try it first on the world alone, which changes nothing."""
+        world = self.world
+        for name in names:
+            boot = actions.Boot(name)
+            if refusal := boot.refusal(world):
+                raise ActionRefused(refusal)
+            world = boot.perform(world).world
+        for name in names:
+            self.boot(name)
 
     def _refuse_unknown(self, names: frozenset[str]) -> None:
         if unknown := sorted(names.difference(self.servers)):
