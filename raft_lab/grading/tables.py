@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.files import Unreadable, read_whole
+from raft_lab.base.files import Unreadable, as_text, read_bytes
 
 _DELIMITERS = ",;\t|"
 _WORKBOOKS = (b"PK\3\4", b"\xd0\xcf\x11\xe0")  # how .xlsx and .ods files begin, and .xls files
@@ -43,14 +43,26 @@ def read_table(path: Path, weight: Callable[[str], int]) -> list[list[str]]:
 
 
 def _read_text(path: Path) -> str:
+    if _is_workbook(path):
+        raise RaftLabError(f"{path} is not a table: save it as CSV")
     try:
-        text = read_whole(path)
+        data = read_bytes(path)
+    except Unreadable as why:
+        raise RaftLabError(f"{path} cannot be read: {why}") from None
+    try:
+        text = as_text(data)
     except Unreadable:  # older versions of Excel do not write UTF-8
-        text = path.read_text("cp1252", "replace")
-    is_workbook = any(text.startswith(start.decode("cp1252")) for start in _WORKBOOKS)
-    if is_workbook or not text.strip():
+        text = data.decode("cp1252", "replace").replace("\r\n", "\n").replace("\r", "\n")
+    if not text.strip():
         raise RaftLabError(f"{path} is not a table: save it as CSV")
     return re.sub(r"^sep=.\s*\n", "", text)  # Excel may name the delimiter in the first line
+
+
+def _is_workbook(path: Path) -> bool:
+    if not path.is_file():
+        return False
+    with path.open("rb") as file:
+        return file.read(4) in _WORKBOOKS
 
 
 def _most_likely_table(path: Path, text: str, weight: Callable[[str], int]) -> tuple[str, list[list[str]]]:

@@ -5,11 +5,11 @@ progress may still be possible, they say nothing.
 """
 
 from collections.abc import Collection
-from functools import partial
 
 from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.words import names
 from raft_lab.raft import Candidate, Configuration, Leader, State, messages as rpc
+from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.schedule import Flight
 from raft_lab.sim.tape import Step
 from raft_lab.sim.world import World
@@ -54,18 +54,27 @@ def _running(world: World) -> list[State]:
 
 
 def _can_judge(world: World, running: list[State]) -> bool:
-    """Return whether we know these servers' handlers well enough to be certain that they are stuck."""
-    behaviour = world.behaviour
-    rules_off = getattr(behaviour, "rules_off", ())
-    if not getattr(behaviour, "promises", True):  # servers that promise no invariant, such as `Copy`, need no majority
+    """Return whether we can be certain that these servers are stuck, if Raft would be.
+
+    We know what our own handlers do. Of any others, we know only that they can do nothing without a majority.
+    """
+    if not _needs_majorities(world.behaviour):
         return False
-    if "separate majorities" in rules_off:  # then `has_quorum` asks for more than the servers do
-        return False
-    if not rules_off and isinstance(behaviour, type) and is_all_ours(behaviour):
-        return True
-    # With other handlers, it is certain only if too few servers are running.
     running_names = [state.id for state in running]
-    return not any(state.configuration.has_quorum(running_names) for state in running)
+    is_a_majority_running = any(state.configuration.has_quorum(running_names) for state in running)
+    return _is_standard_raft(world.behaviour) or not is_a_majority_running
+
+
+def _needs_majorities(behaviour: Behaviour) -> bool:
+    """Return whether these servers need the quorums that `Configuration.has_quorum` asks for."""
+    promises_nothing = getattr(behaviour, "promises", None) == frozenset()  # such as `Copy`, which is not Raft
+    return not promises_nothing and "separate majorities" not in getattr(behaviour, "rules_off", ())
+
+
+def _is_standard_raft(behaviour: Behaviour) -> bool:
+    """Return whether this is one of our own classes, with all of Raft's rules."""
+    is_our_class = isinstance(behaviour, type) and is_all_ours(behaviour)
+    return is_our_class and not getattr(behaviour, "rules_off", ())
 
 
 def _longest_timeout_us(step: Step, running: list[State]) -> int:
@@ -163,29 +172,28 @@ class _Outlook:
         return self._gets_late_entries(server, {leader.id for leader in heard_leaders})
 
     def _quorum_may_confirm_more(self, server: State, heard_leaders: list[State]) -> bool:
-        """Return whether a quorum may confirm more of the server's log than is already committed."""
-        confirmed_by = partial(self._confirmed_index, server, hears_a_leader=bool(heard_leaders))
+        """Return whether a quorum may support the server beyond what is committed, with votes or stored entries."""
+
+        def support(peer: str) -> int:
+            if self._may_follow(server, peer, hears_a_leader=bool(heard_leaders)):
+                return _WHOLE_LOG
+            return _support_so_far(server, peer)
+
         committed = self._step.world.ghosts.committed.last_index
         # A leader may send the server its own configuration, so a quorum of that one is enough, too.
         configurations = (state.configuration for state in (server, *heard_leaders))
-        return any(configuration.quorum_min(confirmed_by) > committed for configuration in configurations)
+        return any(configuration.quorum_min(support) > committed for configuration in configurations)
 
     def _can_reach(self, sender: State, receiver: State) -> bool:
         return _one_way_us(self._step, sender.id, receiver.id) < _NEVER_US
 
-    def _confirmed_index(self, server: State, peer: str, hears_a_leader: bool) -> int:
-        """Return how much of the server's log `peer` may confirm. A vote confirms all of it."""
-        if self._answers_in_time(server.id, peer):
-            # A peer votes only for a log that is as up-to-date as its own. A leader can bring the log up to date.
-            would_vote = hears_a_leader or _log_rank(server) >= _log_rank(self._step.world.servers[peer])
-            if would_vote:
-                return _WHOLE_LOG
-        match server.role:  # no new answer will help, so only what the peer has already answered counts
-            case Leader(progress) if peer in progress:
-                return progress[peer].match_index
-            case Candidate(votes) if peer in votes:
-                return _WHOLE_LOG
-        return 0
+    def _may_follow(self, server: State, peer: str, hears_a_leader: bool) -> bool:
+        """Return whether `peer` may yet accept the server as its leader, and then store everything that it sends."""
+        if not self._answers_in_time(server.id, peer):
+            return False
+        if hears_a_leader:  # it leads itself, or a leader can bring its log up to date
+            return True
+        return _log_rank(server) >= _log_rank(self._step.world.servers[peer])  # the election restriction
 
     def _answers_in_time(self, server: str, peer: str) -> bool:
         if (server, peer) in self._answers_under_way:
@@ -197,6 +205,16 @@ class _Outlook:
         world = self._step.world
         with_entries = (m for m in world.network if isinstance(m, rpc.AppendEntries | rpc.InstallSnapshot))
         return any(m.dst == server.id and m.src not in present_leaders and not world.blocked(m) for m in with_entries)
+
+
+def _support_so_far(server: State, peer: str) -> int:
+    """Return up to which index `peer` has already supported the server. A vote is support for the whole log."""
+    match server.role:
+        case Leader(progress) if peer in progress:
+            return progress[peer].match_index
+        case Candidate(votes) if peer in votes:
+            return _WHOLE_LOG
+    return 0
 
 
 def _answers_under_way(step: Step) -> set[tuple[str, str]]:

@@ -14,7 +14,7 @@ from raft_lab.grading.names import file_name, student_of
 from raft_lab.grading.reports import class_page, write_reports
 from raft_lab.grading.results import Mark, Result, Results
 from raft_lab.grading.roster import Roster
-from raft_lab.grading.tables import as_csv
+from raft_lab.grading.tables import as_csv, read_table
 
 LESSONS = ["06-etcd", "07-kubernetes"]
 CANVAS = """\
@@ -528,3 +528,8 @@ def test_feedback_for_moodle_is_in_folders_with_the_participants_numbers(
         "Alan Turing_501_assignsubmission_file_",
     ]
     assert "<h1>Ada Núñez: 0 of 4 points</h1>" in pages[0].read_text(encoding="utf-8")
+
+
+def test_a_folder_in_place_of_a_table_is_named_as_such(tmp_path: Path) -> None:
+    with pytest.raises(RaftLabError, match="cannot be read: it is a folder"):
+        read_table(tmp_path, weight=len)

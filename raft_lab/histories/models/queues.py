@@ -52,9 +52,13 @@ def _enqueue(state: _Queue, element: Any, ordered: bool) -> _Queue:
 
 
 def _drain_one(state: _Queue, operation: Operation, ordered: bool) -> tuple[bool, _Queue]:
-    """Dequeue, if this is the next step of its drain. The steps have the same moments, so only this orders them."""
+    """Dequeue, if this is the next step of its drain.
+
+    All steps of a drain have the same times of call and return, so the checker may try them in any order.
+    """
     drain = (operation.client, operation.called)
-    if operation.argument != state.drains.get(drain, 1):
+    next_step = state.drains.get(drain, 1)
+    if operation.argument != next_step:
         return False, state
     drains = state.drains.with_item(drain, operation.argument + 1)
     return _dequeue(state._replace(drains=drains), operation, ordered)

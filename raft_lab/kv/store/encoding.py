@@ -134,8 +134,8 @@ def records(store: Store, upto: int, keep: Callable[[KeyValue], bool] = lambda _
     `keep` selects among the keys that were written at or below the compacted revision.
     """
     base = store.base
-    for kv in sorted(filter(keep, base), key=lambda kv: (kv.mod_revision, base.sub(kv.key))):
-        yield _record(kv.mod_revision, base.sub(kv.key), Event("PUT", kv))
+    for kv in sorted(filter(keep, base), key=lambda kv: (kv.mod_revision, base.sub_revision(kv.key))):
+        yield _record(kv.mod_revision, base.sub_revision(kv.key), Event("PUT", kv))
     for revision in range(store.base_revision + 1, upto + 1):
         for sub, event in enumerate(store.events(revision)):
             yield _record(revision, sub, event)

@@ -60,7 +60,7 @@ class KeySpace:
         position, exists = _locate(block, key)
         return block[position] if exists else None
 
-    def sub(self, key: bytes) -> int:
+    def sub_revision(self, key: bytes) -> int:
         """Return the position of the latest write of `key` within its revision."""
         _, _, subs = self._parts
         return subs.get(key) or 0

@@ -101,8 +101,9 @@ class Store(Value):
         """
         if revision > self.base_revision:
             return self._change(revision).events
+        # Compaction has dropped these events, so rebuild them from the keys, in the order of their writing.
         written = [kv for kv in self.base if kv.mod_revision == revision]
-        written.sort(key=lambda kv: self.base.sub(kv.key))
+        written.sort(key=lambda kv: self.base.sub_revision(kv.key))
         return tuple(etcd.Event("PUT", kv) for kv in written)
 
     def before(self, revision: int, key: bytes) -> etcd.KeyValue | None:
@@ -146,7 +147,7 @@ class Store(Value):
         """Return the store as plain values, which can be saved and sent. `store_of` does the opposite."""
         leases = [(lease.id, lease.ttl, lease.deadline_us, tuple(sorted(lease.keys))) for lease in self.leases.values()]
         return Contents(
-            base=tuple((kv, self.base.sub(kv.key)) for kv in self.base),
+            base=tuple((kv, self.base.sub_revision(kv.key)) for kv in self.base),
             base_revision=self.base_revision,
             changes=tuple(change.events for change in self._changes_after(self.base_revision)),
             compacted=self.compacted,
