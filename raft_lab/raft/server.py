@@ -8,9 +8,6 @@ from typing import Any, ClassVar
 from raft_lab.base.authorship import is_all_ours, is_ours, sign
 from raft_lab.base.errors import HandlerError
 from raft_lab.raft.clients import Clients
-from raft_lab.raft.guard.checks import check_declaration
-from raft_lab.raft.guard.overrides import refuse_suspended
-from raft_lab.raft.guard.step import step as guarded_step
 from raft_lab.raft.messages import Message
 from raft_lab.raft.state import Event, Follower, Leader, Outcome, Receive, State
 
@@ -104,14 +101,16 @@ class Server(Clients):
         if returned is not None:  # a common mistake: returning the reply instead of sending it
             raise HandlerError(f"{type(self).__name__}.{name} {_gave(returned)}, which has no effect: use self.send(…)")
 
-    # Checks for classes that students write
+    # Checks for classes that students write. They are imported late, because our own classes need none of them.
 
     def __init_subclass__(cls) -> None:
         """Raise a `HandlerError` if a student's class declares something that cannot work, such as an `__init__`."""
         sign(cls, depth=2)  # records which module defines the class, so that `is_ours` can tell
         if not is_ours(cls):
-            check_declaration(cls)
-            refuse_suspended(cls)
+            from raft_lab.raft.guard import checks, overrides
+
+            checks.check_declaration(cls)
+            overrides.refuse_suspended(cls)
         super().__init_subclass__()
 
     @classmethod
@@ -135,6 +134,8 @@ class Server(Clients):
         """
         if is_all_ours(cls):  # type: ignore[arg-type]
             return super().step(state, event, now)
+        from raft_lab.raft.guard.step import step as guarded_step
+
         return guarded_step(cls, state, event, now)
 
 

@@ -7,7 +7,6 @@ from typing import Any
 from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Command, Configuration, Entry, Log, Machine, Noop, Server, Snapshot, base
-from raft_lab.raft.guard.overrides import check_overrides
 from raft_lab.sim.actions.requests import can_be_written
 from raft_lab.sim.errors import UnknownName
 from raft_lab.sim.ghosts import Ghosts
@@ -46,6 +45,8 @@ def first_world(names: tuple[str, ...], server: type[Server], logs: Mapping[str,
 def check_handlers(server: type[Server]) -> None:
     """Check that the methods of a user's class really replace Raft's; see `raft/guard/overrides.py`."""
     if not is_all_ours(server):  # type: ignore[arg-type]
+        from raft_lab.raft.guard.overrides import check_overrides  # it is slow to import, and seldom needed
+
         check_overrides(server)
 
 

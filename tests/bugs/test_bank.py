@@ -62,9 +62,10 @@ def test_comparing_handlers_finds_it_in_one_step(bug):
 def test_what_comparing_handlers_cannot_see_is_found_by_a_search(bug):
     own_fields = bool(bug.server.durable or bug.server.volatile)
     assert bug.layer in ("explore", "stuck")
-    assert own_fields or not vars(bug.server).keys() & vars(Server).keys() - {"__doc__", "__module__", *OPTIONS}
+    assert own_fields or not vars(bug.server).keys() & vars(Server).keys() - OF_EVERY_CLASS - OPTIONS
 
 
+OF_EVERY_CLASS = {"__doc__", "__module__", "__firstlineno__", "__static_attributes__"}
 OPTIONS = {"rules_on", "rules_off", "switched_from", "durable", "volatile"}
 
 
