@@ -26,6 +26,7 @@ CONFLICT = re.compile(r"^(<{7}|>{7})( |$)", re.MULTILINE)  # the lines that Git 
 _BEFORE_CODE = re.compile(r'\bhl-[\w-]{1,40}">\s{0,40}<pre>')  # in nbconvert's pages; output is preformatted, too
 # Results in a cell's output, which is searched as JSON
 _PASSED = re.compile(r'(?:"|\\n|>|[\[(] ?|[:,] )(✓ [^"<\\]+)')  # at the start of a text, line, element or item
+_LONGEST_RESULT = 300  # characters
 _POINTS = re.compile(r'"text/plain": \[?"(\d+\.?\d*)"')
 
 
@@ -103,17 +104,21 @@ def _of_script(text: str) -> Iterator[Cell]:
 def _of_page(text: str) -> Iterator[Cell]:
     """Yield the cells of a page that nbconvert has made. In other pages, take all preformatted text."""
     if _BEFORE_CODE.search(text):
-        parts = _BEFORE_CODE.split(text)
-    else:
-        parts = text.split("<pre>")
-        if records := records_in(text):  # the notebook was exported without its code
-            yield Cell(names=(), source="", shown=result_shown(code="", output=text), records=records)
-    # Each part after the first begins with a cell's code. The cell's id is at the end of the part before it.
-    for before, part in pairwise(parts):
-        highlighted_code, _, output = part.partition("</pre>")
+        yield from _cells_between(_BEFORE_CODE.split(text))
+        return
+    if records := records_in(text):  # the notebook was exported without its code
+        yield Cell(names=(), source="", shown=result_shown(code="", output=text), records=records)
+    yield from _cells_between(text.split("<pre>"))
+
+
+def _cells_between(parts: list[str]) -> Iterator[Cell]:
+    """Yield the cells of a page that was split where their code begins. A cell's id stands before its code."""
+    for before_code, from_code_on in pairwise(parts):
+        highlighted_code, _, output = from_code_on.partition("</pre>")
         code = html.unescape(re.sub(r"<[^<>]*>", "", highlighted_code)).strip("\n")
-        last_id = re.findall(r'id="cell-id=([^"]+)"', before)[-1:]
-        yield Cell(tuple(last_id), code, result_shown(code, output), records_in(output))
+        ids = re.findall(r'id="cell-id=([^"]+)"', before_code)
+        names = (ids[-1],) if ids else ()
+        yield Cell(names, code, result_shown(code, output), records_in(output))
 
 
 def _of_notebook(text: str) -> Iterator[Cell]:
@@ -167,7 +172,13 @@ def result_shown(code: str, output: Any) -> str:
     """Return the results that a cell's output shows, one in each line: sentences that begin with ✓, or else points."""
     text = json.dumps(output, ensure_ascii=False)  # one form for texts, lists of lines, and HTML
     results = _PASSED.findall(text)
-    if not results and ".points" in code:
+    asks_for_points = ".points" in code  # only then does a bare number in the output mean points
+    if not results and asks_for_points:
         results = _POINTS.findall(text)
-    sentences = (" ".join(html.unescape(line).split())[:300] for line in results)
-    return "\n".join(dict.fromkeys(sentences)).encode(errors="replace").decode()  # without halves of surrogate pairs
+    different_results = dict.fromkeys(map(_as_plain_line, results))
+    return "\n".join(different_results)
+
+
+def _as_plain_line(result: str) -> str:
+    line = " ".join(html.unescape(result).split())[:_LONGEST_RESULT]
+    return line.encode(errors="replace").decode()  # without halves of surrogate pairs

@@ -72,9 +72,12 @@ class Operation(Value):
 
     @property
     def replies(self) -> list[tuple[Part, Any]]:
-        """The parts that an answered transaction executed, each with its reply."""
-        *_, holds, replies = self.result  # etcd's results begin with a revision
-        executed = Txn.of(self.argument).branch(holds)
+        """The parts that an answered transaction executed, each with its reply.
+
+        Its result is `(succeeded, replies)`, or `(revision, succeeded, replies)` for etcd.
+        """
+        *_, succeeded, replies = self.result
+        executed = Txn.of(self.argument).branch(succeeded)
         return list(zip(executed, replies, strict=False))
 
     def __str__(self) -> str:

@@ -85,9 +85,10 @@ class Reconfiguration(Leadership):
         """Leaders: keep a record for each other member, and forget removed members and their reads."""
         if isinstance(self.role, Leader):
             last = self.log.last_index  # the new configuration, the first entry to send to a new member
-            known, new = self.role.progress, Progress(next_index=last, round_end=last)
-            progress = FrozenMap({peer: known.get(peer, new) for peer in self.peers})
-            reads = tuple(read for read in self.role.reads if not read.follower or read.follower in progress)
+            of_new_member = Progress(next_index=last, round_end=last)
+            progress = FrozenMap({peer: self.role.progress.get(peer, of_new_member) for peer in self.peers})
+            may_ask = {"", *self.peers}  # "" stands for the leader's own clients
+            reads = tuple(read for read in self.role.reads if read.follower in may_ask)
             self.role = replace(self.role, progress=progress, reads=reads)
 
     def after_commit(self) -> None:

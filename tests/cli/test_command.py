@@ -100,7 +100,7 @@ def test_a_script_can_wait_for_the_line_with_the_endpoints() -> None:
 def test_a_terminal_shows_no_line_for_scripts(
     protocol: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(command, "wait", lambda *_: None)
+    monkeypatch.setattr(command, "wait", lambda *_, **__: None)
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
     assert cli.main(["serve", protocol, "--port", "0", "--servers", "1"]) == 0
     assert not re.search("ETCDCTL_ENDPOINTS|KUBECONFIG", capsys.readouterr().out)
@@ -115,7 +115,7 @@ def test_a_port_that_is_taken_is_said_in_a_line() -> None:
 
 
 def test_in_a_terminal_a_warning_is_a_line(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(command, "wait", lambda *_: None)
+    monkeypatch.setattr(command, "wait", lambda *_, **__: None)
     for protocol in ("etcd", "kubernetes"):
         with warnings.catch_warnings():
             warnings.simplefilter("always")

@@ -186,9 +186,10 @@ class RandomActions:
 
     def stall(self, world: World, dice: Dice) -> Action:
         """Let up to 8 ms pass, or in one of ten cases up to 66 ms."""
-        amount_us = dice.below(WHICH, 2**14)  # up to 16 ms
-        extra_us = amount_us * 4 if dice.share(HOW) < 0.1 else amount_us // 2
-        return act.Stall(100 + extra_us)
+        long_us = 4 * dice.below(WHICH, 2**14)  # up to 66 ms
+        short_us = long_us // 8
+        is_long = dice.share(HOW) < 0.1
+        return act.Stall(100 + (long_us if is_long else short_us))
 
     def heartbeat(self, world: World, dice: Dice) -> Action:
         return act.Heartbeat(_leader_or_any(world, dice).id)

@@ -56,13 +56,12 @@ class _Logs(NamedTuple):
         shorter = min(len(self.leader), len(self.follower))
         return next((place for place in range(shorter) if self.leader[place] != self.follower[place]), shorter)
 
-    def refusals_needed(self) -> int:
-        """Return how often the follower may refuse: once per conflicting term, once more, and once if it is shorter."""
-        conflicting_terms = set(self.follower[self.common_length() :])
-        needed = len(conflicting_terms) + 1
-        if len(self.follower) < len(self.leader):
-            needed += 1
-        return needed
+    def refusals_allowed(self) -> int:
+        """Return how often the follower may refuse a leader that skips a whole term with each refusal."""
+        conflicting_terms = len(set(self.follower[self.common_length() :]))
+        for_missing_entries = 1 if len(self.follower) < len(self.leader) else 0
+        spare = 1
+        return conflicting_terms + for_missing_entries + spare
 
     def resends_needed(self) -> int:
         """Return how many common entries the leader may send again: those of the last term that the logs share."""
@@ -140,9 +139,9 @@ def _waste_in_repair(server: type[Server], logs: _Logs) -> str:
     if repair is None:
         return "With your methods, S2 never receives the entries that it is missing."
     accepted, refusals = repair
-    if refusals > logs.refusals_needed():
+    if refusals > logs.refusals_allowed():
         return (
-            f"It works, but S2 refuses {refusals} requests before it accepts one. {logs.refusals_needed()} are enough "
+            f"It works, but S2 refuses {refusals} requests before it accepts one. {logs.refusals_allowed()} are enough "
             "(end of §5.3)."
         )
     resent = logs.common_length() - accepted.prev_log_index

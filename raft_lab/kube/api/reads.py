@@ -95,8 +95,9 @@ def list_objects(request: List) -> Program:
     prefix = kind.key(request.namespace)
     first_key, end = key_range(request)
     position = _first_position(request, first_key, prefix)
-    # A list that continues after its revision was compacted has no common revision. Each read shows the newest state.
-    has_lost_revision = bool(request.continue_) and position.revision == 0
+    # The first read of a list shows the newest state (revision 0), and all later reads repeat its revision. Only a list
+    # that continues after its revision was compacted has none to repeat. Then each read of this page shows the newest.
+    repeats_revision = not request.continue_ or position.revision != 0
 
     # Selectors drop objects after they are read, so one page may need several reads.
     items: list[Object] = []
@@ -105,14 +106,14 @@ def list_objects(request: List) -> Program:
         keys = Range(position.key, end, limit=limit, revision=position.revision)
         response: RangeResponse = yield from _read_part(request, keys, prefix)
         items += _selected_objects(response, is_selected)
-        has_read_newest_state = position.revision == 0
-        revision = response.revision if has_read_newest_state else position.revision
+        revision = position.revision or response.revision  # the revision that this read has shown
         if not response.more:
             return _as_list(kind, items, {"resourceVersion": str(revision)})
         next_key = response.kvs[-1].key + b"\0"  # the smallest key after the last one that was read
         if request.limit and len(items) >= request.limit:
-            return _as_list(kind, items, _page_metadata(request, response, _Position(revision, next_key), prefix))
-        position = _Position(0 if has_lost_revision else revision, next_key)
+            next_page = _Position(revision, next_key)  # the next page always gets a revision to repeat
+            return _as_list(kind, items, _page_metadata(request, response, next_page, prefix))
+        position = _Position(revision if repeats_revision else 0, next_key)
 
 
 def _check_version_match(request: List) -> None:

@@ -80,10 +80,15 @@ def _progress(state: State, peer: str) -> Progress | None:
 
 
 def _refusal(step: ServerStep, m: rpc.AppendEntriesReply) -> Fact:
+    """Say what a leader does when a follower refuses its entries. Usually, it tries again with earlier ones.
+
+    It does not if the follower refuses the very entry that it has confirmed before, as after the loss of its disk, or
+    if the refusal is late and the leader has already gone back.
+    """
     before, after = _progress(step.old, m.src), _progress(step.new, m.src)
     if before and after and after.next_index != before.next_index:
         return step.fact("retries", next=after.next_index, peer=m.src)
-    if step.is_program:
+    if step.is_program:  # we do not know what it remembers of its followers, so we cannot give a reason
         return step.fact("receives", what=message_name(m))
     if after:
         refuses_confirmed_entry = m.prev_log_index == after.match_index

@@ -4,6 +4,7 @@ from contextlib import suppress
 from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.words import names
 from raft_lab.kube import Electors, lease_trial
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.pod import RUNNING
@@ -109,7 +110,9 @@ def _why_no_new_leader(electors: Electors) -> str:
         return f"{electors.leader} still leads. Crash, pause or cut off {electors.leader} first."
     crashed = sorted(electors.cluster.world.crashed)
     if 2 * len(crashed) >= len(electors.cluster.servers):
-        return f"nobody leads, because {' and '.join(crashed)} have crashed. Restart them."
+        if len(crashed) == 1:
+            return f"nobody leads, because {crashed[0]} has crashed. Restart it."
+        return f"nobody leads, because {names(crashed)} have crashed. Restart them."
     return "nobody leads. Restart, resume or mend a pod."
 
 
