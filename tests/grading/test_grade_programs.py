@@ -127,13 +127,14 @@ def test_the_report_speaks_of_too_many_programs_only_if_one_was_not_graded(more,
 
 
 def test_a_second_upload_counts_even_with_the_same_name_and_time(monkeypatch):
-    monkeypatch.setattr(marking, "judge", lambda files, *_: Verdict(files[0][1] == b"right", "Judged."))
+    verdicts = {b"wrong": Verdict(False, "It is wrong."), b"right": Verdict(True, "It is right.", points=5)}
+    monkeypatch.setattr(marking, "judge", lambda files, *_: verdicts[files[0][1]])
     hand_in({"ada/raft.py": "wrong"})
     (ada,) = submissions("in", programs=["raft.py"])
     (first,) = ada.notebooks
     second = replace(first, files=(("raft.py", b"right"),))
 
-    assert marking.grade_answer(replace(ada, notebooks=(first, second)), "level-1").passed
+    assert marking.grade_answer(replace(ada, notebooks=(first, second)), "level-1").points == 5
 
 
 def test_late_files_do_not_join_a_program_that_came_in_time():
