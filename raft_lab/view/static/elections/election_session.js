@@ -211,10 +211,11 @@ export class ElectionSession {
    * @param {boolean} followsRequest whether to show the first request in the news in slow motion
    */
   #showNews(news, followsRequest) {
-    const previous = this.history;
+    // Read these first: the old history may share its picture with the model, which gets the new one.
+    const previous = { nowUs: this.history.nowUs, step: this.history.picture.step };
     this.#addToHistory(news);
     const { nowUs, picture } = this.history;
-    const isAtOtherStep = picture.step !== previous.picture.step;
+    const isAtOtherStep = picture.step !== previous.step;
     if (isAtOtherStep) this.shareLine = "";
 
     const staysInPast = !this.followsNow && !isAtOtherStep; // nothing has happened that the user would miss
