@@ -296,3 +296,39 @@ TIMEOUT = {"Txn": None, "Error": "context deadline exceeded"}
 def test_requests_of_etcds_robustness_tests(tmp_path, requests, said):
     verdict = judged(tmp_path, "\n".join(requests))
     assert verdict is said or (isinstance(said, str) and said in str(verdict)), verdict
+
+
+def etcd_request(request: dict, answer: dict, call: int) -> str:
+    return json.dumps({"ClientId": 3, "Input": request, "Call": call, "Output": answer, "Return": call + 5})
+
+
+def etcd_delete_if(condition: dict, succeeded: bool, call: int, revision: int) -> str:
+    """Return a transaction that deletes x if the condition about x holds."""
+    delete = {"Type": "delete-operation", "Delete": {"Key": "x"}}
+    request = {"Type": "txn", "Txn": {"Conditions": [{"Key": "x", **condition}], "OperationsOnSuccess": [delete]}}
+    answer = {"Failure": not succeeded, "Results": [{"Deleted": 1}] if succeeded else []}
+    return etcd_request(request, {"Txn": answer, "Revision": revision}, call)
+
+
+def etcd_list(values: list[str], call: int, revision: int) -> str:
+    """Return a read of all keys from a to z. It finds x with this value from revision 2, or nothing."""
+    found = [{"Key": "x", "Value": {"Value": value}, "ModRevision": 2} for value in values]
+    answer = {"Range": {"KVs": found, "Count": len(found)}, "Revision": revision}
+    return etcd_request({"Type": "range", "Range": {"Start": "a", "End": "z"}}, answer, call)
+
+
+@pytest.mark.parametrize(
+    ("after_the_put", "is_linearizable"),
+    [
+        ([etcd_delete_if({"ExpectedRevision": 2}, True, 20, 3), etcd_list([], 30, 3)], True),
+        ([etcd_delete_if({"ExpectedVersion": 1}, True, 20, 3), etcd_list([], 30, 3)], True),
+        ([etcd_delete_if({"ExpectedRevision": 1}, False, 20, 2), etcd_list(["a"], 30, 2)], True),
+        ([etcd_delete_if({"ExpectedRevision": 1}, True, 20, 3)], False),
+        ([etcd_delete_if({"ExpectedVersion": 2}, True, 20, 3)], False),
+        ([etcd_delete_if({"ExpectedRevision": 2}, False, 20, 2)], False),
+        ([etcd_delete_if({"ExpectedRevision": 2}, True, 20, 3), etcd_list(["a"], 30, 3)], False),
+        ([etcd_list([], 20, 2)], False),
+    ],
+)
+def test_conditions_deletions_and_ranges_of_etcds_robustness_tests(tmp_path, after_the_put, is_linearizable):
+    assert judged(tmp_path, "\n".join([etcd_put("a", 10, 2), *after_the_put])) is is_linearizable

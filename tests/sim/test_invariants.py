@@ -10,7 +10,9 @@ import pytest
 
 from check.broken import VotesTwice
 from raft_lab import INVARIANTS, Cluster, Configuration, Log, Server
+from raft_lab.base.values import FrozenMap
 from raft_lab.check.fuzz.random_run import RandomRun
+from raft_lab.raft import ReadDone
 from raft_lab.sim import scenarios
 from raft_lab.sim.actions import Restart
 from raft_lab.sim.invariants import of_raft
@@ -364,3 +366,54 @@ def test_the_list_is_complete_in_a_new_process_however_it_is_imported(module):
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=True)
 
     assert int(done.stdout) == len(INVARIANTS) > 30
+
+
+# Mistakes that no class of the collection makes
+
+
+@pytest.mark.parametrize(
+    ("changes", "reason"),
+    [
+        ({"last_included_index": 2}, "S2's snapshot ends with entry 2, but the last committed entry is 1."),
+        ({"configuration": Configuration(frozenset({"S2"}))}, "which was not the configuration at entry 1."),
+    ],
+)
+def test_a_snapshot_must_end_with_a_committed_entry_and_have_its_configuration(changes, reason):
+    cluster = scenarios.led(3)
+    cluster.compact("S2")
+    wrong = replace(cluster["S2"], log=Log(replace(cluster["S2"].log.snapshot, **changes)))
+
+    assert list(of_raft.snapshot_is_the_prefix(cluster["S2"], cluster.world.ghosts)) == []
+    assert next(of_raft.snapshot_is_the_prefix(wrong, cluster.world.ghosts)).endswith(reason)
+
+
+def test_next_index_must_be_above_match_index():
+    cluster = scenarios.led(3)
+    role = cluster["S1"].role
+    progress = role.progress.with_item("S2", replace(role.progress["S2"], next_index=1))
+    wrong = replace(cluster["S1"], role=replace(role, progress=progress))
+
+    assert list(of_raft.progress_is_true(wrong, cluster["S2"])) == ["For S2, matchIndex 1 is not below nextIndex 1."]
+
+
+def test_a_leader_must_not_become_a_candidate():
+    class CampaignsAgain(Server):
+        def on_heartbeat_timeout(self):
+            self.campaign()
+
+    step = settled(server=CampaignsAgain).heartbeat("S1")
+
+    assert "Role Moves is broken: S1 went directly from leader to candidate." in map(str, step.violations)
+
+
+def test_a_read_must_return_the_state_at_its_index():
+    class MakesUpData(Server):
+        def answer(self, answer):
+            super().answer(replace(answer, data=FrozenMap(x="1")) if isinstance(answer, ReadDone) else answer)
+
+    cluster = settled(server=MakesUpData)
+    cluster.read()
+    cluster.deliver_all()
+
+    reasons = [violation.reason for _, violation in cluster.violations]
+    assert reasons == ["S1 answered a read with data that is not the state at entry 1."]
