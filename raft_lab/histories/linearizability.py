@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.slips import warn
 from raft_lab.base.values import Value
+from raft_lab.histories.errors import HistoryError
 from raft_lab.histories.groups import independent_groups
 from raft_lab.histories.growing_sets import SetOrder
 from raft_lab.histories.history import History
@@ -26,7 +27,11 @@ from raft_lab.histories.texts import noun_for
 from raft_lab.raft import Server
 from raft_lab.sim.cluster.cluster import Cluster
 
-__all__ = ["BUDGET", "EXPLAINING", "LONGEST", "Linearizability", "check_linearizable"]
+# Programs that import this module under its old path, `raft_lab.check.linearizability`, expect all of these.
+__all__ = [
+    "BUDGET", "EXPLAINING", "LONGEST", "History", "HistoryError", "Linearizability", "Model", "Operation",
+    "check_linearizable", "history_of", "model_for",
+]  # fmt: skip
 
 BUDGET = 1_000_000
 """How many steps the search may make by default."""

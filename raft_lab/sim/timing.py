@@ -174,8 +174,9 @@ def _is_microseconds(value: object) -> bool:
     return isinstance(value, int) and not isinstance(value, bool) and value > 0
 
 
-def _is_milliseconds(value: object) -> bool:
-    return isinstance(value, Real) and not isinstance(value, bool) and 0.001 <= float(value) <= _LONGEST_MS
+def _is_milliseconds(value: Any) -> bool:
+    is_number = isinstance(value, Real) and not isinstance(value, bool)
+    return is_number and bool(0.001 <= value <= _LONGEST_MS)
 
 
 def _is_speed(value: object) -> bool:

@@ -37,6 +37,13 @@ def test_an_old_path_can_be_the_first_thing_that_a_program_imports():
     assert done.stdout == "Model led\n", done.stderr
 
 
+def test_the_checker_of_histories_still_brings_its_types():
+    names = {}
+    exec("from raft_lab.check.linearizability import *", names)
+
+    assert {"History", "HistoryError", "Model", "Operation", "check_linearizable"} <= names.keys()
+
+
 def test_the_stages_still_begin_at_step_0():
     from raft_lab.sim import stages
 

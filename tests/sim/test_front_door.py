@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 from IPython.core.completer import IPCompleter, provisionalcompleter
 
-from raft_lab import ActionRefused, Cluster, Timing
+from raft_lab import ActionRefused, Cluster, Timing, UnknownName
 from raft_lab.view.lab import Lab
 from raft_lab.view.lab.ask import QUESTIONS
 from raft_lab.view.lab.options import LabOptions
@@ -61,6 +61,7 @@ def test_a_goal_can_be_a_plain_condition():
     ("options", "message"),
     [
         ({"goal": "leader"}, "goal is a function"),
+        ({"goal": lambda: True}, "such as lambda cluster:"),
         ({"goal": lambda cluster: "S1"}, "returns True, False or"),
         ({"show": True}, "a list of names"),
         ({"show": {"logs": False}}, "a list of names"),
@@ -105,6 +106,7 @@ def test_timeouts_in_milliseconds_are_the_same_setting_and_can_be_shared(in_ms, 
         ({"latency_ms": (0, 5)}, "from 0.001 up"),
         ({"latency_ms": (1, math.inf)}, "two numbers of milliseconds"),
         ({"heartbeat_ms": math.nan}, "one number of milliseconds"),
+        ({"heartbeat_ms": 10**400}, "one number of milliseconds"),
         ({"heartbeat_ms": True}, "one number of milliseconds"),
     ],
 )
@@ -165,6 +167,14 @@ def test_a_refused_change_of_members_starts_no_server():
         cluster.reconfigure(learners={"S4", "S5 "})
 
     assert cluster.now is before
+
+
+def test_removing_an_unknown_server_lists_the_servers():
+    cluster = Cluster(3)
+    cluster.run_until(leader=True)
+
+    with pytest.raises(UnknownName, match="no server 'S9'; the servers are S1, S2, S3"):
+        cluster.reconfigure(remove="S9")
 
 
 def test_the_code_of_a_run_has_the_exact_delay():

@@ -134,7 +134,9 @@ class Requests(Simulation):
             new_learners = present.learners if learners is None else server_set(learners, self.servers)
             new_learners = new_learners - new_voters - removed
 
-            self._refuse_unknown(new_voters | removed)
+            for name in sorted(removed):
+                self.world.server(name)  # raises an error that lists the servers
+            self._refuse_unknown(new_voters)
             if new_voters == present.voters and new_learners == present.learners and not present.is_joint:
                 raise ActionRefused(f"nothing would change: the configuration is {present}")
             self._refuse_unless_running_leader(target)  # check it now, so that a refused call starts no servers
