@@ -17,6 +17,8 @@ expect.set_options(timeout=30_000)  # patience for slow machines, not a claim ab
 _LOOPBACK = {"127.0.0.1", "localhost", "::1", None}
 _CLOSED = "Cannot send"
 """The reason if a lab saves its latest steps after its notebook was closed."""
+_NO_JUPYTERLITE = "Shared module @jupyterlite/services doesn't exist"
+"""From Python 3.12 on, the extra `site` installs JupyterLite's kernel. JupyterLab tries to load it, and fails."""
 _HARMLESS = (
     "Error: widget model not found",  # JupyterLab, when it opens a notebook. The widget then displays itself
     "Could not restore the debugger state",  # JupyterLab, when a notebook is closed before its kernel has answered
@@ -76,7 +78,7 @@ def page(request: pytest.FixtureRequest, jupyter: Jupyter) -> Iterator[Page]:
     for event, listener in hear.items():
         page.remove_listener(event, listener)
     jupyter.stop_kernels()
-    assert troubles == []
+    assert [trouble for trouble in troubles if _NO_JUPYTERLITE not in trouble] == []
 
 
 def _errors(said: ConsoleMessage) -> list[str]:

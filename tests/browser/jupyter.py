@@ -20,7 +20,6 @@ from typing import Any
 from raft_lab.cli.lessons import jupyterlab_environment
 
 LESSONS = Path(__file__).parents[2] / "lessons"
-_LITE_KERNEL = "@jupyterlite/pyodide-kernel-extension"
 _SETTINGS = {
     "@jupyterlab/apputils-extension/notification": {
         "fetchNews": "false",
@@ -60,10 +59,6 @@ def running_jupyter(home: Path, python: Path = Path(sys.executable), *options: s
         file = home / "settings" / f"{plugin}.jupyterlab-settings"
         file.parent.mkdir(parents=True)
         file.write_text(json.dumps(settings), encoding="utf-8")
-    # From Python 3.12 on, the extra `site` installs the kernel of JupyterLite, which causes errors in JupyterLab.
-    page_config = home / "config" / "labconfig" / "page_config.json"
-    page_config.parent.mkdir(parents=True)
-    page_config.write_text(json.dumps({"disabledExtensions": {_LITE_KERNEL: True}}), encoding="utf-8")
     with serving(python, root, own_env(home), home / "jupyterlab.log", *options) as jupyter:
         yield jupyter
 
