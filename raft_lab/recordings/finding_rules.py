@@ -64,7 +64,7 @@ FINDING_RULES = {
     SignKind.FORCED: FindingRule(Subject.EACH_MEMBER, Severity.DAMAGE),
     SignKind.FATAL: FindingRule(Subject.EACH_MEMBER, Severity.DAMAGE, until=(SignKind.LEADS,), is_member_failure=True),
     SignKind.FULL: FindingRule(Subject.CLUSTER, Severity.DAMAGE, until=(SignKind.DISARMED,)),
-    SignKind.ANEW: FindingRule(Subject.EACH_MEMBER, Severity.NEWS),
+    SignKind.STARTED_EMPTY: FindingRule(Subject.EACH_MEMBER, Severity.NEWS),
     SignKind.RESTORED: FindingRule(Subject.CLUSTER, Severity.NEWS),
     SignKind.REPAIRED: FindingRule(Subject.EACH_MEMBER, Severity.NEWS),
     SignKind.OUTAGE: FindingRule(Subject.MEMBERS, Severity.NEWS),

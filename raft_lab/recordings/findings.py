@@ -53,15 +53,15 @@ def findings_in(signs: Sequence[Sign], reasons: Iterable[Sign]) -> list[Finding]
 
 def _classify_new_beginnings(unsolved: _SignsByKind, signs: Sequence[Sign]) -> None:
     """For each member that began again without its data, find out whether the others did so, too."""
-    began_anew = unsolved.pop(SignKind.ANEW, {})
-    from_others = [sign for sign in signs if sign.writer not in began_anew and is_member_id(sign.writer)]
-    for member, beginnings in began_anew.items():
+    empty_starts = unsolved.pop(SignKind.STARTED_EMPTY, {})
+    from_others = [sign for sign in signs if sign.writer not in empty_starts and is_member_id(sign.writer)]
+    for member, beginnings in empty_starts.items():
         if not from_others:  # all members with logs began again
             kind = SignKind.RESTORED
         elif from_others[-1].time_us > beginnings[0].time_us:  # another member went on with its old data
             kind = SignKind.ALONE
         else:
-            kind = SignKind.ANEW  # the logs of the others end too early to tell
+            kind = SignKind.STARTED_EMPTY  # the logs of the others end too early to tell
         unsolved[kind][member] = beginnings
 
 

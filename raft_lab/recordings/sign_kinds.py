@@ -15,7 +15,7 @@ class SignKind(StrEnum):
     BACKWARDS = auto()  # it started with an older term than it had saved
     BOOTSTRAPPED = auto()  # its data directory is empty, but the others know it
     ALONE = auto()  # it began again without its data, and others kept theirs
-    ANEW = auto()  # it began again without its data, and the logs do not show what the others did
+    STARTED_EMPTY = auto()  # it began again without its data, and the logs do not show what the others did
     RESTORED = auto()  # all members began again without their data
     REPAIRED = auto()  # it joined in place of a damaged member
     MISMATCH = auto()  # members have different cluster ids

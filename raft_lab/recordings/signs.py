@@ -134,7 +134,7 @@ class _Restarts:
         election = self._last_election.pop(line.writer, None)
         if election is None:
             return []
-        return [Sign(SignKind.ANEW, line.writer, "", line)]
+        return [Sign(SignKind.STARTED_EMPTY, line.writer, "", line)]
 
     def _after_start(self, start: Seen) -> list[Sign]:
         """Record that a member has started. If it had found a leader before, return the signs of its restart."""
@@ -156,7 +156,7 @@ class _Restarts:
             yield Sign(SignKind.KILLED, start.writer, "", start)
         term = start.says.term
         if start.run > before.run or term == 0:
-            yield Sign(SignKind.ANEW, start.writer, "", start)
+            yield Sign(SignKind.STARTED_EMPTY, start.writer, "", start)
         elif SignKind.BACKWARDS in start.signs and term is not None and term < before.says.term_or(0):
             yield Sign(SignKind.BACKWARDS, start.writer, "", start)
 

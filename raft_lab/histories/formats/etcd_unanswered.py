@@ -1,6 +1,6 @@
 """Find out what became of the unanswered requests in a history of etcd's robustness tests.
 
-These tests cause many faults, so many requests end with an error. Each of them may have happened at any later time,
+These tests cause many faults, so many requests end with an error. Such a request may take effect at any later time,
 and the search would have to try every order of them. But etcd's answers contain revisions, which rule out most orders.
 """
 

@@ -202,7 +202,8 @@ def _continue_token(position: _Position, prefix: bytes) -> str:
 
 def _parse_continue_token(token: str, prefix: bytes) -> _Position:
     try:
-        padding = "=" * (-len(token) % 4)
+        missing = -len(token) % 4  # Base64 comes in groups of four characters, but tokens leave out the padding
+        padding = "=" * missing
         fields = json.loads(base64.urlsafe_b64decode(token + padding))
         revision, start = fields["rv"], fields["start"]
         if fields["v"] != _TOKEN_VERSION or type(revision) is not int:
