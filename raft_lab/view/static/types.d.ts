@@ -70,10 +70,88 @@ interface Frame {
   rules?: Record<string, boolean>;
   /** If the servers are programs of their own, what they do not support: verbs, and "learners". */
   lacks?: string[];
+  /** Present if the picture has the shop's layer. */
+  shop?: Shop;
+  /** The clients to draw, each with its latest request, by name. */
+  clients?: Record<string, Client>;
+  /** How many more clients wait for an answer. */
+  more_clients?: number;
+  /** The first broken promise, from the step that broke it on. */
+  disaster?: Disaster;
+}
+
+/** `seats` are the seats to draw, in order. `wanted` is the one that the latest order is about. */
+type Shop = { seats: string[]; wanted: string };
+
+/** A customer of the shop, or any other client. */
+interface Client {
+  /** Clients are numbered from 0, in the order in which they first appeared. */
+  rank: number;
+  /** The server that it asked, or "" if it has not asked yet. */
+  server: string;
+  /** Whether it is a person. Other clients are drawn as terminals. */
+  is_customer: boolean;
+  /** Its request as it would be typed, such as "put /lock pod-a". */
+  request: string;
+  state: ClientState;
+  /** What it was told, such as "OK" or "sold out", or "". */
+  answer: string;
+  /** The seats for which it has been sent tickets. */
+  tickets: string[];
+  /** A few words to follow its name: "waits", "has her ticket". */
+  words: string;
+  /** The index and the term of its entry, or 0 if it has none. */
+  index: number;
+  term: number;
+  /** How far its request is from a majority. */
+  copies?: Copies;
+}
+
+type ClientState =
+  | "idle" // it has not asked yet
+  | "waiting"
+  | "at risk" // it waits, and its entry is being overwritten, or its server has crashed
+  | "served" // it has a ticket, or another answer that it wanted
+  | "refused" // it was told "sold out", or that the server does not lead
+  | "lost"; // its entry is gone, and nothing was promised to it
+
+/** The servers that have a client's entry, or that have confirmed the leader for its read. */
+interface Copies {
+  /** The words before the number, such as "Ben’s order is on". */
+  about: string;
+  /** One majority, or the old and the new one of a joint configuration. */
+  counts: Count[];
+  /** If every count has its majority and the client still waits, one sentence that says why. Otherwise "". */
+  why: string;
+}
+
+/** A broken promise. */
+interface Disaster {
+  /** The name of the invariant. */
+  invariant: string;
+  /** Two or three words for a stamp, such as "SOLD TWICE". */
+  stamp: string;
+  headline: string;
+  reason: string;
+  /** The names of the clients that were harmed. It is empty if no harm to a client is proven. */
+  victims: string[];
+  /** The servers whose states contradict the promise. */
+  servers: string[];
+  /** The seat that it is about, or "". */
+  seat: string;
 }
 
 interface Server {
+  /** "follower", "precandidate", "candidate" or "leader". Without Raft, it is "copy", "primary" or "backup". */
   role: string;
+  /** For a server without terms, a few words for the head of its card, such as "was backup". */
+  note?: string;
+  /** For a primary or backup, what it concludes from the other's silence, in two short sentences. */
+  thought?: string[];
+  /** The latest command that it has applied, if its log does not have that. */
+  latest?: Entry;
+  /** Where it runs, if the cluster has regions. */
+  region?: string;
   crashed: boolean;
   term: number;
   voted_for: string;
@@ -114,7 +192,18 @@ interface Server {
 }
 
 /** A log entry. */
-type Entry = { term: number; text: string; kind: string };
+interface Entry {
+  term: number;
+  text: string;
+  /** "command", "no-op" or "configuration". */
+  kind: string;
+  /** For a command, the two lines of its slip: "Ben" and "seat 14", or "/lock" and "= pod-a". The second can be "". */
+  lines?: string[];
+  /** For an order of the shop, the name of the customer. */
+  customer?: string;
+  /** For an order that this server has applied, what came of it: "sold", "sold out" and so on. */
+  outcome?: string;
+}
 
 /** What replaces the beginning of a log. */
 type Snapshot = { index: number; term: number; configuration: string };
@@ -136,6 +225,8 @@ interface Message {
   heartbeat: boolean;
   /** A few words for pictures. */
   label: string;
+  /** The entries that it carries, if there are any. `main` is the last command among them, or else the last one. */
+  cargo?: { first_index: number; count: number; main: Entry; main_index: number };
   text: string;
   fields: Record<string, string>;
   sent_us: number;
@@ -184,6 +275,11 @@ interface Step {
   actor: string;
   /** The id of the message that the step is about, or "". */
   message: string;
+  /** What happened, in a few words. Steps of older tapes have only the sentence. */
+  headline?: string;
+  /** Why it happened, or what follows from it, in one or two sentences. */
+  reason?: string;
+  /** All that happened. */
   sentence: string;
   rule: string;
   section: string;
@@ -191,6 +287,8 @@ interface Step {
   code: string;
   /** The kinds of marks that it has on the timeline; see view/lab/marks.py. */
   marks: string[];
+  /** If it has the mark "order" or "ticket", the customer's name. */
+  customer?: string;
   ask?: ClientRequest;
   answers?: ClientAnswer[];
   /** Its piece of the line of text that describes the run: "" for a timed step, and null if the line leaves it out. */
@@ -321,6 +419,7 @@ interface DueEvent {
 type Subject =
   | { kind: "server"; id: string }
   | { kind: "message"; id: string }
+  | { kind: "client"; id: string }
   | { kind: "link"; a: string; b: string };
 
 /** A call of a method of `Cluster` in the kernel. */
@@ -371,6 +470,23 @@ interface View {
 
 /** What the ring shows besides the frame. `lost` is the message that the step dropped. */
 type RingNews = { lost?: Message; ballots: Ballots; changed: ChangedFields };
+
+/** The one thing that a blue frame says to look at: a server, a column of the logs, or both. */
+type Focus = { server?: string; index?: number };
+
+/** What a question wants from the other parts of the lab. */
+interface Guide {
+  /** Whether the question is still open, so that nothing may give the answer away. */
+  isOpen: boolean;
+  /** What the main button does in place of Step, such as "Find out". */
+  action?: { label: string; run: () => void };
+  /** Words above the timeline, such as "you guessed". */
+  flags: { step: number; words: string; isDecisive: boolean }[];
+  /** What to look at while this step is on screen. */
+  focus?: Focus & { step: number };
+  /** A sentence in place of the reason, while this step is on screen. */
+  remark?: { step: number; words: string };
+}
 
 // Questions
 

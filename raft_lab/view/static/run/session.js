@@ -66,6 +66,11 @@ export class Session {
    * @type {Record<string, string>}
    */
   names = {};
+  /**
+   * What the lab's question wants from the other parts. Notify "repaint" after changing it.
+   * @type {Guide}
+   */
+  guide = { isOpen: false, flags: [] };
 
   /** @type {Set<(news: News) => void>} */
   #listeners = new Set();
