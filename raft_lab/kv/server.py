@@ -11,7 +11,9 @@ from raft_lab.kv.store import leases
 from raft_lab.kv.store.encoding import request_size
 from raft_lab.kv.store.store import Contents, Store, compact, store_of
 from raft_lab.kv.store.transactions import carry_out, check
+from raft_lab.kv.vocabulary import EtcdVocabulary
 from raft_lab.raft import Command, Entry, Leader, Server
+from raft_lab.raft.vocabulary import Vocabulary
 from raft_lab.sim.saved import values
 
 LARGEST_REQUEST = 3 * 2**19
@@ -89,6 +91,7 @@ class KVServer(Server):
     commands: ClassVar[tuple[type, ...]] = (str, *REQUESTS)
     another_machine: ClassVar[bool] = True
     first_data: ClassVar[Any] = Store()
+    vocabulary: ClassVar[Vocabulary] = EtcdVocabulary()
 
     def apply(self, data: Any, op: Any) -> tuple[Any, Any]:
         """Return the store after a request, and the response. For a refused request, the response is an `EtcdError`.

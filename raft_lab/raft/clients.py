@@ -9,6 +9,7 @@ from raft_lab.raft.machine import Machine, Session
 from raft_lab.raft.messages import ReadIndex
 from raft_lab.raft.reconfiguration import Reconfiguration
 from raft_lab.raft.state import Accepted, ClientRequest, Leader, PendingRead, ReadDone, ReadRequest, Rejected
+from raft_lab.raft.vocabulary import Vocabulary
 
 EXPIRED = "session expired"  # the reply to a command whose session has expired, or was never opened
 ANSWERED = "answered before"  # the reply to a repeat of an older command, because only the latest reply is stored
@@ -21,6 +22,7 @@ class Clients(Reconfiguration):
     another_machine: ClassVar[bool] = False
     """Whether this class changes only the state machine, and so still counts as Raft. Subclasses must say so again."""
     first_data: ClassVar[Any] = FrozenMap()  # the state machine's data before the first command
+    vocabulary: ClassVar[Vocabulary] = Vocabulary()  # how the lab words the state machine's commands and answers
     session_timeout_us: ClassVar[int] = 60_000_000  # how long a session lasts after its last command, in log time
     lease_us: ClassVar[int] = 135_000
     """How long a leader's lease lasts: the minimum election timeout, minus an allowance for clock drift (6.4.1)."""

@@ -36,6 +36,7 @@ class Server(Clients):
         compact_above: take a snapshot when the log has more applied entries than this. None means never.
         commands: the types of `Command.op` that `apply` accepts.
         first_data: the state machine's data before the first command.
+        vocabulary: how the lab words commands and answers: a `raft_lab.raft.vocabulary.Vocabulary`.
         another_machine: whether a subclass changes only the state machine, and so still counts as Raft.
         session_timeout_us: how long a client's session lasts after its last command, in log time.
         lease_us: how long a leader's lease lasts.
@@ -111,6 +112,8 @@ class Server(Clients):
 
             checks.check_declaration(cls)
             overrides.refuse_suspended(cls)
+        if _changes_only_words(cls):
+            cls.another_machine = True
         super().__init_subclass__()
 
     @classmethod
@@ -137,6 +140,15 @@ class Server(Clients):
         from raft_lab.raft.guard.step import step as guarded_step
 
         return guarded_step(cls, state, event, now)
+
+
+def _changes_only_words(cls: type[Server]) -> bool:
+    """Return whether a class adds nothing but a vocabulary to servers that count as Raft."""
+    own_names = {name for name in vars(cls) if not name.startswith("__")}
+    if own_names != {"vocabulary"}:
+        return False
+    originals = (vars(parent).get("switched_from") or parent for parent in cls.__bases__)
+    return all(original is Server or vars(original).get("another_machine") for original in originals)
 
 
 @functools.cache

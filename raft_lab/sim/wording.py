@@ -107,6 +107,8 @@ class Sentence(Value):
         rule: the most important rule of Raft behind it, or ''.
         section: where that rule is stated, such as "§5.2", or ''. In a run that was read from logs, the line's place.
         facts: the facts that the text expresses.
+        headline: the most important of them, in a few words.
+        reason: why that happened, or what it means, in one or two short sentences.
 
     Example:
         >>> from raft_lab import Cluster
@@ -119,6 +121,14 @@ class Sentence(Value):
     rule: str = ""
     section: str = ""
     facts: tuple[Fact, ...] = ()
+    headline: str = ""
+    reason: str = ""
+
+    def __post_init__(self) -> None:
+        if not self.headline:
+            first, _, rest = self.text.partition(". ")
+            object.__setattr__(self, "headline", first.rstrip(".") + ".")
+            object.__setattr__(self, "reason", rest)
 
     def __str__(self) -> str:
         return self.text
