@@ -2,7 +2,7 @@
 
 import { followWidth, setAttribute } from "./dom.js";
 
-const HUE_COUNT = 8; // the Okabe-Ito colours, which colour-blind people can tell apart
+const HUE_COUNT = 5; // see theme.css
 const DARK_BELOW_LIGHTNESS = 0.5;
 
 /**

@@ -103,7 +103,7 @@ function describeHeading(step, { time_us, modified }, width) {
   const belowLines = FIRST_LINE_Y + LINE_HEIGHT * lines.length;
   const facts = [`Step ${step.id} · ${clockText(time_us)}`, step.rule, step.section].filter(Boolean);
   const warning = markup`
-    <text x="20" y=${belowLines + 14} font-size="13" font-weight="600" fill="var(--rl-danger)">
+    <text x="20" y=${belowLines + 14} font-size="13" font-weight="600" fill="var(--rl-alarm-ink)">
       modified Raft: ${modified}
     </text>`;
   const content = markup`

@@ -1,0 +1,96 @@
+/** A log entry is a slip. It is dashed, with an hourglass, until it is committed; then it is solid, tinted and ticked. */
+
+import { markup } from "../common/dom.js";
+import { hueOf } from "../common/theme.js";
+import { CARD, centredPath, EDGE, HUE, placedPart, remembered, shapePart, SOFT, TINT } from "./pen.js";
+import { facePart } from "./people.js";
+import { HOURGLASS_PART, TICK_PART } from "./signs.js";
+import { BOLD, textPart } from "./text.js";
+
+export const SLIP_SIZE = { width: 108, height: 38 };
+/** The two halves of a torn slip, each with a jagged side. */
+const LEFT_HALF = "M-47 -19H1.5L-3 -12 4 -4 -3 5 3 12 -.5 19H-47q-7 0 -7 -7v-24q0 -7 7 -7z";
+const RIGHT_HALF = "M55 -19H1.5L-3 -12 4 -4 -3 5 3 12 -.5 19H55q7 0 7 -7v-24q0 -7 -7 -7z";
+
+/**
+ * Return the two lines that say what an entry is. The second can be "".
+ * @param {Entry} entry
+ * @returns {string[]}
+ */
+export function entryLines({ kind, text, lines }) {
+  if (kind === "no-op") return ["empty", "(a no-op)"];
+  if (kind === "configuration") return ["members", text.replaceAll(/[{},]/g, "")];
+  return [lines?.[0] ?? text, lines?.[1] ?? ""];
+}
+
+/**
+ * Describe the paper of a slip, around (0, 0).
+ * @param {number} width
+ * @param {number} height
+ * @param {boolean} isCommitted
+ */
+export function slipPaperPart(width, height, isCommitted) {
+  const outline = centredPath(width, height, 7);
+  if (isCommitted) return shapePart(outline, TINT, HUE, 1.6);
+  return markup`<path d=${outline} fill=${CARD} stroke=${SOFT} stroke-width="1.4" stroke-dasharray="4 4" />`;
+}
+
+/**
+ * Describe the slip in a card's window, around (0, 0).
+ * @type {(entry: Entry, isCommitted: boolean) => Content[]}
+ */
+export const slipPart = remembered((entry, isCommitted) => {
+  const sign = placedPart({ x: 43, y: -8, scale: 0.82 }, isCommitted ? TICK_PART : HOURGLASS_PART);
+  return markup`
+    <g class="rl-slip" data-hue=${hueOf(entry.term)} data-committed=${isCommitted} data-text=${entry.text}>
+      ${slipPaperPart(SLIP_SIZE.width, SLIP_SIZE.height, isCommitted)}
+      ${entry.customer ? orderPart(entry) : commandPart(entry)}
+      <g class="rl-slip-sign">${sign}</g>
+    </g>`;
+});
+
+/**
+ * Describe a slip that was overwritten, torn in two, around (0, 0). It is about 130 x 56 pixels.
+ * @type {(entry: Entry) => Content[]}
+ */
+export const tornSlipPart = remembered((entry) => {
+  const [first, second] = entryLines(entry);
+  const { customer } = entry;
+  const isCode = !customer && entry.kind === "command";
+  const onLeft = customer
+    ? placedPart({ x: -28, y: 2, scale: 0.38 }, facePart(customer, "sad"))
+    : textPart({ x: -48, y: 4 }, first, { isCode, room: 42 });
+  const onRight = customer
+    ? [textPart({ x: 8, y: -3 }, first, { weight: BOLD, room: 50 }), textPart({ x: 8, y: 12 }, second, { room: 50 })]
+    : textPart({ x: 8, y: 4 }, second, { isCode, room: 50 });
+  return markup`
+    <g class="rl-torn" data-text=${entry.text}>
+      <g class="rl-torn-left">
+        ${placedPart({ x: -10, y: -4, turn: -14 }, [shapePart(LEFT_HALF, CARD, EDGE), onLeft])}
+      </g>
+      <g class="rl-torn-right">
+        ${placedPart({ x: 3, y: -4, turn: 11 }, [shapePart(RIGHT_HALF, CARD, EDGE), onRight])}
+      </g>
+    </g>`;
+});
+
+/** @param {Entry} entry */
+function orderPart(entry) {
+  const [name, seat] = entryLines(entry);
+  const cameToNothing = entry.outcome === "sold out";
+  return markup`
+    ${placedPart({ x: -35, y: 2, scale: 0.38 }, facePart(entry.customer ?? "", cameToNothing ? "sad" : "calm"))}
+    ${textPart({ x: -16, y: -3 }, name, { weight: BOLD, room: 50 })}
+    ${textPart({ x: -16, y: 12 }, cameToNothing ? "sold out" : seat, { room: 66 })}`;
+}
+
+/** @param {Entry} entry */
+function commandPart(entry) {
+  const [first, second] = entryLines(entry);
+  const isCode = entry.kind === "command";
+  const colour = entry.kind === "no-op" ? SOFT : undefined;
+  if (!second) return textPart({ x: -46, y: 4.5 }, first, { isCode, colour, room: 80 });
+  return markup`
+    ${textPart({ x: -46, y: -3 }, first, { isCode, colour, room: 80 })}
+    ${textPart({ x: -46, y: 12 }, second, { isCode, colour, weight: isCode ? BOLD : undefined, room: 95 })}`;
+}
