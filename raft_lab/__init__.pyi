@@ -43,6 +43,9 @@ from .sim.cluster.cluster import Cluster as Cluster
 from .sim.cluster.handles import Proposal as Proposal, ReadHandle as ReadHandle, Transfer as Transfer
 from .sim.errors import ActionRefused as ActionRefused, UnknownName as UnknownName
 from .sim.invariants.registry import INVARIANTS as INVARIANTS, invariant as invariant
+from .sim.shop.backup import PrimaryAndBackup as PrimaryAndBackup
+from .sim.shop.orders import Ticket as Ticket
+from .sim.shop.server import Shop as Shop
 from .sim.timing import Timing as Timing
 from .sim.violations import broken_by as broken_by
 

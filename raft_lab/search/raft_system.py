@@ -191,7 +191,8 @@ class RaftSystem:
         # The server's own votes go into its local state, and the ghosts keep those that they had.
         next_server = self.locals[Local(new, old.id in after.crashed, after.ghosts.votes)]
         next_ghosts = self.locals[replace(after.ghosts, votes=history.votes)]
-        change = Change(old, new, after.ghosts, action, self.start.behaviour, done.sent, done.answers)
+        behaviour = self.start.behaviour
+        change = Change(old, new, after.ghosts, action, behaviour, done.sent, done.answers, history.customers)
         broken = self._step_breaks_invariant(change, next_server, next_ghosts)
         sent = tuple(self.messages[message] for message in done.sent)
         doubt = self._doubt_about(change, commits=after.ghosts.committed is not history.committed)

@@ -10,6 +10,8 @@ from raft_lab.raft import Server
 from raft_lab.sim.actions.requests import MOST_SERVERS, misnamed
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.external import is_program
+from raft_lab.sim.shop.orders import shop_order_of
+from raft_lab.sim.shop.server import Shop
 from raft_lab.sim.timing import Timing
 
 _LONGEST_SHOWN = 100  # characters of a wrong argument in an error message
@@ -169,3 +171,13 @@ def check_command(op: object, server: object) -> None:
                 f"The servers will replicate {shown(op)}, but it does nothing to their data. "
                 "The commands are 'set KEY VALUE', 'add KEY VALUE' and 'get KEY'."
             )
+
+
+def check_order(op: object, server: object) -> None:
+    """Warn about a command that a shop does not know."""
+    if getattr(server, "apply", None) is Shop.apply and shop_order_of(op) is None:
+        warn(
+            f"The shop does not know the command {shown(op)}, so it sells nothing. Its commands are 'buy 14 Ben', "
+            "'buy any Ben' and 'show 14 Ben'. You can also write cluster.order('Ben', seat=14), and "
+            "cluster.ask('Ben', seat=14) to ask whether a seat is free."
+        )

@@ -21,6 +21,11 @@ class Behaviour(Protocol):
         """Return the names of the timers that run on a server in this state."""
 
 
+def is_shop(behaviour: object) -> bool:
+    """Return whether these servers are a `Shop`."""
+    return getattr(behaviour, "is_shop", False) is True
+
+
 def behaviour_name(behaviour: Behaviour) -> str:
     """Return the name of the class."""
     return str(getattr(behaviour, "__name__", type(behaviour).__name__))

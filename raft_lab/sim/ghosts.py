@@ -17,6 +17,7 @@ from raft_lab.raft import Command, Entry, Log, Machine, Server, Snapshot, State
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.growing_map import with_new_item
 from raft_lab.sim.saved.values import LATER
+from raft_lab.sim.shop.customers import NO_CUSTOMERS, Customers
 
 MOST_COMMITTED = 20_000
 """How many committed entries a long run keeps for the invariants when it deletes steps."""
@@ -33,6 +34,7 @@ class Ghosts(Value):
         votes: whom each server voted for first, by (server, term).
         reads: for each read that must not be stale, the last index that any server had committed when it began.
         wiped: the servers that have ever lost their disks.
+        customers: in a shop, what its customers have asked and been told.
     """
 
     committed: Log
@@ -42,6 +44,7 @@ class Ghosts(Value):
     votes: Mapping[tuple[str, int], str] = field(default_factory=FrozenMap)
     reads: Mapping[str, int] = field(default_factory=FrozenMap)
     wiped: frozenset[str] = field(default=frozenset(), metadata=LATER)
+    customers: Customers = field(default=NO_CUSTOMERS, metadata=LATER)
 
     # What the invariants ask
 
@@ -136,8 +139,16 @@ class Ghosts(Value):
         """Return the ghosts after a client has begun a read that must see everything that is committed now."""
         return replace(self, reads=with_new_item(self.reads, name, self.committed.last_index))
 
+    def with_customers(self, customers: Customers) -> Ghosts:
+        """Return the ghosts with another diary of the shop's customers."""
+        return self if customers is self.customers else replace(self, customers=customers)
+
     def crash(self, before: State) -> Ghosts:
-        """Return the ghosts after a server has crashed. A vote that had not reached its disk does not count."""
+        """Return the ghosts after a server has crashed. The customers who waited there will get no answer."""
+        return self._without_unwritten_votes(before).with_customers(self.customers.after_crash(before.id))
+
+    def _without_unwritten_votes(self, before: State) -> Ghosts:
+        """Forget the votes that a server had not written to its disk when it crashed."""
         disk = before.disk
         if disk is None:  # no write is pending, so everything is on the disk
             return self

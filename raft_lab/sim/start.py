@@ -8,9 +8,12 @@ from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Command, Configuration, Entry, Log, Machine, Noop, Server, Snapshot, base
 from raft_lab.sim.actions.requests import can_be_written
+from raft_lab.sim.behaviour import is_shop
 from raft_lab.sim.errors import UnknownName
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.schedule import Schedule
+from raft_lab.sim.shop.backup import PrimaryAndBackup, has_backup
+from raft_lab.sim.shop.customers import NO_CUSTOMERS, new_diary
 from raft_lab.sim.world import World
 
 EntryLike = Entry | tuple[int, Any]  # an entry in `Cluster(logs=…)`: an `Entry`, or a term and a command
@@ -30,6 +33,8 @@ def first_world(names: tuple[str, ...], server: type[Server], logs: Mapping[str,
     """
     check_handlers(server)
     _check_form(logs, names)
+    if has_backup(server):
+        _check_primary_and_backup(names, server, logs)
     empty = Log(Snapshot(Configuration(frozenset(names)), machine=Machine(server.first_data)))
     first_logs = {}
     for name in names:
@@ -39,7 +44,8 @@ def first_world(names: tuple[str, ...], server: type[Server], logs: Mapping[str,
     _check_log_matching(first_logs)
     term = max(log.last_term for log in first_logs.values())
     states = {name: server.initial(name, log, term) for name, log in first_logs.items()}
-    return World(FrozenMap(states), Ghosts(empty), behaviour=server)
+    customers = new_diary(states.values()) if is_shop(server) else NO_CUSTOMERS
+    return World(FrozenMap(states), Ghosts(empty, customers=customers), behaviour=server)
 
 
 def check_handlers(server: type[Server]) -> None:
@@ -56,6 +62,14 @@ def _check_form(logs: object, names: tuple[str, ...]) -> None:
     for name in logs:
         if name not in names:
             raise UnknownName(f"there is no server {name!r}; the servers are {', '.join(names)}")
+
+
+def _check_primary_and_backup(names: tuple[str, ...], server: type[Server], logs: Mapping[str, object]) -> None:
+    name = server.__name__
+    if len(names) != PrimaryAndBackup.size:
+        raise ValueError(f"a primary and its backup are two servers, not {len(names)}: Cluster(2, server={name})")
+    if any(logs.values()) or server.rules_on or server.rules_off:
+        raise ValueError(f"{name} is not Raft, so it has no logs and no rules to switch. For these, use server=Shop")
 
 
 def _as_entry(entry: EntryLike, server: type[Server]) -> Entry:

@@ -5,6 +5,8 @@ from functools import cache
 
 from raft_lab.raft import State
 from raft_lab.sim.actions import Action
+from raft_lab.sim.behaviour import Behaviour, is_shop
+from raft_lab.sim.invariants.of_the_shop import SHOP_INVARIANTS
 from raft_lab.sim.invariants.registry import INVARIANTS, Change, Invariant, Scope
 from raft_lab.sim.tape import Violation
 from raft_lab.sim.world import Transition, World
@@ -28,11 +30,16 @@ def known_names(names: str | Iterable[str], *others: str) -> frozenset[str]:
         ValueError: there is no invariant with one of these names.
     """
     chosen = [names] if isinstance(names, str) or not isinstance(names, Iterable) else list(names)
-    known = (*others, *(invariant.name for invariant in INVARIANTS))
+    known = (*others, *(invariant.name for invariant in (*INVARIANTS, *SHOP_INVARIANTS)))
     for name in chosen:
         if name not in known:
             raise ValueError(f"there is no invariant called {name!r}; INVARIANTS lists them")
     return frozenset(chosen)
+
+
+def promised_by(behaviour: Behaviour) -> list[Invariant]:
+    """Return the invariants that are checked for servers of this class: Raft's, those of users, and the shop's."""
+    return _chosen(_promises_of(behaviour), is_shop(behaviour))
 
 
 def broken_by(before: World, action: Action, done: Transition) -> list[Violation]:
@@ -52,8 +59,7 @@ def broken_by(before: World, action: Action, done: Transition) -> list[Violation
         []
     """
     after = done.world
-    promises = getattr(after.behaviour, "promises", None)  # a class can name the invariants to check; None means all
-    scopes = _promised(promises)
+    scopes = _promised(_promises_of(after.behaviour), after.is_shop)
     violations = []
     if _concerns_servers(before, done):
         changed = [state for state in after.servers.values() if state is not before.servers.get(state.id)]
@@ -68,7 +74,7 @@ def broken_by(before: World, action: Action, done: Transition) -> list[Violation
 
 def broken_in(world: World) -> list[Violation]:
     """Return the invariants that do not hold in `world`, except those about steps."""
-    scopes = _promised(promises=None)
+    scopes = _promised(_promises_of(world.behaviour) if world.is_shop else None, world.is_shop)
     states = list(world.servers.values())
     violations = []
     for number, state in enumerate(states):
@@ -104,7 +110,7 @@ def _broken_by_step(
     for new in acting:
         old = before.servers.get(new.id)
         if old is not None:  # a server that has just been added has no earlier state
-            change = Change(old, new, after.ghosts, action, after.behaviour, done.sent, done.answers)
+            change = Change(old, new, after.ghosts, action, after.behaviour, done.sent, done.answers, before.customers)
             violations += _broken_by_change(scopes, change, after)
     return violations
 
@@ -158,16 +164,25 @@ def _with_note_on_lost_disks(violations: list[Violation], world: World) -> list[
 _cached_invariants: list[Invariant] = []  # what `INVARIANTS` contained when the cache below was filled
 
 
-def _promised(promises: frozenset[str] | None) -> ByScope:
-    """Return the invariants with these names (None means all), and those that users have added, by scope."""
+def _promises_of(behaviour: Behaviour) -> frozenset[str] | None:
+    """Return the names of Raft's invariants that a class promises. None means all."""
+    return getattr(behaviour, "promises", None)
+
+
+def _chosen(promises: frozenset[str] | None, of_a_shop: bool) -> list[Invariant]:
+    """Return Raft's invariants with these names (None means all), those that users have added, and a shop's own."""
+    chosen = [known for known in INVARIANTS if promises is None or known.name in promises or known.scope == Scope.WORLD]
+    return [*chosen, *SHOP_INVARIANTS] if of_a_shop else chosen
+
+
+def _promised(promises: frozenset[str] | None, of_a_shop: bool) -> ByScope:
+    """Return the same as `_chosen`, but by scope, and quickly."""
     if _cached_invariants != INVARIANTS:  # users may change the list at any time
         _cached_invariants[:] = INVARIANTS
         _select.cache_clear()
-    return _select(promises)
+    return _select(promises, of_a_shop)
 
 
 @cache
-def _select(promises: frozenset[str] | None) -> ByScope:
-    if promises is None:
-        return by_scope(_cached_invariants)
-    return by_scope([known for known in _cached_invariants if known.name in promises or known.scope == Scope.WORLD])
+def _select(promises: frozenset[str] | None, of_a_shop: bool) -> ByScope:
+    return by_scope(_chosen(promises, of_a_shop))

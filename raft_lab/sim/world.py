@@ -12,10 +12,11 @@ from raft_lab.base.values import FrozenMap, Value
 from raft_lab.raft import Message, Server
 from raft_lab.raft.messages import ReadIndex
 from raft_lab.raft.state import Accepted, Answer, Event, Leader, Outcome, Rejected, State
-from raft_lab.sim.behaviour import Behaviour
+from raft_lab.sim.behaviour import Behaviour, is_shop
 from raft_lab.sim.errors import UnknownName
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.saved.values import LATER
+from raft_lab.sim.shop.customers import Customers
 
 
 class World(Value):
@@ -43,6 +44,16 @@ class World(Value):
     def lacks(self) -> frozenset[str]:
         """The verbs of the actions that these servers do not support. Only programs lack some."""
         return getattr(self.behaviour, "lacks", frozenset())
+
+    @property
+    def is_shop(self) -> bool:
+        """Whether the servers are a `Shop`."""
+        return is_shop(self.behaviour)
+
+    @property
+    def customers(self) -> Customers:
+        """What the customers of a `Shop` have asked and been told, such as `customers.tickets("Ben")`."""
+        return self.ghosts.customers
 
     def server(self, name: str) -> State:
         """Return the state of the server `name`, or raise `UnknownName`."""
@@ -119,6 +130,9 @@ class World(Value):
         world = self if outcome.state is before else self.with_state(outcome.state)
         if outcome.messages:
             world = world.plus(outcome.messages)
+        if self.is_shop:
+            customers = world.customers.observe(name, event, outcome.answers)
+            world = world._with(world.servers, world.ghosts.with_customers(customers), world.network)
         return Transition(world, outcome.messages, name if outcome.timer_reset else None, outcome.answers)
 
     def with_state(self, after: State) -> World:

@@ -6,7 +6,9 @@ from typing import Any, ClassVar
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Configuration, Event, Log, Machine, Server, Snapshot, State, base, state as events
 from raft_lab.sim.actions.action import Action, Braces, OnServer
-from raft_lab.sim.behaviour import Behaviour, behaviour_name
+from raft_lab.sim.behaviour import Behaviour, behaviour_name, is_shop
+from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.shop.customers import NO_CUSTOMERS, new_diary
 from raft_lab.sim.world import Transition, World
 
 MOST_SERVERS = 25
@@ -153,6 +155,8 @@ class Boot(Action):
     def refusal(self, world: World) -> str | None:
         if why := misnamed(self.server):
             return why
+        if has_backup(world.behaviour):
+            return "a primary has exactly one backup; for more servers, use Raft: Cluster(3, server=Shop)"
         if len(world.servers) >= MOST_SERVERS:
             return f"a cluster can have at most {MOST_SERVERS} servers"
         return f"there is already a server {self.server}" if self.server in world.servers else None
@@ -190,12 +194,20 @@ class Swap(Action):
         return self.call(*arguments)
 
     def refusal(self, world: World) -> str | None:
-        if isinstance(self.behaviour, type) and issubclass(self.behaviour, Server):
-            return None
-        return f"swap takes a subclass of Server, not {self.behaviour!r}"
+        server = self.behaviour
+        if not (isinstance(server, type) and issubclass(server, Server)):
+            return f"swap takes a subclass of Server, not {server!r}"
+        if has_backup(server) != has_backup(world.behaviour):
+            return "a primary and its backup keep no log, so they cannot swap with other servers: start a new cluster"
+        if has_backup(server) and (server.rules_on or server.rules_off):
+            return "a primary and its backup are not Raft, so they have no rules to switch"
+        return None
 
     def perform(self, world: World, now: int = 0) -> Transition:
-        return Transition(replace(world, behaviour=self.behaviour))
+        ghosts = world.ghosts
+        if is_shop(self.behaviour) != world.is_shop:  # a shop opens, or it closes and its promises end
+            ghosts = ghosts.with_customers(NO_CUSTOMERS if world.is_shop else new_diary(world.servers.values()))
+        return Transition(replace(world, ghosts=ghosts, behaviour=self.behaviour))
 
 
 def _is_valid_session(client: object, seq: object) -> bool:

@@ -6,10 +6,11 @@ from typing import Any
 from raft_lab.raft.server import Server
 from raft_lab.raft.switching import switched, turned
 from raft_lab.sim import actions
-from raft_lab.sim.arguments import check_command, rule_names, server_set
+from raft_lab.sim.arguments import check_command, check_order, rule_names, server_set
 from raft_lab.sim.cluster.handles import Proposal, ReadHandle, Transfer
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused, UnknownName
+from raft_lab.sim.shop.arguments import checked_order
 from raft_lab.sim.start import check_handlers
 from raft_lab.sim.tape import Step
 
@@ -51,6 +52,9 @@ class Requests(Simulation):
             target = server or self._the_leader("propose")
             step = self.perform(actions.Propose(target, op, client, seq))
             check_command(op, self.world.behaviour)
+            opens_session = bool(client) and seq == 0
+            if not opens_session:
+                check_order(op, self.world.behaviour)
             return Proposal(self, step, target, op)
 
     def read(self, server: str | None = None, *, how: str = "read-index", name: str = "") -> ReadHandle:
@@ -85,6 +89,76 @@ class Requests(Simulation):
             target = server or self._the_leader("read")
             name = name or f"r{len(self.now.path())}"
             return ReadHandle(self, self.perform(actions.Read(target, name, how)), target, name)
+
+    def order(
+        self, customer: str, seat: int | str = 14, server: str | None = None, *, client: str = "", seq: int = 0
+    ) -> Proposal:
+        """Let a customer of a `Shop` order a seat from the leader. This is `propose("buy 14 Ben")`.
+
+        The customer waits at that server until it answers or crashes, or until the customer goes to another one.
+
+        Args:
+            customer: the customer's name.
+            seat: the number of the seat, or "any" for the first free one from 14 to 17.
+            server: the server to ask instead of the leader.
+            client: name of the customer's session, as in `propose`. Without one, a repeated order is a new order.
+            seq: number of the order in that session, from 1.
+
+        Returns:
+            A `Proposal` for the order. What the customer was told is in `cluster.world.customers`.
+
+        Raises:
+            ActionRefused: the cluster is not a shop, the name or the seat is invalid, there is no leader and no server
+                was named, or the server is not running.
+            UnknownName: there is no such server.
+
+        Example:
+            >>> from raft_lab import Cluster, Shop
+            >>> cluster = Cluster(3, server=Shop)
+            >>> _ = cluster.run_until(leader=True)
+            >>> _ = cluster.order("Ben", seat=14)
+            >>> cluster.world.customers
+            Ben at S3, buy 14: waiting
+            >>> _ = cluster.run(100)
+            >>> cluster.world.customers
+            Ben at S3, buy 14: ticket for seat 14
+        """
+        with self.lock:
+            order = checked_order(self.world, "buy", customer, seat)
+            return self.propose(str(order), server or self._the_leader("order"), client=client, seq=seq)
+
+    def ask(
+        self, customer: str, seat: int | str = 14, server: str | None = None, *, how: str = "read-index"
+    ) -> ReadHandle:
+        """Let a customer of a `Shop` ask the leader whether a seat is free. This is a read, and adds no log entry.
+
+        Args:
+            customer: the customer's name.
+            seat: the number of the seat.
+            server: the server to ask instead of the leader.
+            how: the kind of read, as in `read`.
+
+        Returns:
+            A `ReadHandle` for the read. The answer, "free" or "sold", is in `cluster.world.customers`.
+
+        Raises:
+            ActionRefused: the cluster is not a shop, the name or the seat is invalid, there is no leader and no server
+                was named, the server is not running, or this kind of read is not possible.
+            UnknownName: there is no such server.
+
+        Example:
+            >>> from raft_lab import Cluster, Shop
+            >>> cluster = Cluster(3, server=Shop)
+            >>> _ = cluster.run_until(leader=True)
+            >>> _ = cluster.ask("Cleo", seat=14)
+            >>> _ = cluster.run(100)
+            >>> cluster.world.customers.latest("Cleo").answer
+            'free'
+        """
+        with self.lock:
+            question = checked_order(self.world, "ask", customer, seat)
+            name = self.world.customers.name_for(question)
+            return self.read(server or self._the_leader("ask"), how=how, name=name)
 
     def reconfigure(
         self,

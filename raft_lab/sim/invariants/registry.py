@@ -16,6 +16,7 @@ from raft_lab.sim.actions import Action
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.questions import takes_arguments, why_no_answer
+from raft_lab.sim.shop.customers import NO_CUSTOMERS, Customers
 from raft_lab.sim.world import World
 
 Reasons = Iterator[str]  # sentences that say how an invariant is broken
@@ -57,6 +58,7 @@ class Change(Value):
         behaviour: the class with the server's handlers.
         sent: the messages that the server sent.
         answers: its answers to clients and administrators.
+        customers_before: in a shop, the customers' diary before the step.
     """
 
     old: State
@@ -66,6 +68,7 @@ class Change(Value):
     behaviour: Behaviour
     sent: tuple[Message, ...] = ()
     answers: tuple[Answer, ...] = ()
+    customers_before: Customers = NO_CUSTOMERS
 
 
 def _always(_: Change) -> bool:

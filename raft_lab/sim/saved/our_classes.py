@@ -11,7 +11,10 @@ from raft_lab.raft import Server
 if TYPE_CHECKING:
     from raft_lab.sim.cluster.simulation import Simulation
 
-SERVERS = ("KVServer", "Copy", "SwitchesAtOnce", "ForgetsSessions", "Suspect1", "Suspect2", "Suspect3")
+SERVERS = (
+    "KVServer", "Copy", "Shop", "PrimaryAndBackup", "SwitchesAtOnce", "ForgetsSessions", "Suspect1", "Suspect2",
+    "Suspect3",
+)  # fmt: skip
 """The names of our subclasses of `Server` whose runs people save."""
 
 
@@ -26,6 +29,11 @@ def our_server(name: str) -> type[Server]:
             from raft_lab.sim.copies import Copy
 
             return Copy
+        case "Shop" | "PrimaryAndBackup":
+            from raft_lab.sim.shop.backup import PrimaryAndBackup
+            from raft_lab.sim.shop.server import Shop
+
+            return Shop if name == "Shop" else PrimaryAndBackup
         case "SwitchesAtOnce":
             from raft_lab.sim.scenarios.membership import SwitchesAtOnce
 

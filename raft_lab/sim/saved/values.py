@@ -12,6 +12,7 @@ import json
 import types
 import typing
 from collections.abc import Callable, Mapping, Sequence
+from enum import StrEnum
 from typing import Any, NamedTuple
 
 from raft_lab.base.errors import TraceError
@@ -153,6 +154,8 @@ def decode(data: Any, hint: Any) -> Any:
         return _decode_any(data)
     if origin in (tuple, frozenset, FrozenMap, Mapping, Chain):
         return _decode_collection(_as_list(data), origin, arguments)
+    if isinstance(hint, type) and issubclass(hint, StrEnum):
+        return hint(data)
     if hint is bytes:
         return str.encode(data["bytes"], "latin-1")
     if hint is Log:
