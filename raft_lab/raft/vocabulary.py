@@ -50,14 +50,14 @@ class Vocabulary:
 
     # For sentences. If one of these returns '', the lab speaks of entries, commands and clients.
 
-    def name(self, op: Any) -> str:  # noqa: ARG002
+    def name(self, op: Any) -> str:
         """Return what to call `op` in the middle of a sentence, such as "Ben's order"."""
         return ""
 
-    def asking(self, op: Any) -> str:  # noqa: ARG002
+    def asking(self, op: Any) -> str:
         """Say that a client sends `op`, such as "Ben orders seat 14". The lab adds "at S1"."""
         return ""
 
-    def hearing(self, op: Any, reply: Any) -> str:  # noqa: ARG002
+    def hearing(self, op: Any, reply: Any) -> str:
         """Say that the client gets the `reply` to `op`, such as "Ben gets his ticket for seat 14"."""
         return ""

@@ -82,6 +82,11 @@ def vocabulary_of(behaviour: object) -> Vocabulary:
     return vocabulary if isinstance(vocabulary, Vocabulary) else STANDARD
 
 
+def has_own_words(behaviour: object) -> bool:
+    """Return whether servers with this behaviour have other words than the standard machine's."""
+    return type(vocabulary_of(behaviour)) is not Vocabulary
+
+
 def words_of(behaviour: object) -> MachineWords:
     """Return the words for the commands and answers of servers with this behaviour."""
     return MachineWords(vocabulary_of(behaviour))

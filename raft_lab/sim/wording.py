@@ -88,11 +88,11 @@ class Fact(Value):
     @property
     def text(self) -> str:
         """The fact in words: a sentence, or a part of one."""
-        gaps = {name: _gap_text(value) for name, value in self.data.items()}
+        gaps = {name: gap_text(value) for name, value in self.data.items()}
         return WORDS[self.kind].template.format(server=self.server, **gaps)
 
 
-def _gap_text(value: object) -> object:
+def gap_text(value: object) -> object:
     """Return a set of servers in words, and any other value as it is."""
     if isinstance(value, frozenset):
         return names(sorted(value)) or "none of them"
@@ -115,6 +115,8 @@ class Sentence(Value):
         >>> sentence = Cluster(3).timeout("S1").sentence
         >>> sentence.rule, sentence.section
         ('A follower starts an election if its election timer runs out before it hears from a leader.', '§5.2')
+        >>> sentence.headline
+        'S1 starts an election.'
     """
 
     text: str
@@ -123,12 +125,6 @@ class Sentence(Value):
     facts: tuple[Fact, ...] = ()
     headline: str = ""
     reason: str = ""
-
-    def __post_init__(self) -> None:
-        if not self.headline:
-            first, _, rest = self.text.partition(". ")
-            object.__setattr__(self, "headline", first.rstrip(".") + ".")
-            object.__setattr__(self, "reason", rest)
 
     def __str__(self) -> str:
         return self.text

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from raft_lab.raft.log import Command, Noop
-from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate, ReadDone, Receive, Rejected
+from raft_lab.raft.state import Applied, Candidate, Follower, Leader, PreCandidate, ReadDone, Receive, Rejected
 from raft_lab.raft.switching import base
 from raft_lab.sim.actions import Action
 from raft_lab.sim.copies import Copy
@@ -558,7 +558,13 @@ CHECKS = {
     "receives": lambda s, f: s.m.dst == s.name if s.m else shortened(s.action.op) in f["what"],
     "answers_client": lambda s, f: any(shortened(getattr(a, "reply", "")) == f["result"] for a in s.done.answers),
     "is_no_voter": lambda s, f: s.old == s.new and not s.new.configuration.is_voter(s.name),
+    # A state machine's own words
+    "client_asks": lambda s, f: s.action.verb == "propose" and s.action.op == f["operation"],
+    "client_hears": lambda s, f: any(
+        isinstance(a, Applied) and (a.command.op, a.reply) == (f["operation"], f["reply"]) for a in s.done.answers
+    ),
 }
+CHECKS["erases"] = CHECKS["deletes"]
 
 
 def is_true(fact: Fact, before: World, action: Action, done: Transition) -> bool:
@@ -592,6 +598,7 @@ def untold(facts: tuple[Fact, ...], before: World, action: Action, done: Transit
         missing.append("learnt commit")
     log = {
         "deletes",
+        "erases",
         "deletes_needlessly",
         "stores",
         "stores_from",

@@ -9,6 +9,7 @@ that do something else, and they name every important change: term, role, log an
     messages.py        a request from another server arrives
     replies.py         a reply from another server arrives
     requests.py        a client or an administrator asks for something
+    commands.py        the same in a state machine's own words, and the answers that clients get
     local_events.py    timers, the disk, crashes and restarts
     environment.py     steps that concern no server: the network, time and clients
 """

@@ -63,10 +63,13 @@ class ServerStep:
 
     def holders(self, index: int) -> frozenset[str]:
         """Return the servers that have this server's log up to `index` on their disks."""
-        log = self.new.log
-        if index > log.last_index:
-            return frozenset()
-        states = self.done.world.servers.values()
-        return frozenset(
-            state.id for state in states if state.durable_index >= index and state.log.same_prefix(log, index)
-        )
+        return holders_of(self.done.world, self.name, index)
+
+
+def holders_of(world: World, name: str, index: int) -> frozenset[str]:
+    """Return the servers that have the log of the server `name` up to `index` on their disks."""
+    log = world.servers[name].log
+    if index > log.last_index:
+        return frozenset()
+    states = world.servers.values()
+    return frozenset(state.id for state in states if state.durable_index >= index and state.log.same_prefix(log, index))

@@ -1,0 +1,102 @@
+"""Situations that say more than a routine step does. Each is a fact about the world after the step."""
+
+from collections.abc import Iterator
+from typing import Any, NamedTuple
+
+from raft_lab.raft import State
+from raft_lab.sim.captions.details import command_name, share_of
+from raft_lab.sim.facts.commands import operation_of
+from raft_lab.sim.facts.server_step import holders_of
+from raft_lab.sim.machine_words import MachineWords
+from raft_lab.sim.wording import Fact
+from raft_lab.sim.world import World
+
+ROUTINE = frozenset({"sends_heartbeats", "hears", "answers_heartbeat", "has_already", "drop_cut", "wait"})
+"""The kinds of facts whose caption gives way to any situation."""
+
+COPYING = frozenset({"stores_from", "peer_stores"})
+"""The kinds of facts whose caption gives way to a situation that counts copies."""
+
+_MOST_SEARCHED = 20  # how many entries are searched for a command, so that long logs cost no time
+
+
+class LoggedCommand(NamedTuple):
+    """A command in a leader's log."""
+
+    position: int
+    op: Any
+
+
+def situation(world: World, lead: Fact | None, words: MachineWords) -> Fact | None:
+    """Return the situation that says more than the fact `lead`, or None. The beginning of a run has no such fact."""
+    if lead is None or lead.kind in ROUTINE:
+        return _two_leaders(world, words) or _not_in_both_groups(world, words)
+    if lead.kind in COPYING:
+        return _not_in_both_groups(world, words)
+    return None
+
+
+def running_leaders(world: World) -> list[State]:
+    """Return the servers that act as the leader, from the earliest term to the latest."""
+    leaders = (state for state in world.servers.values() if state.is_leader and state.id not in world.crashed)
+    return sorted(leaders, key=lambda state: state.current_term)
+
+
+def _own_commands(leader: State, indexes: range) -> Iterator[LoggedCommand]:
+    """Yield the commands at these indexes that the leader has appended itself."""
+    for index in indexes[:_MOST_SEARCHED]:
+        if leader.log.first_index <= index <= leader.log.last_index:
+            entry = leader.log.entry(index)
+            if entry.term == leader.current_term and (op := operation_of(entry.value)) is not None:
+                yield LoggedCommand(index, op)
+
+
+def _pending(leader: State) -> Iterator[LoggedCommand]:
+    """Yield the commands that a leader has accepted but not committed, the oldest first."""
+    return _own_commands(leader, range(leader.commit_index + 1, leader.log.last_index + 1))
+
+
+def _committed(leader: State) -> Iterator[LoggedCommand]:
+    """Yield the commands that a leader has accepted and committed, the latest first."""
+    return _own_commands(leader, range(leader.commit_index, 0, -1))
+
+
+def _within_reach(world: World, name: str) -> frozenset[str]:
+    """Return the running servers that this one can exchange messages with, including itself."""
+    running = world.servers.keys() - world.crashed
+    return frozenset(other for other in running if not {(name, other), (other, name)} & world.cuts)
+
+
+def _two_leaders(world: World, words: MachineWords) -> Fact | None:
+    """Find two leaders, of which one has committed a command, while a client waits at the other in vain."""
+    leaders = running_leaders(world)
+    if len(leaders) != 2 or world.paused:
+        return None
+    earlier, later = leaders
+    pending, committed = next(_pending(earlier), None), next(_committed(later), None)
+    if pending is None or committed is None:
+        return None
+    if earlier.configuration.has_quorum(_within_reach(world, earlier.id)):
+        return None
+    has_majority = later.configuration.has_quorum(_within_reach(world, later.id))
+    if not has_majority or not later.configuration.has_quorum(holders_of(world, later.id, committed.position)):
+        return None
+    named = {"pending": command_name(pending.op, words), "committed": command_name(committed.op, words)}
+    return Fact("two_leaders_one_majority", later.id, {"other": earlier.id, **named})
+
+
+def _not_in_both_groups(world: World, words: MachineWords) -> Fact | None:
+    """Find a command that most voters have, but that lacks a majority in one group of a joint configuration."""
+    leaders = running_leaders(world)
+    if len(leaders) != 1 or not leaders[0].configuration.is_joint:
+        return None
+    [leader] = leaders
+    pending = next(_pending(leader), None)
+    if pending is None:
+        return None
+    configuration, holders = leader.configuration, holders_of(world, leader.id, pending.position)
+    voters = configuration.voters | configuration.old
+    if 2 * len(holders & voters) <= len(voters) or configuration.has_quorum(holders):
+        return None
+    data = {"share": share_of(holders, configuration), "pending": command_name(pending.op, words)}
+    return Fact("not_in_both_groups", leader.id, {**data, "index": pending.position})
