@@ -1,23 +1,21 @@
-"""The colours of terms: everyone can tell them apart, and the text on them is readable."""
+"""The colours of the theme: text is readable, everyone can tell terms apart, and Python draws in the same colours."""
 
 from __future__ import annotations
 
 import itertools
 import math
-import re
-from typing import Any
 
 import pytest
 
-from raft_lab.sim import scenarios
-from raft_lab.view import picture
+from raft_lab.view import palette
+from raft_lab.view.assets import STATIC
 from view import sample_tapes
-from view.lab_page import DARK, LIGHT, LabPage, Recorded
+from view.lab_page import DARK, LIGHT, LabPage
 
 Colour = tuple[float, ...]
 Matrix = tuple[tuple[float, float, float], ...]
 
-# Machado, Oliveira, Fernandes (2009): how the world looks to who lacks one kind of cone, severity 1.0.
+# Machado, Oliveira, Fernandes (2009): how colours look to people who lack one kind of cone, severity 1.0.
 EYES: dict[str, Matrix] = {
     "all cones": ((1, 0, 0), (0, 1, 0), (0, 0, 1)),
     "protan": ((0.152286, 1.052583, -0.204868), (0.114503, 0.786281, 0.099216), (-0.003882, -0.048116, 1.051998)),
@@ -30,6 +28,17 @@ TO_XYZ: Matrix = (
     (0.0193339, 0.1191920, 0.9503041),
 )
 WHITE = (0.95047, 1.0, 1.08883)
+
+THEME = (STATIC / "common" / "theme.css").read_text(encoding="utf-8")
+PAPERS = {
+    "light": ("light", "#fff"),
+    "dark": ("dark", "#212121"),
+    "black": ("dark", "#111"),
+}  # JupyterLab has all three
+HUES = ("0", "1", "2", "3", "4")
+TEXT_CONTRAST = 4.5  # level AA of WCAG 2
+LINE_CONTRAST = 3.0
+CLEAR_DIFFERENCE = 10  # in CIEDE2000, where 1 is just noticeable
 
 
 def times(matrix: Matrix, colour: Colour) -> Colour:
@@ -87,37 +96,48 @@ def contrast(one: Colour, two: Colour) -> float:
     return (high + 0.05) / (low + 0.05)
 
 
-def worst_pair(colours: list[Colour]) -> float:
-    return min(ciede2000(lab_of(a, eye), lab_of(b, eye)) for eye in EYES for a, b in itertools.combinations(colours, 2))
+def smallest_difference(one: Colour, two: Colour) -> float:
+    """Return how different two colours look to the eye that tells them apart worst."""
+    return min(ciede2000(lab_of(one, eye), lab_of(two, eye)) for eye in EYES)
 
 
-READ = """() => { const root = document.querySelector(".raft-lab"), canvas = document.createElement("canvas");
-  const pen = canvas.getContext("2d", { willReadFrequently: true });
-  const over = (...layers) => { pen.clearRect(0, 0, 1, 1);
-    for (const layer of layers) { pen.fillStyle = layer; pen.fillRect(0, 0, 1, 1); }
-    return [...pen.getImageData(0, 0, 1, 1).data].slice(0, 3).map((v) => v / 255); };
-  const paper = getComputedStyle(root).backgroundColor;
-  const probe = document.createElement("div");
-  root.append(probe);
-  const colour = (css) => { probe.style.color = css; return getComputedStyle(probe).color; };
-  const fills = {}, full = {}, text = {};
-  for (const hue of ["0", "1", "2", "3", "4", "5", "6", "7", "none"]) {
-    probe.dataset.hue = hue;
-    fills[hue] = over(paper, colour("var(--rl-tint)"));
-    full[hue] = over(colour("var(--rl-hue)"));
-    text[hue] = over(paper, colour("var(--rl-tint)"), colour("var(--rl-ink)"));
-  }
-  const words = {};
-  for (const name of ["ink", "soft", "accent", "danger"]) words[name] = over(paper, colour(`var(--rl-${name})`));
-  probe.remove();
-  return { paper: over(paper), fills, full, text, words }; }"""
+READ = """([variable, hue]) => {
+  const probe = document.querySelector("#probe");
+  probe.dataset.hue = hue;
+  probe.style.color = `var(--rl-${variable}, transparent)`;
+  const pen = document.createElement("canvas").getContext("2d");
+  pen.fillStyle = getComputedStyle(probe).color;
+  pen.fillRect(0, 0, 1, 1);
+  return [...pen.getImageData(0, 0, 1, 1).data];
+}"""
 
 
-@pytest.fixture(params=[LIGHT, DARK], ids=["light", "dark"])
-def colours(request: pytest.FixtureRequest, lab: LabPage) -> dict[str, Any]:
-    """Return the values of the style sheet's variables in one theme."""
-    lab.show(sample_tapes.elected(), css=request.param)
-    return lab.page.evaluate(READ)
+class Theme:
+    """The style sheet `theme.css` on a page of one colour."""
+
+    def __init__(self, lab: LabPage, paper_name: str) -> None:
+        theme, paper = PAPERS[paper_name]
+        self.page = lab.page
+        self.page.set_content(
+            f"<style>{THEME} :root {{ --jp-layout-color1: {paper}; }}</style>"
+            f'<div class="raft-lab" data-theme="{theme}"><div id="probe"></div></div>'
+        )
+
+    def colour(self, variable: str, hue: str = "none") -> Colour:
+        *channels, opacity = self.page.evaluate(READ, [variable, hue])
+        assert opacity == 255, f"--rl-{variable} is missing or transparent"
+        return tuple(channel / 255 for channel in channels)
+
+    def faint(self, inks: list[str], grounds: list[str], hue: str = "none", least: float = TEXT_CONTRAST) -> list[str]:
+        """Return the pairs of an ink and a ground that have too little contrast."""
+        pairs = itertools.product(inks, grounds)
+        ratios = {(ink, ground): contrast(self.colour(ink, hue), self.colour(ground, hue)) for ink, ground in pairs}
+        return [f"{ink} on {ground} ({hue}): {ratio:.2f}" for (ink, ground), ratio in ratios.items() if ratio < least]
+
+
+@pytest.fixture(params=PAPERS)
+def theme(request: pytest.FixtureRequest, lab: LabPage) -> Theme:
+    return Theme(lab, request.param)
 
 
 def test_the_formula_gives_the_published_differences() -> None:
@@ -125,37 +145,55 @@ def test_the_formula_gives_the_published_differences() -> None:
     assert [round(ciede2000(one, two), 4) for one, two in pairs] == [2.0425, 27.1492, 19.4535]
 
 
-def test_any_two_terms_are_told_apart_by_every_eye(colours: dict[str, Any]) -> None:
-    for shown in ("fills", "full"):
-        terms = [tuple(colour) for hue, colour in colours[shown].items() if hue != "none"]
-        assert worst_pair(terms) > 10, shown
+def test_text_is_readable_on_every_ground(theme: Theme) -> None:
+    grounds = ["paper", "card", "wash", "off", "floor", "alarm-wash", "alarm-ground"]
+    assert theme.faint(["ink", "soft", "accent", "alarm-ink"], grounds) == []
 
 
-def test_figure_7_has_eight_terms_and_each_its_own_colour(lab: LabPage) -> None:
-    lab.show(Recorded(scenarios.figure_7_start()), css=LIGHT)
-    colour = "cells => cells.map((cell) => [cell.firstChild.textContent, getComputedStyle(cell).backgroundColor])"
-    seen = {(term, fill) for term, fill in lab.page.locator(".rl-cell").evaluate_all(colour)}
-    assert sorted(term for term, _ in seen) == list("12345678")
-    assert len({fill for _, fill in seen}) == 8
+def test_text_is_readable_in_the_colours_of_every_term(theme: Theme) -> None:
+    for hue in (*HUES, "none"):
+        assert theme.faint(["on-hue"], ["hue"], hue) == []
+        assert theme.faint(["ink", "soft", "accent", "alarm-ink"], ["tint"], hue) == []
 
 
-def test_pictures_without_the_lab_have_its_colours(lab: LabPage) -> None:
-    lab.show(sample_tapes.elected(), css=LIGHT)
-    fills = lab.page.evaluate(READ)["fills"]
-    still = picture.svg(scenarios.figure_7_start())
-    drawn = [bytes.fromhex(code) for code in set(re.findall('fill="#([0-9a-f]{6})"', still))]
-    for hue in "01234567":
-        assert any(max(abs(255 * a - b) for a, b in zip(fills[hue], one, strict=True)) < 1.5 for one in drawn), hue
+def test_text_is_readable_on_a_stamp_and_on_a_ticket(theme: Theme) -> None:
+    assert contrast((1, 1, 1), theme.colour("alarm")) >= TEXT_CONTRAST
+    assert theme.faint(["pen"], ["ticket"]) == []
 
 
-def test_text_on_every_term_can_be_read(colours: dict[str, Any]) -> None:
-    ratios = {hue: contrast(colours["fills"][hue], colours["text"][hue]) for hue in colours["fills"]}
-    assert {hue: ratio for hue, ratio in ratios.items() if ratio < 4.5} == {}
+def test_cards_and_links_stand_out_from_the_floor(theme: Theme) -> None:
+    assert theme.faint(["edge", "wire"], ["paper", "floor"], least=LINE_CONTRAST) == []
 
 
-def test_words_can_be_read_on_the_ground(colours: dict[str, Any]) -> None:
-    ratios = {name: contrast(colours["paper"], colour) for name, colour in colours["words"].items()}
-    assert {name: ratio for name, ratio in ratios.items() if ratio < 4.5} == {}
+def test_every_eye_can_tell_neighbouring_terms_apart(theme: Theme) -> None:
+    neighbours = itertools.pairwise(("none", *HUES, HUES[0]))  # the terms 0 to 6
+    differences = {
+        (one, two): smallest_difference(theme.colour("hue", one), theme.colour("hue", two)) for one, two in neighbours
+    }
+    assert {pair: difference for pair, difference in differences.items() if difference < CLEAR_DIFFERENCE} == {}
+
+
+def test_no_term_looks_like_a_broken_promise(theme: Theme) -> None:
+    for hue in HUES:
+        assert smallest_difference(theme.colour("hue", hue), theme.colour("alarm")) > CLEAR_DIFFERENCE, hue
+
+
+def test_python_has_the_colours_and_fonts_of_the_light_theme(lab: LabPage) -> None:
+    theme = Theme(lab, "light")
+
+    def assert_same(code: str, variable: str, hue: str = "none") -> None:
+        channels = [channel / 255 for channel in bytes.fromhex(code.removeprefix("#"))]
+        assert channels == pytest.approx(theme.colour(variable, hue), abs=1.5 / 255), (variable, hue)
+
+    for name, value in vars(palette).items():
+        variable = name.lower().replace("_", "-")
+        if name.endswith("FONT"):
+            assert f"--rl-{variable}: {value};" in THEME
+        elif name.isupper() and isinstance(value, str):
+            assert_same(value, variable)
+    for term, hue in enumerate(("none", *HUES, *HUES)):
+        for code, variable in zip(palette.hue_of(term), ("hue", "on-hue", "tint"), strict=True):
+            assert_same(code, variable, hue)
 
 
 def test_a_theme_that_changes_is_followed_at_once(lab: LabPage) -> None:
