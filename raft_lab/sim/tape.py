@@ -33,7 +33,13 @@ class Violation(Value):
         return f"{self.invariant} is broken: {self.reason}"
 
 
-class Step(Value):
+class _WeaklyReferable:
+    """Lets views keep what they have worked out about a step for as long as the step exists."""
+
+    __slots__ = ("__weakref__",)
+
+
+class Step(Value, _WeaklyReferable):
     """One step of a run: an action, and the situation that it led to. It prints as a sentence.
 
     Attributes:
