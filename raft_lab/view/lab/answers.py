@@ -48,7 +48,7 @@ def _encode_answer(answer: Answer, log: Log | None) -> Json | None:
         case Applied(index, _, reply) if log and log.first_index <= index <= log.last_index:
             return {"kind": "applied", "index": index, "term": log.term(index), "what": cut(str(reply))}
         case ReadDone(id, index, content):
-            return {"kind": "read", "id": id, "index": index, "what": _content_in_one_line(content)}
+            return {"kind": "read", "id": id, "index": index, "what": content_in_one_line(content)}
     return None
 
 
@@ -60,7 +60,8 @@ def content_by_key(content: Any, most_keys: int | None = None) -> dict[str, str]
     return {str(key): str(value) for key, value in islice(content.items(), most_keys)}
 
 
-def _content_in_one_line(content: Any) -> str:
+def content_in_one_line(content: Any) -> str:
+    """Return the content of a state machine as "x = 1, y = 2"."""
     by_key = content_by_key(content, most_keys=LONGEST_TEXT)
     line = ", ".join(f"{key} = {value}" if key else value for key, value in by_key.items())
     return cut(line or "nothing")

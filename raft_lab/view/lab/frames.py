@@ -19,10 +19,12 @@ from raft_lab.sim.invariants.registry import INVARIANTS
 from raft_lab.sim.saved import share
 from raft_lab.sim.tape import Step, Tape
 from raft_lab.view.lab.answers import encode_client_traffic
-from raft_lab.view.lab.marks import marks
+from raft_lab.view.lab.clients import encode_layer
+from raft_lab.view.lab.marks import marked_customer, marks
 from raft_lab.view.lab.messages import encode_flight, flight_id
 from raft_lab.view.lab.servers import due_times, encode_log, encode_server, log_patch
 from raft_lab.view.lab.stores import encode_store, holds_store
+from raft_lab.view.lab.story.story import story_of
 from raft_lab.view.payload import Json, cut, merge_patch
 
 CHUNK = 256  # how many steps are compressed together
@@ -152,6 +154,7 @@ def encode_step(step: Step) -> Json:
     code = step_code(step)
     is_users_choice = bool(code) and not step.is_by_servers
     state = {"frame": frame(step)} if step.parent is None else {"patch": patch(step)}
+    customer = marked_customer(step)
     return {
         "id": step.id,
         "parent": step.parent.id if step.parent else NO_PARENT,
@@ -160,6 +163,8 @@ def encode_step(step: Step) -> Json:
         "message": _affected_flight_id(step),
         "timed": step.is_by_servers,
         "chosen": cut(_action_text(action)) if action and is_users_choice else "",
+        "headline": sentence.headline,
+        "reason": sentence.reason,
         "sentence": sentence.text,
         "rule": sentence.rule,
         "section": sentence.section,
@@ -167,6 +172,7 @@ def encode_step(step: Step) -> Json:
         "share": share.part(step),
         "shareEnd": share.ending(step),
         "marks": marks(step),
+        **({"customer": customer} if customer else {}),
         **encode_client_traffic(step),
         **state,
     }
@@ -203,16 +209,16 @@ def frame(step: Step) -> Json:
     servers = {}
     for name, state in world.servers.items():
         first_shown = max(state.log.first_index, state.log.last_index - MOST_ENTRIES + 1)
-        servers[name] = {**encode_server(state, world, schedule), "log": encode_log(state.log, first_shown)}
+        servers[name] = {**encode_server(state, step), "log": encode_log(state, step, first_shown)}
     invariants = _invariants_that_apply(world)
     is_raft = len(invariants) == len(INVARIANTS)
-    reasons = _first_violations(step)
     whole = {
         **_cluster_fields(step),
+        **encode_layer(step),
         "modified": step.modified if is_raft else "",  # how the rules differ from Raft's
         "servers": servers,
         "messages": {flight_id(flight): encode_flight(flight, world) for flight in schedule.flights},
-        "invariants": {name: reasons.get(name, "") for name in invariants},
+        "invariants": dict.fromkeys(invariants, "") | {**story_of(step).broken},
     }
     if world.lacks:
         whole["lacks"] = sorted(world.lacks)
@@ -223,15 +229,6 @@ def _invariants_that_apply(world: World) -> list[str]:
     """Return the names of the invariants that these servers promise. Copies and recorded servers promise fewer."""
     promises = getattr(world.behaviour, "promises", None)
     return [invariant.name for invariant in INVARIANTS if promises is None or invariant.name in promises]
-
-
-def _first_violations(step: Step) -> dict[str, str]:
-    """Return the reason why each invariant was first broken on the way to this step."""
-    reasons = {}
-    for earlier in reversed(step.path()):  # backwards, so that the first violation overwrites later ones
-        for violation in earlier.violations:
-            reasons[violation.invariant] = violation.reason
-    return reasons
 
 
 def _cluster_fields(step: Step) -> Json:
@@ -280,6 +277,9 @@ def patch(step: Step) -> Json:
     parent = step.parent
     assert parent is not None
     changes = merge_patch(_cluster_fields(parent), _cluster_fields(step))
+    layer_before, layer = encode_layer(parent), encode_layer(step)
+    if layer is not layer_before:
+        changes |= merge_patch(layer_before, layer)
     if isinstance(step.action, actions.Swap):
         changes["modified"] = step.modified
     if servers := _servers_patch(parent, step):
@@ -287,7 +287,7 @@ def patch(step: Step) -> Json:
     if messages := _messages_patch(parent, step):
         changes["messages"] = messages
     if step.violations:
-        changes["invariants"] = {violation.invariant: violation.reason for violation in step.violations}
+        changes["invariants"] = {**story_of(step).broken}
     return changes
 
 
@@ -303,14 +303,14 @@ def _servers_patch(parent: Step, step: Step) -> Json:
     for name, state in world.servers.items():
         old = parent.world.servers.get(name)
         if old is None:  # it has just joined
-            log = encode_log(state.log, state.log.first_index)
-            changes[name] = {**encode_server(state, world, schedule), "log": log}
+            log = encode_log(state, step, state.log.first_index)
+            changes[name] = {**encode_server(state, step), "log": log}
             continue
         is_untouched = state is old and due_times(name, schedule) == due_times(name, parent.schedule)
         if is_untouched and same_surroundings:
             continue
-        change = merge_patch(encode_server(old, parent.world, parent.schedule), encode_server(state, world, schedule))
-        if log := log_patch(old.log, state.log):
+        change = merge_patch(encode_server(old, parent), encode_server(state, step))
+        if log := log_patch(name, parent, step):
             change["log"] = log
         if change:
             changes[name] = change
@@ -320,6 +320,7 @@ def _servers_patch(parent: Step, step: Step) -> Json:
 def _messages_patch(parent: Step, step: Step) -> Json:
     world = step.world
     links_changed = world.cuts != parent.world.cuts or not _same_servers_run(parent.world, world)
+    has_other_words = world.behaviour is not parent.world.behaviour
     old_flights = {flight.serial: flight for flight in parent.schedule.flights}
     flights = {flight.serial: flight for flight in step.schedule.flights}
     changes: Json = {flight_id(old): None for old in old_flights.values() if old.serial not in flights}
@@ -327,6 +328,6 @@ def _messages_patch(parent: Step, step: Step) -> Json:
         old = old_flights.get(flight.serial)
         if old is None:
             changes[flight_id(flight)] = encode_flight(flight, world)
-        elif links_changed or flight != old:
+        elif links_changed or has_other_words or flight != old:
             changes[flight_id(flight)] = merge_patch(encode_flight(old, parent.world), encode_flight(flight, world))
     return changes

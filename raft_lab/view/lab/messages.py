@@ -4,10 +4,11 @@ import json
 from typing import Any, NamedTuple
 
 from raft_lab.base.values import NEVER
-from raft_lab.raft import messages as rpc
+from raft_lab.raft import Command, messages as rpc
 from raft_lab.sim import World
 from raft_lab.sim.recording import RecordedMessage
 from raft_lab.sim.schedule import Flight
+from raft_lab.view.lab.slips import encode_entry
 from raft_lab.view.payload import Json, cut
 
 _MOST_ITEMS = 5  # how many items of a field, such as the entries of an AppendEntries, are shown
@@ -54,7 +55,20 @@ def encode_flight(flight: Flight, world: World) -> Json:
             "deliver": world.blocked(message) or "",
             "delay": "this message is held; release it first" if flight.held else "",
         },
+        **_encode_cargo(message, world),
     }
+
+
+def _encode_cargo(message: rpc.Message, world: World) -> Json:
+    """Return the entries that a message carries as "cargo", if there are any."""
+    if not isinstance(message, rpc.AppendEntries) or not message.entries:
+        return {}
+    first_index = message.prev_log_index + 1
+    entries = list(enumerate(message.entries, first_index))
+    commands = [(index, entry) for index, entry in entries if isinstance(entry.value, Command)]
+    main_index, main = (commands or entries)[-1]
+    encoded = encode_entry(main, world.behaviour)
+    return {"cargo": {"first_index": first_index, "count": len(entries), "main": encoded, "main_index": main_index}}
 
 
 def _is_positive(message: rpc.Message) -> bool:

@@ -7,11 +7,15 @@ from typing import Any, NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.raft import Candidate, Message, Server
 from raft_lab.raft.switching import turned
-from raft_lab.sim import ActionRefused, Cluster, Step, UnknownName, actions
+from raft_lab.sim import ActionRefused, Cluster, Step, UnknownName, World, actions
+from raft_lab.sim.actions.requests import LONGEST_NAME
 from raft_lab.sim.saved.values import decode
 from raft_lab.sim.stuck import why_stuck, why_waiting
 from raft_lab.view.lab.marks import EVENTS, marks
 from raft_lab.view.lab.messages import flight_id
+from raft_lab.sim.shop.orders import order_of
+from raft_lab.view.lab.servers import role_of
+from raft_lab.view.lab.slips import is_shop
 
 MOST_STEPS = 2000  # how many steps "run until" looks ahead
 MOST_TIMEOUTS = 10  # and how many of the longest election timeouts; for five servers, this takes about 0.1 seconds
@@ -25,7 +29,7 @@ def action(step: Step, verb: str, args: list[Any]) -> actions.Action:
 
     Args:
         step: the step that the browser showed when the user clicked.
-        verb: the verb of the action, or "switch" to turn a rule on or off.
+        verb: the verb of the action, "switch" to turn a rule on or off, or "order" to send a customer to a server.
         args: the arguments, as the browser sent them.
 
     Raises:
@@ -35,10 +39,33 @@ def action(step: Step, verb: str, args: list[Any]) -> actions.Action:
     match verb, args:
         case "switch", [str(rule), bool(on)] if isinstance(behaviour, type) and issubclass(behaviour, Server):
             return actions.Swap(turned(behaviour, rule, on))
+        case "order", [str(customer), str(seat), str(server)]:
+            return _order(step.world, customer.strip(), seat.strip(), server)
     try:
         return _build(_ACTION_BY_VERB[verb], _in_order_of_fields(step, verb, args), step)
     except (KeyError, TypeError, ValueError):
         raise ActionRefused(f"there is no action {verb!r} with {args!r}"[:200]) from None
+
+
+def _order(world: World, customer: str, seat: str, server: str) -> actions.Propose:
+    """Return a customer's order for a seat. Without a server, it goes to the newest leader."""
+    if not (customer.isprintable() and 0 < len(customer) <= LONGEST_NAME) or len(customer.split()) > 1:
+        raise ActionRefused(f"a customer's name is one word of at most {LONGEST_NAME} letters, such as Ben")
+    op = f"buy {seat} {customer}" if is_shop(world.behaviour) else f"set seat{seat} {customer}"
+    order = order_of(op)
+    if order is None or (order.seat, order.customer) != (seat, customer) or len(seat) > LONGEST_NAME:
+        raise ActionRefused(
+            f"an order needs a name such as Ben and a seat such as 14, not {customer!r} and {seat!r:.50}"
+        )
+    return actions.Propose(server or _seller(world), op)
+
+
+def _seller(world: World) -> str:
+    running = [state for state in world.servers.values() if not world.standstill(state.id)]
+    sellers = [state for state in running if role_of(state, world) in ("leader", "primary", "copy")]
+    if not sellers:
+        raise ActionRefused("there is no leader to order from now: wait for an election, or choose a server")
+    return max(sellers, key=lambda state: state.current_term).id
 
 
 def _in_order_of_fields(step: Step, verb: str, args: list[Any]) -> list[Any]:

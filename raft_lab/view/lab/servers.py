@@ -4,24 +4,26 @@ from dataclasses import fields
 from itertools import islice
 from typing import Any
 
-from raft_lab.raft import Configuration, Entry, Log, Noop, state as raft
-from raft_lab.sim import World, actions
+from raft_lab.raft import Command, Log, state as raft
+from raft_lab.sim import Step, World, actions
 from raft_lab.sim.copies import Copy
 from raft_lab.sim.schedule import TIMERS, Schedule
 from raft_lab.view.lab.answers import content_by_key
+from raft_lab.view.lab.slips import encode_entry
 from raft_lab.view.lab.stores import MOST_KEYS
+from raft_lab.view.lab.story.story import story_of
 from raft_lab.view.payload import Json, cut
 
-_ENTRY_KINDS: dict[type, str] = {Noop: "no-op", Configuration: "configuration"}  # all other entries are commands
 _ON_SERVER = [kind for kind in actions.ACTIONS if issubclass(kind, actions.OnServer) and len(fields(kind)) == 1]
 """The actions that need only the name of a server."""
 
 
-def encode_server(state: raft.State, world: World, schedule: Schedule) -> Json:
+def encode_server(state: raft.State, step: Step) -> Json:
     """Return everything about a server except its log entries."""
+    world, schedule = step.world, step.schedule
     snapshot = state.log.snapshot
     return {
-        "role": "copy" if world.behaviour is Copy else type(state.role).__name__.lower(),
+        "role": role_of(state, world),
         "crashed": state.id in world.crashed,
         "term": state.current_term,
         "voted_for": state.voted_for or "",
@@ -49,7 +51,31 @@ def encode_server(state: raft.State, world: World, schedule: Schedule) -> Json:
         "timer": _encode_main_timer(state, schedule),
         "due": due_times(state.id, schedule),
         "can": _refusals(state.id, world),
+        **_encode_optional_fields(state, step),
     }
+
+
+def role_of(state: raft.State, world: World) -> str:
+    """Return the name of a server's role."""
+    behaviour = world.behaviour
+    if isinstance(behaviour, type) and issubclass(behaviour, Copy):
+        return "copy"
+    return type(state.role).__name__.lower()
+
+
+def _encode_optional_fields(state: raft.State, step: Step) -> Json:
+    encoded: Json = {}
+    if region := step.schedule.timing.regions.get(state.id):
+        encoded["region"] = region
+    latest = story_of(step).work_of(state.id).latest
+    if latest is not None and not _has_applied_command_in_log(state):
+        encoded["latest"] = encode_entry(latest, step.world.behaviour)
+    return encoded
+
+
+def _has_applied_command_in_log(state: raft.State) -> bool:
+    applied = range(state.log.first_index, min(state.last_applied, state.log.last_index) + 1)
+    return any(isinstance(state.log.entry(index).value, Command) for index in applied)
 
 
 def _encode_leader_fields(state: raft.State) -> Json:
@@ -98,22 +124,38 @@ def _refusals(server: str, world: World) -> dict[str, str]:
     return {action.verb: action.refusal(world) or "" for action in offered if action.verb not in world.lacks}
 
 
-def encode_log(log: Log, first_index: int) -> Json:
-    """Return the entries from `first_index` on, by index."""
-    entries = enumerate(log.after(first_index - 1), first_index)
-    return {str(index): _encode_entry(entry) for index, entry in entries}
+def encode_log(state: raft.State, step: Step, first_index: int) -> Json:
+    """Return a server's entries from `first_index` on, by index."""
+    return {str(index): _encode_entry(state, step, index) for index in range(first_index, state.log.last_index + 1)}
 
 
-def log_patch(old: Log, new: Log) -> Json:
-    """Return the merge patch between two logs, without encoding the entries that they have in common."""
-    if old is new:
+def log_patch(name: str, parent: Step, step: Step) -> Json:
+    """Return the merge patch of a server's log, without encoding the entries that have not changed."""
+    old, new = parent.world.servers[name], step.world.servers[name]
+    old_outcomes, outcomes = (story_of(each).work_of(name).outcomes for each in (parent, step))
+    has_other_words = step.world.behaviour is not parent.world.behaviour
+    if old.log is new.log and old_outcomes is outcomes and not has_other_words:
         return {}
-    last_common_index = new.common_with(old)
-    truncated = range(last_common_index + 1, old.last_index + 1)
-    compacted = range(old.first_index, new.first_index)
-    deleted: Json = {str(index): None for index in (*truncated, *compacted)}
-    return deleted | encode_log(new, max(last_common_index + 1, new.first_index))
+    last_common_index = 0 if has_other_words else new.log.common_with(old.log)
+    truncated = range(max(new.log.last_index + 1, old.log.first_index), old.log.last_index + 1)
+    compacted = range(old.log.first_index, min(new.log.first_index, old.log.last_index + 1))
+    changes: Json = {str(index): None for index in (*truncated, *compacted)}
+    changed = {index for index, _ in old_outcomes.items() ^ outcomes.items()}
+    changed.update(range(max(last_common_index + 1, new.log.first_index), new.log.last_index + 1))
+    changed.update(range(new.log.first_index, old.log.first_index))  # a crash can take a snapshot back
+    for index in sorted(changed):
+        if _has_entry(new.log, index):
+            before = _encode_entry(old, parent, index) if _has_entry(old.log, index) else {}
+            entry = _encode_entry(new, step, index)
+            if entry != before:  # all of it, because the browser lacks the oldest entries of a long log
+                changes[str(index)] = dict.fromkeys(before) | entry
+    return changes
 
 
-def _encode_entry(entry: Entry) -> Json:
-    return {"term": entry.term, "text": cut(str(entry.value)), "kind": _ENTRY_KINDS.get(type(entry.value), "command")}
+def _has_entry(log: Log, index: int) -> bool:
+    return log.first_index <= index <= log.last_index
+
+
+def _encode_entry(state: raft.State, step: Step, index: int) -> Json:
+    outcome = story_of(step).work_of(state.id).outcomes.get(index, "")
+    return encode_entry(state.log.entry(index), step.world.behaviour, outcome)

@@ -1,0 +1,118 @@
+"""The clients, the shop's layer and the disaster of a frame, as JSON for the browser."""
+
+from collections.abc import Collection
+
+from raft_lab.sim import Step, World
+from raft_lab.view.lab.copies import encode_copies
+from raft_lab.sim.shop.orders import pronoun
+from raft_lab.view.lab.story.disasters import Disaster
+from raft_lab.view.lab.story.requests import Request, Status
+from raft_lab.view.lab.story.story import Story, story_of
+from raft_lab.view.payload import Json
+
+MOST_CLIENTS = 6
+SEATS_IN_A_ROW = 7
+_LONGEST_SEAT_NUMBER = 6  # in digits
+
+_layers: dict[Step, Json] = {}  # each is needed again for the patch of the next step
+
+
+def encode_layer(step: Step) -> Json:
+    """Return the fields "clients", "more_clients", "shop" and "disaster" of a frame, as far as it has them."""
+    if step not in _layers:
+        layer = _layer(story_of(step), step.world)
+        before = _layers.get(step.parent) if step.parent else None
+        _layers[step] = before if before == layer else layer  # steps share an unchanged layer, to save memory
+    return _layers[step]
+
+
+def _layer(story: Story, world: World) -> Json:
+    layer: Json = {}
+    victims = story.disaster.victims if story.disaster else ()
+    latest = {request.client: request for request in story.requests}
+    by_urgency = sorted(latest.values(), key=lambda request: _urgency(request, victims))
+    shown = sorted(by_urgency[:MOST_CLIENTS], key=lambda request: story.ranks[request.client])
+    if clients := {request.client: _encode_client(request, story, world) for request in shown}:
+        layer["clients"] = clients
+    if more := sum(request.is_open for request in by_urgency[MOST_CLIENTS:]):
+        layer["more_clients"] = more
+    if story.seat:
+        seat = story.disaster.seat if story.disaster and story.disaster.seat else story.seat
+        layer["shop"] = {"seats": _seats_around(seat), "wanted": story.seat}
+    if story.disaster:
+        layer["disaster"] = _encode_disaster(story.disaster)
+    return layer
+
+
+def _urgency(request: Request, victims: Collection[str]) -> tuple[bool, bool, int]:
+    """Sort victims first, then those who wait, and then the others. In each group, the latest comes first."""
+    return request.client not in victims, not request.is_open, -(request.ended_at or request.number)
+
+
+def _seats_around(seat: str) -> list[str]:
+    if not (seat.isascii() and seat.isdigit() and len(seat) <= _LONGEST_SEAT_NUMBER) or seat.startswith("0"):
+        return [seat]
+    first = max(1, int(seat) - SEATS_IN_A_ROW // 2)
+    return [str(number) for number in range(first, first + SEATS_IN_A_ROW)]
+
+
+def _encode_disaster(disaster: Disaster) -> Json:
+    return {
+        "invariant": disaster.invariant,
+        "stamp": disaster.stamp,
+        "headline": disaster.headline,
+        "reason": disaster.reason,
+        "victims": list(disaster.victims),
+        "servers": list(disaster.servers),
+        "seat": disaster.seat,
+    }
+
+
+def _encode_client(request: Request, story: Story, world: World) -> Json:
+    tickets = [sale.seat for sale in story.sales if sale.customer == request.client]
+    state = _state(request, tickets)
+    client = {
+        "rank": story.ranks[request.client],
+        "server": request.server,
+        "is_customer": request.is_customer,
+        "request": request.text,
+        "state": state,
+        "answer": request.answer,
+        "tickets": tickets,
+        "words": _words(request, state, tickets),
+        "index": request.index,
+        "term": request.entry.term if request.entry else 0,
+    }
+    if copies := encode_copies(request, world):
+        client["copies"] = copies
+    return client
+
+
+def _state(request: Request, tickets: Collection[str]) -> str:
+    match request.status:
+        case Status.OPEN:
+            return "at risk" if request.is_cut_off or request.is_overwritten else "waiting"
+        case Status.LOST:
+            return "lost"
+        case Status.ANSWERED if request.is_granted and not _has_lost_the_seat(request, tickets):
+            return "served"
+    return "refused"
+
+
+def _has_lost_the_seat(request: Request, tickets: Collection[str]) -> bool:
+    return request.replaced_by is not None and request.order is not None and request.order.seat not in tickets
+
+
+def _words(request: Request, state: str, tickets: Collection[str]) -> str:
+    """Return a few words that follow the client's name."""
+    if request.is_open:
+        return "waits"
+    if request.status is Status.LOST:
+        return "gets nothing" if request.is_customer else "gets no answer"
+    if request.status is Status.REJECTED:
+        return "is turned away"
+    if request.order is None:
+        return "has an answer"
+    if state == "served":
+        return f"has {pronoun(request.client)} ticket" if len(tickets) <= 1 else f"has {len(tickets)} tickets"
+    return f"lost the seat to {request.replaced_by}" if request.is_granted else "gets no ticket"

@@ -1,0 +1,58 @@
+"""Log entries as the slips that the picture shows, and the orders of the shop among them."""
+
+from raft_lab.raft import Command, Configuration, Entry, Noop, Server
+from raft_lab.sim.behaviour import Behaviour
+from raft_lab.sim.machine_words import words_of
+from raft_lab.sim.shop.orders import Order, order_of
+from raft_lab.view.payload import Json, cut
+
+OPEN_SESSION = "open a session"
+LONGEST_LINE = 60  # in characters; no slip has room for more
+
+_ENTRY_KINDS: dict[type, str] = {Noop: "no-op", Configuration: "configuration"}  # all other entries are commands
+
+
+def is_shop(behaviour: Behaviour) -> bool:
+    """Return whether the servers' state machine is that of `Shop`."""
+    return False
+
+
+def is_recorded(behaviour: Behaviour) -> bool:
+    """Return whether the run happened elsewhere, so that nothing is known about its clients."""
+    return getattr(behaviour, "is_recorded", False)
+
+
+def opens_session(command: Command) -> bool:
+    """Return whether a command only opens a session. The state machine then ignores its operation."""
+    return bool(command.client) and command.seq == 0
+
+
+def order_in(command: object, behaviour: Behaviour) -> Order | None:
+    """Return the customer's order in the value of an entry, if these servers understand it as one."""
+    if not isinstance(command, Command) or opens_session(command):
+        return None
+    order = order_of(command.op)
+    if order is None or is_recorded(behaviour):
+        return None
+    if order.kind == "set":
+        return order if getattr(behaviour, "apply", None) is Server.apply else None
+    return order if is_shop(behaviour) else None
+
+
+def encode_entry(entry: Entry, behaviour: Behaviour, outcome: str = "") -> Json:
+    """Return an entry as JSON. `outcome` says what came of an order that the server has applied."""
+    value = entry.value
+    encoded: Json = {"term": entry.term, "text": cut(str(value)), "kind": _ENTRY_KINDS.get(type(value), "command")}
+    if isinstance(value, Command):
+        lines = ("new session", value.client) if opens_session(value) else words_of(behaviour).slip(value.op)
+        encoded["lines"] = [shortened(line) for line in lines]
+    if order := order_in(value, behaviour):
+        encoded["customer"] = order.customer
+    if outcome:
+        encoded["outcome"] = outcome
+    return encoded
+
+
+def shortened(line: str) -> str:
+    """Cut a line that is too long for the picture."""
+    return line if len(line) <= LONGEST_LINE else f"{line[: LONGEST_LINE - 1]}…"

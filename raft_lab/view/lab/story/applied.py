@@ -1,0 +1,104 @@
+"""What each server has applied, as far as its state no longer says so."""
+
+from collections.abc import Mapping
+from typing import Any
+
+from raft_lab.base.values import FrozenMap, Value
+from raft_lab.raft import Command, Entry, Log, Server, State
+from raft_lab.raft.state import Applied
+from raft_lab.sim import Step, World, actions
+from raft_lab.sim.machine_words import words_of
+from raft_lab.sim.shop.orders import Order
+from raft_lab.view.lab.slips import order_in, shortened
+
+MOST_OUTCOMES = 100  # of each server; older slips are too small to show theirs
+_LONGEST_SEARCH = 20  # how many entries at the end of a snapshot are searched for a command
+
+
+class Work(Value):
+    """What one server has applied.
+
+    Attributes:
+        outcomes: what came of the latest orders in its log, by index.
+        latest: the last command in its snapshot or, if it keeps no log, the last one that it has applied; or None.
+    """
+
+    outcomes: Mapping[int, str] = FrozenMap()
+    latest: Entry | None = None
+
+
+NO_WORK = Work()
+
+
+def work_at_start(state: State, world: World) -> Work:
+    """Return what a server has applied before the first step."""
+    return Work(_new_outcomes(None, state, world), _last_compacted_command(state.log, world.ghosts.committed))
+
+
+def work_after(work: Work, old: State, new: State, step: Step) -> Work:
+    """Return what a server has applied after a step that took it from `old` to `new`."""
+    if new.log is old.log and new.machine is old.machine and new.last_applied == old.last_applied:
+        return work
+    outcomes = work.outcomes
+    if outcomes:
+        last_kept = min(new.last_applied, new.log.common_with(old.log))
+        outcomes = {index: outcomes[index] for index in outcomes if new.log.first_index <= index <= last_kept}
+    if added := _new_outcomes(old, new, step.world):
+        outcomes = dict([*outcomes.items(), *added.items()][-MOST_OUTCOMES:])
+    after = Work(outcomes, _latest_after(work.latest, old, new, step))
+    return work if after == work else after
+
+
+def _new_outcomes(old: State | None, new: State, world: World) -> dict[int, str]:
+    """Apply the entries that a server has just applied once more, to learn the replies. Followers send none."""
+    log, behaviour = new.log, world.behaviour
+    done, machine = log.snapshot.last_included_index, log.snapshot.machine
+    if old is not None and old.last_applied >= done:
+        done, machine = old.last_applied, old.machine
+    values = {index: log.entry(index).value for index in range(done + 1, min(new.last_applied, log.last_index) + 1)}
+    if not any(order_in(value, behaviour) for value in values.values()):
+        return {}
+    server_class: Any = behaviour
+    server: Server = server_class(State(new.id, new.current_term, new.voted_for, log, machine=machine, extra=new.extra))
+    outcomes = {}
+    for index, value in values.items():
+        if isinstance(value, Command):
+            reply = server.apply_command(value)
+            if order := order_in(value, behaviour):
+                outcomes[index] = _outcome(order, value, reply, world)
+    return outcomes
+
+
+def _outcome(order: Order, command: Command, reply: Any, world: World) -> str:
+    if reply == order.customer:
+        return "sold"
+    return shortened(words_of(world.behaviour).answer(command.op, reply))
+
+
+def _latest_after(latest: Entry | None, old: State, new: State, step: Step) -> Entry | None:
+    if new.log.last_index == 0:
+        return _latest_without_log(latest, old, new, step)
+    if new.log.snapshot is old.log.snapshot:
+        return latest
+    return _last_compacted_command(new.log, old.log) or _last_compacted_command(new.log, step.world.ghosts.committed)
+
+
+def _latest_without_log(latest: Entry | None, old: State, new: State, step: Step) -> Entry | None:
+    action = step.action
+    if isinstance(action, actions.Crash | actions.Restart):
+        return latest if new.machine == old.machine and old.log.last_index == 0 else None
+    commands = [answer.command for answer in step.transition.answers if isinstance(answer, Applied)]
+    if isinstance(action, actions.Deliver) and new.machine is not old.machine:
+        commands += [entry.value for entry in getattr(action.message, "entries", ())]
+    return Entry(0, commands[-1]) if commands else latest
+
+
+def _last_compacted_command(log: Log, source: Log) -> Entry | None:
+    """Return the last command in the snapshot of `log`, if `source` still has that entry."""
+    end = log.snapshot.last_included_index
+    if not source.first_index <= end <= source.last_index or source.term(end) != log.snapshot.last_included_term:
+        return None
+    for index in range(end, max(end - _LONGEST_SEARCH, source.first_index - 1), -1):
+        if isinstance(source.entry(index).value, Command):
+            return source.entry(index)
+    return None

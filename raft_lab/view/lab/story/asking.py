@@ -1,0 +1,83 @@
+"""Recognize a client's new request, and give the client a name."""
+
+import itertools
+from collections.abc import Sequence
+from dataclasses import replace
+
+from raft_lab.raft import Command
+from raft_lab.raft.state import Accepted, Rejected
+from raft_lab.sim import Step, World, actions
+from raft_lab.sim.machine_words import words_of
+from raft_lab.view.lab.slips import OPEN_SESSION, opens_session, order_in, shortened
+from raft_lab.view.lab.story.requests import Request, Status
+
+_UPKEEP = ("LeaseExpire", "LeaseExtend")  # the requests that a leader of etcd proposes without any client
+
+
+def new_request(before: World, step: Step, number: int, earlier: Sequence[Request]) -> Request | None:
+    """Return the request that a client sends at this step, or None."""
+    action = step.action
+    if isinstance(action, actions.Read):
+        request = _new_read(action, number)
+    elif isinstance(action, actions.Propose) and type(action.op).__name__ not in _UPKEEP:
+        request = _new_command(action, before, number)
+    else:
+        return None
+    if not request.client:
+        request = replace(request, client=_free_name(earlier), is_nameless=True)
+    return _with_reply(request, step)
+
+
+def _new_command(action: actions.Propose, before: World, number: int) -> Request:
+    behaviour = before.behaviour
+    command = Command(action.op, action.client, action.seq)
+    order = order_in(command, behaviour)
+    client_of = getattr(behaviour, "client_of", None)  # only programs have it
+    return Request(
+        number,
+        client=order.customer if order else _plain_name(action.client),
+        is_nameless=False,
+        is_customer=order is not None,
+        server=action.server,
+        text=OPEN_SESSION if opens_session(command) else shortened(words_of(behaviour).request(action.op)),
+        command=command,
+        order=order,
+        address=client_of(before.servers[action.server]) if client_of else "",
+    )
+
+
+def _new_read(action: actions.Read, number: int) -> Request:
+    client, _, _ = action.id.rpartition("#")  # the reads of etcd's clients are called "alice#1" and so on
+    text = "read" if action.how == "read-index" else f"{action.how} read"
+    return Request(
+        number,
+        client=_plain_name(client),
+        is_nameless=False,
+        is_customer=False,
+        server=action.server,
+        text=text,
+        address=action.id,
+    )
+
+
+def _plain_name(session: str) -> str:
+    """Return the name of a session's client. Kubernetes' first API server has the session "apiserver -1"."""
+    return shortened(session.replace(" -", " "))
+
+
+def _free_name(requests: Sequence[Request]) -> str:
+    """Return the first of "client 1", "client 2" and so on that no longer waits."""
+    taken = {request.client for request in requests if request.is_open or not request.is_nameless}
+    return next(name for number in itertools.count(1) if (name := f"client {number}") not in taken)
+
+
+def _with_reply(request: Request, step: Step) -> Request:
+    """Return the request after the server has accepted or rejected it. Servers without a log may do neither."""
+    log = step.world.servers[request.server].log
+    match step.transition.reply:
+        case Rejected(_, reason):
+            answer = shortened(reason or "refused")
+            return replace(request, status=Status.REJECTED, answer=answer, ended_at=request.number)
+        case Accepted(index) if request.command and log.first_index <= index <= log.last_index:
+            return replace(request, index=index, entry=log.entry(index))
+    return request

@@ -1,0 +1,141 @@
+"""Broken promises, in words for a person. disasters.toml has the texts."""
+
+import re
+import tomllib
+from collections.abc import Sequence
+from enum import IntEnum
+from pathlib import Path
+from typing import NamedTuple
+
+from raft_lab.sim import Step, World
+from raft_lab.sim.tape import Violation
+from raft_lab.view.lab.story.requests import Request
+from raft_lab.view.lab.story.tickets import Sale
+from raft_lab.view.payload import cut
+
+_TEXTS = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
+ONE_TICKET = "One Ticket per Seat"
+
+
+class Gravity(IntEnum):
+    """How bad a disaster is. A worse one takes the place of an earlier one."""
+
+    NO_VICTIM = 0
+    MISLED = 1  # a client was told something that is not true
+    CHEATED = 2
+
+
+class Disaster(NamedTuple):
+    """A broken promise. `static/types.d.ts` describes all fields but `gravity`."""
+
+    gravity: Gravity
+    invariant: str
+    stamp: str
+    headline: str
+    reason: str
+    victims: tuple[str, ...] = ()
+    servers: tuple[str, ...] = ()
+    seat: str = ""
+
+
+def disaster_after(
+    earlier: Disaster | None, step: Step, sales: Sequence[Sale], answered: Sequence[Request], has_crashed: bool
+) -> Disaster | None:
+    """Return the disaster that the picture shows after a step.
+
+    Args:
+        earlier: the disaster before the step, or None.
+        step: the step.
+        sales: the valid tickets after it.
+        answered: the requests that it has answered.
+        has_crashed: whether a server has ever crashed in this run.
+    """
+    found = [earlier] if earlier else []
+    found += [_of_violation(violation, step.world, answered) for violation in _most_telling_first(step.violations)]
+    if found:
+        found += [_erased(sale, found[0]) for sale in sales if _is_erased(sale, step.world)]
+    if answered:
+        found += [_sold_twice(first, second, step.world, has_crashed) for first, second in _double_sales(sales)]
+    return max(found, key=lambda disaster: disaster.gravity, default=None)  # the first of the worst
+
+
+def _most_telling_first(violations: Sequence[Violation]) -> list[Violation]:
+    return sorted(violations, key=lambda violation: violation.invariant not in _TEXTS["invariants"])
+
+
+def _of_violation(violation: Violation, world: World, answered: Sequence[Request]) -> Disaster:
+    name, reason = violation.invariant, violation.reason
+    texts = _TEXTS["invariants"].get(name, _TEXTS["other"])
+    reads = [request for request in answered if request.command is None]
+    victims = (reads[0].client,) if name == "Fresh Reads" and len(reads) == 1 else ()
+    return Disaster(
+        Gravity.MISLED if victims else Gravity.NO_VICTIM,
+        name,
+        texts["stamp"],
+        headline=cut(texts["headline"].format(invariant=name)),
+        reason=_as_sentence(reason),
+        victims=victims,
+        servers=tuple(server for server in world.servers if re.search(rf"(?<!\w){re.escape(server)}(?!\w)", reason)),
+    )
+
+
+def _as_sentence(reason: str) -> str:
+    """Capitalize the reasons of users' invariants, which begin with "it". Others may begin with a server's name."""
+    return f"It {reason.removeprefix('it ')}" if reason.startswith("it ") else reason
+
+
+def _is_erased(sale: Sale, world: World) -> bool:
+    return sale.request.entry is not None and not sale.request.is_anywhere_in(world)
+
+
+def _erased(sale: Sale, cause: Disaster) -> Disaster:
+    texts, server = _TEXTS["harms"]["erased"], sale.request.server
+    return Disaster(
+        Gravity.MISLED,
+        cause.invariant,
+        texts["stamp"],
+        headline=texts["headline"].format(customer=sale.customer),
+        reason=_TEXTS["reasons"]["erased"].format(server=server, seat=sale.seat, customer=sale.customer),
+        victims=(sale.customer,),
+        servers=(server,),
+        seat=sale.seat,
+    )
+
+
+def _double_sales(sales: Sequence[Sale]) -> list[tuple[Sale, Sale]]:
+    first_of_seat: dict[str, Sale] = {}
+    pairs = [(first_of_seat.setdefault(sale.seat, sale), sale) for sale in sales]
+    return [(first, second) for first, second in pairs if first.customer != second.customer]
+
+
+def _sold_twice(first: Sale, second: Sale, world: World, has_crashed: bool) -> Disaster:
+    texts = _TEXTS["harms"]["sold_twice"]
+    first_server, second_server = first.request.server, second.request.server
+    if first_server == second_server:
+        kind = "one_seller"
+    elif not has_crashed and _hear_only_silence(world):
+        kind = "silence"
+    else:
+        kind = "two_sellers"
+    reason = _TEXTS["reasons"][kind].format(
+        seat=first.seat,
+        first=first.customer,
+        second=second.customer,
+        first_server=first_server,
+        second_server=second_server,
+    )
+    return Disaster(
+        Gravity.CHEATED,
+        ONE_TICKET,
+        texts["stamp"],
+        texts["headline"],
+        reason,
+        victims=(first.customer, second.customer),
+        servers=tuple(dict.fromkeys((first_server, second_server))),
+        seat=first.seat,
+    )
+
+
+def _hear_only_silence(world: World) -> bool:
+    """Return whether there are two servers, and neither can reach the other."""
+    return len(world.servers) == 2 and len(world.cuts) == 2

@@ -1,0 +1,102 @@
+"""A client's request, and where its entry is."""
+
+from enum import Enum, auto
+
+from raft_lab.base.values import Value
+from raft_lab.raft import Command, Configuration, Entry, Log
+from raft_lab.sim import World
+from raft_lab.sim.shop.orders import Order
+
+
+class Status(Enum):
+    """How a request stands."""
+
+    OPEN = auto()
+    ANSWERED = auto()
+    REJECTED = auto()  # the server did not take it
+    LOST = auto()  # no server and no message has it
+
+
+class Request(Value):
+    """A command or a read that a client has sent to one server.
+
+    Attributes:
+        number: how many steps of the run came before it. No other request has this number.
+        client: the client's name.
+        is_nameless: whether the lab has made up that name.
+        is_customer: whether the client is a customer of the shop.
+        server: the server that was asked.
+        text: the request as it would be typed.
+        command: the command, or None for a read.
+        order: the customer's order, if it is one.
+        address: what the answer is recognized by, if not by an entry: a read's id, or a program's name for the client.
+        index: the index of its entry, or 0.
+        entry: that entry, or None.
+        status: how it stands.
+        answer: what the client was told, or ''.
+        is_granted: whether that is what the client wanted.
+        is_committed: whether a server has committed its entry.
+        is_overwritten: whether a server has deleted its entry, which is not committed.
+        is_cut_off: whether its server has crashed since, and so has lost the connection to the client.
+        replaced_by: for a `set` of a seat, the value that a later command of the same history gave the seat, or None.
+        configuration: the configuration that has decided it, or in which a read waits; otherwise None.
+        confirmed_by: for a read, the servers that have confirmed the leader.
+        ended_at: the number of steps after which it was answered, or after which no answer could come; or None.
+    """
+
+    number: int
+    client: str
+    is_nameless: bool
+    is_customer: bool
+    server: str
+    text: str
+    command: Command | None = None
+    order: Order | None = None
+    address: str = ""
+    index: int = 0
+    entry: Entry | None = None
+    status: Status = Status.OPEN
+    answer: str = ""
+    is_granted: bool = False
+    is_committed: bool = False
+    is_overwritten: bool = False
+    is_cut_off: bool = False
+    replaced_by: str | None = None
+    configuration: Configuration | None = None
+    confirmed_by: frozenset[str] = frozenset()
+    ended_at: int | None = None
+
+    @property
+    def is_open(self) -> bool:
+        """Whether the client still waits for the answer."""
+        return self.status is Status.OPEN
+
+    def repeats(self, other: "Request") -> bool:
+        """Return whether both are attempts of one client at the same thing."""
+        return (self.client, self.text, self._seq) == (other.client, other.text, other._seq)
+
+    @property
+    def _seq(self) -> int:
+        return self.command.seq if self.command else 0
+
+    def is_in(self, log: Log) -> bool:
+        """Return whether a log has the request's entry, by itself or in its snapshot."""
+        if self.entry is None or self.index > log.last_index:
+            return False
+        if self.index >= log.first_index:
+            return log.entry(self.index) == self.entry
+        snapshot = log.snapshot
+        if self.index == snapshot.last_included_index:
+            return self.is_committed and self.entry.term == snapshot.last_included_term
+        return self.is_committed and self.entry.term <= snapshot.last_included_term
+
+    def is_anywhere_in(self, world: World) -> bool:
+        """Return whether a log, a disk or a message still has the request's entry."""
+        states = world.servers.values()
+        if any(self.is_in(state.log) or self.is_in(state.on_disk.log) for state in states):
+            return True
+        messages = [*world.network, *(message for state in states for message in state.waiting)]
+        if any(self.entry in getattr(message, "entries", ()) for message in messages):
+            return True
+        snapshots = (getattr(message, "snapshot", None) for message in messages)
+        return any(self.is_in(Log(snapshot)) for snapshot in snapshots if snapshot is not None)

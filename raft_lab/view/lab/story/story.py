@@ -1,0 +1,207 @@
+"""The story of a step, and how it follows from that of its parent."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+from raft_lab.raft import State
+from raft_lab.sim import Step, World, actions
+from raft_lab.view.lab.slips import is_recorded, is_shop, order_in
+from raft_lab.view.lab.story.applied import NO_WORK, Work, work_after, work_at_start
+from raft_lab.view.lab.story.asking import new_request
+from raft_lab.view.lab.story.disasters import Disaster, disaster_after
+from raft_lab.view.lab.story.requests import Request, Status
+from raft_lab.view.lab.story.tickets import Sale, sale_of, with_replacement
+from raft_lab.view.lab.story.waiting import followed
+
+USUAL_SEAT = "14"
+LINGER_STEPS = 120  # how long a nameless client stays after its request has ended
+MOST_ENDED = 24  # how many requests that have ended are remembered
+MOST_OPEN = 200  # and how many that can still be answered
+MOST_SALES = 100
+
+
+@dataclass(frozen=True, slots=True)
+class Story:
+    """What has happened to the clients up to a step.
+
+    Attributes:
+        length: the number of steps up to here.
+        requests: the open requests and the latest ones that have ended. A client's last one is the one to show.
+        ranks: for each client of these requests, how many clients appeared before it.
+        client_count: how many clients have appeared.
+        sales: the valid tickets, from the oldest to the newest.
+        seat: the seat that the latest order was about, or '' if the run has nothing to do with the shop.
+        work: what each server has applied.
+        has_crashed: whether a server has ever crashed.
+        broken: why each invariant was first broken, by its name.
+        disaster: the broken promise to show, or None.
+        asked: the request that was sent at this very step, or None.
+        answered: the requests that were answered at this very step.
+    """
+
+    length: int = 0
+    requests: tuple[Request, ...] = ()
+    ranks: Mapping[str, int] = field(default_factory=dict)
+    client_count: int = 0
+    sales: tuple[Sale, ...] = ()
+    seat: str = ""
+    work: Mapping[str, Work] = field(default_factory=dict)
+    has_crashed: bool = False
+    broken: Mapping[str, str] = field(default_factory=dict)
+    disaster: Disaster | None = None
+    asked: Request | None = None
+    answered: tuple[Request, ...] = ()
+
+    def work_of(self, server: str) -> Work:
+        """Return what a server has applied."""
+        return self.work.get(server, NO_WORK)
+
+
+_stories: dict[Step, Story] = {}
+
+
+def story_of(step: Step) -> Story:
+    """Return the story up to a step, which need not be on a tape. It is worked out only once."""
+    untold = []
+    while step not in _stories and step.parent is not None:
+        untold.append((step.parent.world, step))
+        step = step.parent
+    if step not in _stories:
+        _stories[step] = _beginning(step)
+    story = _stories[step]
+    for before, later in reversed(untold):
+        story = _stories[later] = _continued(story, before, later)
+    return story
+
+
+def _beginning(step: Step) -> Story:
+    world = step.world
+    return Story(
+        seat=_first_seat(world),
+        work={name: work_at_start(state, world) for name, state in world.servers.items()},
+        has_crashed=bool(world.crashed),
+        broken=_broken_after({}, step),
+        disaster=disaster_after(None, step, sales=(), answered=(), has_crashed=True),
+    )
+
+
+def _first_seat(world: World) -> str:
+    """Return the seat of the last order in the first logs. Without one, only a `Shop` has a seat to show."""
+    orders = (order_in(entry.value, world.behaviour) for state in world.servers.values() for _, entry in state.log)
+    seats = [order.seat for order in orders if order and order.seat != "any"]
+    if seats:
+        return seats[-1]
+    return USUAL_SEAT if is_shop(world.behaviour) else ""
+
+
+def _continued(story: Story, before: World, step: Step) -> Story:
+    world, number = step.world, story.length + 1
+    asked = None if is_recorded(world.behaviour) else new_request(before, step, number, story.requests)
+    earlier = (*story.requests, asked) if asked else story.requests
+    requests = followed(earlier, before, step, number)
+    sales, work = story.sales, story.work
+    actor = step.action.actor if step.action else ""
+    if actor in before.servers:
+        old, new = before.servers[actor], world.servers[actor]
+        if (done := work_after(story.work_of(actor), old, new, step)) is not story.work_of(actor):
+            work = {**work, actor: done}
+        if story.seat and new.machine is not old.machine:
+            requests = tuple(with_replacement(request, old, new) for request in requests)
+            sales = _still_valid(sales, old, new)
+    answered = tuple(
+        request
+        for request, was in zip(requests, earlier, strict=True)
+        if was.is_open and request.status is Status.ANSWERED
+    )
+    sales = _with_new_sales(sales, answered)
+    has_crashed = story.has_crashed or isinstance(step.action, actions.Crash)
+    disaster = disaster_after(story.disaster, step, sales, answered, has_crashed)
+    requests = _remembered(_best_attempts_last(requests, number), number, disaster)
+    ranks, client_count = _ranks_after(story, requests, asked)
+    return Story(
+        length=number,
+        requests=requests,
+        ranks=ranks,
+        client_count=client_count,
+        sales=sales,
+        seat=_seat_after(story.seat, world, asked),
+        work=work,
+        has_crashed=has_crashed,
+        broken=_broken_after(story.broken, step),
+        disaster=disaster,
+        asked=asked,
+        answered=answered,
+    )
+
+
+def _broken_after(broken: Mapping[str, str], step: Step) -> Mapping[str, str]:
+    if not step.violations:
+        return broken
+    return {violation.invariant: violation.reason for violation in reversed(step.violations)} | {**broken}
+
+
+def _still_valid(sales: Sequence[Sale], old: State, new: State) -> tuple[Sale, ...]:
+    return tuple(sale for sale in sales if with_replacement(sale.request, old, new).replaced_by is None)
+
+
+def _with_new_sales(sales: tuple[Sale, ...], answered: Sequence[Request]) -> tuple[Sale, ...]:
+    """Add the tickets that were just sent. A second ticket for the same seat and customer replaces the first."""
+    for request in answered:
+        new = sale_of(request)
+        if new and request.replaced_by is None:
+            others = (sale for sale in sales if (sale.seat, sale.customer) != (new.seat, new.customer))
+            sales = (*others, new)[-MOST_SALES:]
+    return sales
+
+
+def _best_attempts_last(requests: tuple[Request, ...], number: int) -> tuple[Request, ...]:
+    """Of a client's attempts, show one that was just answered, and an open one rather than a lost one."""
+    for ended in [request for request in requests if request.ended_at == number]:
+        latest = next(request for request in reversed(requests) if request.client == ended.client)
+        if ended.status is Status.ANSWERED and latest.status is not Status.ANSWERED and ended.repeats(latest):
+            requests = _moved_to_end(ended, requests)
+        elif ended is latest and ended.status is Status.LOST:
+            open_attempts = [request for request in requests if request.is_open and request.repeats(ended)]
+            requests = _moved_to_end(open_attempts[-1], requests) if open_attempts else requests
+    return requests
+
+
+def _moved_to_end(moved: Request, requests: Sequence[Request]) -> tuple[Request, ...]:
+    return (*(request for request in requests if request is not moved), moved)
+
+
+def _remembered(requests: tuple[Request, ...], number: int, disaster: Disaster | None) -> tuple[Request, ...]:
+    """Return the requests without those that the picture will not show again."""
+    victims = disaster.victims if disaster else ()
+    latest = {request.client: request for request in requests}
+    ended = [request for request in latest.values() if request.ended_at is not None and request.client not in victims]
+    ended.sort(key=lambda request: request.ended_at or 0)
+    leaving = {request.client for request in ended[:-MOST_ENDED]}
+    leaving |= {request.client for request in ended if request.is_nameless and _age(request, number) > LINGER_STEPS}
+    kept = [
+        request
+        for request in requests
+        if request.client not in leaving and (request.ended_at is None or request is latest[request.client])
+    ]
+    if len(kept) > MOST_ENDED + MOST_OPEN:
+        kept.remove(next(request for request in kept if request.client not in victims or request.ended_at is None))
+    return tuple(kept)
+
+
+def _age(request: Request, number: int) -> int:
+    return number - (request.ended_at or number)
+
+
+def _ranks_after(story: Story, requests: Sequence[Request], asked: Request | None) -> tuple[Mapping[str, int], int]:
+    """Return the ranks of the clients, and how many clients have appeared."""
+    if asked is None:
+        return story.ranks, story.client_count
+    ranks = {request.client: story.ranks.get(request.client, story.client_count) for request in requests}
+    is_new = asked.client not in story.ranks
+    return ranks, story.client_count + 1 if is_new else story.client_count
+
+
+def _seat_after(seat: str, world: World, asked: Request | None) -> str:
+    if asked and asked.order and asked.order.seat != "any":
+        return asked.order.seat
+    return seat or (USUAL_SEAT if is_shop(world.behaviour) else "")

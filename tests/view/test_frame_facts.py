@@ -1,0 +1,345 @@
+"""Every fact in the frames of random runs is compared with a second, simple account of the run."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from dataclasses import dataclass
+from functools import cache
+from typing import Any
+
+import pytest
+
+from raft_lab.raft import Command, Entry, Leader
+from raft_lab.raft.state import Accepted, Applied, ReadDone, Rejected
+from raft_lab.sim import Step, World, actions
+from raft_lab.view.lab import frames
+from view.random_runs import random_runs
+from view.test_lab import merged
+
+
+@dataclass
+class Asked:
+    """A request, and all that became of it."""
+
+    step: Step
+    action: Any
+    customer: str = ""
+    seat: str = ""
+    index: int = 0
+    entry: Entry | None = None
+    is_rejected: bool = False
+    is_connected: bool = True
+    was_committed: bool = False
+    answered_at: Step | None = None
+    reply: Any = None
+
+    @property
+    def waits(self) -> bool:
+        return not self.is_rejected and self.answered_at is None
+
+    @property
+    def sold_seat(self) -> str:
+        if self.answered_at is None or not self.customer:
+            return ""
+        return self.seat if self.reply == self.customer else str(getattr(self.reply, "seat", ""))
+
+
+class Diary:
+    """All requests of a run. It forgets nothing."""
+
+    def __init__(self) -> None:
+        self.requests: list[Asked] = []
+
+    def note(self, step: Step) -> None:
+        action = step.action
+        if isinstance(action, actions.Propose | actions.Read):
+            self.requests.append(self.request_at(step))
+        for asked in self.requests:
+            if isinstance(action, actions.Crash) and action.server == asked.action.server:
+                asked.is_connected = False
+            for state in step.world.servers.values():
+                asked.was_committed |= asked.index <= state.commit_index and in_log(asked, state.log)
+        for answer in step.transition.answers:
+            listeners = (asked for asked in self.requests if asked.waits and asked.is_connected)
+            for asked in listeners:
+                if asked.action.server == action.actor and is_answer(asked, answer):
+                    asked.answered_at, asked.reply = step, getattr(answer, "reply", None)
+                    break
+
+    def request_at(self, step: Step) -> Asked:
+        asked, reply = Asked(step, step.action), step.transition.reply
+        match getattr(step.action, "op", "").split():
+            case ["set", key, name] if key.startswith("seat"):
+                asked.customer, asked.seat = name, key.removeprefix("seat")
+            case ["buy" | "show", seat, name]:
+                asked.customer, asked.seat = name, seat
+        asked.is_rejected = isinstance(reply, Rejected)
+        if isinstance(reply, Accepted) and reply.index:
+            asked.index, asked.entry = reply.index, step.world.servers[step.action.server].log.entry(reply.index)
+        return asked
+
+    def sales(self) -> list[Asked]:
+        return [asked for asked in self.requests if asked.sold_seat]
+
+    def candidates_for(self, name: str, client: dict[str, Any]) -> list[Asked]:
+        """Return the requests that a client in the picture may show."""
+        return [
+            asked
+            for asked in self.requests
+            if (asked.action.server, asked.index) == (client["server"], client["index"])
+            and (asked.entry.term if asked.entry else 0) == client["term"]
+            and (asked.customer or getattr(asked.action, "client", "")) in (name, "")
+        ]
+
+
+def is_answer(asked: Asked, answer: Any) -> bool:
+    if isinstance(asked.action, actions.Read):
+        return isinstance(answer, ReadDone) and answer.id == asked.action.id
+    if not isinstance(answer, Applied) or answer.index != asked.index:
+        return False
+    return answer.command == asked.entry.value if asked.entry else answer.command.op == asked.action.op
+
+
+def in_log(asked: Asked, log: Any) -> bool:
+    return asked.entry is not None and dict(log).get(asked.index) == asked.entry
+
+
+def holders(asked: Asked, world: World) -> set[str]:
+    logs = {name: state.on_disk.log for name, state in world.servers.items()}
+    compacted = {name for name, log in logs.items() if log.first_index > asked.index and asked.was_committed}
+    return {name for name, log in logs.items() if in_log(asked, log)} | compacted
+
+
+@dataclass
+class Moment:
+    """A step, what the browser has for it, and the requests so far."""
+
+    step: Step
+    sent: dict[str, Any]
+    frame: dict[str, Any]
+    before: dict[str, Any]
+    diary: Diary
+
+    @property
+    def clients(self) -> dict[str, Any]:
+        return self.frame.get("clients", {})
+
+
+@cache
+def runs() -> list[list[tuple[Step, dict[str, Any], dict[str, Any]]]]:
+    """Return each step of each run, with what is sent for it, and with the frame that the browser makes of that."""
+    unfolded = []
+    for cluster in random_runs():
+        frame: dict[str, Any] = {}
+        run = []
+        for step in cluster.now.path():
+            sent = frames.encode_step(step)
+            frame = sent.get("frame") or merged(frame, sent["patch"])
+            run.append((step, sent, frame))
+        unfolded.append(run)
+    return unfolded
+
+
+def moments():
+    for run in runs():
+        diary, before = Diary(), {}
+        for step, sent, frame in run:
+            diary.note(step)
+            yield Moment(step, sent, frame, before, diary)
+            before = frame
+
+
+def has_null(value: Any) -> bool:
+    children = list(value.values()) if isinstance(value, dict) else value
+    return value is None or (isinstance(children, list) and any(map(has_null, children)))
+
+
+pytestmark = pytest.mark.xdist_group("frame facts")  # the runs are made only once
+
+
+def test_the_runs_have_thousands_of_steps_with_every_state_and_mark():
+    states = Counter(client["state"] for moment in moments() for client in moment.clients.values())
+    marks = {mark for run in runs() for _, sent, _ in run for mark in sent["marks"]}
+    assert sum(map(len, runs())) > 4000
+    assert {"waiting", "at risk", "served", "refused", "lost"} <= states.keys()
+    assert {"order", "ticket", "answer", "partition", "heal", "move", "violation"} <= marks
+
+
+def test_patches_in_order_give_the_whole_frames():
+    for run in runs():
+        for step, _, frame in run:
+            assert frame == frames.frame(step), step
+        _, _, last = run[-1]
+        assert not has_null(json.loads(json.dumps(last)))
+
+
+def test_roles_crashes_cuts_and_logs_are_those_of_the_world():
+    for run in runs():
+        for step, _, frame in run:
+            world = step.world
+            assert set(frame["cuts"]) == {f"{src}>{dst}" for src, dst in world.cuts}
+            for name, state in world.servers.items():
+                server = frame["servers"][name]
+                assert server["crashed"] == (name in world.crashed)
+                if server["role"] not in ("copy", "primary", "backup"):
+                    assert server["role"] == type(state.role).__name__.lower()
+                shown = {int(index): (entry["term"], entry["text"]) for index, entry in server["log"].items()}
+                assert shown == {index: (entry.term, str(entry.value)) for index, entry in state.log}
+                outcomes = [int(index) for index, entry in server["log"].items() if "outcome" in entry]
+                assert max(outcomes, default=0) <= state.last_applied
+
+
+def test_a_ticket_appears_at_the_very_step_of_its_answer():
+    for moment in moments():
+        sales = moment.diary.sales()
+        for name, client in moment.clients.items():
+            sold = {sale.sold_seat for sale in sales if sale.customer == name}
+            assert set(client["tickets"]) <= sold, moment.step
+        sold_now = [sale for sale in sales if sale.answered_at is moment.step]
+        assert ("ticket" in moment.sent["marks"]) == bool(sold_now), moment.step
+        for sale in sales:
+            client = moment.clients.get(sale.customer)
+            if client and sale.sold_seat not in client["tickets"]:
+                assert was_replaced(sale, moment), moment.step
+
+
+def was_replaced(sale: Asked, moment: Moment) -> bool:
+    """Return whether another customer's `set` for the seat may have come later."""
+    rivals = [asked for asked in moment.diary.requests if asked.seat == sale.seat and asked.customer != sale.customer]
+    if sale.entry is None:
+        return sale.action.op.startswith("set") and any(rival.answered_at for rival in rivals)
+    return sale.action.op.startswith("set") and any(
+        rival.was_committed and rival.index > sale.index for rival in rivals
+    )
+
+
+def test_two_tickets_for_one_seat_are_a_disaster():
+    for moment in moments():
+        seats = Counter(seat for client in moment.clients.values() for seat in set(client["tickets"]))
+        disaster = moment.frame.get("disaster", {})
+        if max(seats.values(), default=0) > 1:
+            assert disaster["stamp"] == "SOLD TWICE", moment.step
+        if disaster.get("stamp") == "SOLD TWICE":
+            buyers = {sale.customer for sale in moment.diary.sales() if sale.sold_seat == disaster["seat"]}
+            assert len(set(disaster["victims"])) >= 2
+            assert set(disaster["victims"]) <= buyers & moment.clients.keys()
+
+
+def test_with_logs_there_is_a_disaster_exactly_from_the_first_broken_invariant_on():
+    for moment in moments():
+        if moment.frame["servers"]["S1"]["role"] != "copy":
+            assert ("disaster" in moment.frame) == any(moment.frame["invariants"].values()), moment.step
+        if moment.frame.get("disaster") != moment.before.get("disaster"):
+            assert "violation" in moment.sent["marks"]
+
+
+def fits_state(asked: Asked, state: str, world: World) -> bool:
+    if state in ("waiting", "at risk"):
+        return asked.waits and (asked.is_connected or state == "at risk")
+    if state == "served":
+        return asked.answered_at is not None
+    if state == "refused":
+        return not asked.waits
+    in_flight = any(asked.entry in getattr(message, "entries", ()) for message in world.network)
+    in_memory = any(in_log(asked, server.log) for server in world.servers.values())
+    return asked.waits and not in_flight and not in_memory
+
+
+def test_every_client_is_in_the_state_of_its_request():
+    for moment in moments():
+        assert len(moment.clients) <= 6
+        for name, client in moment.clients.items():
+            if client["state"] != "idle":
+                candidates = moment.diary.candidates_for(name, client)
+                assert any(fits_state(asked, client["state"], moment.step.world) for asked in candidates), moment.step
+                assert bool(client["answer"]) == (client["state"] in ("served", "refused"))
+
+
+def test_a_new_request_is_shown_at_once():
+    for moment in moments():
+        if isinstance(moment.step.action, actions.Propose) and moment.diary.requests[-1].waits:
+            asked = moment.diary.requests[-1]
+            shown = [(client["server"], client["index"]) for client in moment.clients.values()]
+            assert (asked.action.server, asked.index) in shown, moment.step
+
+
+def counted(copies: dict[str, Any]) -> tuple[set[str], set[str]]:
+    """Return the voters and the supporters among them, after checking that the numbers fit."""
+    for count in copies["counts"]:
+        marks = [member["counts"] for member in count["members"]]
+        assert marks == sorted(marks, reverse=True)
+        assert (count["have"], count["need"]) == (sum(marks), len(marks) // 2 + 1)
+    members = [member for count in copies["counts"] for member in count["members"]]
+    return {member["id"] for member in members}, {member["id"] for member in members if member["counts"]}
+
+
+def test_counts_are_the_voters_that_have_the_entry_on_disk():
+    joint_counts = 0
+    for moment in moments():
+        world = moment.step.world
+        for name, client in moment.clients.items():
+            if not client["index"] or client["state"] == "lost":
+                continue
+            asked = moment.diary.candidates_for(name, client)[-1]
+            voters, supporters = counted(client["copies"])
+            expected = holders(asked, world) & voters
+            assert supporters == expected or ("disaster" in moment.frame and supporters < expected), moment.step
+            server = world.servers[client["server"]]
+            leaders = [state.id for state in world.servers.values() if state.is_leader]
+            if leaders == [server.id] and not asked.was_committed:
+                assert voters == server.configuration.voters | server.configuration.old
+                assert len(client["copies"]["counts"]) == 1 + server.configuration.is_joint
+                joint_counts += server.configuration.is_joint
+    assert joint_counts
+
+
+def test_a_read_counts_the_servers_that_have_answered_its_round():
+    for moment in moments():
+        for client in moment.clients.values():
+            if client["index"] or "copies" not in client or client["state"] != "waiting":
+                continue
+            voters, supporters = counted(client["copies"])
+            leaders = [state for state in moment.step.world.servers.values() if isinstance(state.role, Leader)]
+            rounds = [
+                {state.id, *(peer for peer, known in state.role.progress.items() if known.acked_round >= read.round)}
+                for state in leaders
+                for read in state.role.reads
+            ]
+            if moment.step.world.servers[client["server"]].is_leader:
+                assert supporters in [confirmed & voters for confirmed in rounds], moment.step
+
+
+def test_reasons_for_waiting_are_true():
+    for moment in moments():
+        world = moment.step.world
+        for client in moment.clients.values():
+            why = client.get("copies", {}).get("why")
+            if not why:
+                continue
+            server = world.servers[client["server"]]
+            assert len(why) <= 60
+            assert client["state"] in ("waiting", "at risk")
+            assert all(count["have"] >= count["need"] for count in client["copies"]["counts"])
+            if "crashed" in why:
+                assert server.id in world.crashed
+            elif "heard back" in why:
+                assert server.is_leader
+                assert server.commit_index < client["index"]
+            elif "no longer leads" in why:
+                assert not server.is_leader
+            elif "own term’s" in why:
+                assert any(state.is_leader and state.current_term > client["term"] for state in world.servers.values())
+
+
+def test_cargo_is_what_a_message_carries():
+    for run in runs():
+        for step, _, frame in run:
+            for flight in step.schedule.flights:
+                cargo = frame["messages"][f"m{flight.serial}"].get("cargo")
+                entries = getattr(flight.message, "entries", ())
+                assert (cargo["count"] if cargo else 0) == len(entries)
+                if cargo:
+                    main = entries[cargo["main_index"] - cargo["first_index"]]
+                    assert cargo["main"]["text"] == str(main.value)
+                    assert isinstance(main.value, Command) or not any(isinstance(e.value, Command) for e in entries)
