@@ -7,14 +7,13 @@ import contextlib
 import random
 from collections.abc import Iterator
 
-import raft_lab
-from raft_lab import Cluster, Server
+from raft_lab import Cluster, PrimaryAndBackup, Server, Shop
 from raft_lab.base.errors import RaftLabError
 from raft_lab.raft.rules import RULES, Rule
 from raft_lab.sim.copies import Copy
 
-RAFT_KINDS = ("plain", "orders", "joint")
-KINDS = (*RAFT_KINDS, "copies")
+RAFT_KINDS = ("plain", "orders", "shop", "joint")
+KINDS = (*RAFT_KINDS, "copies", "backup")
 CUSTOMERS = ("Ben", "Cleo", "Mia", "Dan", "Eva", "Finn", "Gus", "Hana")
 SEATS = (14, 14, 14, 15, 7)
 
@@ -45,8 +44,8 @@ def _start(seed: int, kind: str, rule: Rule | None, dice: random.Random) -> Clus
     if kind == "copies":
         return Cluster(dice.choice((2, 3)), seed=seed, server=Copy)
     if kind == "backup":
-        return Cluster(2, seed=seed, server=raft_lab.PrimaryAndBackup)
-    server = raft_lab.Shop if kind == "shop" else Server
+        return Cluster(2, seed=seed, server=PrimaryAndBackup)
+    server = Shop if kind == "shop" else Server
     cluster = Cluster(3 if kind == "joint" else dice.choice((3, 3, 4, 5)), seed=seed, server=server)
     cluster.timeout("S1")
     cluster.deliver_all()

@@ -54,7 +54,11 @@ class Diary:
     def note(self, step: Step) -> None:
         action = step.action
         if isinstance(action, actions.Propose | actions.Read):
-            self.requests.append(self.request_at(step))
+            new = self.request_at(step)
+            for asked in self.requests:  # a customer of a Shop waits at one server at a time
+                if step.world.is_shop and asked.customer == new.customer and asked.action.server != action.server:
+                    asked.is_connected = False
+            self.requests.append(new)
         for asked in self.requests:
             if isinstance(action, actions.Crash) and action.server == asked.action.server:
                 asked.is_connected = False
@@ -69,10 +73,11 @@ class Diary:
 
     def request_at(self, step: Step) -> Asked:
         asked, reply = Asked(step, step.action), step.transition.reply
-        match getattr(step.action, "op", "").split():
+        text = step.action.op if isinstance(step.action, actions.Propose) else step.action.id
+        match text.split()[:3]:
             case ["set", key, name] if key.startswith("seat"):
                 asked.customer, asked.seat = name, key.removeprefix("seat")
-            case ["buy" | "show", seat, name]:
+            case ["buy" | "show" | "ask", seat, name]:
                 asked.customer, asked.seat = name, seat
         asked.is_rejected = isinstance(reply, Rejected)
         if isinstance(reply, Accepted) and reply.index:

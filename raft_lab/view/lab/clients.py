@@ -3,8 +3,8 @@
 from collections.abc import Collection
 
 from raft_lab.sim import Step, World
+from raft_lab.sim.shop.orders import WANTED_SEAT, Order, pronoun
 from raft_lab.view.lab.copies import encode_copies
-from raft_lab.sim.shop.orders import pronoun
 from raft_lab.view.lab.story.disasters import Disaster
 from raft_lab.view.lab.story.requests import Request, Status
 from raft_lab.view.lab.story.story import Story, story_of
@@ -32,7 +32,10 @@ def _layer(story: Story, world: World) -> Json:
     latest = {request.client: request for request in story.requests}
     by_urgency = sorted(latest.values(), key=lambda request: _urgency(request, victims))
     shown = sorted(by_urgency[:MOST_CLIENTS], key=lambda request: story.ranks[request.client])
-    if clients := {request.client: _encode_client(request, story, world) for request in shown}:
+    clients = {request.client: _encode_client(request, story, world) for request in shown}
+    if world.is_shop:
+        clients |= {name: _encode_idle(name, story) for name in story.idle[: MOST_CLIENTS - len(clients)]}
+    if clients:
         layer["clients"] = clients
     if more := sum(request.is_open for request in by_urgency[MOST_CLIENTS:]):
         layer["more_clients"] = more
@@ -65,6 +68,21 @@ def _encode_disaster(disaster: Disaster) -> Json:
         "victims": list(disaster.victims),
         "servers": list(disaster.servers),
         "seat": disaster.seat,
+    }
+
+
+def _encode_idle(name: str, story: Story) -> Json:
+    return {
+        "rank": story.ranks[name],
+        "server": "",
+        "is_customer": True,
+        "request": str(Order("buy", WANTED_SEAT, name)),
+        "state": "idle",
+        "answer": "",
+        "tickets": [],
+        "words": f"wants seat {WANTED_SEAT}",
+        "index": 0,
+        "term": 0,
     }
 
 
@@ -113,6 +131,8 @@ def _words(request: Request, state: str, tickets: Collection[str]) -> str:
         return "is turned away"
     if request.order is None:
         return "has an answer"
+    if not request.wants_seat:
+        return f"is told “{request.answer}”"
     if state == "served":
         return f"has {pronoun(request.client)} ticket" if len(tickets) <= 1 else f"has {len(tickets)} tickets"
     return f"lost the seat to {request.replaced_by}" if request.is_granted else "gets no ticket"

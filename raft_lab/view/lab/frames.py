@@ -15,9 +15,9 @@ from raft_lab.raft.rules import RULES
 from raft_lab.sim import World, actions
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.cluster.history import step_code
-from raft_lab.sim.invariants.registry import INVARIANTS
 from raft_lab.sim.saved import share
 from raft_lab.sim.tape import Step, Tape
+from raft_lab.sim.violations import promised_by
 from raft_lab.view.lab.answers import encode_client_traffic
 from raft_lab.view.lab.clients import encode_layer
 from raft_lab.view.lab.marks import marked_customer, marks
@@ -210,25 +210,23 @@ def frame(step: Step) -> Json:
     for name, state in world.servers.items():
         first_shown = max(state.log.first_index, state.log.last_index - MOST_ENTRIES + 1)
         servers[name] = {**encode_server(state, step), "log": encode_log(state, step, first_shown)}
-    invariants = _invariants_that_apply(world)
-    is_raft = len(invariants) == len(INVARIANTS)
+    is_raft = getattr(world.behaviour, "promises", None) is None
     whole = {
         **_cluster_fields(step),
         **encode_layer(step),
         "modified": step.modified if is_raft else "",  # how the rules differ from Raft's
         "servers": servers,
         "messages": {flight_id(flight): encode_flight(flight, world) for flight in schedule.flights},
-        "invariants": dict.fromkeys(invariants, "") | {**story_of(step).broken},
+        "invariants": _invariants(step),
     }
     if world.lacks:
         whole["lacks"] = sorted(world.lacks)
     return whole
 
 
-def _invariants_that_apply(world: World) -> list[str]:
-    """Return the names of the invariants that these servers promise. Copies and recorded servers promise fewer."""
-    promises = getattr(world.behaviour, "promises", None)
-    return [invariant.name for invariant in INVARIANTS if promises is None or invariant.name in promises]
+def _invariants(step: Step) -> dict[str, str]:
+    """Return why each invariant that these servers promise was first broken, or "" if it never was."""
+    return {invariant.name: "" for invariant in promised_by(step.world.behaviour)} | {**story_of(step).broken}
 
 
 def _cluster_fields(step: Step) -> Json:
@@ -286,8 +284,8 @@ def patch(step: Step) -> Json:
         changes["servers"] = servers
     if messages := _messages_patch(parent, step):
         changes["messages"] = messages
-    if step.violations:
-        changes["invariants"] = {**story_of(step).broken}
+    if step.violations or isinstance(step.action, actions.Swap):
+        changes["invariants"] = merge_patch(_invariants(parent), _invariants(step))
     return changes
 
 
@@ -297,8 +295,9 @@ def _same_servers_run(old: World, new: World) -> bool:
 
 def _servers_patch(parent: Step, step: Step) -> Json:
     world, schedule = step.world, step.schedule
-    # Which actions are possible for a server also depends on the rules, and on which servers run.
-    same_surroundings = _same_servers_run(parent.world, world) and world.behaviour is parent.world.behaviour
+    # What a server can do, and what it concludes from silence, also depends on the rules, the links and the others.
+    same_network = _same_servers_run(parent.world, world) and world.cuts == parent.world.cuts
+    same_surroundings = same_network and world.behaviour is parent.world.behaviour
     changes = {}
     for name, state in world.servers.items():
         old = parent.world.servers.get(name)

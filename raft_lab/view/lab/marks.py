@@ -3,7 +3,6 @@
 from raft_lab.sim import Step, World, actions
 from raft_lab.view.lab.servers import role_of
 from raft_lab.view.lab.story.story import story_of
-from raft_lab.view.lab.story.tickets import sale_of
 
 EVENTS = frozenset({"election", "leader", "commit", "crash", "violation"})  # where "Next event" stops; see `session.js`
 _LEADING_ROLES = ("leader", "primary")
@@ -24,8 +23,8 @@ def marks(step: Step) -> list[str]:
         "partition": bool(new.cuts - old.cuts),
         "heal": new.cuts < old.cuts,
         "move": _begins_joint_configuration(step, old),
-        "order": story.asked is not None and story.asked.order is not None,
-        "ticket": any(sale_of(request) for request in story.answered),
+        "order": story.asked is not None and story.asked.wants_seat,
+        "ticket": any(request.ticket for request in story.answered),
         "answer": any(not request.is_customer for request in story.answered),
         "violation": bool(step.violations) or story.disaster is not story_of(step.parent).disaster,
     }
@@ -37,9 +36,9 @@ def marked_customer(step: Step) -> str:
     story = story_of(step)
     if step.parent is None:
         return ""
-    if story.asked and story.asked.order:
+    if story.asked and story.asked.wants_seat:
         return story.asked.client
-    return next((request.client for request in story.answered if sale_of(request)), "")
+    return next((request.client for request in story.answered if request.ticket), "")
 
 
 def _has_new_leader(old: World, new: World) -> bool:

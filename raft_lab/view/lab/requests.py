@@ -10,12 +10,11 @@ from raft_lab.raft.switching import turned
 from raft_lab.sim import ActionRefused, Cluster, Step, UnknownName, World, actions
 from raft_lab.sim.actions.requests import LONGEST_NAME
 from raft_lab.sim.saved.values import decode
+from raft_lab.sim.shop.orders import order_of
 from raft_lab.sim.stuck import why_stuck, why_waiting
 from raft_lab.view.lab.marks import EVENTS, marks
 from raft_lab.view.lab.messages import flight_id
-from raft_lab.sim.shop.orders import order_of
 from raft_lab.view.lab.servers import role_of
-from raft_lab.view.lab.slips import is_shop
 
 MOST_STEPS = 2000  # how many steps "run until" looks ahead
 MOST_TIMEOUTS = 10  # and how many of the longest election timeouts; for five servers, this takes about 0.1 seconds
@@ -51,7 +50,7 @@ def _order(world: World, customer: str, seat: str, server: str) -> actions.Propo
     """Return a customer's order for a seat. Without a server, it goes to the newest leader."""
     if not (customer.isprintable() and 0 < len(customer) <= LONGEST_NAME) or len(customer.split()) > 1:
         raise ActionRefused(f"a customer's name is one word of at most {LONGEST_NAME} letters, such as Ben")
-    op = f"buy {seat} {customer}" if is_shop(world.behaviour) else f"set seat{seat} {customer}"
+    op = f"buy {seat} {customer}" if world.is_shop else f"set seat{seat} {customer}"
     order = order_of(op)
     if order is None or (order.seat, order.customer) != (seat, customer) or len(seat) > LONGEST_NAME:
         raise ActionRefused(

@@ -8,7 +8,9 @@ from raft_lab.raft import Command, Log, state as raft
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.copies import Copy
 from raft_lab.sim.schedule import TIMERS, Schedule
+from raft_lab.sim.shop.backup import has_backup
 from raft_lab.view.lab.answers import content_by_key
+from raft_lab.view.lab.backups import encode_backup_fields
 from raft_lab.view.lab.slips import encode_entry
 from raft_lab.view.lab.stores import MOST_KEYS
 from raft_lab.view.lab.story.story import story_of
@@ -60,6 +62,8 @@ def role_of(state: raft.State, world: World) -> str:
     behaviour = world.behaviour
     if isinstance(behaviour, type) and issubclass(behaviour, Copy):
         return "copy"
+    if has_backup(behaviour):
+        return "primary" if state.is_leader else "backup"
     return type(state.role).__name__.lower()
 
 
@@ -67,6 +71,8 @@ def _encode_optional_fields(state: raft.State, step: Step) -> Json:
     encoded: Json = {}
     if region := step.schedule.timing.regions.get(state.id):
         encoded["region"] = region
+    if has_backup(step.world.behaviour):
+        return encoded | encode_backup_fields(state, step.world)
     latest = story_of(step).work_of(state.id).latest
     if latest is not None and not _has_applied_command_in_log(state):
         encoded["latest"] = encode_entry(latest, step.world.behaviour)

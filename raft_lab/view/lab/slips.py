@@ -1,20 +1,16 @@
 """Log entries as the slips that the picture shows, and the orders of the shop among them."""
 
 from raft_lab.raft import Command, Configuration, Entry, Noop, Server
-from raft_lab.sim.behaviour import Behaviour
+from raft_lab.sim.behaviour import Behaviour, is_shop
 from raft_lab.sim.machine_words import words_of
 from raft_lab.sim.shop.orders import Order, order_of
 from raft_lab.view.payload import Json, cut
 
 OPEN_SESSION = "open a session"
+SOLD = "sold"  # the outcome of an order that has got its seat
 LONGEST_LINE = 60  # in characters; no slip has room for more
 
 _ENTRY_KINDS: dict[type, str] = {Noop: "no-op", Configuration: "configuration"}  # all other entries are commands
-
-
-def is_shop(behaviour: Behaviour) -> bool:
-    """Return whether the servers' state machine is that of `Shop`."""
-    return False
 
 
 def is_recorded(behaviour: Behaviour) -> bool:
@@ -47,7 +43,7 @@ def encode_entry(entry: Entry, behaviour: Behaviour, outcome: str = "") -> Json:
         lines = ("new session", value.client) if opens_session(value) else words_of(behaviour).slip(value.op)
         encoded["lines"] = [shortened(line) for line in lines]
     if order := order_in(value, behaviour):
-        encoded["customer"] = order.customer
+        encoded["customer"] = shortened(order.customer)
     if outcome:
         encoded["outcome"] = outcome
     return encoded

@@ -8,8 +8,8 @@ from raft_lab.raft import Command, Entry, Log, Server, State
 from raft_lab.raft.state import Applied
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.machine_words import words_of
-from raft_lab.sim.shop.orders import Order
-from raft_lab.view.lab.slips import order_in, shortened
+from raft_lab.sim.shop.orders import Order, Ticket
+from raft_lab.view.lab.slips import SOLD, order_in, shortened
 
 MOST_OUTCOMES = 100  # of each server; older slips are too small to show theirs
 _LONGEST_SEARCH = 20  # how many entries at the end of a snapshot are searched for a command
@@ -70,8 +70,8 @@ def _new_outcomes(old: State | None, new: State, world: World) -> dict[int, str]
 
 
 def _outcome(order: Order, command: Command, reply: Any, world: World) -> str:
-    if reply == order.customer:
-        return "sold"
+    if isinstance(reply, Ticket) or (order.kind == "set" and reply == order.customer):
+        return SOLD
     return shortened(words_of(world.behaviour).answer(command.op, reply))
 
 

@@ -8,8 +8,10 @@ from raft_lab.raft import Command
 from raft_lab.raft.state import Accepted, Rejected
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.machine_words import words_of
+from raft_lab.sim.shop.orders import question_of
 from raft_lab.view.lab.slips import OPEN_SESSION, opens_session, order_in, shortened
 from raft_lab.view.lab.story.requests import Request, Status
+from raft_lab.view.lab.story.visits import with_latest_visit
 
 _UPKEEP = ("LeaseExpire", "LeaseExtend")  # the requests that a leader of etcd proposes without any client
 
@@ -18,14 +20,14 @@ def new_request(before: World, step: Step, number: int, earlier: Sequence[Reques
     """Return the request that a client sends at this step, or None."""
     action = step.action
     if isinstance(action, actions.Read):
-        request = _new_read(action, number)
+        request = _new_read(action, before, number)
     elif isinstance(action, actions.Propose) and type(action.op).__name__ not in _UPKEEP:
         request = _new_command(action, before, number)
     else:
         return None
     if not request.client:
         request = replace(request, client=_free_name(earlier), is_nameless=True)
-    return _with_reply(request, step)
+    return with_latest_visit(_with_reply(request, step), step.world)
 
 
 def _new_command(action: actions.Propose, before: World, number: int) -> Request:
@@ -35,7 +37,7 @@ def _new_command(action: actions.Propose, before: World, number: int) -> Request
     client_of = getattr(behaviour, "client_of", None)  # only programs have it
     return Request(
         number,
-        client=order.customer if order else _plain_name(action.client),
+        client=shortened(order.customer) if order else _plain_name(action.client),
         is_nameless=False,
         is_customer=order is not None,
         server=action.server,
@@ -46,16 +48,18 @@ def _new_command(action: actions.Propose, before: World, number: int) -> Request
     )
 
 
-def _new_read(action: actions.Read, number: int) -> Request:
+def _new_read(action: actions.Read, before: World, number: int) -> Request:
     client, _, _ = action.id.rpartition("#")  # the reads of etcd's clients are called "alice#1" and so on
     text = "read" if action.how == "read-index" else f"{action.how} read"
+    question = question_of(action.id) if before.is_shop else None
     return Request(
         number,
-        client=_plain_name(client),
+        client=shortened(question.customer) if question else _plain_name(client),
         is_nameless=False,
-        is_customer=False,
+        is_customer=question is not None,
         server=action.server,
-        text=text,
+        text=shortened(str(question)) if question else text,
+        order=question,
         address=action.id,
     )
 

@@ -8,21 +8,23 @@ from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.sim import Step, World
+from raft_lab.sim.shop.harms import TWO_TICKETS, Harm, harms
 from raft_lab.sim.tape import Violation
+from raft_lab.view.lab.slips import shortened
 from raft_lab.view.lab.story.requests import Request
 from raft_lab.view.lab.story.tickets import Sale
 from raft_lab.view.payload import cut
 
 _TEXTS = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
-ONE_TICKET = "One Ticket per Seat"
 
 
 class Gravity(IntEnum):
     """How bad a disaster is. A worse one takes the place of an earlier one."""
 
     NO_VICTIM = 0
-    MISLED = 1  # a client was told something that is not true
-    CHEATED = 2
+    OUTDATED = 1  # what a client was told is not what the logs say
+    CHEATED = 2  # one of the shop's other promises is broken
+    SOLD_TWICE = 3
 
 
 class Disaster(NamedTuple):
@@ -55,7 +57,9 @@ def disaster_after(
     if found:
         found += [_erased(sale, found[0]) for sale in sales if _is_erased(sale, step.world)]
     if answered:
-        found += [_sold_twice(first, second, step.world, has_crashed) for first, second in _double_sales(sales)]
+        found += [_sold_twice(first, second, has_crashed) for first, second in _double_sales(sales)]
+    if step.violations or step.parent is None:
+        found += [_of_harm(harm, step.world) for harm in harms(step.world)]
     return max(found, key=lambda disaster: disaster.gravity, default=None)  # the first of the worst
 
 
@@ -69,13 +73,13 @@ def _of_violation(violation: Violation, world: World, answered: Sequence[Request
     reads = [request for request in answered if request.command is None]
     victims = (reads[0].client,) if name == "Fresh Reads" and len(reads) == 1 else ()
     return Disaster(
-        Gravity.MISLED if victims else Gravity.NO_VICTIM,
+        Gravity.OUTDATED if victims else Gravity.NO_VICTIM,
         name,
         texts["stamp"],
         headline=cut(texts["headline"].format(invariant=name)),
         reason=_as_sentence(reason),
         victims=victims,
-        servers=tuple(server for server in world.servers if re.search(rf"(?<!\w){re.escape(server)}(?!\w)", reason)),
+        servers=_servers_named_in(reason, world),
     )
 
 
@@ -84,14 +88,33 @@ def _as_sentence(reason: str) -> str:
     return f"It {reason.removeprefix('it ')}" if reason.startswith("it ") else reason
 
 
+def _of_harm(harm: Harm, world: World) -> Disaster:
+    texts = _TEXTS["invariants"][harm.invariant]
+    victims = tuple(shortened(victim) for victim in harm.victims)
+    return Disaster(
+        Gravity.SOLD_TWICE if harm.invariant == TWO_TICKETS else Gravity.CHEATED,
+        harm.invariant,
+        texts["stamp"],
+        texts["headline"],
+        cut(harm.reason),
+        victims,
+        servers=_servers_named_in(harm.reason, world),
+        seat=shortened(harm.seat),
+    )
+
+
+def _servers_named_in(reason: str, world: World) -> tuple[str, ...]:
+    return tuple(server for server in world.servers if re.search(rf"(?<!\w){re.escape(server)}(?!\w)", reason))
+
+
 def _is_erased(sale: Sale, world: World) -> bool:
     return sale.request.entry is not None and not sale.request.is_anywhere_in(world)
 
 
 def _erased(sale: Sale, cause: Disaster) -> Disaster:
-    texts, server = _TEXTS["harms"]["erased"], sale.request.server
+    texts, server = _TEXTS["erased"], sale.request.server
     return Disaster(
-        Gravity.MISLED,
+        Gravity.OUTDATED,
         cause.invariant,
         texts["stamp"],
         headline=texts["headline"].format(customer=sale.customer),
@@ -108,12 +131,12 @@ def _double_sales(sales: Sequence[Sale]) -> list[tuple[Sale, Sale]]:
     return [(first, second) for first, second in pairs if first.customer != second.customer]
 
 
-def _sold_twice(first: Sale, second: Sale, world: World, has_crashed: bool) -> Disaster:
-    texts = _TEXTS["harms"]["sold_twice"]
+def _sold_twice(first: Sale, second: Sale, has_crashed: bool) -> Disaster:
+    texts = _TEXTS["invariants"][TWO_TICKETS]
     first_server, second_server = first.request.server, second.request.server
     if first_server == second_server:
         kind = "one_seller"
-    elif not has_crashed and _hear_only_silence(world):
+    elif not has_crashed and first.was_in_silence and second.was_in_silence:
         kind = "silence"
     else:
         kind = "two_sellers"
@@ -125,8 +148,8 @@ def _sold_twice(first: Sale, second: Sale, world: World, has_crashed: bool) -> D
         second_server=second_server,
     )
     return Disaster(
-        Gravity.CHEATED,
-        ONE_TICKET,
+        Gravity.SOLD_TWICE,
+        TWO_TICKETS,
         texts["stamp"],
         texts["headline"],
         reason,
@@ -134,8 +157,3 @@ def _sold_twice(first: Sale, second: Sale, world: World, has_crashed: bool) -> D
         servers=tuple(dict.fromkeys((first_server, second_server))),
         seat=first.seat,
     )
-
-
-def _hear_only_silence(world: World) -> bool:
-    """Return whether there are two servers, and neither can reach the other."""
-    return len(world.servers) == 2 and len(world.cuts) == 2

@@ -9,7 +9,7 @@ from raft_lab.sim.shop.orders import Order
 
 
 class Status(Enum):
-    """How a request stands."""
+    """Whether a request has ended, and how."""
 
     OPEN = auto()
     ANSWERED = auto()
@@ -21,7 +21,7 @@ class Request(Value):
     """A command or a read that a client has sent to one server.
 
     Attributes:
-        number: how many steps of the run came before it. No other request has this number.
+        number: the number of steps after which it was sent.
         client: the client's name.
         is_nameless: whether the lab has made up that name.
         is_customer: whether the client is a customer of the shop.
@@ -29,15 +29,17 @@ class Request(Value):
         text: the request as it would be typed.
         command: the command, or None for a read.
         order: the customer's order, if it is one.
+        visit: its position among the customer's visits in the diary of a `Shop`, or None.
         address: what the answer is recognized by, if not by an entry: a read's id, or a program's name for the client.
         index: the index of its entry, or 0.
         entry: that entry, or None.
-        status: how it stands.
+        status: whether it has ended, and how.
         answer: what the client was told, or ''.
         is_granted: whether that is what the client wanted.
+        ticket: the seat for which the answer is a ticket, or ''.
         is_committed: whether a server has committed its entry.
         is_overwritten: whether a server has deleted its entry, which is not committed.
-        is_cut_off: whether its server has crashed since, and so has lost the connection to the client.
+        is_cut_off: whether the connection to its server is gone, because that has crashed or the customer has left.
         replaced_by: for a `set` of a seat, the value that a later command of the same history gave the seat, or None.
         configuration: the configuration that has decided it, or in which a read waits; otherwise None.
         confirmed_by: for a read, the servers that have confirmed the leader.
@@ -52,12 +54,14 @@ class Request(Value):
     text: str
     command: Command | None = None
     order: Order | None = None
+    visit: int | None = None
     address: str = ""
     index: int = 0
     entry: Entry | None = None
     status: Status = Status.OPEN
     answer: str = ""
     is_granted: bool = False
+    ticket: str = ""
     is_committed: bool = False
     is_overwritten: bool = False
     is_cut_off: bool = False
@@ -70,6 +74,11 @@ class Request(Value):
     def is_open(self) -> bool:
         """Whether the client still waits for the answer."""
         return self.status is Status.OPEN
+
+    @property
+    def wants_seat(self) -> bool:
+        """Whether it orders a seat, and does not just ask about one or show a ticket."""
+        return self.order is not None and self.order.kind in ("buy", "set")
 
     def repeats(self, other: "Request") -> bool:
         """Return whether both are attempts of one client at the same thing."""

@@ -3,21 +3,21 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from raft_lab.raft import State
 from raft_lab.sim import Step, World, actions
-from raft_lab.view.lab.slips import is_recorded, is_shop, order_in
+from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.shop.orders import ANY, REGULARS, WANTED_SEAT, Order
+from raft_lab.view.lab.slips import is_recorded, order_in, shortened
 from raft_lab.view.lab.story.applied import NO_WORK, Work, work_after, work_at_start
 from raft_lab.view.lab.story.asking import new_request
 from raft_lab.view.lab.story.disasters import Disaster, disaster_after
 from raft_lab.view.lab.story.requests import Request, Status
-from raft_lab.view.lab.story.tickets import Sale, sale_of, with_replacement
+from raft_lab.view.lab.story.tickets import Sale, still_valid, with_new_sales, with_replacement
+from raft_lab.view.lab.story.visits import requests_in_diary
 from raft_lab.view.lab.story.waiting import followed
 
-USUAL_SEAT = "14"
 LINGER_STEPS = 120  # how long a nameless client stays after its request has ended
 MOST_ENDED = 24  # how many requests that have ended are remembered
 MOST_OPEN = 200  # and how many that can still be answered
-MOST_SALES = 100
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,6 +27,7 @@ class Story:
     Attributes:
         length: the number of steps up to here.
         requests: the open requests and the latest ones that have ended. A client's last one is the one to show.
+        idle: the customers of a `Shop` who are shown although they have not ordered yet.
         ranks: for each client of these requests, how many clients appeared before it.
         client_count: how many clients have appeared.
         sales: the valid tickets, from the oldest to the newest.
@@ -41,6 +42,7 @@ class Story:
 
     length: int = 0
     requests: tuple[Request, ...] = ()
+    idle: tuple[str, ...] = ()
     ranks: Mapping[str, int] = field(default_factory=dict)
     client_count: int = 0
     sales: tuple[Sale, ...] = ()
@@ -75,23 +77,35 @@ def story_of(step: Step) -> Story:
 
 
 def _beginning(step: Step) -> Story:
+    """Return the story of a first step. Its logs can have orders, and its diary can have customers."""
     world = step.world
+    in_diary = requests_in_diary(world)
+    in_logs = (order_in(entry.value, world.behaviour) for state in world.servers.values() for _, entry in state.log)
+    orders = [order for order in (*in_logs, *(request.order for request in in_diary)) if order]
+    seats = [order.seat for order in orders if order.seat != ANY]
+    regulars = REGULARS if world.is_shop else ()
+    clients = dict.fromkeys((*regulars, *(request.client for request in in_diary)))
+    sales = with_new_sales((), in_diary, in_silence=False)
+    disaster = disaster_after(None, step, sales, answered=in_diary, has_crashed=True)
     return Story(
-        seat=_first_seat(world),
+        requests=_remembered(in_diary, 0, disaster),
+        idle=_still_idle(regulars, orders, world),
+        ranks={client: rank for rank, client in enumerate(clients)},
+        client_count=len(clients),
+        sales=sales,
+        seat=shortened(seats[-1]) if seats else _seat_after("", world, None, in_diary),
         work={name: work_at_start(state, world) for name, state in world.servers.items()},
-        has_crashed=bool(world.crashed),
+        has_crashed=bool(world.crashed) or step.id > 0,  # the deleted steps may have had a crash
         broken=_broken_after({}, step),
-        disaster=disaster_after(None, step, sales=(), answered=(), has_crashed=True),
+        disaster=disaster,
     )
 
 
-def _first_seat(world: World) -> str:
-    """Return the seat of the last order in the first logs. Without one, only a `Shop` has a seat to show."""
-    orders = (order_in(entry.value, world.behaviour) for state in world.servers.values() for _, entry in state.log)
-    seats = [order.seat for order in orders if order and order.seat != "any"]
-    if seats:
-        return seats[-1]
-    return USUAL_SEAT if is_shop(world.behaviour) else ""
+def _still_idle(idle: tuple[str, ...], orders: Sequence[Order], world: World) -> tuple[str, ...]:
+    """Return who has not ordered yet. In front of a Raft cluster, they only fill the shop until the first order."""
+    if orders and not has_backup(world.behaviour):
+        return ()
+    return tuple(name for name in idle if all(order.customer != name for order in orders))
 
 
 def _continued(story: Story, before: World, step: Step) -> Story:
@@ -107,13 +121,13 @@ def _continued(story: Story, before: World, step: Step) -> Story:
             work = {**work, actor: done}
         if story.seat and new.machine is not old.machine:
             requests = tuple(with_replacement(request, old, new) for request in requests)
-            sales = _still_valid(sales, old, new)
+            sales = still_valid(sales, old, new)
     answered = tuple(
         request
         for request, was in zip(requests, earlier, strict=True)
         if was.is_open and request.status is Status.ANSWERED
     )
-    sales = _with_new_sales(sales, answered)
+    sales = with_new_sales(sales, answered, in_silence=len(world.servers) == 2 and len(world.cuts) == 2)
     has_crashed = story.has_crashed or isinstance(step.action, actions.Crash)
     disaster = disaster_after(story.disaster, step, sales, answered, has_crashed)
     requests = _remembered(_best_attempts_last(requests, number), number, disaster)
@@ -121,10 +135,11 @@ def _continued(story: Story, before: World, step: Step) -> Story:
     return Story(
         length=number,
         requests=requests,
+        idle=_still_idle(story.idle, [asked.order], world) if asked and asked.order else story.idle,
         ranks=ranks,
         client_count=client_count,
         sales=sales,
-        seat=_seat_after(story.seat, world, asked),
+        seat=_seat_after(story.seat, world, asked, answered),
         work=work,
         has_crashed=has_crashed,
         broken=_broken_after(story.broken, step),
@@ -138,20 +153,6 @@ def _broken_after(broken: Mapping[str, str], step: Step) -> Mapping[str, str]:
     if not step.violations:
         return broken
     return {violation.invariant: violation.reason for violation in reversed(step.violations)} | {**broken}
-
-
-def _still_valid(sales: Sequence[Sale], old: State, new: State) -> tuple[Sale, ...]:
-    return tuple(sale for sale in sales if with_replacement(sale.request, old, new).replaced_by is None)
-
-
-def _with_new_sales(sales: tuple[Sale, ...], answered: Sequence[Request]) -> tuple[Sale, ...]:
-    """Add the tickets that were just sent. A second ticket for the same seat and customer replaces the first."""
-    for request in answered:
-        new = sale_of(request)
-        if new and request.replaced_by is None:
-            others = (sale for sale in sales if (sale.seat, sale.customer) != (new.seat, new.customer))
-            sales = (*others, new)[-MOST_SALES:]
-    return sales
 
 
 def _best_attempts_last(requests: tuple[Request, ...], number: int) -> tuple[Request, ...]:
@@ -196,12 +197,17 @@ def _ranks_after(story: Story, requests: Sequence[Request], asked: Request | Non
     """Return the ranks of the clients, and how many clients have appeared."""
     if asked is None:
         return story.ranks, story.client_count
-    ranks = {request.client: story.ranks.get(request.client, story.client_count) for request in requests}
+    ranks = {name: story.ranks[name] for name in REGULARS if name in story.ranks}  # they keep their places
+    ranks |= {request.client: story.ranks.get(request.client, story.client_count) for request in requests}
     is_new = asked.client not in story.ranks
     return ranks, story.client_count + 1 if is_new else story.client_count
 
 
-def _seat_after(seat: str, world: World, asked: Request | None) -> str:
-    if asked and asked.order and asked.order.seat != "any":
-        return asked.order.seat
-    return seat or (USUAL_SEAT if is_shop(world.behaviour) else "")
+def _seat_after(seat: str, world: World, asked: Request | None, answered: Sequence[Request]) -> str:
+    """Return the seat that the latest order is about. For "buy any", only the ticket says which one that is."""
+    for request in answered:
+        if request.ticket and request.order and request.order.seat == ANY:
+            seat = request.ticket
+    if asked and asked.order and asked.order.seat != ANY:
+        seat = shortened(asked.order.seat)
+    return seat or (WANTED_SEAT if world.is_shop else "")

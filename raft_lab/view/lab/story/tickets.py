@@ -4,19 +4,33 @@ With the standard state machine, `set seat14 Cleo` may follow `set seat14 Ben` i
 from Ben, and breaks no promise. If the server that sells to Cleo knows nothing of Ben, both have a ticket.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
 from raft_lab.raft import State
-from raft_lab.view.lab.story.requests import Request, Status
+from raft_lab.sim.shop.orders import key_of
+from raft_lab.view.lab.slips import shortened
+from raft_lab.view.lab.story.requests import Request
+
+MOST_SALES = 100  # how many tickets are remembered
 
 
 class Sale(NamedTuple):
-    """A ticket for a seat, and the request that it answered."""
+    """A ticket that a customer has been sent.
 
-    seat: str
+    Attributes:
+        request: the request that it answered.
+        was_in_silence: whether there were two servers then, and neither could reach the other.
+    """
+
     request: Request
+    was_in_silence: bool = False
+
+    @property
+    def seat(self) -> str:
+        """The seat."""
+        return shortened(self.request.ticket)
 
     @property
     def customer(self) -> str:
@@ -24,21 +38,29 @@ class Sale(NamedTuple):
         return self.request.client
 
 
-def sale_of(request: Request) -> Sale | None:
-    """Return the ticket with which a request was answered, or None."""
-    if request.order is None or request.status is not Status.ANSWERED or not request.is_granted:
-        return None
-    return Sale(request.order.seat, request)
+def with_new_sales(sales: tuple[Sale, ...], answered: Sequence[Request], in_silence: bool) -> tuple[Sale, ...]:
+    """Add the tickets that were just sent. A second ticket for the same seat and customer replaces the first."""
+    for request in answered:
+        if request.ticket and request.replaced_by is None:
+            new = Sale(request, in_silence)
+            others = (sale for sale in sales if (sale.seat, sale.customer) != (new.seat, new.customer))
+            sales = (*others, new)[-MOST_SALES:]
+    return sales
+
+
+def still_valid(sales: Sequence[Sale], old: State, new: State) -> tuple[Sale, ...]:
+    """Return the tickets whose seats a server has not just given to someone else."""
+    return tuple(sale for sale in sales if with_replacement(sale.request, old, new).replaced_by is None)
 
 
 def with_replacement(request: Request, old: State, new: State) -> Request:
     """Note if a server that has carried out the request's `set` has since given the seat another value."""
-    order, command = request.order, request.command
-    if order is None or command is None or order.kind != "set" or request.replaced_by is not None:
+    order = request.order
+    if order is None or order.kind != "set" or request.replaced_by is not None:
         return request
     if not isinstance(old.machine.data, Mapping) or not isinstance(new.machine.data, Mapping):
         return request
-    _, key, _ = command.op.split(maxsplit=2)
+    key = key_of(order.seat)
     value = new.machine.data.get(key)
     if value is None or value == order.customer:
         return request
@@ -46,4 +68,4 @@ def with_replacement(request: Request, old: State, new: State) -> Request:
         knows_the_sale = old.machine.data.get(key) == order.customer
     else:
         knows_the_sale = request.is_committed and request.index < new.last_applied and request.is_in(new.log)
-    return replace(request, replaced_by=str(value)) if knows_the_sale else request
+    return replace(request, replaced_by=shortened(str(value))) if knows_the_sale else request

@@ -12,6 +12,7 @@ from raft_lab.sim.machine_words import words_of
 from raft_lab.view.lab.answers import content_in_one_line
 from raft_lab.view.lab.slips import opens_session, shortened
 from raft_lab.view.lab.story.requests import Request, Status
+from raft_lab.view.lab.story.visits import as_told, visit_of
 
 
 def followed(requests: Sequence[Request], before: World, step: Step, number: int) -> tuple[Request, ...]:
@@ -34,10 +35,12 @@ def _followed(request: Request, before: World, step: Step, number: int, unclaime
             request = _with_confirmations(request, old, new)
         else:
             request = _with_fate_of_entry(request, old, new, step)
-        for answer in unclaimed:
-            if isinstance(answer, Applied | ReadDone) and _is_answer_to(request, answer, new):
-                unclaimed.remove(answer)
-                return _answered(request, answer, old, world, number)
+    if visit := visit_of(request, world):
+        request = as_told(request, visit, world, number)
+    elif answer := _claim_answer(request, actor, unclaimed):
+        request = _answered(request, answer, world, number)
+    if not request.is_open:
+        return request
     if _is_lost(request, world):
         return replace(request, status=Status.LOST, ended_at=number)
     if request.ended_at is None and _was_applied_in_silence(request, world):
@@ -78,48 +81,56 @@ def _with_confirmations(read: Request, old: State, new: State) -> Request:
     return replace(read, configuration=new.configuration, confirmed_by=frozenset((new.id, *peers)))
 
 
-def _is_answer_to(request: Request, answer: Applied | ReadDone, sender: State) -> bool:
+def _claim_answer(request: Request, sender: str, unclaimed: list[Answer]) -> Applied | ReadDone | None:
+    for position, answer in enumerate(unclaimed):
+        if isinstance(answer, Applied | ReadDone) and _is_answer_to(request, answer, sender):
+            del unclaimed[position]
+            return answer
+    return None
+
+
+def _is_answer_to(request: Request, answer: Applied | ReadDone, sender: str) -> bool:
     """Return whether the client hears this answer."""
     if request.is_cut_off:
         return False
     command = request.command
     if isinstance(answer, ReadDone):
-        return command is None and sender.id == request.server and answer.id == request.address
+        return command is None and sender == request.server and answer.id == request.address
     if command is None:
         return False
     if request.address:  # a program names only the client, and any server may answer
         return answer.command.client == request.address
-    if sender.id != request.server or answer.index != request.index:
+    if sender != request.server or answer.index != request.index:
         return False
     if request.entry is None:
         return answer.command.op == command.op
     return answer.command == request.entry.value
 
 
-def _answered(request: Request, answer: Applied | ReadDone, old: State, world: World, number: int) -> Request:
+def _answered(request: Request, answer: Applied | ReadDone, world: World, number: int) -> Request:
     answered = replace(request, status=Status.ANSWERED, ended_at=number)
     if isinstance(answer, ReadDone):
-        return replace(answered, answer=shortened(content_in_one_line(answer.data)), is_granted=True)
-    assert request.command is not None
-    words = (
-        "OK" if opens_session(request.command) else words_of(world.behaviour).answer(answer.command.op, answer.reply)
-    )
-    if request.address:
-        words = str(answer.reply)
-    return replace(
-        answered,
-        answer=shortened(words),
-        is_granted=_is_granted(request, answer.reply),
-        configuration=request.configuration or old.configuration,
-    )
-
-
-def _is_granted(request: Request, reply: Any) -> bool:
-    """Return whether a reply gives the client what it wanted."""
-    order = request.order
+        return replace(answered, answer=shortened(_what_was_read(answer.data)), is_granted=True)
+    reply, order = answer.reply, request.order
     if order is None:
-        return not isinstance(reply, Exception) and reply not in (EXPIRED, ANSWERED)
-    return bool(reply == order.customer)
+        is_granted = not isinstance(reply, Exception) and reply not in (EXPIRED, ANSWERED)
+    else:
+        is_granted = reply == order.customer
+    ticket = order.seat if order and is_granted else ""
+    return replace(answered, answer=shortened(_what_was_told(answer, world)), is_granted=is_granted, ticket=ticket)
+
+
+def _what_was_read(data: Any) -> str:
+    """Describe the answer to a read. The run does not say which keys a client of etcd has asked for."""
+    return f"revision {data.revision}" if hasattr(data, "revision") else content_in_one_line(data)
+
+
+def _what_was_told(answer: Applied, world: World) -> str:
+    if answer.command.op == "":  # a program's answer does not repeat the command
+        return str(answer.reply)
+    if opens_session(answer.command):
+        return "OK"
+    return words_of(world.behaviour).answer(answer.command.op, answer.reply)
 
 
 def _is_lost(request: Request, world: World) -> bool:
