@@ -6,8 +6,10 @@ from typing import Any, TypeVar
 from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.words import printable
 from raft_lab.raft.vocabulary import Vocabulary
+from raft_lab.sim.shop.words import SeatVocabulary
 
 STANDARD = Vocabulary()
+_WITH_SEATS = SeatVocabulary()
 _LONGEST_PHRASE = 80  # longer words cannot be a part of a sentence
 
 T = TypeVar("T")
@@ -88,5 +90,8 @@ def has_own_words(behaviour: object) -> bool:
 
 
 def words_of(behaviour: object) -> MachineWords:
-    """Return the words for the commands and answers of servers with this behaviour."""
-    return MachineWords(vocabulary_of(behaviour))
+    """Return the words for the commands and answers of servers with this behaviour.
+
+    Without words of its own, a machine gets the standard ones, in which "set seat14 Ben" is an order.
+    """
+    return MachineWords(vocabulary_of(behaviour) if has_own_words(behaviour) else _WITH_SEATS)

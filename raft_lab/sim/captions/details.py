@@ -13,6 +13,7 @@ from raft_lab.sim.actions import Action, Partition, Propose
 from raft_lab.sim.facts.commands import ERASING, MOST_NAMED, answers_to_waiting_clients, operation_of, operations
 from raft_lab.sim.facts.server_step import ServerStep
 from raft_lab.sim.machine_words import MachineWords
+from raft_lab.sim.shop.orders import SOLD_OUT, key_of, shop_order_of
 from raft_lab.sim.wording import Entries, Fact, message_name
 from raft_lab.sim.world import World
 
@@ -138,6 +139,11 @@ class ServerDetails(Details):
     def waits_for_disk(self) -> bool:
         """Whether its log is not yet on its disk."""
         return self._step.new.durable_index < self._step.new.log.last_index
+
+    @property
+    def resets_timer(self) -> bool:
+        """Whether it has reset its election timer."""
+        return self._step.done.timer_reset == self._step.name
 
     @property
     def sends_entries(self) -> bool:
@@ -312,8 +318,18 @@ class ServerDetails(Details):
     @property
     def answer(self) -> str:
         """What the client of the entry is told."""
+        if self._after.is_shop:  # its customers' answers are facts of their own
+            return ""
         answers = (one for one in answers_to_waiting_clients(self._step) if one.index == self._index)
         return next((self._words.answer(one.command.op, one.reply) for one in answers), "")
+
+    @property
+    def seat_owner(self) -> str:
+        """Who has the seat that a customer is told is sold out."""
+        order = shop_order_of(self._lead.data["operation"])
+        if order is None or not self._after.is_shop or self._lead.data["reply"] != SOLD_OUT:
+            return ""
+        return str(self._step.new.machine.data.get(key_of(order.seat), ""))
 
     @property
     def also_heard(self) -> str:

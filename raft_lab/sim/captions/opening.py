@@ -5,6 +5,8 @@ from raft_lab.sim.captions.details import number_in_words
 from raft_lab.sim.captions.situations import running_leaders, situation
 from raft_lab.sim.copies import Copy
 from raft_lab.sim.machine_words import words_of
+from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.shop.orders import REGULARS, WANTED_SEAT
 from raft_lab.sim.wording import OPENING, Fact, entries_text
 from raft_lab.sim.world import World
 
@@ -16,11 +18,23 @@ def opening_fact(world: World) -> Fact:
     behaviour = world.behaviour
     if getattr(behaviour, "is_recorded", False):
         return Fact("opens_recorded", data={"servers": servers})
+    if has_backup(behaviour):
+        return _primary_and_backup(world)
     if isinstance(behaviour, type) and issubclass(behaviour, Copy):
         return Fact("opens_with_copies" if count > 1 else "opens_with_one_copy", data={"servers": servers.capitalize()})
     if all(state.current_term == 0 for state in world.servers.values()):
         return Fact("opens_fresh" if count > 1 else "opens_alone", data={"servers": servers.capitalize()})
     return situation(world, None, words_of(behaviour)) or _leadership(world, servers)
+
+
+def _primary_and_backup(world: World) -> Fact:
+    """Begin the story of the shop, unless the run starts in the middle of it."""
+    primaries = running_leaders(world)
+    if len(primaries) != 1 or world.customers:
+        return Fact("opens_later_with_backup")
+    [primary] = primaries
+    backup = names([name for name in world.servers if name != primary.id])
+    return Fact("opens_with_backup", primary.id, {"customers": names(REGULARS), "seat": WANTED_SEAT, "backup": backup})
 
 
 def _leadership(world: World, servers: str) -> Fact:

@@ -7,7 +7,10 @@ from raft_lab.raft import State
 from raft_lab.sim.captions.details import command_name, share_of
 from raft_lab.sim.facts.commands import operation_of
 from raft_lab.sim.facts.server_step import holders_of
-from raft_lab.sim.machine_words import MachineWords
+from raft_lab.sim.machine_words import MachineWords, has_own_words
+from raft_lab.sim.shop.customers import Status
+from raft_lab.sim.shop.orders import ANY, Order, order_of
+from raft_lab.sim.shop.words import SeatVocabulary
 from raft_lab.sim.wording import Fact
 from raft_lab.sim.world import World
 
@@ -33,6 +36,8 @@ def situation(world: World, lead: Fact | None, words: MachineWords) -> Fact | No
         return _two_leaders(world, words) or _not_in_both_groups(world, words)
     if lead.kind in COPYING:
         return _not_in_both_groups(world, words)
+    if lead.kind == "client_asks":
+        return _same_seat(world, lead)
     return None
 
 
@@ -81,8 +86,64 @@ def _two_leaders(world: World, words: MachineWords) -> Fact | None:
     has_majority = later.configuration.has_quorum(_within_reach(world, later.id))
     if not has_majority or not later.configuration.has_quorum(holders_of(world, later.id, committed.position)):
         return None
+    if sale := _only_sale_of_seat(world, earlier, pending, later):
+        return Fact("two_leaders_one_ticket", later.id, {"other": earlier.id, **sale})
     named = {"pending": command_name(pending.op, words), "committed": command_name(committed.op, words)}
     return Fact("two_leaders_one_majority", later.id, {"other": earlier.id, **named})
+
+
+def _waiting_orders(world: World, leader: State) -> list[Order]:
+    """Return the orders for a seat whose customers wait for an answer from this leader."""
+    if world.is_shop:
+        visits = (visit for visit in world.customers.all_visits() if visit.status is Status.WAITING)
+        return [visit.order for visit in visits if visit.server == leader.id and visit.order.kind == "buy"]
+    orders = (_set_order(world, command.op) for command in _pending(leader))
+    return [order for order in orders if order is not None]
+
+
+def _set_order(world: World, op: Any) -> Order | None:
+    """Return the order in the standard machine's "set seat14 Ben", if the servers have that machine's words."""
+    return None if has_own_words(world.behaviour) else SeatVocabulary().order(op)
+
+
+def _only_sale_of_seat(world: World, earlier: State, pending: LoggedCommand, later: State) -> dict[str, str]:
+    """Return the seat that `pending` waits for, with both customers, if only `later` has sold it. Otherwise {}."""
+    order = order_of(pending.op)
+    if order is None or order not in _waiting_orders(world, earlier):
+        return {}
+    buyer = _only_buyer(world, order.seat, later)
+    if buyer in ("", order.customer):
+        return {}
+    return {"seat": order.seat, "buyer": buyer, "waiter": order.customer}
+
+
+def _only_buyer(world: World, seat: str, leader: State) -> str:
+    """Return the customer who has the only ticket for a seat, if it is from this leader's term. Otherwise ''."""
+    if world.is_shop:
+        visits = [visit for visit in world.customers.all_visits() if visit.ticket and visit.ticket.seat == seat]
+        is_only_sale = len(visits) == 1 and (visits[0].server, visits[0].term) == (leader.id, leader.current_term)
+        return visits[0].customer if is_only_sale else ""
+    committed = world.ghosts.committed
+    if committed.first_index > 1 or len(committed) > _MOST_SEARCHED:
+        return ""
+    orders = ((entry.term, _set_order(world, operation_of(entry.value))) for _, entry in committed)
+    sales = [(term, order.customer) for term, order in orders if order is not None and order.seat == seat]
+    return sales[0][1] if len(sales) == 1 and sales[0][0] == leader.current_term else ""
+
+
+def _same_seat(world: World, asks: Fact) -> Fact | None:
+    """Find another customer who is waiting for the seat that has just been ordered."""
+    order = order_of(asks.data["operation"])
+    leaders = running_leaders(world)
+    waiting = [(leader.id, one) for leader in leaders for one in _waiting_orders(world, leader)]
+    if order is None or order.seat == ANY or (asks.server, order) not in waiting:
+        return None
+    rivals = [(server, one) for server, one in waiting if one.seat == order.seat and one.customer != order.customer]
+    if len(rivals) != 1:
+        return None
+    [(server, rival)] = rivals
+    data = {"seat": order.seat, "buyer": order.customer, "waiter": rival.customer, "other": server}
+    return Fact("same_seat", asks.server, data)
 
 
 def _not_in_both_groups(world: World, words: MachineWords) -> Fact | None:

@@ -11,5 +11,6 @@ that do something else, and they name every important change: term, role, log an
     requests.py        a client or an administrator asks for something
     commands.py        the same in a state machine's own words, and the answers that clients get
     local_events.py    timers, the disk, crashes and restarts
+    backup.py          a primary and its backup, which need none of Raft's words
     environment.py     steps that concern no server: the network, time and clients
 """

@@ -6,9 +6,12 @@ from typing import Any
 
 from raft_lab.base.words import names
 from raft_lab.raft import Applied, Command, Log
-from raft_lab.sim.actions import Propose
+from raft_lab.sim.actions import Propose, Read
 from raft_lab.sim.facts.server_step import ServerStep
 from raft_lab.sim.machine_words import MachineWords
+from raft_lab.sim.shop.customers import Status
+from raft_lab.sim.shop.orders import question_of
+from raft_lab.sim.shop.words import question_answered, question_asked
 from raft_lab.sim.wording import Entries, Fact
 
 MOST_NAMED = 6  # longer ranges of entries are told only by their indexes
@@ -63,6 +66,8 @@ def _with_names(step: ServerStep, fact: Fact, words: MachineWords) -> Fact:
 def client_asks(step: ServerStep, words: MachineWords) -> Iterator[Fact]:
     """Say that a client sends a command, if the state machine has words for that."""
     action = step.action
+    if isinstance(action, Read) and step.before.is_shop and (question := question_of(action.id)):
+        yield step.fact("customer_asks", words=question_asked(question))
     if not isinstance(action, Propose) or operation_of(Command(action.op, action.client, action.seq)) is None:
         return
     if asking := words.asking(action.op):
@@ -71,9 +76,30 @@ def client_asks(step: ServerStep, words: MachineWords) -> Iterator[Fact]:
 
 def clients_hear(step: ServerStep, words: MachineWords) -> Iterator[Fact]:
     """Say which clients get an answer, if the state machine has words for that."""
+    if not step.done.answers:
+        return
+    if step.before.is_shop:
+        yield from _customers_hear(step, words)
+        return
     for answer in answers_to_waiting_clients(step):
-        if hearing := words.hearing(answer.command.op, answer.reply):
-            yield step.fact("client_hears", words=hearing, operation=answer.command.op, reply=answer.reply)
+        yield from _hearing(step, answer.command.op, answer.reply, words)
+
+
+def _customers_hear(step: ServerStep, words: MachineWords) -> Iterator[Fact]:
+    """Say what the customers' diary has recorded in this step, in the order of the log."""
+    told = step.done.world.customers.told_since(step.before.customers)
+    for visit in sorted(told, key=lambda visit: visit.index):
+        if visit.status is not Status.ANSWERED:
+            continue
+        if visit.read:
+            yield step.fact("customer_hears", words=question_answered(visit.order, visit.answer))
+        else:
+            yield from _hearing(step, str(visit.order), visit.answer, words)
+
+
+def _hearing(step: ServerStep, op: Any, reply: Any, words: MachineWords) -> Iterator[Fact]:
+    if hearing := words.hearing(op, reply):
+        yield step.fact("client_hears", words=hearing, operation=op, reply=reply)
 
 
 def answers_to_waiting_clients(step: ServerStep) -> Iterator[Applied]:
