@@ -64,6 +64,10 @@ class Entries(NamedTuple):
     first: int
     last: int
 
+    def has(self, index: int) -> bool:
+        """Return whether the entry at `index` is one of them."""
+        return self.first <= index <= self.last
+
     def __str__(self) -> str:
         if self.last == self.first:
             return f"entry {self.first}"

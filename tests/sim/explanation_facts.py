@@ -211,6 +211,18 @@ def ignores_as(role):
     return check
 
 
+def owner(state, f):
+    return state.machine.data.get(f"seat{f['seat']}")
+
+
+def carries_sale(s, f):
+    return f"buy {f['seat']} {f['customer']}" in [entry.value.op for entry in s.m.entries]
+
+
+def has_role(s, f):
+    return f["role"] == ("primary" if s.new.is_leader else "backup")
+
+
 CHECKS = {
     # Votes
     "votes": lambda s, f: (
@@ -563,7 +575,31 @@ CHECKS = {
     "client_hears": lambda s, f: any(
         isinstance(a, Applied) and (a.command.op, a.reply) == (f["operation"], f["reply"]) for a in s.done.answers
     ),
+    "customer_asks": lambda s, f: s.action.verb == "read" and f["words"].startswith(s.action.id.split()[2]),
+    "customer_hears": lambda s, f: any(isinstance(a, ReadDone) for a in s.done.answers),
+    # A primary and its backup
+    "takes_over": lambda s, f: s.action.verb == "timeout" and s.new.is_leader and not s.old.is_leader,
+    "is_backup_again": lambda s, f: s.old.is_leader and not s.new.is_leader and s.m.src == f["other"],
+    "copies_sale": lambda s, f: carries_sale(s, f) and (owner(s.old, f), owner(s.new, f)) == (None, f["customer"]),
+    "knows_sale": lambda s, f: carries_sale(s, f) and owner(s.old, f) == f["customer"],
+    "keeps_own_sale": lambda s, f: carries_sale(s, f) and owner(s.new, f) == f["owner"] != f["customer"],
+    "hears_primary": lambda s, f: s.m.src == f["src"] and not s.m.entries,
+    "sale_confirmed": lambda s, f: s.new.extra["confirmed"] > s.old.extra["confirmed"],
+    "primary_is_answered": lambda s, f: s.m.src == f["peer"] and s.new == s.old,
+    "shop_crashes": lambda s, f: s.name in s.done.world.crashed and s.new.machine == s.old.machine,
+    "shop_restarts": lambda s, f: s.action.verb == "restart" and has_role(s, f),
+    "shop_wiped": lambda s, f: not s.new.machine.data and has_role(s, f),
+    "shop_wakes": lambda s, f: s.name not in s.done.world.paused and has_role(s, f),
+    "answers_alone": lambda s, f: any(isinstance(a, Applied | ReadDone) for a in s.done.answers),
+    "sends_sale": lambda s, f: s.new.machine.data != s.old.machine.data and s.done.sent[0].entries,
+    "sends_sales_again": lambda s, f: (
+        len(s.done.sent[0].entries) == len(s.new.extra["sales"]) - s.new.extra["confirmed"] > 0
+    ),
+    "primary_heartbeat": lambda s, f: [(m.dst, m.entries) for m in s.done.sent] == [(f["to"], ())],
+    "shop_refuses": reason,
+    "stays_in_role": lambda s, f: s.old.is_leader == s.new.is_leader and has_role(s, f) and not s.done.answers,
 }
+CHECKS["takes_over_after"] = CHECKS["takes_over"]
 CHECKS["erases"] = CHECKS["deletes"]
 
 

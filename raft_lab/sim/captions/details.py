@@ -10,6 +10,7 @@ from functools import cached_property
 from raft_lab.base.words import names
 from raft_lab.raft import AppendEntries, Candidate, Configuration, Entry, Leader, Log, Noop, messages as rpc
 from raft_lab.sim.actions import Action, Partition, Propose
+from raft_lab.sim.copies import Copy
 from raft_lab.sim.facts.commands import ERASING, MOST_NAMED, answers_to_waiting_clients, operation_of, operations
 from raft_lab.sim.facts.server_step import ServerStep
 from raft_lab.sim.machine_words import MachineWords
@@ -92,6 +93,17 @@ class Details:
     def has_one_cable(self) -> bool:
         """Whether the network is a single link."""
         return len(self._after.servers) == 2
+
+    @property
+    def is_cable_cut(self) -> bool:
+        """Whether the only link is cut in both directions."""
+        return self.has_one_cable and len(self._after.cuts) == 2
+
+    @property
+    def is_copy(self) -> bool:
+        """Whether the servers only copy each other, without terms and logs."""
+        behaviour = self._after.behaviour
+        return isinstance(behaviour, type) and issubclass(behaviour, Copy)
 
     @property
     def is_whole(self) -> bool:
@@ -189,6 +201,22 @@ class ServerDetails(Details):
         m, log = self._message, self._step.old.log
         return isinstance(m, rpc.RequestVote) and (m.last_log_term, m.last_log_index) < (log.last_term, log.last_index)
 
+    @property
+    def has_empty_log(self) -> bool:
+        """Whether it had no entry before the step."""
+        return self._step.old.log.last_index == 0
+
+    @property
+    def own_log_term(self) -> int:
+        """The term of its last entry before the step."""
+        return self._step.old.log.last_term
+
+    @property
+    def later_log_term(self) -> int | str:
+        """The term of the candidate's last entry, if that is later."""
+        m = self._message
+        return m.last_log_term if isinstance(m, rpc.RequestVote) and m.last_log_term > self.own_log_term else ""
+
     @cached_property
     def _counted_votes(self) -> frozenset[str]:
         return self._step.old.configuration.voters & self._lead.data["votes"]  # type: ignore[no-any-return]
@@ -255,9 +283,21 @@ class ServerDetails(Details):
     def copies(self) -> str:
         """How many of the voters have the entry on their disks: "2 of 5"."""
         configuration = self._step.new.configuration
-        if not self._index or configuration.is_joint or not configuration.is_voter(self._step.name):
-            return ""
-        return f"{len(self._step.holders(self._index) & configuration.voters)} of {len(configuration.voters)}"
+        is_counted = not configuration.is_joint and configuration.is_voter(self._step.name)
+        return self._copies_on(configuration.voters) if is_counted else ""
+
+    @property
+    def old_copies(self) -> str:
+        """The same for the old group of a joint configuration."""
+        return self._copies_on(self._step.new.configuration.old)
+
+    @property
+    def new_copies(self) -> str:
+        """The same for its new group."""
+        return self._copies_on(self._step.new.configuration.voters)
+
+    def _copies_on(self, group: frozenset[str]) -> str:
+        return f"{len(self._step.holders(self._index) & group)} of {len(group)}" if self._index and group else ""
 
     @property
     def known_copies(self) -> str:

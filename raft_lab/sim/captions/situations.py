@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from raft_lab.raft import State
+from raft_lab.raft import AppendEntries, State
 from raft_lab.sim.captions.details import command_name, share_of
 from raft_lab.sim.facts.commands import operation_of
 from raft_lab.sim.facts.server_step import holders_of
@@ -36,6 +36,8 @@ def situation(world: World, lead: Fact | None, words: MachineWords) -> Fact | No
         return _two_leaders(world, words) or _not_in_both_groups(world, words)
     if lead.kind in COPYING:
         return _not_in_both_groups(world, words)
+    if lead.kind == "retries":
+        return _rival_on_its_way(world, lead, words)
     if lead.kind == "client_asks":
         return _same_seat(world, lead)
     return None
@@ -144,6 +146,25 @@ def _same_seat(world: World, asks: Fact) -> Fact | None:
     [(server, rival)] = rivals
     data = {"seat": order.seat, "buyer": order.customer, "waiter": rival.customer, "other": server}
     return Fact("same_seat", asks.server, data)
+
+
+def _rival_on_its_way(world: World, retry: Fact, words: MachineWords) -> Fact | None:
+    """Find a command that a leader has sent to a follower which has another command at the same index."""
+    peer = world.servers[retry.data["peer"]]
+    way = (retry.server, peer.id, world.servers[retry.server].current_term, retry.data["next"] - 1)
+    for m in world.network:
+        if not isinstance(m, AppendEntries) or (m.src, m.dst, m.term, m.prev_log_index) != way:
+            continue
+        for index, sent in enumerate(m.entries[:_MOST_SEARCHED], start=m.prev_log_index + 1):
+            if not peer.log.first_index <= index <= peer.log.last_index:
+                continue
+            kept = peer.log.entry(index)
+            sent_op, kept_op = operation_of(sent.value), operation_of(kept.value)
+            if sent.term != kept.term and sent_op is not None and kept_op is not None:
+                named = {"sent": command_name(sent_op, words), "kept": command_name(kept_op, words)}
+                terms = {"sent_term": sent.term, "kept_term": kept.term}
+                return Fact("rival_on_its_way", retry.server, {"peer": peer.id, **named, **terms})
+    return None
 
 
 def _not_in_both_groups(world: World, words: MachineWords) -> Fact | None:

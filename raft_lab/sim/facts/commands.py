@@ -82,7 +82,7 @@ def clients_hear(step: ServerStep, words: MachineWords) -> Iterator[Fact]:
         yield from _customers_hear(step, words)
         return
     for answer in answers_to_waiting_clients(step):
-        yield from _hearing(step, answer.command.op, answer.reply, words)
+        yield from _hearing(step, answer.command.op, answer.reply, answer.index, words)
 
 
 def _customers_hear(step: ServerStep, words: MachineWords) -> Iterator[Fact]:
@@ -94,12 +94,12 @@ def _customers_hear(step: ServerStep, words: MachineWords) -> Iterator[Fact]:
         if visit.read:
             yield step.fact("customer_hears", words=question_answered(visit.order, visit.answer))
         else:
-            yield from _hearing(step, str(visit.order), visit.answer, words)
+            yield from _hearing(step, str(visit.order), visit.answer, visit.index, words)
 
 
-def _hearing(step: ServerStep, op: Any, reply: Any, words: MachineWords) -> Iterator[Fact]:
+def _hearing(step: ServerStep, op: Any, reply: Any, index: int, words: MachineWords) -> Iterator[Fact]:
     if hearing := words.hearing(op, reply):
-        yield step.fact("client_hears", words=hearing, operation=op, reply=reply)
+        yield step.fact("client_hears", words=hearing, operation=op, reply=reply, index=index)
 
 
 def answers_to_waiting_clients(step: ServerStep) -> Iterator[Applied]:

@@ -4,6 +4,7 @@ from typing import Any, ClassVar
 
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Server
+from raft_lab.raft.vocabulary import Vocabulary
 from raft_lab.sim.shop.orders import (
     ANY,
     COME_IN,
@@ -16,6 +17,7 @@ from raft_lab.sim.shop.orders import (
     owners,
     shop_order_of,
 )
+from raft_lab.sim.shop.words import ShopVocabulary
 
 Seats = FrozenMap[str, str]
 
@@ -46,6 +48,7 @@ class Shop(Server):
 
     another_machine: ClassVar[bool] = True
     is_shop: ClassVar[bool] = True
+    vocabulary: ClassVar[Vocabulary] = ShopVocabulary()
 
     def apply(self, data: Any, op: Any) -> tuple[Any, Any]:
         """Sell a seat, or check a ticket at the door. Return the new data and the answer. Other commands do nothing.

@@ -1,0 +1,294 @@
+"""Every step has a short headline and a reason. They are true, and they use the state machine's own words."""
+
+import os
+import random
+import re
+from contextlib import suppress
+from dataclasses import replace
+
+import pytest
+
+from raft_lab import Cluster, PrimaryAndBackup, RaftLabError, Server, Shop, with_rules, without
+from raft_lab.check.fuzz.mixes import MIXES, SWARM
+from raft_lab.check.fuzz.random_run import RandomRun
+from raft_lab.kv import KV, KVServer
+from raft_lab.raft.rules import RULES
+from raft_lab.raft.switching import modified
+from raft_lab.raft.vocabulary import Vocabulary
+from raft_lab.sim import scenarios
+from raft_lab.sim.captions.choice import HEADLINES, REASONS
+from raft_lab.sim.captions.details import ServerDetails
+from raft_lab.sim.copies import Copy
+from raft_lab.sim.machine_words import words_of
+from raft_lab.sim.narrator import narrate
+from raft_lab.sim.wording import WORDS
+from sim.caption_claims import CLAIMS, answered, false_claims
+from sim.explanation_facts import Step, is_true, untold
+from sim.test_narration import elect, steps_of, well_said
+
+RUNS = int(os.environ.get("RAFT_LAB_RUNS", "3"))
+ORDERS = ("buy 14 Ben", "buy 14 Cleo", "buy any Dan", "show 14 Ben", "buy 2{digit} Mia")
+SEATS = ("set seat14 Ben", "set seat14 Cleo", "set seat2{digit} Mia", "add x {digit}")
+SCENES = ("sold_twice", "two_leaders_one_ticket", "figure_8_with_orders", "healed_partition", "moving_house")
+
+
+def caption(step):
+    return step.sentence.headline, step.sentence.reason
+
+
+def moves(cluster):
+    return [(step.parent.world, step.action, step.transition) for step in cluster.history[1:]]
+
+
+def check_steps(steps, checked):
+    for before, action, done in steps:
+        sentence = narrate(before, action, done)
+        well_said(sentence.headline)
+        well_said(sentence.reason)
+        assert len(sentence.headline) <= 60, sentence.headline
+        assert len(sentence.reason) <= 120, sentence.reason
+        assert not re.search(r"\bwill\b|about to|stale", f"{sentence.headline} {sentence.reason}")
+        assert false_claims(sentence, before, action, done, checked) == []
+        assert [fact for fact in sentence.facts if not is_true(fact, before, action, done)] == []
+        for customer, _ in answered(Step(before, action, done, action.actor)):
+            assert re.search(rf"{customer} (gets|hears|may come in|is turned away)", sentence.text)
+
+
+@pytest.mark.parametrize("rule", RULES, ids=lambda rule: rule.name)
+@pytest.mark.parametrize(("machine", "commands"), [(Server, SEATS), (Shop, ORDERS)], ids=["standard", "shop"])
+def test_captions_are_true_whatever_the_rules(machine, commands, rule):
+    """By hand, more runs: RAFT_LAB_RUNS=100 pytest tests/sim/test_captions.py -k whatever"""
+    server = with_rules(machine, rule.name) if rule.optional else without(machine, rule.name)
+    for seed in range(RUNS):
+        walk = RandomRun(f"{rule.name} {seed}", server=server, mix=replace(SWARM, commands=commands, staged=0))
+        check_steps(steps_of(walk, 150), set())
+
+
+def with_questions(seed):
+    """A timed run of the shop in which customers order and ask at any server."""
+    dice, cluster = random.Random(seed), Cluster(3, seed=seed, server=Shop)
+    for _ in range(30):
+        cluster.run(dice.choice([5, 40]))
+        customer = dice.choice(["Ben", "Cleo", "Zoe"])
+        server = dice.choice([*cluster.servers, cluster.leader or "S1"])
+        dice.choice([cluster.order, cluster.ask])(customer, seat=dice.choice([14, 15]), server=server)
+    return cluster
+
+
+def test_every_claim_is_made_somewhere_and_is_true():
+    checked = set()
+    for scene in SCENES:
+        for options in ({}, {"server": Server}) if scene != "sold_twice" else ({},):
+            cluster = getattr(scenarios, scene)(**options)
+            cluster.run(100)
+            check_steps(moves(cluster), checked)
+    for seed in range(RUNS):
+        check_steps(moves(with_questions(seed)), checked)
+    assert checked == {check.__name__ for _, check in CLAIMS}
+
+
+@pytest.mark.parametrize("mix", MIXES)
+def test_the_shops_texts_leave_out_no_important_change(mix):
+    walk = RandomRun("shop", server=Shop, mix=replace(MIXES[mix], commands=ORDERS, staged=0))
+    for before, action, done in steps_of(walk, 150):
+        assert untold(narrate(before, action, done).facts, before, action, done) == []
+
+
+@pytest.mark.parametrize(
+    "lie",
+    [
+        {"headline": "Ben gets his ticket for seat 14."},
+        {"headline": "S2 erases Ben’s order."},
+        {"headline": "S2 stores Cleo’s order."},
+        {"reason": "S1 has sent a copy. It is now on 3 of 5 servers."},
+    ],
+)
+def test_a_false_caption_is_noticed(lie):
+    [step] = [s for s in scenarios.healed_partition().history if s.sentence.headline == "S2 stores Ben’s order."]
+    assert false_claims(replace(step.sentence, **lie), step.parent.world, step.action, step.transition, set())
+
+
+def test_every_kind_of_fact_has_a_caption_unless_it_only_adds_to_another():
+    only_add = {"restarts_timer", "names_leader", "keeps_tail", "lease_outlived", "passes_on", "sends_sale"}
+    only_add |= {"sends_waiting", "may_break", "is_removed", "is_no_voter", "lost_majority", "asked_to_take_over"}
+    only_add |= {"has_votes", "has_pre_votes", "has_joint_votes", "has_joint_pre_votes"}
+    only_add |= {kind for kind in WORDS if kind.startswith("because_")}
+    assert WORDS.keys() - HEADLINES.keys() == {*only_add, "erases"}  # its caption is that of "deletes"
+
+
+def test_every_condition_is_a_fact_or_a_detail_and_the_last_text_has_none():
+    for texts in (*HEADLINES.values(), *REASONS.values()):
+        assert texts[-1].condition == ""
+        for text in texts:
+            assert text.condition in ("", "is_long", *WORDS) or hasattr(ServerDetails, text.condition)
+
+
+# --- The scenes ----------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("scene", "headline"),
+    [
+        ("cable_start", "Ben and Cleo both want seat 14."),
+        ("sold_twice", "Cleo gets her ticket for seat 14."),
+        ("two_leaders_one_ticket", "Two leaders, but only one ticket."),
+        ("figure_8_with_orders", "S5 sends Cleo’s order to S3."),
+        ("healed_partition", "The network is whole again."),
+        ("moving_house", "Three of five have Ben’s order. It is not enough."),
+    ],
+)
+def test_a_scene_ends_with_its_headline(scene, headline):
+    assert getattr(scenarios, scene)().now.sentence.headline == headline
+
+
+def step_that_erases(server):
+    cluster = scenarios.healed_partition(server)
+    cluster.run(100)
+    return next(step for step in cluster.history if step.sentence.headline == "S1 erases Ben’s order.")
+
+
+def test_the_shop_has_its_words_in_the_full_text_but_the_standard_machine_only_in_the_caption():
+    assert "erases Ben's order (entry 2)" in step_that_erases(Shop).sentence.text
+    assert "deletes its old entry 2" in step_that_erases(Server).sentence.text
+
+
+@pytest.mark.parametrize(("server", "order"), [(Shop, "buy 14 Ben"), (Server, "set seat14 Ben")])
+def test_a_customer_gets_no_ticket_from_a_leader_at_which_he_does_not_wait(server, order):
+    cluster = Cluster(3, server=server)
+    elect(cluster)
+    cluster.propose(order, "S1")
+    cluster.deliver("S1", "S2")
+    cluster.crash("S1")
+    cluster.timeout("S2")
+    cluster.deliver_all()
+    headlines = [step.sentence.headline for step in cluster.history]
+    assert "S2 commits Ben’s order." in headlines
+    assert not any("ticket" in headline for headline in headlines)
+
+
+# --- Servers that are not Raft -------------------------------------------------------------------------
+
+
+def with_faults(server, seed):
+    dice, cluster = random.Random(seed), Cluster(2, seed=seed, server=server)
+    for _ in range(60):
+        name, customer = dice.choice(cluster.servers), dice.choice(["Ben", "Cleo"])
+        order = f"{'buy ' if cluster.world.is_shop else 'set seat'}{dice.randrange(14, 20)} {customer}"
+        verb, *arguments = dice.choice(
+            [
+                *[("propose", order, name), ("run", 60)] * 4,
+                *((fault, name) for fault in ("crash", "restart", "wipe", "pause", "wake", "timeout", "read")),
+                ("partition", {name}),
+                ("heal",),
+                ("restart", name),
+            ]
+        )
+        with suppress(RaftLabError):
+            getattr(cluster, verb)(*arguments)
+    return cluster
+
+
+@pytest.mark.parametrize("seed", range(RUNS * 3))
+def test_a_primary_and_its_backup_are_explained_without_rafts_words(seed):
+    cluster = with_faults(PrimaryAndBackup, seed)
+    check_steps(moves(cluster), set())
+    for step in cluster.history:
+        words = " ".join([step.sentence.text, *caption(step)])
+        assert not re.search(r"\b(terms?|vot\w+|logs?|leader|follower|majority|elect\w+|entr\w+|append)\b", words), (
+            words
+        )
+
+
+def test_a_backup_says_for_how_long_it_has_heard_nothing():
+    cluster = Cluster(2, server=PrimaryAndBackup)
+    cluster.run(100)
+    last_heard = [step for step in cluster.history if step.transition.timer_reset == "S2"][-1]
+    cluster.partition({"S1"})
+    cluster.run_until(lambda c: c["S2"].is_leader)
+    step = cluster.now
+    sentence = narrate(step.parent.world, step.action, step.transition, step)
+    assert sentence.headline == "S2 takes over."
+    assert sentence.reason == f"It has heard nothing from S1 for {step.time_ms - last_heard.time_ms:.0f} ms."
+
+
+@pytest.mark.parametrize("seed", range(RUNS))
+def test_the_captions_of_copies_do_not_speak_of_terms_or_logs(seed):
+    for step in with_faults(Copy, seed).history:
+        assert not re.search(r"\b(terms?|vot\w+|logs?)\b", " ".join(caption(step))), caption(step)
+
+
+# --- A state machine's words ---------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("server", "op", "slip"),
+    [
+        (Server, "set x 1", ("x", "= 1")),
+        (Server, "hello", ("hello", "")),
+        (Server, "set seat14 Ben", ("Ben", "seat 14")),
+        (Server, "buy 14 Ben", ("buy 14 Ben", "")),
+        (Shop, "buy any Ben", ("Ben", "any seat")),
+        (Shop, "set seat14 Ben", ("set seat14 Ben", "")),
+        (KVServer, "put /lock pod-a", ("/lock", "= pod-a")),
+        (KVServer, "put 'open", ("put", "'open")),
+    ],
+)
+def test_a_slip_shows_what_a_command_means_to_this_machine(server, op, slip):
+    assert words_of(server).slip(op) == slip
+
+
+def test_etcd_answers_as_etcdctl_does():
+    cluster = Cluster(3, server=KVServer)
+    KV(cluster).put("/lock", "pod-a")
+    [step] = [step for step in cluster.history if step.sentence.headline.endswith("commits “put /lock pod-a”.")]
+    assert step.sentence.reason.endswith("answers the client: OK.")
+
+
+def endless(*_):
+    while True:
+        pass
+
+
+@pytest.mark.parametrize(
+    "hook", [lambda *_: 1 / 0, lambda *_: None, lambda *_: 7, lambda *_: "two\nlines", lambda: "", endless]
+)
+def test_a_vocabulary_that_fails_gives_way_to_the_standard_words(hook):
+    broken = type(
+        "Broken", (Vocabulary,), dict.fromkeys(("request", "slip", "answer", "name", "asking", "hearing"), hook)
+    )
+
+    class Worded(Server):
+        vocabulary = broken()
+
+    captions = []
+    for server in (Worded, Server):
+        cluster = Cluster(3, server=server)
+        elect(cluster)
+        cluster.propose("set x 1")
+        cluster.deliver_all()
+        captions.append([(step.sentence.text, *caption(step)) for step in cluster.history])
+    assert captions[0] == captions[1]
+    assert words_of(Worded).slip("set x 1") == ("x", "= 1")
+
+
+@pytest.mark.parametrize("nonsense", [None, "words", Vocabulary])
+def test_a_vocabulary_that_is_none_is_ignored(nonsense):
+    class Worded(Server):
+        vocabulary = nonsense
+
+    assert words_of(Worded).slip("set x 1") == ("x", "= 1")
+
+
+def test_own_words_do_not_modify_raft_but_they_do_not_hide_other_changes():
+    class Worded(Shop):
+        vocabulary = Vocabulary()
+
+    class Lazy(Server):
+        def on_election_timeout(self):
+            pass
+
+    class WordedAndLazy(Lazy):
+        vocabulary = Vocabulary()
+
+    assert modified(Worded) == ""
+    assert modified(WordedAndLazy) == "handlers of WordedAndLazy"
