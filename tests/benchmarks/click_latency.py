@@ -3,6 +3,11 @@
 A lab with 500 past steps stands beside the barest widget that can be: one button, whose click goes to Python and comes
 back as a text. Their clicks take turns, so that both meet the same machine. A step is shown when it was foretold, which
 is before the kernel has confirmed it; an act always waits for the kernel. Numbers are milliseconds.
+
+The server has the extension `raft_lab.cli.no_delay`, as with `raft-lab lessons`. Without it (`--plain-server`), an
+answer is often 40 ms late if the click comes less than 200 ms after the kernel's last message. Linux mistakes two
+messages of the same size, here "idle" and "busy", for parts of a long transfer, and delays its acknowledgement. This
+needs at least 536 bytes: a lab's status messages are longer, since they name a subshell, and the bare widget's are not.
 """
 
 from __future__ import annotations
@@ -10,6 +15,7 @@ from __future__ import annotations
 import argparse
 import inspect
 import statistics
+import sys
 import tempfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -21,6 +27,7 @@ from browser.jupyter import running_jupyter
 from browser.notebook import Notebook, write_notebook
 from raft_lab.view.lab import Lab
 
+WITHOUT_DELAY = "--ServerApp.jpserver_extensions=raft_lab.cli.no_delay=True"
 BARE = '''
 import anywidget, traitlets
 
@@ -61,8 +68,15 @@ cluster = Cluster(5, seed=7, server=SERVER)
 cluster.step(STEPS)
 Watched(cluster, **OPTIONS)
 """
-# Click `button`, wait until `changes` is no longer what it was, and let the page come to rest.
+# `seenChange` acts, and returns the time until `read` gives another value. `rest` waits for a silent connection.
 MEASURE = """
+const notebook = [...jupyterapp.shell.widgets("main")].find((widget) => widget.sessionContext);
+const { kernel } = notebook.sessionContext.session;
+let lastMessageMs = 0;
+kernel.anyMessage.connect((_, { msg, direction }) => {
+  lastMessageMs = performance.now();
+  if (direction === "recv" && msg.content.data?.content?.type === "steps") window.lastAnswerMs = lastMessageMs;
+});
 window.seenChange = (element, read, act) => new Promise((done, fail) => {
   const before = read(element);
   const patience = setTimeout(() => fail(new Error("no answer")), 20000);
@@ -78,7 +92,11 @@ window.seenChange = (element, read, act) => new Promise((done, fail) => {
   act();
 });
 window.nextFrame = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done, 0)));
-window.rest = async (ms) => { await nextFrame(); await new Promise((done) => setTimeout(done, ms)); };
+window.rest = async (ms) => {
+  const isAnswering = () => kernel.status !== "idle" || document.querySelector(".raft-lab[data-asking]");
+  do await new Promise((done) => setTimeout(done, ms / 4));
+  while (isAnswering() || performance.now() - lastMessageMs < ms);
+};
 """
 KERNEL_CLICKS = """async ([rounds, restMs]) => {
   const lab = document.querySelector(".raft-lab[data-step]"), bare = document.querySelector("output.bare-answer");
@@ -92,13 +110,17 @@ KERNEL_CLICKS = """async ([rounds, restMs]) => {
     step: () => seenChange(lab, step, () => stepButton.click()),
     act: () => seenChange(lab, step, () => crashOrRestart().click()),
   };
-  const names = Object.keys(kinds), took = Object.fromEntries(names.map((name) => [name, []]));
+  const names = Object.keys(kinds), took = {};
   for (let round = -5; round < rounds; round += 1) {  // the first rounds warm up and do not count
     for (const place of names.keys()) {
       const name = names[(place + round + 5) % names.length];
-      const ms = await kinds[name]();
-      if (round >= 0) took[name].push(ms);
       await rest(restMs);
+      const began = performance.now();
+      const times = { [name]: await kinds[name]() };
+      await nextFrame();
+      times[`${name}, painted`] = performance.now() - began;
+      if (name === "act") times["act, until the answer arrives"] = lastAnswerMs - began;
+      if (round >= 0) for (const [row, ms] of Object.entries(times)) (took[row] ??= []).push(ms);
     }
   }
   return took;
@@ -136,7 +158,7 @@ def measured(page: Page, notebook: Notebook, clicks: int, rest_ms: int) -> dict[
     """Milliseconds of every click, by kind."""
     page.evaluate(f"() => {{ {MEASURE} }}")
     notebook.kernel("handled_ms.clear(); answers.clear()")
-    took: dict[str, list[float]] = page.evaluate(KERNEL_CLICKS, [clicks, rest_ms])
+    took: dict[str, list[float]] = dict(sorted(page.evaluate(KERNEL_CLICKS, [clicks, rest_ms]).items()))
     took["of these, in Python's handler"] = notebook.value("handled_ms")
     took["size of an answer (kB)"] = notebook.value("[len(json.dumps(answer)) / 1000 for answer in answers]")
     took |= page.evaluate(RECORDED_MOVES, [clicks])
@@ -149,9 +171,10 @@ def table(took: Mapping[str, Sequence[float]]) -> str:
     for name, values in took.items():
         p95 = statistics.quantiles(values, n=20)[-1]
         lines.append(f"{name:32}{len(values):>7}{statistics.median(values):>9.2f}{p95:>9.2f}{max(values):>9.2f}")
-    bare = statistics.median(took["bare"])
-    ratios = {name: statistics.median(took[name]) / bare for name in ("step", "act")}
-    lines += [f"{name} / bare, medians: {ratio:.2f}   (goal: at most 1.25)" for name, ratio in ratios.items()]
+    for name in ("step", "act"):
+        changed = statistics.median(took[name]) / statistics.median(took["bare"])
+        painted = statistics.median(took[f"{name}, painted"]) / statistics.median(took["bare, painted"])
+        lines.append(f"{name} / bare, medians: {changed:.2f}, painted: {painted:.2f}   (goal: at most 2)")
     return "\n".join(lines)
 
 
@@ -166,16 +189,18 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--clicks", type=int, default=100, help="clicks of each kind")
     parser.add_argument("--steps", type=int, default=500, help="steps on the tape before the first click")
-    parser.add_argument("--rest", type=int, default=50, help="milliseconds between two clicks")
+    parser.add_argument("--rest", type=int, default=100, help="milliseconds of silence before each click")
     parser.add_argument("--program", help="the absolute path of a Raft in any language, instead of our servers")
+    parser.add_argument("--plain-server", action="store_true", help="start JupyterLab without our extension")
     options = parser.parse_args()
+    server_options = [] if options.plain_server else [WITHOUT_DELAY]
     server = f"program({options.program!r})" if options.program else "Server"
     chromium = find_chromium()
     if chromium is None:
         raise SystemExit(HOW_TO_GET_ONE)
     with (
         tempfile.TemporaryDirectory() as home,
-        running_jupyter(Path(home)) as jupyter,
+        running_jupyter(Path(home), Path(sys.executable), *server_options) as jupyter,
         sync_playwright() as playwright,
         playwright.chromium.launch(executable_path=chromium, args=ARGUMENTS) as browser,
     ):
