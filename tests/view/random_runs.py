@@ -19,11 +19,14 @@ SEATS = (14, 14, 14, 15, 7)
 
 
 def random_runs(steps: int = 150, first_seed: int = 0) -> Iterator[Cluster]:
-    """Yield a run for each rule that is switched, and two runs of each kind with the usual rules."""
+    """Yield a run for each rule that is switched, two of each kind with the usual rules, and some that end badly."""
     for seed, rule in enumerate(RULES, first_seed):
         yield random_run(seed, RAFT_KINDS[seed % len(RAFT_KINDS)], steps, rule)
     for seed, kind in enumerate(KINDS * 2, first_seed):
         yield random_run(seed, kind, steps)
+    harmful = next(rule for rule in RULES if rule.name == "election restriction")
+    for seed, kind in enumerate(("orders", "shop") * 3, first_seed):
+        yield random_run(seed, kind, 2 * steps, harmful)
 
 
 def random_run(seed: int, kind: str = "orders", steps: int = 150, rule: Rule | None = None) -> Cluster:
@@ -70,7 +73,9 @@ class _Moves:
             self.let_time_pass: 30,
             self.send_command: 12,
             self.read: 3,
-            self.time_out: 3,
+            self.time_out: 1,
+            self.settle: 4,
+            self.overthrow: 2,
             self.partition: 2,
             self.cut: 1,
             cluster.heal: 3,
@@ -118,6 +123,19 @@ class _Moves:
 
     def time_out(self) -> None:
         self.cluster.timeout(self.any_server())
+
+    def settle(self) -> None:
+        self.cluster.deliver_all()
+
+    def overthrow(self) -> None:
+        """Let a server miss a command, and then campaign. Without some of the rules, this harms a customer."""
+        rival = self.any_server()
+        self.cluster.partition({rival})
+        self.send_command()
+        self.cluster.deliver_all()
+        self.cluster.heal()
+        self.cluster.timeout(rival)
+        self.cluster.deliver_all()
 
     def partition(self) -> None:
         self.cluster.partition({self.likely_leader(), self.any_server()})

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from raft_lab.raft import Command, Entry, Leader
+from raft_lab.raft import Command, Entry, Leader, Log
 from raft_lab.raft.state import Accepted, Applied, ReadDone, Rejected
 from raft_lab.sim import Step, World, actions
 from raft_lab.view.lab import frames
@@ -50,9 +50,14 @@ class Diary:
 
     def __init__(self) -> None:
         self.requests: list[Asked] = []
+        self.compacted: dict[int, dict[int, Entry]] = {}  # the entries in each snapshot, by the snapshot's id
 
     def note(self, step: Step) -> None:
         action = step.action
+        if isinstance(action, actions.Compact):
+            old, new = step.parent.world.servers[action.server].log, step.world.servers[action.server].log
+            entries = self.all_entries(old)
+            self.compacted[id(new.snapshot)] = {index: entries[index] for index in range(1, new.first_index)}
         if isinstance(action, actions.Propose | actions.Read):
             new = self.request_at(step)
             for asked in self.requests:  # a customer of a Shop waits at one server at a time
@@ -84,6 +89,13 @@ class Diary:
             asked.index, asked.entry = reply.index, step.world.servers[step.action.server].log.entry(reply.index)
         return asked
 
+    def all_entries(self, log: Log) -> dict[int, Entry]:
+        return self.compacted.get(id(log.snapshot), {}) | dict(log)
+
+    def holders(self, asked: Asked, world: World) -> set[str]:
+        disks = {name: self.all_entries(state.on_disk.log) for name, state in world.servers.items()}
+        return {name for name, entries in disks.items() if entries.get(asked.index) == asked.entry}
+
     def sales(self) -> list[Asked]:
         return [asked for asked in self.requests if asked.sold_seat]
 
@@ -106,14 +118,8 @@ def is_answer(asked: Asked, answer: Any) -> bool:
     return answer.command == asked.entry.value if asked.entry else answer.command.op == asked.action.op
 
 
-def in_log(asked: Asked, log: Any) -> bool:
+def in_log(asked: Asked, log: Log) -> bool:
     return asked.entry is not None and dict(log).get(asked.index) == asked.entry
-
-
-def holders(asked: Asked, world: World) -> set[str]:
-    logs = {name: state.on_disk.log for name, state in world.servers.items()}
-    compacted = {name for name, log in logs.items() if log.first_index > asked.index and asked.was_committed}
-    return {name for name, log in logs.items() if in_log(asked, log)} | compacted
 
 
 @dataclass
@@ -135,7 +141,7 @@ class Moment:
 def runs() -> list[list[tuple[Step, dict[str, Any], dict[str, Any]]]]:
     """Return each step of each run, with what is sent for it, and with the frame that the browser makes of that."""
     unfolded = []
-    for cluster in random_runs():
+    for cluster in random_runs(steps=100):
         frame: dict[str, Any] = {}
         run = []
         for step in cluster.now.path():
@@ -166,8 +172,10 @@ pytestmark = pytest.mark.xdist_group("frame facts")  # the runs are made only on
 def test_the_runs_have_thousands_of_steps_with_every_state_and_mark():
     states = Counter(client["state"] for moment in moments() for client in moment.clients.values())
     marks = {mark for run in runs() for _, sent, _ in run for mark in sent["marks"]}
+    stamps = {frame["disaster"]["stamp"] for run in runs() for _, _, frame in run if "disaster" in frame}
     assert sum(map(len, runs())) > 4000
     assert {"waiting", "at risk", "served", "refused", "lost"} <= states.keys()
+    assert {"SOLD TWICE", "SALE ERASED", "COMMIT LOST"} <= stamps
     assert {"order", "ticket", "answer", "partition", "heal", "move", "violation"} <= marks
 
 
@@ -288,8 +296,7 @@ def test_counts_are_the_voters_that_have_the_entry_on_disk():
                 continue
             asked = moment.diary.candidates_for(name, client)[-1]
             voters, supporters = counted(client["copies"])
-            expected = holders(asked, world) & voters
-            assert supporters == expected or ("disaster" in moment.frame and supporters < expected), moment.step
+            assert supporters == moment.diary.holders(asked, world) & voters, moment.step
             server = world.servers[client["server"]]
             leaders = [state.id for state in world.servers.values() if state.is_leader]
             if leaders == [server.id] and not asked.was_committed:

@@ -1,6 +1,7 @@
 """The clients, the shop's layer and the disaster of a frame, as JSON for the browser."""
 
 from collections.abc import Collection
+from weakref import WeakKeyDictionary
 
 from raft_lab.sim import Step, World
 from raft_lab.sim.shop.orders import WANTED_SEAT, Order, pronoun
@@ -14,16 +15,29 @@ MOST_CLIENTS = 6
 SEATS_IN_A_ROW = 7
 _LONGEST_SEAT_NUMBER = 6  # in digits
 
-_layers: dict[Step, Json] = {}  # each is needed again for the patch of the next step
+_layers: WeakKeyDictionary[Step, Json] = WeakKeyDictionary()  # each is needed again for the patch of the next step
 
 
 def encode_layer(step: Step) -> Json:
     """Return the fields "clients", "more_clients", "shop" and "disaster" of a frame, as far as it has them."""
-    if step not in _layers:
-        layer = _layer(story_of(step), step.world)
-        before = _layers.get(step.parent) if step.parent else None
-        _layers[step] = before if before == layer else layer  # steps share an unchanged layer, to save memory
-    return _layers[step]
+    layer = _layers.get(step)
+    if layer is None:
+        parent = step.parent
+        if parent is not None and parent in _layers and _depends_on(parent) == _depends_on(step):
+            layer = _layers[parent]
+        else:
+            layer = _layer(story_of(step), step.world)
+        _layers[step] = layer
+    return layer
+
+
+def _depends_on(step: Step) -> tuple[object, ...]:
+    """Return all that the layer of a step is made from. Most steps change none of it."""
+    story, world = story_of(step), step.world
+    has_open_requests = any(request.is_open for request in story.requests)
+    servers = [state if has_open_requests else state.on_disk.log for state in world.servers.values()]
+    clients = (story.requests, story.idle, story.sales, story.seat, story.disaster)
+    return clients, servers, world.crashed, world.paused, world.behaviour
 
 
 def _layer(story: Story, world: World) -> Json:

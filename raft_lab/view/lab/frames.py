@@ -117,10 +117,11 @@ class Recording:
     def packed(self, foreseen: Sequence[Step] = ()) -> list[str]:
         """Return all steps, followed by the `foreseen` ones, as compressed chunks of `CHUNK` steps."""
         steps = [*self.steps(), *map(self.encoded, foreseen)]
-        return [_compress(steps[start : start + CHUNK]) for start in range(0, len(steps), CHUNK)]
+        return [compress(steps[start : start + CHUNK]) for start in range(0, len(steps), CHUNK)]
 
 
-def _compress(steps: list[Json]) -> str:
+def compress(steps: list[Json]) -> str:
+    """Return encoded steps as one chunk of text, which the browser unpacks."""
     text = json.dumps(steps, ensure_ascii=False, separators=(",", ":"))
     return base64.b64encode(zlib.compress(text.encode())).decode()
 

@@ -48,14 +48,12 @@ def action(step: Step, verb: str, args: list[Any]) -> actions.Action:
 
 def _order(world: World, customer: str, seat: str, server: str) -> actions.Propose:
     """Return a customer's order for a seat. Without a server, it goes to the newest leader."""
-    if not (customer.isprintable() and 0 < len(customer) <= LONGEST_NAME) or len(customer.split()) > 1:
-        raise ActionRefused(f"a customer's name is one word of at most {LONGEST_NAME} letters, such as Ben")
+    if not (customer.isprintable() and 0 < len(customer) <= LONGEST_NAME):
+        raise ActionRefused(f"a customer needs a name of at most {LONGEST_NAME} printable characters, such as Ben")
     op = f"buy {seat} {customer}" if world.is_shop else f"set seat{seat} {customer}"
     order = order_of(op)
-    if order is None or (order.seat, order.customer) != (seat, customer) or len(seat) > LONGEST_NAME:
-        raise ActionRefused(
-            f"an order needs a name such as Ben and a seat such as 14, not {customer!r} and {seat!r:.50}"
-        )
+    if order is None or order.seat != seat or not seat.isprintable() or len(seat) > LONGEST_NAME:
+        raise ActionRefused(f"a seat is a number such as 14, not {seat!r:.50}")
     return actions.Propose(server or _seller(world), op)
 
 

@@ -84,4 +84,6 @@ def _with_reply(request: Request, step: Step) -> Request:
             return replace(request, status=Status.REJECTED, answer=answer, ended_at=request.number)
         case Accepted(index) if request.command and log.first_index <= index <= log.last_index:
             return replace(request, index=index, entry=log.entry(index))
+        case Accepted(index) if request.command:  # a lone server has committed and compacted it in this step
+            return replace(request, index=index)
     return request

@@ -54,7 +54,7 @@ def disaster_after(
     """
     found = [earlier] if earlier else []
     found += [_of_violation(violation, step.world, answered) for violation in _most_telling_first(step.violations)]
-    if found:
+    if found and found[0].gravity is Gravity.NO_VICTIM:
         found += [_erased(sale, found[0]) for sale in sales if _is_erased(sale, step.world)]
     if answered:
         found += [_sold_twice(first, second, has_crashed) for first, second in _double_sales(sales)]

@@ -1,5 +1,7 @@
 """A client's request, and where its entry is."""
 
+from collections.abc import Collection
+from dataclasses import replace
 from enum import Enum, auto
 
 from raft_lab.base.values import Value
@@ -39,6 +41,7 @@ class Request(Value):
         ticket: the seat for which the answer is a ticket, or ''.
         is_committed: whether a server has committed its entry.
         is_overwritten: whether a server has deleted its entry, which is not committed.
+        foreign_snapshots: the last index and term of each snapshot that has another entry in place of its own.
         is_cut_off: whether the connection to its server is gone, because that has crashed or the customer has left.
         replaced_by: for a `set` of a seat, the value that a later command of the same history gave the seat, or None.
         configuration: the configuration that has decided it, or in which a read waits; otherwise None.
@@ -64,6 +67,7 @@ class Request(Value):
     ticket: str = ""
     is_committed: bool = False
     is_overwritten: bool = False
+    foreign_snapshots: frozenset[tuple[int, int]] = frozenset()
     is_cut_off: bool = False
     replaced_by: str | None = None
     configuration: Configuration | None = None
@@ -94,10 +98,17 @@ class Request(Value):
             return False
         if self.index >= log.first_index:
             return log.entry(self.index) == self.entry
-        snapshot = log.snapshot
-        if self.index == snapshot.last_included_index:
-            return self.is_committed and self.entry.term == snapshot.last_included_term
-        return self.is_committed and self.entry.term <= snapshot.last_included_term
+        end, end_term = log.snapshot.last_included_index, log.snapshot.last_included_term
+        if not self.is_committed or (end, end_term) in self.foreign_snapshots:
+            return False
+        return self.entry.term == end_term if self.index == end else self.entry.term <= end_term
+
+    def after_compaction(self, old: Log, new: Log, received: Collection[Entry]) -> "Request":
+        """Note if a server has made a snapshot of another history. Before that, it may have `received` entries."""
+        if self.entry is None or self.index >= new.first_index or self.is_in(old) or self.entry in received:
+            return self
+        end = (new.snapshot.last_included_index, new.snapshot.last_included_term)
+        return replace(self, foreign_snapshots=self.foreign_snapshots | {end})
 
     def is_anywhere_in(self, world: World) -> bool:
         """Return whether a log, a disk or a message still has the request's entry."""

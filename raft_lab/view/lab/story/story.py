@@ -2,7 +2,9 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from weakref import WeakKeyDictionary
 
+from raft_lab.raft import State
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.orders import ANY, REGULARS, WANTED_SEAT, Order
@@ -10,14 +12,11 @@ from raft_lab.view.lab.slips import is_recorded, order_in, shortened
 from raft_lab.view.lab.story.applied import NO_WORK, Work, work_after, work_at_start
 from raft_lab.view.lab.story.asking import new_request
 from raft_lab.view.lab.story.disasters import Disaster, disaster_after
+from raft_lab.view.lab.story.leaving import has_lingered, remembered
 from raft_lab.view.lab.story.requests import Request, Status
 from raft_lab.view.lab.story.tickets import Sale, still_valid, with_new_sales, with_replacement
 from raft_lab.view.lab.story.visits import requests_in_diary
 from raft_lab.view.lab.story.waiting import followed
-
-LINGER_STEPS = 120  # how long a nameless client stays after its request has ended
-MOST_ENDED = 24  # how many requests that have ended are remembered
-MOST_OPEN = 200  # and how many that can still be answered
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,7 +58,7 @@ class Story:
         return self.work.get(server, NO_WORK)
 
 
-_stories: dict[Step, Story] = {}
+_stories: WeakKeyDictionary[Step, Story] = WeakKeyDictionary()
 
 
 def story_of(step: Step) -> Story:
@@ -88,7 +87,7 @@ def _beginning(step: Step) -> Story:
     sales = with_new_sales((), in_diary, in_silence=False)
     disaster = disaster_after(None, step, sales, answered=in_diary, has_crashed=True)
     return Story(
-        requests=_remembered(in_diary, 0, disaster),
+        requests=remembered(in_diary, 0, _staying(sales, disaster)),
         idle=_still_idle(regulars, orders, world),
         ranks={client: rank for rank, client in enumerate(clients)},
         client_count=len(clients),
@@ -119,7 +118,9 @@ def _continued(story: Story, before: World, step: Step) -> Story:
         old, new = before.servers[actor], world.servers[actor]
         if (done := work_after(story.work_of(actor), old, new, step)) is not story.work_of(actor):
             work = {**work, actor: done}
-        if story.seat and new.machine is not old.machine:
+        requests, sales = _after_compaction(requests, sales, old, new, step)
+        is_only_a_copy = new.log.last_index == 0 and asked is None  # copies arrive in any order, and prove nothing
+        if story.seat and new.machine is not old.machine and not is_only_a_copy:
             requests = tuple(with_replacement(request, old, new) for request in requests)
             sales = still_valid(sales, old, new)
     answered = tuple(
@@ -130,7 +131,8 @@ def _continued(story: Story, before: World, step: Step) -> Story:
     sales = with_new_sales(sales, answered, in_silence=len(world.servers) == 2 and len(world.cuts) == 2)
     has_crashed = story.has_crashed or isinstance(step.action, actions.Crash)
     disaster = disaster_after(story.disaster, step, sales, answered, has_crashed)
-    requests = _remembered(_best_attempts_last(requests, number), number, disaster)
+    if requests != story.requests or any(has_lingered(request, number) for request in requests):
+        requests = remembered(requests, number, _staying(sales, disaster))
     ranks, client_count = _ranks_after(story, requests, asked)
     return Story(
         length=number,
@@ -149,48 +151,29 @@ def _continued(story: Story, before: World, step: Step) -> Story:
     )
 
 
+def _after_compaction(
+    requests: tuple[Request, ...], sales: tuple[Sale, ...], old: State, new: State, step: Step
+) -> tuple[tuple[Request, ...], tuple[Sale, ...]]:
+    """If a server has made a snapshot of its own, note whose entries it lacks."""
+    message = getattr(step.action, "message", None)
+    if new.log.first_index <= old.log.first_index or hasattr(message, "snapshot"):
+        return requests, sales
+    received = getattr(message, "entries", ())
+    return (
+        tuple(request.after_compaction(old.log, new.log, received) for request in requests),
+        tuple(sale._replace(request=sale.request.after_compaction(old.log, new.log, received)) for sale in sales),
+    )
+
+
+def _staying(sales: Sequence[Sale], disaster: Disaster | None) -> set[str]:
+    """Return the clients that must not be forgotten: the victims, and those who can still become one."""
+    return {sale.customer for sale in sales}.union(disaster.victims if disaster else ())
+
+
 def _broken_after(broken: Mapping[str, str], step: Step) -> Mapping[str, str]:
     if not step.violations:
         return broken
     return {violation.invariant: violation.reason for violation in reversed(step.violations)} | {**broken}
-
-
-def _best_attempts_last(requests: tuple[Request, ...], number: int) -> tuple[Request, ...]:
-    """Of a client's attempts, show one that was just answered, and an open one rather than a lost one."""
-    for ended in [request for request in requests if request.ended_at == number]:
-        latest = next(request for request in reversed(requests) if request.client == ended.client)
-        if ended.status is Status.ANSWERED and latest.status is not Status.ANSWERED and ended.repeats(latest):
-            requests = _moved_to_end(ended, requests)
-        elif ended is latest and ended.status is Status.LOST:
-            open_attempts = [request for request in requests if request.is_open and request.repeats(ended)]
-            requests = _moved_to_end(open_attempts[-1], requests) if open_attempts else requests
-    return requests
-
-
-def _moved_to_end(moved: Request, requests: Sequence[Request]) -> tuple[Request, ...]:
-    return (*(request for request in requests if request is not moved), moved)
-
-
-def _remembered(requests: tuple[Request, ...], number: int, disaster: Disaster | None) -> tuple[Request, ...]:
-    """Return the requests without those that the picture will not show again."""
-    victims = disaster.victims if disaster else ()
-    latest = {request.client: request for request in requests}
-    ended = [request for request in latest.values() if request.ended_at is not None and request.client not in victims]
-    ended.sort(key=lambda request: request.ended_at or 0)
-    leaving = {request.client for request in ended[:-MOST_ENDED]}
-    leaving |= {request.client for request in ended if request.is_nameless and _age(request, number) > LINGER_STEPS}
-    kept = [
-        request
-        for request in requests
-        if request.client not in leaving and (request.ended_at is None or request is latest[request.client])
-    ]
-    if len(kept) > MOST_ENDED + MOST_OPEN:
-        kept.remove(next(request for request in kept if request.client not in victims or request.ended_at is None))
-    return tuple(kept)
-
-
-def _age(request: Request, number: int) -> int:
-    return number - (request.ended_at or number)
 
 
 def _ranks_after(story: Story, requests: Sequence[Request], asked: Request | None) -> tuple[Mapping[str, int], int]:

@@ -4,6 +4,7 @@ With the standard state machine, `set seat14 Cleo` may follow `set seat14 Ben` i
 from Ben, and breaks no promise. If the server that sells to Cleo knows nothing of Ben, both have a ticket.
 """
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
@@ -49,8 +50,13 @@ def with_new_sales(sales: tuple[Sale, ...], answered: Sequence[Request], in_sile
 
 
 def still_valid(sales: Sequence[Sale], old: State, new: State) -> tuple[Sale, ...]:
-    """Return the tickets whose seats a server has not just given to someone else."""
-    return tuple(sale for sale in sales if with_replacement(sale.request, old, new).replaced_by is None)
+    """Return the tickets whose seats a server has not just given to someone else. A double sale is never undone."""
+    tickets_for = Counter(sale.seat for sale in sales)
+    return tuple(
+        sale
+        for sale in sales
+        if tickets_for[sale.seat] > 1 or with_replacement(sale.request, old, new).replaced_by is None
+    )
 
 
 def with_replacement(request: Request, old: State, new: State) -> Request:
@@ -64,8 +70,9 @@ def with_replacement(request: Request, old: State, new: State) -> Request:
     value = new.machine.data.get(key)
     if value is None or value == order.customer:
         return request
-    if request.entry is None:
-        knows_the_sale = old.machine.data.get(key) == order.customer
-    else:
-        knows_the_sale = request.is_committed and request.index < new.last_applied and request.is_in(new.log)
+    knows_the_sale = old.machine.data.get(key) == order.customer
+    if request.entry is not None:
+        has_just_applied_it = old.last_applied < request.index
+        is_in_its_past = request.index < new.last_applied and request.is_in(new.log)
+        knows_the_sale = is_in_its_past and (knows_the_sale or has_just_applied_it)
     return replace(request, replaced_by=shortened(str(value))) if knows_the_sale else request

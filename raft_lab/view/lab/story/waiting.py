@@ -91,16 +91,14 @@ def _claim_answer(request: Request, sender: str, unclaimed: list[Answer]) -> App
 
 def _is_answer_to(request: Request, answer: Applied | ReadDone, sender: str) -> bool:
     """Return whether the client hears this answer."""
-    if request.is_cut_off:
-        return False
     command = request.command
-    if isinstance(answer, ReadDone):
-        return command is None and sender == request.server and answer.id == request.address
-    if command is None:
+    if command and request.address:  # a program names only the client, and any server may answer
+        return isinstance(answer, Applied) and answer.command.client == request.address
+    if request.is_cut_off or sender != request.server:
         return False
-    if request.address:  # a program names only the client, and any server may answer
-        return answer.command.client == request.address
-    if sender != request.server or answer.index != request.index:
+    if isinstance(answer, ReadDone):
+        return command is None and answer.id == request.address
+    if command is None or answer.index != request.index:
         return False
     if request.entry is None:
         return answer.command.op == command.op
