@@ -1,28 +1,20 @@
-/**
- * One log entry as a cell: its term, its command, and whether it is committed, applied, on disk, and the same as the
- * leader's.
- */
+/** The cells of one log: its snapshot, its runs of entries and its single entries, each with a slip and with words. */
 
-import { make, markup } from "../common/dom.js";
+import { markup } from "../common/dom.js";
 import { hueOf } from "../common/theme.js";
-import { shortConfiguration } from "./short_configuration.js";
+import { rangeText } from "./log_columns.js";
+import { entrySlipPart, runSlipPart, slipSize, snapshotSlipPart } from "./log_slips.js";
 
-/** How many of the latest entries of each log are measured. Longer logs scroll anyway. */
-const ENTRIES_MEASURED = 24;
-/** A command with more letters than this may not fit into its cell. */
-const ALWAYS_FITS = 7;
-const TAIL_LENGTH = 3;
-
+/** @typedef {import("./log_columns.js").Column} Column */
 /**
- * The log that a cell belongs to, and what it is compared with.
- * @typedef {object} LogContext
+ * A log, and how to show it.
+ * @typedef {object} Shelf
  * @property {Server} server
  * @property {Server | undefined} before the server before this step, if the step changed it
- * @property {Server | undefined} leader the leader, if it is another server
- * @property {Server[]} servers all servers
+ * @property {boolean} isLarge
+ * @property {number} threatened the index of the entry that is about to be overwritten, or 0
+ * @property {number} chosen the index of the entry that the user is reading, or 0
  */
-
-/** @typedef {{isCommitted: boolean, isApplied: boolean, differs: boolean, isOnlyInMemory: boolean}} EntryState */
 
 /**
  * The latest description of each entry's cell, so that `fill` can skip the cells that stay the same.
@@ -30,43 +22,21 @@ const TAIL_LENGTH = 3;
  */
 const describedCells = new WeakMap();
 
-/** Measures texts in the font of the cells. */
-const measuringCanvas = make("canvas").getContext("2d");
-if (measuringCanvas) measuringCanvas.font = "10.5px system-ui, sans-serif";
-
 /**
- * @param {number} index
- * @param {Entry} entry
- * @param {LogContext} context
+ * @param {Column[]} columns
+ * @param {Shelf} shelf
  */
-export function cellPart(index, entry, context) {
-  const state = stateOf(index, entry, context);
-  const change = changeOf(index, entry, context);
-  const title = `index ${index}, term ${entry.term}: ${entry.text} (${stateWords(state)})`;
-  const cacheKey = `${change} ${title}`;
-  const cached = describedCells.get(entry);
-  if (cached?.cacheKey === cacheKey) return cached.part;
-
-  const { head, tail } = splitOffTail(cellText(entry));
-  const classes = [
-    "rl-cell",
-    state.isCommitted && "rl-committed",
-    state.differs && "rl-differs",
-    state.isOnlyInMemory && "rl-in-memory",
-  ];
-  const part = markup`
-    <div class=${classes} role="cell" style="--rl-index:${index}" title=${title} data-hue=${hueOf(entry.term)}
-      data-kind=${entry.kind} data-changed=${change}>
-      <span class="rl-cell-term">${entry.term}</span>
-      <span class="rl-cell-flag">${flagOf(state)}</span>
-      <span class="rl-cell-text"><span>${head}</span><span>${tail}</span></span>
-    </div>`;
-  describedCells.set(entry, { cacheKey, part });
-  return part;
+export function cellParts(columns, shelf) {
+  const { log, first_index } = shelf.server;
+  const compacted = columns.filter(({ last }) => last < first_index);
+  const filled = columns.filter(({ first, last }) => log[first] && log[last]);
+  return markup`
+    ${compacted.length > 0 && snapshotCell(compacted, shelf)}
+    ${filled.map((column) => (column.first === column.last ? entryCell(column, shelf) : runCell(column, shelf)))}`;
 }
 
 /**
- * Return the server and the index of the cell around an element, or undefined if it is in no cell.
+ * Return the server and the index of the single entry around an element, or undefined if it is in none.
  * @param {Element} target
  */
 export function cellAround(target) {
@@ -74,120 +44,132 @@ export function cellAround(target) {
   const element = target.closest(".rl-cell");
   if (!element) return undefined;
   const server = element.closest("[data-about]")?.getAttribute("data-about");
-  return { element, server, index: Number(element.style.getPropertyValue("--rl-index")) };
+  return { element, server, index: Number(element.dataset.index) };
 }
 
 /**
- * Return the width of the longest command in these logs, in pixels.
- * @param {Server[]} servers
- */
-export function widestText(servers) {
-  const latestEntries = servers.flatMap(({ log }) => Object.values(log).slice(-ENTRIES_MEASURED));
-  const texts = latestEntries.filter(({ kind }) => kind !== "no-op").map(cellText);
-  const widths = texts.map((text) => measuringCanvas?.measureText(text).width ?? 0);
-  return Math.ceil(Math.max(0, ...widths));
-}
-
-/**
+ * Say all that a server has at an index.
+ * @param {Server} server
  * @param {number} index
- * @param {Entry} entry
- * @param {LogContext} context
- * @returns {EntryState}
  */
-function stateOf(index, entry, { server, leader, servers }) {
-  return {
-    isCommitted: index <= server.commit_index,
-    isApplied: index <= server.last_applied,
-    differs: leader !== undefined && differsFromLeader(index, entry, leader, servers),
-    isOnlyInMemory: index > (server.durable_index ?? server.last_index),
-  };
+export function entryWords(server, index) {
+  if (index < server.first_index) return snapshotWords(server);
+  const entry = server.log[index];
+  if (!entry) return `no entry ${index}`;
+  const term = entry.term > 0 ? `, term ${entry.term}` : "";
+  const what = entry.kind === "configuration" ? `members ${entry.text}` : entry.text;
+  const state = [stateWords(server, index), index <= server.last_applied && "applied", entry.outcome];
+  return `entry ${index}${term}: ${what} (${state.filter(Boolean).join(", ")})`;
 }
 
-/** @param {EntryState} state */
-function stateWords({ isCommitted, isApplied, differs, isOnlyInMemory }) {
-  const words = [isCommitted ? "committed" : "uncommitted"];
-  if (isApplied) words.push("applied");
-  if (differs) words.push("differs from the leader");
-  if (isOnlyInMemory) words.push("not on disk yet");
-  return words.join(", ");
+/**
+ * @param {Column} column
+ * @param {Shelf} shelf
+ */
+function entryCell({ first: index, left, width, form }, shelf) {
+  const { server, isLarge } = shelf;
+  const entry = server.log[index];
+  const words = entryWords(server, index);
+  const change = changeOf(index, shelf);
+  const isThreatened = index === shelf.threatened;
+  const isChosen = index === shelf.chosen;
+  const cacheKey = [left, width, form, isLarge, change, isThreatened, isChosen, words].join();
+  const cached = describedCells.get(entry);
+  if (cached?.cacheKey === cacheKey) return cached.part;
+
+  const state = stateOf(server, index);
+  const shape = { width, isFull: form === "full", isLarge };
+  const part = markup`
+    <div key="${index} ${entry.term}" class="rl-cell" role="cell" style="left:${left}px" title=${words}
+      aria-label=${words} aria-current=${isChosen} data-index=${index} data-term=${entry.term}
+      data-hue=${hueOf(entry.term)} data-kind=${entry.kind} data-form=${form} data-committed=${state.isCommitted}
+      data-in-memory=${!state.isOnDisk} data-changed=${change} data-threatened=${isThreatened}>
+      ${picturePart(shape, entrySlipPart(entry, state, shape, isThreatened))}
+    </div>`;
+  describedCells.set(entry, { cacheKey, part });
+  return part;
 }
 
-/** @param {EntryState} state */
-function flagOf({ differs, isApplied }) {
-  if (differs) return "≠";
-  return isApplied ? "✓" : "";
+/**
+ * @param {Column} column
+ * @param {Shelf} shelf
+ */
+function runCell({ first, last, left, width }, { server, isLarge }) {
+  const [firstTerm, lastTerm] = [server.log[first].term, server.log[last].term];
+  const hasOneTerm = firstTerm === lastTerm;
+  const terms = lastTerm > 0 ? `, ${hasOneTerm ? "term" : "terms"} ${rangeText(firstTerm, lastTerm)}` : "";
+  const words = `entries ${rangeText(first, last)}${terms} (${stateWords(server, last)})`;
+  const state = stateOf(server, last);
+  const shape = { width, isFull: false, isLarge };
+  return markup`
+    <div key="run ${first}" class="rl-run" role="cell" style="left:${left}px" title="${words}. Click to read them."
+      aria-label=${words} data-first=${first} data-index=${last} data-hue=${hueOf(hasOneTerm ? lastTerm : 0)}
+      data-committed=${state.isCommitted} data-in-memory=${!state.isOnDisk}>
+      ${picturePart(shape, runSlipPart(last - first + 1, [firstTerm, lastTerm], state, shape))}
+    </div>`;
+}
+
+/**
+ * @param {Column[]} columns those that the snapshot replaces
+ * @param {Shelf} shelf
+ */
+function snapshotCell(columns, { server, isLarge, chosen }) {
+  const { left } = columns[0];
+  const lastColumn = columns[columns.length - 1];
+  const replaced = server.first_index - 1;
+  const snapshot = server.snapshot ?? { index: replaced, term: 0, configuration: "" };
+  const shape = { width: lastColumn.left + lastColumn.width - left, isFull: true, isLarge };
+  const words = snapshotWords(server);
+  return markup`
+    <div key="snapshot" class="rl-compacted" role="cell" style="left:${left}px" title=${words} aria-label=${words}
+      aria-current=${chosen > 0 && chosen <= replaced} data-index=${replaced} data-hue=${hueOf(snapshot.term)}>
+      ${picturePart(shape, snapshotSlipPart(replaced, snapshot, shape))}
+    </div>`;
+}
+
+/**
+ * @param {import("./log_slips.js").SlipShape} shape
+ * @param {Content[]} slip
+ */
+function picturePart({ width, isLarge }, slip) {
+  const { height } = slipSize(isLarge);
+  return markup`
+    <svg class="rl-art" width=${width} height=${height} viewBox="${-width / 2} ${-height / 2} ${width} ${height}"
+      aria-hidden="true">${slip}</svg>`;
+}
+
+/** @param {Server} server */
+function snapshotWords({ first_index, snapshot }) {
+  const words = `a snapshot replaces ${first_index === 2 ? "entry" : "entries"} ${rangeText(1, first_index - 1)}`;
+  return snapshot ? `${words} (last term ${snapshot.term}, members ${snapshot.configuration})` : words;
+}
+
+/**
+ * @param {Server} server
+ * @param {number} index
+ */
+function stateOf(server, index) {
+  return { isCommitted: index <= server.commit_index, isOnDisk: index <= (server.durable_index ?? index) };
+}
+
+/**
+ * @param {Server} server
+ * @param {number} index
+ */
+function stateWords(server, index) {
+  const { isCommitted, isOnDisk } = stateOf(server, index);
+  const words = isCommitted ? "committed" : "pending, as far as this server knows";
+  return isOnDisk ? words : `${words}, not on disk yet`;
 }
 
 /**
  * Return what the step on screen did to an entry.
  * @param {number} index
- * @param {Entry} entry
- * @param {LogContext} context
+ * @param {Shelf} shelf
  * @returns {"new" | "committed" | null}
  */
-function changeOf(index, entry, { server, before }) {
+function changeOf(index, { server, before }) {
   if (!before) return null;
-  const oldEntry = before.log[index];
-  if (!oldEntry || !isSameEntry(oldEntry, entry)) return "new";
-  const wasCommitted = index <= before.commit_index;
-  const isCommitted = index <= server.commit_index;
-  return isCommitted && !wasCommitted ? "committed" : null;
-}
-
-/**
- * @param {Entry} entry
- * @param {Entry} other
- */
-function isSameEntry(entry, other) {
-  return entry.term === other.term && entry.text === other.text;
-}
-
-/**
- * Is an entry known to differ from the leader's log?
- * @param {number} index
- * @param {Entry} entry
- * @param {Server} leader
- * @param {Server[]} servers
- */
-function differsFromLeader(index, entry, leader, servers) {
-  if (index > leader.last_index) return true;
-  if (index === leader.snapshot?.index) return entry.term !== leader.snapshot.term;
-  const leadersEntry = leader.log[index] ?? compactedEntry(index, leader, servers);
-  return leadersEntry !== undefined && !isSameEntry(leadersEntry, entry);
-}
-
-/**
- * Find an entry that the leader has compacted in the log of another server. It is the same entry if that server has
- * committed it, or has the last entry of the leader's snapshot (by Log Matching).
- * @param {number} index
- * @param {Server} leader
- * @param {Server[]} servers
- */
-function compactedEntry(index, leader, servers) {
-  const snapshot = leader.snapshot ?? { index: 0, term: 0 };
-  const witness = servers.find(({ log, commit_index }) => {
-    const agreesWithLeader = index <= commit_index || log[snapshot.index]?.term === snapshot.term;
-    return agreesWithLeader && log[index] !== undefined;
-  });
-  return witness?.log[index];
-}
-
-/**
- * Return the text of an entry for its cell, without the quotes and options of etcdctl.
- * @param {Entry} entry
- */
-function cellText({ kind, text }) {
-  if (kind === "configuration") return shortConfiguration(text);
-  return text.replace(/ --\S+|'/g, "");
-}
-
-/**
- * Split off the last letters of a command. Commands often differ at the end, so a narrow cell shortens only the head:
- * "Comm…2X".
- * @param {string} text
- */
-function splitOffTail(text) {
-  if (text.length <= ALWAYS_FITS) return { head: text, tail: "" };
-  const tailStart = Math.max(text.length - TAIL_LENGTH, text.lastIndexOf(" ") + 1);
-  return { head: text.slice(0, tailStart), tail: text.slice(tailStart) };
+  if (before.log[index]?.term !== server.log[index].term) return "new";
+  return before.commit_index < index && index <= server.commit_index ? "committed" : null;
 }

@@ -1,68 +1,37 @@
+/** The logs of all servers: a shelf for each, with its entries as slips, aligned by index. They are compact or large. */
+
+import { create, fill, make, markup, setData } from "../common/dom.js";
+import { EMPTY_FRAME, leaderOf } from "../run/cluster.js";
+import { cardPart } from "./log_cards.js";
+import { cellAround, cellParts } from "./log_cells.js";
+import { layOutLogs } from "./log_layout.js";
+import { arrivalPart, deletionPart, framePart, headingParts, progressPart } from "./log_marks.js";
+import { LogReader } from "./log_reader.js";
+import { deletionBetween, nextArrival } from "./overwrites.js";
+
+/** @typedef {import("./log_layout.js").LogLayout} LogLayout */
+/** @typedef {import("./log_layout.js").LogScene} LogScene */
 /**
- * The tab "Logs": the logs of all servers, aligned by index. Columns are as wide as the commands need, or narrower if
- * the logs would not fit. Only the visible part of a long log is drawn.
+ * @typedef {object} LogsHost
+ * @property {Parts} parts
+ * @property {(subject: {kind: "server", id: string}, card: HTMLElement) => void} onClick
+ * @property {boolean} isLarge
  */
 
-import { create, fill, make, markup, setAttribute, setData, setVisible } from "../common/dom.js";
-import { clamp, integersBetween } from "../common/numbers.js";
-import { shortName } from "../common/short_names.js";
-import { hueOf } from "../common/theme.js";
-import { logWords } from "../run/changes.js";
-import { EMPTY_FRAME, leaderOf, membershipWords, roleWords } from "../run/cluster.js";
-import { cellAround, cellPart, widestText } from "./log_cells.js";
-import { shortConfiguration } from "./short_configuration.js";
-
-/** With more columns than this, only the visible ones are drawn, and a few spare ones on each side. */
-const ALL_DRAWN_UP_TO = 200;
-const SPARE_COLUMNS = 8;
-/**
- * Up to this many columns fit without scrolling, as many as in Figure 7 of the paper. Longer logs scroll if their
- * commands need the room.
- */
-const FIT_WITHOUT_SCROLLING = 12;
-
-// Widths in pixels
-const CELL_PADDING = 12;
-const COLUMN_WIDTH = { smallest: 22, withText: 34, usual: 58, largest: 150 };
-const NAMES_WIDTH = { narrow: 112, wide: 144 };
-
-/** What the title of a cell contains if the kernel sent only the beginning of its entry. */
-const TRUNCATED = /… \([\d,]+ characters\) \(/;
-
-/**
- * @typedef {object} Columns
- * @property {number} needed how many the logs need
- * @property {number} count how many are shown; empty ones fill the rest of the tab
- * @property {number} width of each one
- * @property {number} namesWidth of the servers' names before them
- */
-/**
- * The first and the last index that are drawn.
- * @typedef {{low: number, high: number}} IndexRange
- */
+const TABLE_LABEL = "Logs of all servers by index. To read an entry in full, press Enter and use the arrow keys.";
 
 /** @implements {View} */
 export class Logs {
   /** @type {HTMLElement} */
-  #scroller = create`
-    <div class="rl-ledger-scroll" role="table" aria-label="Logs of all servers by index" tabindex="0"
-      scroll=${() => this.#onScroll()} pointerover=${(event) => this.#requestWholeText(event.target)} />`;
-  element = make("div", { class: "rl-ledger", role: "group", "aria-label": "Ledger" }, this.#scroller);
-  /**
-   * The controls that help in long logs.
-   * @type {HTMLElement}
-   */
-  tools = create`
-    <div class="rl-ledger-tools">
-      <input type="text" class="rl-input rl-jump" aria-label="Go to index" inputmode="numeric" placeholder="index"
-        spellcheck="false" change=${(event) => this.#onIndexTyped(Number(event.target.value))} />
-      <button class="rl-mode" title="go to the last committed entry"
-        click=${() => this.#scrollToHighest("commit_index")}>committed</button>
-      <button class="rl-mode" title="go to the end of the longest log"
-        click=${() => this.#scrollToHighest("last_index")}>end</button>
-    </div>`;
+  #table = create`
+    <div class="rl-ledger-table" role="table" aria-label=${TABLE_LABEL} tabindex="0"
+      click=${(event) => this.#onClick(event.target)} keydown=${(event) => this.#reader.onKey(event)}
+      pointerover=${(event) => this.#onPointerOver(event.target)} />`;
+  #sheet = make("div", { class: "rl-ledger-scroll" });
+  element = make("div", { class: "rl-ledger", role: "group", "aria-label": "Logs" }, this.#sheet);
   width = 600;
 
+  #reader;
   #frame = EMPTY_FRAME;
   /**
    * The frame of the step before.
@@ -71,14 +40,16 @@ export class Logs {
   #before;
   /** @type {ChangedFields} */
   #changed = {};
-  /** @type {Columns} */
-  #columns = { needed: 1, count: 0, width: COLUMN_WIDTH.usual, namesWidth: NAMES_WIDTH.wide };
-  /** Our copy of the scroll position. Reading it from the page would make the browser compute the layout. */
-  #scrollLeft = 0;
 
-  /** @param {Session} session */
-  constructor(session) {
+  /**
+   * @param {Session} session
+   * @param {LogsHost} host
+   */
+  constructor(session, host) {
     this.session = session;
+    this.host = host;
+    this.#reader = new LogReader(session, () => this.#paint(), this.#table);
+    this.element.append(this.#reader.element, this.#reader.announcement);
   }
 
   /**
@@ -87,230 +58,99 @@ export class Logs {
    * @param {ChangedFields} changed
    */
   update(frame, before, changed) {
-    const previouslyShown = this.#frame;
+    // Slips move only when the run goes forward by one step.
+    if (frame !== this.#frame) setData(this.element, { moves: before === this.#frame });
     this.#frame = frame;
     this.#before = before;
     this.#changed = changed;
-    this.#resizeColumns();
     this.#paint();
-    const index = indexToShow(previouslyShown, frame);
-    if (index && this.#needsScrolling) this.#scrollIntoView(index);
-  }
-
-  // Painting
-
-  #resizeColumns() {
-    this.#columns = columnsFor(Object.values(this.#frame.servers), this.width);
-    const { count, width, namesWidth } = this.#columns;
-    setVisible(this.tools, this.#needsScrolling);
-    setAttribute(this.element, "style", `--rl-columns:${count};--rl-column:${width}px;--rl-names:${namesWidth}px`);
-    setData(this.element, { bare: width < COLUMN_WIDTH.withText }); // narrower cells show only the term
-  }
-
-  /** @returns {IndexRange} */
-  #rangeToDraw() {
-    const { count, width } = this.#columns;
-    if (count <= ALL_DRAWN_UP_TO) return { low: 1, high: count };
-    const firstVisible = Math.floor(this.#scrollLeft / width);
-    const lastVisible = firstVisible + Math.ceil(this.width / width);
-    return { low: Math.max(1, firstVisible - SPARE_COLUMNS), high: Math.min(count, lastVisible + SPARE_COLUMNS) };
   }
 
   #paint() {
-    const range = this.#rangeToDraw();
-    const headings = integersBetween(range.low, range.high).map((index) =>
-      markup`<div class="rl-slot-head" role="columnheader" style="--rl-index:${index}">${index}</div>`
-    );
-    fill(this.#scroller)`
+    const frame = this.#frame;
+    this.#reader.update(frame);
+    const scene = this.#scene();
+    const layout = layOutLogs(frame, scene, Math.floor(this.width), this.host.isLarge);
+    const { width, height, headingHeight, shelfHeight, rowHeight, card } = layout;
+    const heights = `--rl-heading:${headingHeight}px;--rl-shelf:${shelfHeight}px;--rl-row:${rowHeight}px`;
+    setData(this.element, { large: layout.isLarge, hats: card.hasHat, overflows: width > this.width });
+    fill(this.#table)`
       <div class="rl-ledger-head" role="row">
-        <div class="rl-ledger-name rl-ledger-corner" role="columnheader">log index</div>
-        <div class="rl-slots">${headings}</div>
+        <div class="rl-ledger-corner" role="columnheader">The logs</div>
+        ${headingParts(layout, scene.framed)}
       </div>
-      <div role="rowgroup">${Object.keys(this.#frame.servers).map((id) => this.#rowPart(id, range))}</div>`;
+      <div role="rowgroup">${Object.keys(frame.servers).map((id) => this.#rowPart(id, layout, scene))}</div>`;
+    fill(this.#sheet)`
+      <div class="rl-ledger-sheet" style="width:${width}px;height:${height}px;${heights}">
+        ${this.#table}
+        <svg class="rl-art rl-ledger-marks" role="presentation" width=${width} height=${height}>
+          ${scene.arrival && arrivalPart(layout, scene.arrival, frame)}
+          ${scene.deletion && deletionPart(layout, scene.deletion)}
+        </svg>
+        ${framePart(layout, scene.framed)}
+      </div>
+      <p class="rl-quiet" hidden=${!layout.hasBareTerms}>The number on a narrow slip is its term.</p>`;
+  }
+
+  /** @returns {LogScene} */
+  #scene() {
+    const { isLarge, parts } = this.host;
+    const { guide, cursor } = this.session;
+    const arrival = isLarge && !guide.isOpen ? nextArrival(this.#frame) : undefined;
+    const deletion = this.#before && deletionBetween(this.#before, this.#frame);
+    const focus = guide.focus?.step === cursor ? guide.focus : undefined;
+    const overwritten = isLarge && !guide.isOpen ? (deletion ?? arrival)?.index : undefined;
+    return {
+      arrival,
+      deletion,
+      framed: (focus ? focus.index : overwritten) ?? 0,
+      chosen: this.#reader.index,
+      showsProgress: parts.has("progress"),
+    };
   }
 
   /**
    * @param {string} id
-   * @param {IndexRange} range
+   * @param {LogLayout} layout
+   * @param {LogScene} scene
    */
-  #rowPart(id, { low, high }) {
-    const { servers } = this.#frame;
-    const server = servers[id];
-    const leaderId = leaderOf(this.#frame);
-    const leader = leaderId === id ? undefined : servers[leaderId];
-    const before = this.#changed[id] ? this.#before?.servers[id] : undefined;
-    const context = { server, before, leader, servers: Object.values(servers) };
-
-    const indices = integersBetween(Math.max(low, server.first_index), Math.min(high, server.last_index));
-    const cells = indices.filter((index) => server.log[index]).map((index) =>
-      cellPart(index, server.log[index], context)
-    );
+  #rowPart(id, layout, { arrival, chosen, showsProgress }) {
+    const frame = this.#frame;
+    const server = frame.servers[id];
+    const progress = showsProgress && frame.servers[leaderOf(frame)]?.progress[id];
+    const shelf = {
+      server,
+      before: this.#changed[id] ? this.#before?.servers[id] : undefined,
+      isLarge: layout.isLarge,
+      threatened: arrival?.receiver === id ? arrival.index : 0,
+      chosen: this.#reader.server === id ? chosen : 0,
+    };
+    /** @param {any} event */
+    const onCardClicked = (event) => this.host.onClick({ kind: "server", id }, event.currentTarget);
+    const emptyShelf = markup`
+      <div key="empty" class="rl-ledger-empty" role="cell" style="left:${layout.columns[0].left}px">no entries</div>`;
     return markup`
-      <div class="rl-ledger-row" role="row" data-about=${id} data-crashed=${server.crashed}
-        data-changed=${this.#changed[id]}>
-        ${rowHeading(this.#frame, id)}
-        <div class="rl-slots" role="presentation">
-          ${snapshotPart(server)}${progressMarkers(leader?.progress[id])}${cells}
-        </div>
+      <div key=${id} class="rl-ledger-row" role="row" data-about=${id} data-crashed=${server.crashed}>
+        ${cardPart(frame, id, layout.card, onCardClicked)}
+        ${server.last_index === 0 ? emptyShelf : cellParts(layout.columns, shelf)}
+        ${progress && progressPart(layout, progress)}
       </div>`;
   }
 
   /**
-   * Ask the kernel for the whole text of the entry under the pointer if we have only its beginning.
+   * Show the entry that was clicked in full, or the last one of a run.
    * @param {Element} target
    */
-  #requestWholeText(target) {
-    const { session } = this;
+  #onClick(target) {
+    const mayBeAnAnswer = this.session.guide.isOpen && cellAround(target);
+    const index = target.closest("[data-index]")?.getAttribute("data-index");
+    const server = target.closest("[data-about]")?.getAttribute("data-about");
+    if (index && server && !mayBeAnAnswer) this.#reader.open(server, Number(index));
+  }
+
+  /** @param {Element} target */
+  #onPointerOver(target) {
     const cell = cellAround(target);
-    if (!cell || session.isReadOnly || !TRUNCATED.test(cell.element.title)) return;
-    session.link.send({ do: "read", step: session.cursor, server: cell.server, index: cell.index });
+    if (cell?.server) this.#reader.requestWholeText(cell.server, cell.index);
   }
-
-  // Scrolling
-
-  get #needsScrolling() {
-    const { needed, width, namesWidth } = this.#columns;
-    return namesWidth + needed * width > this.width;
-  }
-
-  #onScroll() {
-    this.#scrollLeft = this.#scroller.scrollLeft;
-    if (this.#columns.count > ALL_DRAWN_UP_TO) this.#paint();
-  }
-
-  /** @param {number} index */
-  #onIndexTyped(index) {
-    if (index > 0) this.#centreOn(index);
-  }
-
-  /** @param {"commit_index" | "last_index"} field */
-  #scrollToHighest(field) {
-    const indices = Object.values(this.#frame.servers).map((server) => server[field]);
-    this.#centreOn(Math.max(1, ...indices));
-  }
-
-  /** @param {number} index */
-  #centreOn(index) {
-    const { count, width, namesWidth } = this.#columns;
-    const middleOfColumn = (Math.min(index, count) - 0.5) * width;
-    this.#scrollTo(middleOfColumn - (this.width - namesWidth) / 2);
-    this.#paint();
-  }
-
-  /**
-   * Scroll as little as possible to show a column together with its two neighbours.
-   * @param {number} index
-   */
-  #scrollIntoView(index) {
-    const { width, namesWidth } = this.#columns;
-    const columnStart = (index - 1) * width; // indices begin at 1
-    const columnEnd = columnStart + width;
-    const visibleWidth = this.width - namesWidth;
-    // The scroll positions that put a neighbour at an edge
-    const atLeftEdge = columnStart - width;
-    const atRightEdge = columnEnd + width - visibleWidth;
-    if (this.#scrollLeft > atLeftEdge) this.#scrollTo(atLeftEdge);
-    else if (this.#scrollLeft < atRightEdge) this.#scrollTo(atRightEdge);
-  }
-
-  /** @param {number} left */
-  #scrollTo(left) {
-    this.#scrollLeft = Math.max(0, left);
-    this.#scroller.scrollLeft = this.#scrollLeft;
-  }
-}
-
-/**
- * Choose the width of the columns, and fill the tab with them even if the logs are short.
- * @param {Server[]} servers
- * @param {number} tabWidth
- * @returns {Columns}
- */
-function columnsFor(servers, tabWidth) {
-  // A leader needs one more column, for the markers of next_index.
-  const lengths = servers.map(({ role, last_index }) => (role === "leader" ? last_index + 1 : last_index));
-  const needed = Math.max(1, ...lengths);
-  const idealWidth = clamp(widestText(servers) + CELL_PADDING, COLUMN_WIDTH.usual, COLUMN_WIDTH.largest);
-  const smallestWidth = needed > FIT_WITHOUT_SCROLLING ? COLUMN_WIDTH.usual : COLUMN_WIDTH.smallest;
-  const namesWidth = NAMES_WIDTH.wide + needed * idealWidth <= tabWidth ? NAMES_WIDTH.wide : NAMES_WIDTH.narrow;
-  const room = tabWidth - namesWidth;
-  const width = clamp(Math.floor(room / needed), smallestWidth, idealWidth);
-  const count = Math.max(needed, Math.floor(room / width));
-  return { needed, count, width, namesWidth };
-}
-
-/**
- * Return the end of the longest log that has changed on screen, or 0 if none has. Of the servers that are new on
- * screen, only the leader counts.
- * @param {Frame} previouslyShown
- * @param {Frame} frame
- */
-function indexToShow(previouslyShown, frame) {
-  let index = 0;
-  for (const [id, server] of Object.entries(frame.servers)) {
-    const old = previouslyShown.servers[id];
-    const isOfInterest = old ? logWords(old, server) !== "" : id === leaderOf(frame);
-    if (isOfInterest) index = Math.max(index, server.last_index);
-  }
-  return index;
-}
-
-/**
- * Describe a server's name, role, term and vote. Its membership replaces the vote if it is not a normal voter.
- * @param {Frame} frame
- * @param {string} id
- */
-function rowHeading(frame, id) {
-  const { servers } = frame;
-  const { term, voted_for } = servers[id];
-  const role = roleWords(frame, id);
-  const vote = voted_for ? `voted ${shortName(servers, voted_for)}` : "no vote";
-  const title = voted_for ? `voted for ${voted_for} in term ${term}` : `has not voted in term ${term}`;
-  const detail = membershipWords(frame, id) || vote;
-  return markup`
-    <div class="rl-ledger-name" role="rowheader">
-      <strong title=${id}>${shortName(servers, id)}</strong>
-      <span class="rl-badge" data-role=${role}>${role}</span>
-      <span class="rl-ledger-facts" title=${title}>
-        <span class="rl-fact-term">term ${term}</span> · <span class="rl-fact-vote">${detail}</span>
-      </span>
-    </div>`;
-}
-
-/**
- * Describe what the leader knows about a log.
- * @param {Progress | undefined} progress
- */
-function progressMarkers(progress) {
-  const { next_index = 0, match_index = 0 } = progress ?? {};
-  return markup`
-    <span class="rl-next" title="next_index: the entry that the leader will send next" hidden=${!next_index}
-      style="--rl-index:${next_index}">▲</span>
-    <span class="rl-match" title="match_index: the last entry that the leader knows is stored here"
-      hidden=${!match_index} style="--rl-index:${match_index}">●</span>`;
-}
-
-/**
- * Describe the compacted part of a log with the snapshot that replaces it. It is hidden if nothing is compacted.
- * @param {Server} server
- */
-function snapshotPart(server) {
-  const columns = server.first_index - 1;
-  const snapshot = server.snapshot ?? { index: columns, term: 0, configuration: "" }; // term 0 has no colour
-  const { index, term, configuration } = snapshot;
-  const title = `compacted into a snapshot up to entry ${index} of term ${term}; members ${configuration}`;
-  return markup`
-    <div class="rl-compacted" title=${title} hidden=${columns === 0} style="--rl-index:1;--rl-span:${columns}"
-      data-hue=${hueOf(term)}>${snapshotLabel(snapshot, columns)}</div>`;
-}
-
-/**
- * Say as much about a snapshot as fits into the columns that it covers.
- * @param {Snapshot} snapshot
- * @param {number} columns
- */
-function snapshotLabel({ index, term, configuration }, columns) {
-  if (columns <= 1) return `snap ${index}`;
-  if (columns <= 3) return `snapshot ${index}, term ${term}`;
-  return `snapshot ${index}, term ${term}, members ${shortConfiguration(configuration)}`;
 }

@@ -25,6 +25,29 @@ export function shortConfiguration(text) {
 }
 
 /**
+ * Return "S1–S3", or "S1–S3 + learner S4", or "S1–S3 → S3–S5" for a joint configuration.
+ * @param {string} text as Python prints it
+ */
+export function membersText(text) {
+  const configuration = parseConfiguration(text);
+  if (!configuration) return text;
+  const { old, voters, learners } = configuration;
+  let result = namesText(voters);
+  if (isJoint(configuration)) result = `${namesText(old)} → ${result}`;
+  if (learners.length) result += ` + ${learners.length === 1 ? "learner" : "learners"} ${namesText(learners)}`;
+  return result;
+}
+
+/**
+ * Return "S1–S3, S5". Other names than S1, S2, … are written out.
+ * @param {string[]} names
+ */
+function namesText(names) {
+  if (!names.every((name) => NUMBERED_SERVER.test(name))) return names.join(", ");
+  return numberRanges(names).replaceAll(/\d+/g, "S$&").replaceAll(",", ", ");
+}
+
+/**
  * Return "1–3,5" for S1, S2, S3 and S5.
  * @param {string[]} names
  */

@@ -186,7 +186,7 @@ export class SpaceTime {
       .filter((arrow) => this.#showsHeartbeats || !arrow.isHeartbeat);
     fill(this.#scroller)`
       <div class="rl-st-names" aria-hidden="true">${this.#laneNames()}</div>
-      <svg class="rl-st" role="img" aria-label="${events.length} steps on ${this.#laneYs.size} lanes" width=${width}
+      <svg class="rl-st rl-art" role="img" aria-label="${events.length} steps on ${this.#laneYs.size} lanes" width=${width}
         height=${layout.bottom} click=${(event) => this.#onClick(event)}>
         <rect class="rl-st-now" x=${this.#x(this.#cursorDepth) - STEP_WIDTH / 2} y="0" width=${STEP_WIDTH}
           height=${layout.bottom} />

@@ -3,22 +3,24 @@
  */
 
 import { markup } from "../common/dom.js";
-import { CROWN, messageShapePart } from "../common/icons.js";
 import { clamp, degrees, translation } from "../common/numbers.js";
 import { hueOf } from "../common/theme.js";
+import { CROWN } from "../art/signs.js";
+import { tokenPart } from "../art/tokens.js";
 import { NOT_YET } from "./causality.js";
 
 // Lengths in pixels
 export const STEP_WIDTH = 27;
 export const AXIS_HEIGHT = 18;
-export const BAR_ROW_HEIGHT = 15;
-const LETTER_WIDTH = 6;
+export const BAR_ROW_HEIGHT = 19;
+const LETTER_WIDTH = 7.2;
 const GAP_AT_ARROWHEAD = 4;
 
 /** How much of the way to its receiver's lane an arrow covers if its message has not arrived. */
 const UNFINISHED_FRACTION = 0.62;
 /** Where the symbol of a message is on its arrow. */
 const SYMBOL_FRACTION = 0.42;
+const TOKEN_SCALE = 0.56;
 
 /**
  * The shapes of events at servers, by verb.
@@ -59,8 +61,8 @@ export function spotPart(event, layout, tape) {
       <title>Step ${id}: ${tape.step(id).sentence}</title>
       <path class="rl-st-rule" d=${figure === "line" && `M0 0V${layout.bottom - AXIS_HEIGHT + 4}`} />
       <path class="rl-st-dot" d=${figure === "spot" && (SPOT_SHAPES[verb] ?? SMALL_RING)} />
-      <path class="rl-crown" d=${marks.includes("leader") && CROWN} transform="translate(0 -14) scale(0.55)" />
-      <text class=${["rl-st-tick", isBroken && "rl-st-broken"]} y="16">
+      <path class="rl-st-crown" d=${marks.includes("leader") && CROWN} transform="translate(0 -14) scale(0.55)" />
+      <text class=${["rl-st-tick", isBroken && "rl-st-broken"]} y="19">
         ${isBroken ? "✗ broken" : commitLabel(event, tape.frame(id))}
       </text>
     </g>`;
@@ -106,9 +108,17 @@ export function arrowPart(arrow, layout) {
       <path class="rl-st-line" d="M${start.x.toFixed(1)} ${start.y}L${end.x.toFixed(1)} ${end.y.toFixed(1)}" />
       <path class="rl-st-head" d=${isLost ? CROSS : ARROWHEAD}
         transform="${translation(end)} rotate(${angle.toFixed(1)})" />
-      <g transform="${translation(symbol)} scale(0.52)">${messageShapePart(message)}</g>
-      <text class="rl-st-label" x=${(symbol.x + 8).toFixed(1)} y=${(symbol.y + 3.5).toFixed(1)}>${message.label}</text>
+      <g transform="${translation(symbol)} scale(${TOKEN_SCALE})">${wordlessTokenPart(message)}</g>
+      <text class="rl-st-label" x=${(symbol.x + 11).toFixed(1)} y=${(symbol.y + 4).toFixed(1)}>${message.label}</text>
     </g>`;
+}
+
+/**
+ * Describe a message's token without the verb of its command, which would be too small to read.
+ * @param {Message} message
+ */
+function wordlessTokenPart(message) {
+  return tokenPart(message.cargo?.main.customer ? message : { ...message, cargo: undefined });
 }
 
 /**
@@ -207,10 +217,10 @@ export function barPart(operation, layout) {
   return markup`
     <g class=${classes}>
       <title>${barTitle(operation)}</title>
-      <rect height="12" rx="2.5" x=${x.toFixed(1)} y=${y} width=${width.toFixed(1)} />
-      <text x=${(x + indent + 5).toFixed(1)} y=${y + 9.5}>${barText(operation, width - indent - 8)}</text>
+      <rect height="16" rx="5" x=${x.toFixed(1)} y=${y} width=${width.toFixed(1)} />
+      <text x=${(x + indent + 5).toFixed(1)} y=${y + 12.3}>${barText(operation, width - indent - 8)}</text>
       <path class="rl-st-point" d=${hasEffect && DIAMOND}
-        transform="translate(${diamondX.toFixed(1)} ${y + 6})" />
+        transform="translate(${diamondX.toFixed(1)} ${y + 8})" />
     </g>`;
 }
 

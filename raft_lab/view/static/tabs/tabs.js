@@ -1,4 +1,4 @@
-/** The tabs beside the ring. Only the open tab is painted, and the tab that the user chose last opens next time. */
+/** The tabs below the stage. Only the open tab is painted, and the tab that the user chose last opens next time. */
 
 import { fill, followWidth, make, markup, setVisible, uniqueId } from "../common/dom.js";
 import { consume, horizontalDirection } from "../common/keyboard.js";
@@ -8,9 +8,11 @@ import { Logs } from "./logs.js";
 import { SpaceTime } from "./spacetime.js";
 import { StoreView } from "./store.js";
 
+/** @typedef {import("./logs.js").LogsHost} LogsHost */
+
 /**
  * Every tab, from left to right. The browser remembers a tab by its name.
- * @type {{name: string, label: string, View: new (session: Session) => View}[]}
+ * @type {{name: string, label: string, View: new (session: Session, host: LogsHost) => View}[]}
  */
 const TABS = [
   { name: "logs", label: "Logs", View: Logs },
@@ -25,6 +27,9 @@ const STORAGE_KEY = "raft_lab view";
 
 export class Tabs {
   element = make("section", { class: "rl-views" });
+  /** The logs at full size, which the lab shows in place of the floor. */
+  largeLogs = make("div", { class: "rl-large-logs", hidden: "" });
+  #largeView;
   #id = uniqueId("rl");
   /** The name of the open tab. */
   #current;
@@ -37,16 +42,42 @@ export class Tabs {
   /**
    * @param {Session} session
    * @param {Parts} parts
+   * @param {LogsHost["onClick"]} [onClick] takes a click on a server's card in the logs
    */
-  constructor(session, parts) {
+  constructor(session, parts, onClick = () => {}) {
     this.parts = parts;
     this.#current = parts.showsAll ? rememberedTab() : DEFAULT_TAB;
-    this.views = new Map(TABS.map(({ name, View }) => [name, new View(session)]));
+    this.views = new Map(TABS.map(({ name, View }) => [name, new View(session, { parts, onClick, isLarge: false })]));
+    this.#largeView = new Logs(session, { parts, onClick, isLarge: true });
+    this.largeLogs.append(this.#largeView.element);
     this.element.addEventListener("keydown", (event) => this.#onKey(event));
-    this.close = followWidth(this.element, (width) => {
+    const stopFollowingTabs = followWidth(this.element, (width) => {
       for (const view of this.views.values()) view.width = width;
       this.repaintView();
     });
+    const stopFollowingLargeLogs = followWidth(this.largeLogs, (width) => {
+      this.#largeView.width = width;
+      this.repaintView();
+    });
+    this.close = () => {
+      stopFollowingTabs();
+      stopFollowingLargeLogs();
+    };
+  }
+
+  /**
+   * Show the logs at full size in `largeLogs`, or in their tab.
+   * @param {boolean} isLarge
+   */
+  setLarge(isLarge) {
+    if (isLarge === this.#isLarge) return;
+    setVisible(this.largeLogs, isLarge);
+    if (!isLarge) this.#current = DEFAULT_TAB;
+    this.#paint();
+  }
+
+  get #isLarge() {
+    return !this.largeLogs.hidden;
   }
 
   /**
@@ -62,13 +93,15 @@ export class Tabs {
 
   /** Show the same step again, because the branch has grown beyond it, or the width has changed. */
   repaintView() {
-    if (this.#step && !this.element.hidden) this.views.get(this.#current)?.update(...this.#step);
+    if (!this.#step) return;
+    if (this.#isLarge) this.#largeView.update(...this.#step);
+    if (!this.element.hidden) this.views.get(this.#current)?.update(...this.#step);
   }
 
   /** Return the names of the tabs that the notebook chose and that have something to show at this step. */
   #availableTabs() {
     const [frame] = this.#step ?? [];
-    const chosen = TAB_NAMES.filter((name) => this.parts.has(name));
+    const chosen = TAB_NAMES.filter((name) => this.parts.has(name) && !(name === "logs" && this.#isLarge));
     if (!frame) return chosen;
     return chosen.filter((name) => this.views.get(name)?.fits?.(frame) ?? true); // a view without `fits` always fits
   }

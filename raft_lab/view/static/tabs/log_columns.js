@@ -1,0 +1,247 @@
+/**
+ * Fit the columns of the logs into a width. Entries that all logs agree on shrink first, and then merge into runs.
+ * Entries that are pending, or in which logs differ, stay large as long as possible.
+ */
+
+import { integersBetween } from "../common/numbers.js";
+
+/**
+ * One index, or a run of several. In a run, each server has all entries or none, and all are in the same state.
+ * @typedef {object} Column
+ * @property {number} first
+ * @property {number} last
+ * @property {"full" | "small" | "tiny"} form
+ * @property {number} interest one of `INTEREST`
+ * @property {number} fullWidth what it needs in the form "full"
+ * @property {number} left
+ * @property {number} width
+ */
+/**
+ * @typedef {object} ColumnWishes
+ * @property {number} left where the first column begins
+ * @property {number} right where the last one must end
+ * @property {number} gap between two columns
+ * @property {number[]} pinned the indices that users are looking at
+ * @property {Map<number, number>} lanes the room to leave free after some of the pinned indices
+ * @property {(index: number) => number} fullWidthOf
+ */
+
+const INTEREST = { settled: 0, pending: 1, differing: 2, pinned: 3 };
+/** No more columns than this can be full in any lab, so the others need not be measured. */
+const MOST_FULL = 10;
+/** In logs longer than those of Figure 7, the latest entry stays large, whatever has to merge for it. */
+const LONG_LOG = 12;
+
+// Widths in pixels
+const WIDTH = { tiny: 23, small: 58, run: 92, roomy: 124, narrowestFull: 168 };
+const SNAPSHOT_WIDTH = { full: 200, small: 92, tiny: 66 };
+const DIGIT_WIDTH = 7.7;
+
+/**
+ * Return the columns from left to right. They overrun the width only if even the tiniest ones cannot fit.
+ * @param {Server[]} servers
+ * @param {ColumnWishes} wishes
+ */
+export function columnsFor(servers, wishes) {
+  const fitting = new Fitting(servers, wishes);
+  const { settled, differing, pinned } = INTEREST;
+  fitting.shrink("small", settled);
+  fitting.merge(settled, { acrossTerms: true });
+  fitting.trimLongTexts();
+  fitting.shrink("small", differing);
+  fitting.merge(differing, { acrossTerms: false });
+  fitting.shrink("tiny", differing);
+  fitting.merge(differing, { acrossTerms: true });
+  fitting.shrink("small", pinned);
+  fitting.shrink("tiny", pinned);
+  return fitting.placedColumns();
+}
+
+/**
+ * Return the column that contains an index.
+ * @param {Column[]} columns
+ * @param {number} index
+ */
+export function columnAt(columns, index) {
+  return columns.find(({ first, last }) => first <= index && index <= last);
+}
+
+/**
+ * Return "3" or "3–7".
+ * @param {number} first
+ * @param {number} last
+ */
+export function rangeText(first, last) {
+  return first === last ? String(first) : `${first}–${last}`;
+}
+
+/** Columns on their way to fitting. Each way of saving room stops as soon as they fit. */
+class Fitting {
+  /** @type {Column[]} */
+  #columns;
+  /** How many pixels too wide the columns are. */
+  #excess;
+
+  /**
+   * @param {Server[]} servers
+   * @param {ColumnWishes} wishes
+   */
+  constructor(servers, wishes) {
+    this.servers = servers;
+    this.wishes = wishes;
+    this.borders = bordersOf(servers, wishes.pinned);
+    this.hasSnapshots = servers.some((server) => server.first_index > 1);
+    this.#columns = separateColumns(servers, this.borders, wishes.pinned);
+    for (const column of this.#leastInterestingFirst().slice(-MOST_FULL)) {
+      if (column.first !== column.last) continue;
+      column.form = "full";
+      column.fullWidth = wishes.fullWidthOf(column.first);
+    }
+    if (servers.every((server) => server.first_index > 1)) this.#columns[0].form = "full";
+    for (const column of this.#columns) column.width = this.#widthOf(column);
+    const needed = sum(this.#columns.map(({ width }) => width + wishes.gap)) + sum([...wishes.lanes.values()]);
+    this.#excess = wishes.left + needed - wishes.gap - wishes.right;
+  }
+
+  /**
+   * @param {"small" | "tiny"} form
+   * @param {number} highestInterest
+   */
+  shrink(form, highestInterest) {
+    if (this.#excess <= 0) return;
+    for (const column of this.#leastInterestingFirst()) {
+      if (this.#excess <= 0 || column.interest > highestInterest) return;
+      if (column.form !== "tiny") column.form = form;
+      this.#resize(column);
+    }
+  }
+
+  trimLongTexts() {
+    for (const column of this.#columns) {
+      if (this.#excess <= 0) return;
+      if (column.fullWidth <= WIDTH.narrowestFull) continue;
+      column.fullWidth = Math.max(WIDTH.narrowestFull, column.fullWidth - this.#excess);
+      this.#resize(column);
+    }
+  }
+
+  /**
+   * Merge neighbours into runs, beginning with the oldest.
+   * @param {number} highestInterest
+   * @param {{acrossTerms: boolean}} options
+   */
+  merge(highestInterest, { acrossTerms }) {
+    const [oldest, ...others] = this.#columns;
+    const merged = [oldest];
+    for (const column of others) {
+      const run = merged[merged.length - 1];
+      const mayMerge = this.#excess > 0 && Math.max(run.interest, column.interest) <= highestInterest &&
+        !this.borders.has(run.last) && (acrossTerms || !this.#beginsTerm(column.first));
+      if (mayMerge) {
+        run.last = column.last;
+        this.#excess -= column.width + this.wishes.gap;
+        this.#resize(run);
+      } else {
+        merged.push(column);
+      }
+    }
+    this.#columns = merged;
+  }
+
+  /** Share what room is left among the small columns, and return all with their places. */
+  placedColumns() {
+    const { gap, lanes } = this.wishes;
+    const shrunk = this.#columns.filter(({ form }) => form !== "full");
+    const share = Math.max(0, Math.floor(-this.#excess / shrunk.length));
+    for (const column of shrunk) column.width = Math.max(column.width, Math.min(WIDTH.roomy, column.width + share));
+    let { left } = this.wishes;
+    for (const column of this.#columns) {
+      column.left = left;
+      left += column.width + gap + (lanes.get(column.last) ?? 0);
+    }
+    return this.#columns;
+  }
+
+  /** Sorting is stable, so older columns come before newer ones that are as interesting. */
+  #leastInterestingFirst() {
+    return this.#columns.toSorted((a, b) => a.interest - b.interest);
+  }
+
+  /** @param {number} index */
+  #beginsTerm(index) {
+    return this.servers.some(({ log }) => log[index]?.term !== log[index - 1]?.term);
+  }
+
+  /** @param {Column} column */
+  #resize(column) {
+    const width = this.#widthOf(column);
+    this.#excess += width - column.width;
+    column.width = width;
+  }
+
+  /** @param {Column} column */
+  #widthOf({ first, last, form, fullWidth }) {
+    const forSnapshot = first === 1 && this.hasSnapshots ? SNAPSHOT_WIDTH[form] : 0;
+    if (form === "full") return Math.max(forSnapshot, fullWidth);
+    if (form === "small") return Math.max(forSnapshot, first === last ? WIDTH.small : WIDTH.run);
+    const forHeading = Math.ceil(rangeText(first, last).length * DIGIT_WIDTH);
+    return Math.max(forSnapshot, forHeading, WIDTH.tiny);
+  }
+}
+
+/**
+ * Return the indices at which a run must end, because the next entry is in another state at some server.
+ * @param {Server[]} servers
+ * @param {number[]} pinned
+ */
+function bordersOf(servers, pinned) {
+  const ofServers = servers.flatMap((server) => [
+    server.first_index - 1,
+    server.last_index,
+    Math.min(server.commit_index, server.last_index),
+    Math.min(server.durable_index ?? 0, server.last_index),
+  ]);
+  return new Set([...ofServers, ...pinned.flatMap((index) => [index - 1, index])].filter((index) => index > 0));
+}
+
+/**
+ * Return a small column for each index. Indices that no log contains share a column from the start.
+ * @param {Server[]} servers
+ * @param {Set<number>} borders
+ * @param {number[]} pinned
+ */
+function separateColumns(servers, borders, pinned) {
+  const ends = borders.size ? [...borders].sort((a, b) => a - b) : [1];
+  const latest = Math.max(0, ...servers.map((server) => server.last_index));
+  const committed = Math.max(0, ...servers.map((server) => server.commit_index));
+
+  /** @type {(index: number, holders: Server[]) => number} */
+  const interestOf = (index, holders) => {
+    if (pinned.includes(index) || (index === latest && latest > LONG_LOG)) return INTEREST.pinned;
+    if (holders.some(({ log }) => log[index]?.term !== holders[0].log[index]?.term)) return INTEREST.differing;
+    const isOnlyInMemory = holders.some((server) => index > (server.durable_index ?? index));
+    return index > committed || index === latest || isOnlyInMemory ? INTEREST.pending : INTEREST.settled;
+  };
+
+  return ends.flatMap((last, position) => {
+    const first = (ends[position - 1] ?? 0) + 1;
+    const holders = servers.filter((server) => server.first_index <= first && last <= server.last_index);
+    if (!holders.length) return [smallColumn(first, last, pinned.includes(first) ? INTEREST.pinned : INTEREST.settled)];
+    return integersBetween(first, last).map((index) => smallColumn(index, index, interestOf(index, holders)));
+  });
+}
+
+/**
+ * @param {number} first
+ * @param {number} last
+ * @param {number} interest
+ * @returns {Column}
+ */
+function smallColumn(first, last, interest) {
+  return { first, last, form: "small", interest, fullWidth: 0, left: 0, width: 0 };
+}
+
+/** @param {number[]} numbers */
+function sum(numbers) {
+  return numbers.reduce((total, number) => total + number, 0);
+}

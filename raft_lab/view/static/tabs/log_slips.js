@@ -1,0 +1,313 @@
+/**
+ * Draw the slips on a shelf, around (0, 0). The upper line of a slip says what it is, and the lower line gives its term
+ * and its state. The narrower a slip is, the less it says.
+ */
+
+import { markup } from "../common/dom.js";
+import { clamp } from "../common/numbers.js";
+import {
+  CARD,
+  centredPath,
+  EDGE,
+  HUE,
+  INK,
+  ON_HUE,
+  placedPart,
+  remembered,
+  roundedPath,
+  SHADE,
+  shapePart,
+  SOFT,
+  strokePart,
+  TINT,
+} from "../art/pen.js";
+import { facePart } from "../art/people.js";
+import { DISK, HOURGLASS_PART, TICK_PART } from "../art/signs.js";
+import { entryLines, slipPaperPart } from "../art/slips.js";
+import { BOLD, textPart, textWidth } from "../art/text.js";
+import { rangeText } from "./log_columns.js";
+import { membersText, shortConfiguration } from "./short_configuration.js";
+
+/** @typedef {import("../art/text.js").TextStyle} TextStyle */
+/** @typedef {{isCommitted: boolean, isOnDisk: boolean}} SlipState */
+/** @typedef {{width: number, isFull: boolean, isLarge: boolean}} SlipShape */
+
+/** `upper` and `lower` are the middles of the two lines. `face` is the width of a face. */
+const SLIP_SIZES = {
+  compact: { height: 33, padding: 5, textSize: 12, upper: -8, lower: 7.5, chip: 14, face: 28, narrowest: 132 },
+  large: { height: 50, padding: 8, textSize: 14, upper: -10, lower: 11, chip: 18, face: 38, narrowest: 176 },
+};
+const WIDEST_SLIP = 300;
+/** A slip that is narrower has room only for a sign and the number of its term. */
+export const NARROWEST_WITH_WORDS = 56;
+const FACE_WIDTH = 76; // as art/people.js draws it
+const SIGN_WIDTH = 15;
+const SPACE = 4;
+const CHIP_PADDING = 4;
+/** From the middle of a line of text down to its baseline. */
+const TO_BASELINE = 4.3;
+const NOT_ON_DISK_PART = markup`${strokePart(DISK, INK, 1.5)}${strokePart("M-7 7 7 -7", INK, 1.8)}`;
+
+/** @param {boolean} isLarge */
+export function slipSize(isLarge) {
+  return isLarge ? SLIP_SIZES.large : SLIP_SIZES.compact;
+}
+
+/**
+ * Return how wide a slip must be to say everything, whether it is committed or not.
+ * @param {Entry} entry
+ * @param {boolean} isLarge
+ */
+export function fullSlipWidth(entry, isLarge) {
+  const { padding, face, narrowest } = slipSize(isLarge);
+  const { head, tail, headStyle, tailStyle } = titleOf(entry, isLarge);
+  const upper = textWidth(head, headStyle) + SPACE + textWidth(tail, tailStyle);
+  const longestState = textWidth(entry.customer ? "sold out" : "committed", { weight: BOLD });
+  const lower = chipWidth(`term ${entry.term}`) + SPACE + SIGN_WIDTH + longestState;
+  const needed = 2 * padding + (entry.customer ? face + SPACE : 0) + Math.max(upper, lower);
+  return clamp(Math.ceil(needed), narrowest, WIDEST_SLIP);
+}
+
+/**
+ * Describe one entry.
+ * @type {(entry: Entry, state: SlipState, shape: SlipShape, isWorried: boolean) => Content[]}
+ */
+export const entrySlipPart = remembered((entry, state, shape, isWorried) => {
+  const paper = paperPart(shape, state.isCommitted);
+  if (shape.width < NARROWEST_WITH_WORDS) return [...paper, ...tinyPart(signOf(state), String(entry.term || ""), shape)];
+  const calmMood = entry.outcome === "sold out" ? "sad" : "calm";
+  const mood = isWorried ? "worried" : calmMood;
+  return [...paper, ...(shape.isFull ? fullPart(entry, shape, mood, state) : smallPart(entry, shape, mood, state))];
+});
+
+/**
+ * Describe a copy of an entry that is still on its way, and so has no state.
+ * @type {(entry: Entry, shape: SlipShape) => Content[]}
+ */
+export const copySlipPart = remembered((entry, shape) => {
+  const outline = centredPath(shape.width, slipSize(shape.isLarge).height, 7);
+  return markup`
+    ${placedPart({ x: 2, y: 4 }, shapePart(outline, SHADE, "none"))}
+    ${shapePart(outline, CARD, EDGE)}
+    ${fullPart(entry, shape, "calm")}`;
+});
+
+/**
+ * Describe a run of entries as a pile of slips.
+ * @type {(count: number, terms: number[], state: SlipState, shape: SlipShape) => Content[]} the first and the last term
+ */
+export const runSlipPart = remembered((count, [firstTerm, lastTerm], state, shape) => {
+  const { height, upper, lower } = slipSize(shape.isLarge);
+  const top = { ...shape, width: shape.width - 3 };
+  const edgeBelow = `M${shape.width / 2 - 5} ${2 - height / 2}q5 0 5 6v${height - 16}q0 6 -5 6`;
+  const terms = lastTerm ? rangeText(firstTerm, lastTerm) : "";
+  const left = SPACE - top.width / 2;
+  const room = top.width - 2 * SPACE;
+  const words = firstThatFits([`${count} entries`, `×${count}`], room - SIGN_WIDTH, {});
+  const content = top.width < NARROWEST_WITH_WORDS
+    ? tinyPart(textPart({ x: 0, y: TO_BASELINE }, `×${count}`, { anchor: "middle", room }), terms, top)
+    : markup`
+      ${textPart({ x: left + 1, y: upper + TO_BASELINE }, words, { room: room - SIGN_WIDTH })}
+      ${placedPart({ x: top.width / 2 - 10, y: upper }, signOf(state))}
+      ${terms && chipPart({ x: left, y: lower }, `${firstTerm === lastTerm ? "term" : "terms"} ${terms}`, room, top)}`;
+  return markup`
+    ${strokePart(edgeBelow, state.isCommitted ? HUE : SOFT, 1.3)}
+    ${placedPart({ x: -1.5, y: 0 }, [paperPart(top, state.isCommitted), content])}`;
+});
+
+/**
+ * Describe a snapshot, with the entries that it replaces.
+ * @type {(replaced: number, snapshot: Snapshot, shape: SlipShape) => Content[]}
+ */
+export const snapshotSlipPart = remembered((replaced, { term, configuration }, shape) => {
+  const { height, padding, upper, lower } = slipSize(shape.isLarge);
+  const [halfWidth, halfHeight] = [shape.width / 2, height / 2];
+  const sheet = `M${-halfWidth} ${-halfHeight}H${halfWidth - 9}l9 9V${halfHeight}H${-halfWidth}z`;
+  const left = padding - halfWidth;
+  const room = shape.width - 2 * padding;
+  const range = rangeText(1, replaced);
+  const entries = `${replaced === 1 ? "entry" : "entries"} ${range}`;
+  const style = { weight: BOLD, room: room - SPACE };
+  const title = firstThatFits([`snapshot of ${entries}`, "snapshot"], style.room, { weight: BOLD });
+  const membersLeft = left + chipWidth(`term ${term}`) + 2 * SPACE;
+  const members = firstThatFits([`members ${membersText(configuration)}`, ""], left + room - membersLeft, {});
+  const lowerLine = title === "snapshot"
+    ? textPart({ x: left, y: lower + TO_BASELINE }, firstThatFits([`of ${entries}`, `of ${range}`], room, {}), { room })
+    : markup`
+      ${term > 0 && chipPart({ x: left, y: lower }, `term ${term}`, room, shape)}
+      ${configuration && textPart({ x: membersLeft, y: lower + TO_BASELINE }, members, { colour: SOFT })}`;
+  return markup`
+    ${shapePart(sheet, TINT, EDGE, 1.4)}${strokePart(`M${halfWidth - 9} ${-halfHeight}v9h9`, EDGE, 1.2)}
+    ${textPart({ x: left, y: upper + TO_BASELINE }, title, style)}
+    ${lowerLine}`;
+});
+
+// The three forms of an entry
+
+/**
+ * @param {Entry} entry
+ * @param {SlipShape} shape
+ * @param {import("../art/people.js").Mood} mood
+ * @param {SlipState} [state]
+ */
+function fullPart(entry, shape, mood, state) {
+  const { padding, upper, lower, face } = slipSize(shape.isLarge);
+  const { customer, term } = entry;
+  const edge = padding - shape.width / 2;
+  const left = customer ? edge + face + SPACE - 1 : edge;
+  const right = -edge;
+  const { head, tail, headStyle, tailStyle } = titleOf(entry, shape.isLarge);
+  // Commands often differ at the end, so the tail keeps up to half of the line.
+  const tailWidth = textWidth(tail, { ...tailStyle, room: (right - left) / 2 });
+  const headRoom = right - left - SPACE - tailWidth;
+  const tailLeft = left + textWidth(head, { ...headStyle, room: headRoom }) + SPACE;
+  const stateLeft = term > 0 ? left + chipWidth(`term ${term}`) + SPACE : left;
+  const facePlace = { x: edge + face / 2 - 1, y: face / 16, scale: face / FACE_WIDTH };
+  return markup`
+    ${customer && placedPart(facePlace, facePart(customer, mood))}
+    ${textPart({ x: left, y: upper + TO_BASELINE }, head, { ...headStyle, room: headRoom })}
+    ${tail && textPart({ x: tailLeft, y: upper + TO_BASELINE }, tail, { ...tailStyle, room: right - tailLeft + 1 })}
+    ${term > 0 && chipPart({ x: left, y: lower }, `term ${term}`, right - left, shape)}
+    ${state && statePart({ x: stateLeft, y: lower }, entry, state, right - stateLeft + 2)}`;
+}
+
+/**
+ * @param {Entry} entry
+ * @param {SlipShape} shape
+ * @param {import("../art/people.js").Mood} mood
+ * @param {SlipState} state
+ */
+function smallPart(entry, shape, mood, state) {
+  const { upper, lower, face } = slipSize(shape.isLarge);
+  const { customer, term } = entry;
+  const edge = SPACE - shape.width / 2;
+  const right = -edge;
+  const chip = chipWidth(`term ${term}`);
+  const isSignBelow = chip + SIGN_WIDTH <= right - edge;
+  const hasWholeFace = Boolean(customer) && face + SPACE + chip <= right - edge;
+  const faceWidth = hasWholeFace ? face : 0.62 * face;
+  const facePlace = { x: edge + faceWidth / 2, y: hasWholeFace ? face / 16 : upper + 1, scale: faceWidth / FACE_WIDTH };
+  const left = hasWholeFace ? edge + face + SPACE : edge;
+  const signY = isSignBelow && !hasWholeFace ? lower : upper;
+  const room = right - left - (signY === upper ? SIGN_WIDTH - 1 : 0);
+  const style = { isCode: !customer && entry.kind === "command", colour: entry.kind === "no-op" ? SOFT : INK };
+  const word = firstThatFits(shortTitlesOf(entry), room, style);
+  const hasWord = hasWholeFace || !customer;
+  return markup`
+    ${customer && placedPart(facePlace, facePart(customer, mood))}
+    ${hasWord && textPart({ x: left, y: upper + TO_BASELINE }, word, { ...style, room })}
+    ${placedPart({ x: right - 6, y: signY }, signOf(state))}
+    ${term > 0 && chipPart({ x: left, y: lower }, `term ${term}`, right - left, shape)}`;
+}
+
+/**
+ * @param {Content[]} sign
+ * @param {string} terms
+ * @param {SlipShape} shape
+ */
+function tinyPart(sign, terms, shape) {
+  const { upper, lower } = slipSize(shape.isLarge);
+  const room = shape.width - SPACE;
+  const words = firstThatFits([`term ${terms}`, terms], room - 2 * CHIP_PADDING, { weight: BOLD });
+  const left = -Math.min(room, chipWidth(words)) / 2;
+  return markup`${placedPart({ x: 0, y: upper }, sign)}${terms && chipPart({ x: left, y: lower }, words, room, shape)}`;
+}
+
+// Pieces
+
+/**
+ * @param {SlipShape} shape
+ * @param {boolean} isCommitted
+ */
+function paperPart({ width, isLarge }, isCommitted) {
+  return markup`<g class="rl-cell-paper">${slipPaperPart(width, slipSize(isLarge).height, isCommitted)}</g>`;
+}
+
+/** @param {string} words */
+function chipWidth(words) {
+  return textWidth(words, { weight: BOLD }) + 2 * CHIP_PADDING;
+}
+
+/**
+ * @param {Point} place the middle of its left edge
+ * @param {string} words
+ * @param {number} room
+ * @param {SlipShape} shape
+ */
+function chipPart({ x, y }, words, room, { isLarge }) {
+  const height = slipSize(isLarge).chip;
+  const width = Math.min(room, chipWidth(words));
+  /** @type {TextStyle} */
+  const style = { weight: BOLD, colour: ON_HUE, anchor: "middle", room: width - SPACE, className: "rl-cell-chip" };
+  return markup`
+    ${shapePart(roundedPath({ x, y: y - height / 2, width, height }, 4.5), HUE, "none")}
+    ${textPart({ x: x + width / 2, y: y + TO_BASELINE }, words, style)}`;
+}
+
+/** @param {SlipState} state */
+function signOf({ isCommitted, isOnDisk }) {
+  const ofCommit = isCommitted ? TICK_PART : HOURGLASS_PART;
+  const sign = placedPart({ x: 0, y: 0, scale: 0.76 }, isOnDisk ? ofCommit : NOT_ON_DISK_PART);
+  return markup`<g class="rl-cell-sign">${sign}</g>`;
+}
+
+/**
+ * @param {Point} place the middle of its left edge
+ * @param {Entry} entry
+ * @param {SlipState} state
+ * @param {number} room
+ */
+function statePart({ x, y }, entry, state, room) {
+  const ofCommit = state.isCommitted ? entry.outcome ?? "committed" : "pending";
+  const look = state.isCommitted ? { weight: BOLD } : { colour: SOFT };
+  const style = { ...look, room: room - SIGN_WIDTH, className: "rl-cell-state" };
+  return markup`
+    ${placedPart({ x: x + 6, y }, signOf(state))}
+    ${textPart({ x: x + SIGN_WIDTH, y: y + TO_BASELINE }, state.isOnDisk ? ofCommit : "not on disk", style)}`;
+}
+
+// Words
+
+/**
+ * Return what an entry is, in two parts with their styles: "Ben" and "· seat 14", or "x" and "= 1".
+ * @param {Entry} entry
+ * @param {boolean} isLarge
+ * @returns {{head: string, tail: string, headStyle: TextStyle, tailStyle: TextStyle}}
+ */
+function titleOf(entry, isLarge) {
+  const size = slipSize(isLarge).textSize;
+  const [head, tail] = entryLines(entry);
+  if (entry.customer) return { head, tail: `· ${tail}`, headStyle: { size, weight: BOLD }, tailStyle: { size } };
+  if (entry.kind === "no-op") {
+    return { head, tail, headStyle: { size, colour: SOFT }, tailStyle: { size, colour: SOFT } };
+  }
+  if (entry.kind === "configuration") {
+    return { head, tail: membersText(entry.text), headStyle: { size }, tailStyle: { size, weight: BOLD } };
+  }
+  const code = { size: size - (isLarge ? 1 : 0), isCode: true };
+  return { head, tail, headStyle: code, tailStyle: { ...code, weight: BOLD } };
+}
+
+/**
+ * Return ever shorter ways to say what an entry is.
+ * @param {Entry} entry
+ */
+function shortTitlesOf(entry) {
+  if (entry.customer) return [entry.customer];
+  if (entry.kind === "no-op") return ["empty (a no-op)", "empty"];
+  if (entry.kind === "configuration") return [membersText(entry.text), shortConfiguration(entry.text)];
+  const title = entryLines(entry).join(" ").trim();
+  const words = title.split(" ");
+  const withoutSpaces = title.replace(" = ", "=");
+  return words.length > 1 ? [title, withoutSpaces, `…${words.at(-1)}`] : [title];
+}
+
+/**
+ * Return the first text that fits, or else the last one.
+ * @param {string[]} texts
+ * @param {number} room
+ * @param {TextStyle} style
+ */
+function firstThatFits(texts, room, style) {
+  return texts.find((text) => textWidth(text, style) <= room) ?? texts[texts.length - 1];
+}

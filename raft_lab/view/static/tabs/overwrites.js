@@ -1,0 +1,82 @@
+/** Find the entry that a step has overwritten, and the one that a message is about to overwrite. */
+
+import { dueEvents } from "../run/cluster.js";
+
+/**
+ * A copy on its way to a server that has another entry at that index.
+ * @typedef {{sender: string, receiver: string, index: number, entry: Entry}} Arrival
+ */
+/**
+ * The first of `count` entries that a server has deleted. `isReplaced` says whether it has another at that index.
+ * @typedef {{server: string, index: number, entry: Entry, count: number, isReplaced: boolean}} Deletion
+ */
+
+/**
+ * Return the soonest copy that is the next message to its receiver, will be accepted, and conflicts with its log.
+ * @param {Frame} frame
+ * @returns {Arrival | undefined}
+ */
+export function nextArrival(frame) {
+  if (frame.lacks) return undefined; // we cannot tell what a student's own program will accept
+  /** The servers at which something else happens first. */
+  const busy = new Set();
+  for (const { message, subject, verb } of dueEvents(frame)) {
+    if (verb === "timeout") busy.add(subject.id);
+    if (!message || message.held || message.can.deliver || busy.has(message.dst)) continue;
+    busy.add(message.dst);
+    const arrival = isAccepted(message, frame.servers[message.dst]) && firstConflict(message, frame);
+    if (arrival) return arrival;
+  }
+  return undefined;
+}
+
+/**
+ * Return what a step deleted from a log. Entries that a crash loses, or that a snapshot replaces, do not count.
+ * @param {Frame} before
+ * @param {Frame} frame
+ * @returns {Deletion | undefined}
+ */
+export function deletionBetween(before, frame) {
+  for (const [server, now] of Object.entries(frame.servers)) {
+    const old = before.servers[server];
+    if (!old || old.log === now.log || old.crashed || now.crashed) continue;
+    for (let index = Math.max(old.first_index, now.first_index); index <= old.last_index; index += 1) {
+      const entry = old.log[index];
+      if (!entry || entry.term === now.log[index]?.term) continue;
+      return { server, index, entry, count: old.last_index - index + 1, isReplaced: index <= now.last_index };
+    }
+  }
+  return undefined;
+}
+
+/**
+ * Does a message with entries pass the receiver's check of its term, and the consistency check?
+ * @param {Message} message
+ * @param {Server | undefined} receiver
+ */
+function isAccepted({ cargo, term, fields }, receiver) {
+  if (!cargo || !receiver || term < receiver.term) return false;
+  const previousIndex = cargo.first_index - 1;
+  if (previousIndex === 0) return true;
+  const { log, snapshot } = receiver;
+  if (snapshot && previousIndex < snapshot.index) return true; // what a snapshot covers is committed, so it matches
+  const ownTerm = previousIndex === snapshot?.index ? snapshot.term : log[previousIndex]?.term;
+  return ownTerm === Number(fields.prev_log_term);
+}
+
+/**
+ * @param {Message} message
+ * @param {Frame} frame
+ * @returns {Arrival | undefined}
+ */
+function firstConflict({ cargo, term, src: sender, dst: receiver }, { servers }) {
+  if (!cargo) return undefined;
+  // The cargo names only one entry. The sender's log has the others, as long as it is in the same term.
+  const sendersLog = servers[sender]?.term === term ? servers[sender].log : {};
+  for (let index = cargo.first_index; index < cargo.first_index + cargo.count; index += 1) {
+    const entry = index === cargo.main_index ? cargo.main : sendersLog[index];
+    const own = servers[receiver].log[index];
+    if (entry && own && entry.term !== own.term) return { sender, receiver, index, entry };
+  }
+  return undefined;
+}
