@@ -5,21 +5,25 @@ natural order, such as numbers or "True" and "False", keeps it with `ordered = t
 only asked by earlier versions of the lessons, which students may still have.
 
 An answer can be shown on the student's cluster. Then it has either `show`, the name of a function in `scenarios.py`, or
-`way`, the actions of a share line.
+`way`, the actions of a share line. An answer with `hint = true` only asks for help.
+
+A question that is asked inside a lab has a table `decision`, with the fields of a `Decision`. Its `run` is the name of a
+function in `decisions.py`. Without that table, the run of the right answer illustrates it.
 """
 
 from __future__ import annotations
 
 import tomllib
 from collections.abc import Callable
+from dataclasses import replace
 from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from raft_lab.course import scenarios
+from raft_lab.course import decisions, scenarios
 from raft_lab.sim import Cluster
 from raft_lab.sim.schedule import draw
-from raft_lab.view.questions import Option, Question
+from raft_lab.view.questions import Decision, Option, Question
 
 if TYPE_CHECKING:
     from raft_lab.view.quiz import Quiz
@@ -39,21 +43,43 @@ def _read_question(name: str, table: dict[str, Any]) -> Question:
     answers = table["answers"]
     if not table.get("ordered"):
         answers = sorted(answers, key=lambda answer: draw(name, answer["text"]))  # the same order for everyone
-    return Question(_in_one_line(table["question"]), tuple(_read_option(**answer) for answer in answers))
+    options = tuple(_read_option(**answer) for answer in answers)
+    return Question(_in_one_line(table["question"]), options, _read_decision(table, options))
 
 
-def _read_option(text: str, because: str, right: bool = False, show: str = "", way: str = "") -> Option:
+def _read_decision(table: dict[str, Any], options: tuple[Option, ...]) -> Decision | None:
+    if fields := table.get("decision"):
+        return Decision(**{**fields, "run": getattr(decisions, fields["run"])})
+    run = next(option.run for option in options if option.right)
+    return Decision(run, is_example=True) if run else None
+
+
+def _read_option(
+    text: str, because: str, *, right: bool = False, hint: bool = False, show: str = "", way: str = ""
+) -> Option:
     """Return an answer. The arguments are its keys in the TOML file; see the top of this module."""
     run: Callable[[Cluster], object] | None = None
     if show:
-        run = partial(_run_scenario, getattr(scenarios, show))
+        run = getattr(scenarios, show)
     elif way:
-        run = partial(_run_scenario, lambda cluster: cluster.follow_way(f"raft-lab-way:1;{way}"))
-    return Option(_in_one_line(text), right, _in_one_line(because), run)
+        run = partial(_follow, way)
+    return Option(_in_one_line(text), right, _in_one_line(because), run, is_hint=hint)
+
+
+def _follow(way: str, cluster: Cluster) -> None:
+    cluster.follow_way(f"raft-lab-way:1;{way}")
+
+
+def _from_the_start(asked: Question) -> Question:
+    """Return the question with runs that begin at step 0. Unlike a lab, a quiz does not know where it was asked."""
+    options = (
+        replace(option, run=partial(_run_scenario, option.run)) if option.run else option for option in asked.options
+    )
+    return replace(asked, options=tuple(options))
 
 
 def _run_scenario(scenario: Callable[[Cluster], object], cluster: Cluster) -> None:
-    """Begin where the question was asked. What the student did before stays as a branch."""
+    """Run a scenario from step 0. What the student did before stays as a branch."""
     cluster.goto(0)
     scenario(cluster)
 
@@ -99,4 +125,4 @@ def ask(name: str, cluster: Cluster | None = None) -> Quiz:
     """
     from raft_lab.view.quiz import Quiz
 
-    return Quiz(question(name), cluster)
+    return Quiz(_from_the_start(question(name)), cluster)

@@ -16,12 +16,44 @@ class Option(Value):
         because: the explanation for those who choose it.
         run: a function that shows this case on a cluster, or shows what would make the answer right; None if there is
             nothing to show.
+        is_hint: whether it only asks for help. A lab then shows `because` at once, and does not count it as a guess.
     """
 
     text: str
     right: bool
     because: str
     run: Callable[[Cluster], object] | None = None
+    is_hint: bool = False
+
+
+class Decision(Value):
+    """The run that decides a `Question` in a lab. "Find out" plays it, and the guess is marked at its last step.
+
+    Attributes:
+        run: a function that takes a cluster from the step of the question to the step that shows the answer. The lab
+            also calls it on a copy of the cluster when the question is asked. If the copy refuses one of its actions,
+            the question is asked without a run.
+        server: the server to look at in that step. By default, it is the one that acts.
+        index: the index of the log entries to look at, or 0 for none.
+        remark: a sentence that says what to see in that step, or "".
+        is_example: whether the run only illustrates the answer, as for a question about what *should* happen. The right
+            answer is then labelled "The answer", and not "What happened".
+
+    Example:
+        >>> options = (Option("Yes", True, "A majority is running."), Option("No", False, "Count again."))
+        >>> election = Decision(lambda cluster: cluster.run_until(leader=True))
+        >>> lab = Cluster(3).lab(ask=Question("Will there be a leader?", options, election))
+    """
+
+    run: Callable[[Cluster], object]
+    server: str = ""
+    index: int = 0
+    remark: str = ""
+    is_example: bool = False
+
+    def encode(self) -> Json:
+        """Return what the browser shows at the decisive step."""
+        return {"server": self.server, "index": self.index, "remark": self.remark, "is_example": self.is_example}
 
 
 class Question(Value):
@@ -30,6 +62,8 @@ class Question(Value):
     Attributes:
         text: the question as the reader sees it.
         options: the possible answers, in the order in which they are shown.
+        decision: the run that decides it in a lab. Without one, the `run` of the right answer does. If there is nothing
+            to run, the lab marks the guess when the reader presses "Check".
 
     Raises:
         ValueError: if none of the answers is right.
@@ -37,10 +71,18 @@ class Question(Value):
 
     text: str
     options: tuple[Option, ...]
+    decision: Decision | None = None
 
     def __post_init__(self) -> None:
         if not any(option.right for option in self.options):
             raise ValueError(f"no answer to {self.text!r} is right")
+
+    @property
+    def deciding_run(self) -> Callable[[Cluster], object] | None:
+        """The function that takes a cluster to the step that shows the answer, or None."""
+        if self.decision:
+            return self.decision.run
+        return next((option.run for option in self.options if option.right and option.run), None)
 
     def run_of(self, number: int) -> Callable[[Cluster], object] | None:
         """Return the `run` of the answer with this number, counted from 0, or None if there is no such answer."""
@@ -54,6 +96,7 @@ class Question(Value):
                 "right": option.right,
                 "because": option.because,
                 "runs": can_run and option.run is not None,
+                "is_hint": option.is_hint,
             }
             for option in self.options
         ]

@@ -1,9 +1,23 @@
-"""Questions in the lab: predictions about what happens next, and `Question`s with answers to choose from.
+"""Questions in the lab: the built-in predictions, and `Question`s with answers to choose from.
 
-The browser checks a prediction against the steps that follow, so recorded runs need no kernel for it.
+The reader guesses, and "Find out" plays the run to the step that decides the question. That run is tried on a copy of
+the cluster first, and its steps go to the browser with the question. So the browser recognizes the run if the reader
+steps through it, and can play it without a kernel.
+
+The browser judges the built-in predictions itself, on whatever run follows; see `outcomes.js`.
 """
 
-from raft_lab.sim import ActionRefused, Cluster
+import base64
+import json
+import zlib
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.sim import ActionRefused, Cluster, Step
+from raft_lab.view.lab import requests
+from raft_lab.view.lab.frames import Recording
 from raft_lab.view.payload import Json
 from raft_lab.view.questions import Question
 
@@ -13,18 +27,74 @@ OVERWRITTEN = "which entries are overwritten?"
 QUESTIONS = (WINNER, COMMIT, OVERWRITTEN)  # the questions that a lab can ask
 
 
-def asked(cluster: Cluster, question: str | Question) -> Json:
-    """Return a question for the browser. Refuse it if it makes no sense at the cluster's current step."""
-    at = cluster.now.id
+def asked(cluster: Cluster, question: str | Question, recording: Recording | None = None) -> Json:
+    """Return a question for the browser, with the steps that decide it.
+
+    Args:
+        cluster: the cluster that the question is about, at the step of the question.
+        question: a `Question`, or one of `QUESTIONS`.
+        recording: the lab's recording of that cluster, if it has one.
+
+    Raises:
+        ValueError: if there is no such question.
+        ActionRefused: if the question makes no sense at the cluster's current step.
+    """
     if isinstance(question, Question):
-        return {"kind": "answers", "at": at, "text": question.text, "answers": question.encode_options(can_run=True)}
+        encoded, route = _with_answers(cluster, question)
+    else:
+        encoded = _prediction(cluster, question)
+        route = _rehearse(cluster, partial(_run_until_judged, prediction=encoded))
+    if route:
+        encoded["route"] = _pack(route, recording or Recording(cluster))
+    return {**encoded, "at": cluster.now.id}
+
+
+def run_to_decision(cluster: Cluster, question: str | Question, encoded: Json) -> None:
+    """Run the cluster to the step that decides a question. `encoded` is what `asked` returned for it.
+
+    A `Question` is about one particular run, which begins at the step of the question. A built-in prediction is about
+    any run, so the cluster goes on from its current step.
+
+    Raises:
+        ActionRefused: if nothing decides the question soon.
+    """
+    if not isinstance(question, Question):
+        _run_until_judged(cluster, encoded)
+    elif run := question.deciding_run:
+        run_from_question(cluster, run, encoded)
+
+
+def run_from_question(cluster: Cluster, run: Callable[[Cluster], object], encoded: Json) -> None:
+    """Go back to the step of the question, and call `run`. A live cluster cannot go back, so it stays where it is."""
+    if cluster.driver is None:
+        cluster.goto(encoded["at"])
+    run(cluster)
+
+
+# --- Questions with answers ---
+def _with_answers(cluster: Cluster, question: Question) -> tuple[Json, list[Step]]:
+    """Return the question for the browser, and the steps that decide it, as far as they are known in advance."""
+    encoded: Json = {"kind": "answers", "text": question.text, "answers": question.encode_options(can_run=True)}
+    decision = question.decision
+    if decision is None:
+        if question.deciding_run:
+            encoded["decision"] = {}
+        return encoded, []
+    route = _rehearse(cluster, decision.run)
+    does_not_fit = _can_rehearse(cluster) and not route  # such as a lesson's question about another cluster
+    if not does_not_fit:
+        encoded["decision"] = decision.encode()
+    return encoded, route
+
+
+# --- Built-in predictions ---
+def _prediction(cluster: Cluster, question: str) -> Json:
     if question == WINNER:
-        return {"kind": "winner", "at": at, "text": "Which server will become leader next?"}
+        return {"kind": "winner", "text": "Which server will become leader next?"}
     if question == COMMIT:
-        return {"kind": "commit", "at": at, **_newest_entry(cluster)}
+        return {"kind": "commit", **_newest_entry(cluster)}
     if question == OVERWRITTEN:
-        text = "Which entries will have been overwritten by the time all logs agree?"
-        return {"kind": "overwritten", "at": at, "text": text}
+        return {"kind": "overwritten", "text": "Which entries will have been overwritten by the time all logs agree?"}
     raise ValueError(f"a lab cannot ask {question!r}; it can ask {', '.join(map(repr, QUESTIONS))}")
 
 
@@ -38,3 +108,46 @@ def _newest_entry(cluster: Cluster) -> Json:
     if index <= committed.last_index and committed.term(index) == term:
         raise ActionRefused(f"entry {index} is already committed; propose a command first")
     return {"index": index, "term": term, "text": f"Will entry {index}, {log.entry(index)}, be committed?"}
+
+
+def _run_until_judged(cluster: Cluster, prediction: Json) -> None:
+    """Let the cluster run until the browser can judge a built-in prediction."""
+    if prediction["kind"] == "winner":
+        requests.run_until(cluster, "leader")
+    elif prediction["kind"] == "commit":
+        requests.run_until(cluster, "commit")
+        while cluster.world.ghosts.committed.last_index < prediction["index"]:
+            requests.run_until(cluster, "commit")
+    else:
+        if cluster.leader is None:
+            requests.run_until(cluster, "leader")
+        requests.run_until(cluster, "equal")
+
+
+# --- Trying a run in advance ---
+def _can_rehearse(cluster: Cluster) -> bool:
+    """Return whether a copy does the same as the cluster. It has neither the wall clock nor the clients."""
+    return cluster.driver is None and cluster.clients is None
+
+
+def _rehearse(cluster: Cluster, run: Callable[[Cluster], object]) -> list[Step]:
+    """Return the steps that `run` would add, without adding them to the tape. Return none if it is refused."""
+    if not _can_rehearse(cluster):
+        return []
+    copy = Cluster.resume(cluster.world, cluster.schedule)
+    try:
+        run(copy)
+    except RaftLabError:
+        return []
+    # The copy has no past, but what the lab says about a step can depend on it.
+    steps = [cluster.now]
+    for number, step in enumerate(copy.now.path()[1:], start=len(cluster.tape)):
+        steps.append(replace(step, id=number, parent=steps[-1]))
+    return steps[1:]
+
+
+def _pack(route: list[Step], recording: Recording) -> str:
+    """Return the steps as one compressed chunk of a saved tape."""
+    recording.steps()  # a step's patch builds on the steps before it
+    text = json.dumps([recording.encoded(step) for step in route], ensure_ascii=False, separators=(",", ":"))
+    return base64.b64encode(zlib.compress(text.encode())).decode()

@@ -1,8 +1,8 @@
-/** The tasks that a notebook can put into its lab: a question with answers to choose from, and a goal to reach. */
+/** A goal that a notebook puts into its lab, with the checklist of its parts. */
 
 import { emphasised } from "../common/controls.js";
 import { fill, markup, setAttribute, setVisible } from "../common/dom.js";
-import { MultipleChoice, NO_ANSWER } from "../quiz/answers.js";
+import { signPart } from "../quiz/choices.js";
 import { copyButton } from "./drawer.js";
 
 /**
@@ -22,40 +22,12 @@ const GOAL_STYLES = {
 };
 
 /**
- * Show a question with answers to choose from, if the notebook asks one. The lab around it can show what each answer
- * leads to.
+ * `Prediction` shows all questions, so this container stays empty.
  * @param {HTMLElement} container
- * @param {Session} session
- * @param {any} question the notebook's question, perhaps of another kind
+ * @param {...unknown} _ignored
  */
-export function showQuestion(container, session, question) {
-  const hasAnswers = question?.kind === "answers";
-  setVisible(container, hasAnswers);
-  if (!hasAnswers) return;
-  const quiz = new MultipleChoice(question.text, question.answers, {
-    onChoose(number) {
-      question.chosen = number; // for the notebook file
-      quiz.update(number);
-    },
-    onRun: () => runAnswer(session, question),
-  });
-  container.replaceChildren(quiz.element);
-  quiz.update(question.chosen ?? NO_ANSWER);
-}
-
-/**
- * Show what the chosen answer leads to. A recording already contains the run of the right answer; see
- * `Lab.recorded_ahead`.
- * @param {Session} session
- * @param {{answers: QuizAnswer[], chosen: number}} question
- */
-function runAnswer(session, { answers, chosen }) {
-  if (session.link.isRecording && answers[chosen].right) {
-    session.go(0); // the first step
-    session.play();
-  } else {
-    session.request({ do: "answer", number: chosen });
-  }
+export function showQuestion(container, ..._ignored) {
+  setVisible(container, false);
 }
 
 /**
@@ -68,13 +40,18 @@ export function showGoal(container, progress) {
   if (!progress?.task) return;
   const { task, summary, solved, milestones, way, is_claim } = progress;
   const style = is_claim ? GOAL_STYLES.claim : GOAL_STYLES.puzzle;
-  const items = milestones.map(([words, reached]) => markup`<li>${reached ? "✓" : "○"} ${words}</li>`);
+  const items = milestones.map(([words, reached]) =>
+    markup`
+      <li data-reached=${reached}>
+        ${signPart(reached ? "right" : "open", reached ? "Reached:" : "Not reached yet:")}<span>${words}</span>
+      </li>`
+  );
   setAttribute(container, "data-solved", solved ? style.solvedAs : null);
   fill(container)`
     <span class="rl-ask-tag">${style.tag}</span>
-    <span class="rl-goal-task">${emphasised(task)}</span>
-    <strong class="rl-goal-summary" role="status">${solved && style.sign}${summary}</strong>
+    <p class="rl-goal-task">${emphasised(task)}</p>
     <ul class="rl-goal-milestones">${items}</ul>
+    <strong class="rl-goal-summary" role="status">${solved && style.sign}${summary}</strong>
     <details class="rl-goal-way" hidden=${!way}>
       <summary>To hand it in</summary><code class="rl-share-text">${way}</code>
       ${copyButton("Copy", way, "code")}<span role="status" class="rl-quiet" />

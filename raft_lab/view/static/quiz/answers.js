@@ -3,6 +3,7 @@
 import { emphasised } from "../common/controls.js";
 import { fill, make, markup, uniqueId } from "../common/dom.js";
 import { keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
+import { choicePart } from "./choices.js";
 
 /** The number of the chosen answer while none is chosen. Answers are counted from 0. */
 export const NO_ANSWER = -1;
@@ -41,29 +42,28 @@ export class MultipleChoice {
    */
   update(chosen, status = "") {
     const answer = this.answers[chosen];
-    const options = this.answers.map((option, number) => this.#optionPart(option, number === chosen));
+    const options = this.answers.map((option, number) => this.#optionPart(option, number === chosen, status));
     fill(this.element)`
-      <legend><span class="rq-tag">Predict</span><span>${emphasised(this.question)}</span></legend>
-      <div class="rq-answers">${options}</div>
-      <div class=${["rq-feedback", answer?.right && "rq-right"]} hidden=${!answer}>
-        <output aria-live="polite">${answer && emphasised(feedbackOn(answer))}</output>
-        <button class="rq-run" hidden=${!answer?.runs} click=${() => this.onRun()}>See it happen</button>
-        <span class="rq-said" role="status">${status}</span>
-      </div>`;
+      <legend><span class="rq-tag">Your prediction</span><span>${emphasised(this.question)}</span></legend>
+      <div class="rq-choices">${options}</div>
+      <output class="rq-unseen" aria-live="polite">${answer && feedbackOn(answer)}</output>`;
     for (const [number, input] of this.#inputs().entries()) input.checked = number === chosen;
   }
 
   /**
    * @param {QuizAnswer} answer
    * @param {boolean} isChosen
+   * @param {string} status
    */
-  #optionPart({ text, right }, isChosen) {
-    const sign = right ? "✓" : "✗";
-    return markup`
-      <label class=${[isChosen && "rq-chosen", isChosen && right && "rq-right"]}>
-        <input type="radio" name=${this.#groupName} />
-        <span>${emphasised(text)}</span><span class="rq-mark">${isChosen && sign}</span>
-      </label>`;
+  #optionPart(answer, isChosen, status) {
+    const choice = { group: this.#groupName, words: answer.text };
+    if (!isChosen) return choicePart({ ...choice, look: "open" });
+    const details = markup`
+      <p>${emphasised(feedbackOn(answer))}</p>
+      <button class="rq-run" hidden=${!answer.runs} click=${() => this.onRun()}>See it happen</button>
+      <span class="rq-said" role="status">${status}</span>`;
+    if (answer.is_hint) return choicePart({ ...choice, look: "guess", details });
+    return choicePart({ ...choice, look: answer.right ? "right" : "wrong", details });
   }
 
   #inputs() {
@@ -89,6 +89,7 @@ export class MultipleChoice {
 }
 
 /** @param {QuizAnswer} answer */
-function feedbackOn({ right, because }) {
+function feedbackOn({ right, because, is_hint }) {
+  if (is_hint) return because;
   return right ? `Right. ${because}` : `Not quite. ${because}`;
 }

@@ -17,11 +17,17 @@ const READING_MS = { sentence: 800, letter: 20 };
 const MOST_CATCH_UP_MS = 50;
 /** The marks of the steps at which an introduction stops. It plays on when an election only starts. */
 const INTRODUCTION_STOPS = ["leader", "commit", "crash", "violation"];
+/** The run that answers a question takes at most this long. A short one leaves time to follow each step. */
+const LONGEST_ANSWER_MS = 7000;
+const ANSWER_STAY_MS = 1000;
+/** If steps would stay on screen for less time than this, some of them are skipped. */
+const SHORTEST_ANSWER_STAY_MS = 80;
 
 export class Player {
   /** @type {PlayMode} */
   #mode = "normal";
-  #pace = 1;
+  /** For an answer, its last step, when that is due, and how long the step on screen stays. */
+  #answer = { lastStep: NO_STEP, dueMs: 0, stayMs: 0 };
   #animationFrame = 0;
   #shownStep = NO_STEP;
   #shownSinceMs = 0;
@@ -35,12 +41,12 @@ export class Player {
 
   /**
    * @param {PlayMode} mode
-   * @param {number} pace how many times as fast as usual; values below 1 count as 1
+   * @param {number} lastStep for an answer, the step at which to stop, which is on the branch on screen
    */
-  start(mode, pace) {
+  start(mode, lastStep) {
     cancelAnimationFrame(this.#animationFrame);
     this.#mode = mode;
-    this.#pace = Math.max(1, pace);
+    this.#answer = { lastStep, dueMs: performance.now() + LONGEST_ANSWER_MS, stayMs: SHORTEST_STAY_MS };
     this.#shownStep = this.session.cursor;
     this.#shownSinceMs = performance.now();
     this.#isReplay = !this.session.atTip;
@@ -49,9 +55,10 @@ export class Player {
 
   /** Return how long the current step stays on screen. */
   stayMs() {
+    if (this.#mode === "answer") return this.#answer.stayMs;
     const { frame, step, speed } = this.session;
     const clusterMs = (this.#nextStepTimeUs() - frame.time_us) / US_PER_MS;
-    const motionMs = clamp(clusterMs * SLOW_MOTION, SHORTEST_STAY_MS, LONGEST_STAY_MS) / (speed * this.#pace);
+    const motionMs = clamp(clusterMs * SLOW_MOTION, SHORTEST_STAY_MS, LONGEST_STAY_MS) / speed;
     if (this.#mode !== "introduction") return motionMs;
     const readingMs = (READING_MS.sentence + READING_MS.letter * step.sentence.length) / Math.max(1, speed);
     return Math.max(readingMs, motionMs);
@@ -102,8 +109,24 @@ export class Player {
   /** Go to the next recorded step or, at the end of the run, ask the kernel for one. */
   #advance() {
     const { session } = this;
-    if (!session.atTip) session.go(session.tape.after(session.cursor));
+    if (this.#mode === "answer") this.#advanceAnswer();
+    else if (!session.atTip) session.go(session.tape.after(session.cursor));
     else if (session.isCurrent) session.runNextEvent();
+  }
+
+  /** Share the time that is left among the steps that are left, and skip steps if there are too many. */
+  #advanceAnswer() {
+    const { session } = this;
+    const { tape, cursor, speed } = session;
+    const { lastStep, dueMs } = this.#answer;
+    const stepsLeft = tape.depth(lastStep) - tape.depth(cursor);
+    if (stepsLeft <= 0 || !tape.isOnBranch(lastStep)) return session.pause();
+    const msPerStep = Math.max(1, dueMs - performance.now()) / stepsLeft;
+    const stride = Math.min(stepsLeft, Math.ceil(SHORTEST_ANSWER_STAY_MS / msPerStep));
+    const isLast = stride === stepsLeft;
+    this.#answer.stayMs = Math.min(ANSWER_STAY_MS / speed, msPerStep * stride);
+    if (isLast) session.pause(); // so that the last step unfolds at its usual speed
+    session.go(tape.branch[tape.depth(cursor) + stride], { skips: isLast && stride > 1 });
   }
 
   /** Is the step on screen the last one to play? */
@@ -111,15 +134,16 @@ export class Player {
     const { step, atTip } = this.session;
     if (this.#isReplay && atTip) return true;
     if (this.#mode === "answer") return false;
-    if (this.#mode === "introduction") return step.marks.some((mark) => INTRODUCTION_STOPS.includes(mark));
-    return this.#breaksFirstInvariant();
+    if (this.#breaksPromise()) return true;
+    return this.#mode === "introduction" && step.marks.some((mark) => INTRODUCTION_STOPS.includes(mark));
   }
 
-  /** Does the step on screen break an invariant, while all of them held before it? */
-  #breaksFirstInvariant() {
-    const { tape, step, cursor } = this.session;
-    if (!step.marks.includes("violation")) return false;
-    const reasonsBefore = Object.values(tape.frameBefore(cursor)?.invariants ?? {});
-    return !reasonsBefore.some(Boolean);
+  /** Does the step on screen bring a new disaster, or break an invariant while all of them held before it? */
+  #breaksPromise() {
+    const { tape, step, frame, cursor } = this.session;
+    const before = tape.frameBefore(cursor);
+    if (frame.disaster && frame.disaster !== before?.disaster) return true;
+    const wasAnyBroken = Object.values(before?.invariants ?? {}).some(Boolean);
+    return step.marks.includes("violation") && !wasAnyBroken;
   }
 }

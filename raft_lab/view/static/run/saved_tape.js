@@ -45,7 +45,11 @@ export class SavedTape {
     clearTimeout(this.#timer);
     this.#timer = 0;
     const { model, isRecording } = this.session.link;
-    if (model && !isRecording) this.#lastSave = this.#lastSave.then(() => this.#saveTo(model));
+    if (!model || isRecording) return;
+    // After a failure, the earlier copy stays in the notebook, and the next change tries again.
+    this.#lastSave = this.#lastSave
+      .then(() => this.#saveTo(model))
+      .catch((error) => console.warn("The lab could not save its run in the notebook.", error));
   }
 
   /** @param {Model} model */

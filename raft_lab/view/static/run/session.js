@@ -17,8 +17,6 @@ import { NO_STEP, Tape } from "./tape.js";
 
 /** The marks at which "Next event" stops. `marks.py` has the same list. */
 const EVENT_MARKS = ["election", "leader", "commit", "crash", "violation"];
-/** If the run for an answer has more steps than this, it is played faster than usual. */
-const USUAL_ANSWER_STEPS = 12;
 /** While the user drags along the tape, we tell the kernel at most this often. */
 const REPORT_AFTER_MS = 80;
 /** Our messages to the kernel are numbered from 1. These two compare as earlier and as later than all of them. */
@@ -81,6 +79,11 @@ export class Session {
   #loaded = Promise.resolve();
   /** @type {KernelRequest["do"]} */
   #lastRequestKind = "step";
+  /**
+   * If the latest request is for a run to play, what to call with its last step.
+   * @type {((lastStep: number) => void) | undefined}
+   */
+  #onRunRecorded;
   /**
    * The steps that the kernel expects to happen next.
    * @type {Step[]}
@@ -314,15 +317,27 @@ export class Session {
 
   /**
    * @param {PlayMode} [mode]
-   * @param {number} [pace] how many times as fast as usual
+   * @param {number} [lastStep] in the mode "answer", the step at which to stop
    */
-  play(mode = "normal", pace = 1) {
+  play(mode = "normal", lastStep = NO_STEP) {
     const cannotContinue = this.isReadOnly && this.atTip;
     if (!this.isReady || this.playing || cannotContinue) return;
     if (this.link.notice.kind) this.link.clearNotice();
     this.playing = true;
-    this.player.start(mode, pace);
+    this.player.start(mode, lastStep);
     this.notify("play");
+  }
+
+  /**
+   * Play the recorded steps from one step to a later one, within a few seconds.
+   * @param {number} firstStep
+   * @param {number} lastStep
+   */
+  playBetween(firstStep, lastStep) {
+    this.pause();
+    this.tape.chooseBranch(lastStep);
+    this.go(firstStep);
+    if (firstStep !== lastStep) this.play("answer", lastStep);
   }
 
   pause() {
@@ -350,6 +365,16 @@ export class Session {
     const addsSteps = request.do !== "live" && request.do !== "name";
     if (addsSteps) this.pause();
     this.#sendRequest(request);
+  }
+
+  /**
+   * Ask the kernel for a run, but stay at the step on screen.
+   * @param {KernelRequest} request
+   * @param {(lastStep: number) => void} onRecorded is not called if the kernel refuses, or the user moves on meanwhile
+   */
+  requestRun(request, onRecorded) {
+    this.request(request);
+    this.#onRunRecorded = onRecorded;
   }
 
   /** Let the next due event happen. If the kernel told us what it expects, show that at once. */
@@ -393,6 +418,7 @@ export class Session {
     else if (this.link.notice.kind) this.link.clearNotice();
     this.#reportCursor();
     this.#lastRequestKind = request.do;
+    this.#onRunRecorded = undefined;
     if (!this.isCurrent) return this.link.request(request); // without `at`, it acts where the earlier requests lead
     return this.link.request({ at: this.cursor, ...request });
   }
@@ -416,6 +442,7 @@ export class Session {
     if (content.live) this.link.send({ do: "look" }); // the kernel sends no more until we have read this
 
     const isAnswer = wasWaiting && !this.link.isWaiting;
+    if (content.type === "refused") this.#onRunRecorded = undefined;
     this.#applyUpdate(content, isAnswer ? this.#lastRequestKind : "");
     if (content.type === "refused") {
       this.pause();
@@ -466,7 +493,9 @@ export class Session {
       this.saved.saveSoon();
     }
     this.notify("steps");
-    if (shouldFollow && cursor !== this.cursor) this.#followKernel(update, answered);
+    const onRunRecorded = answered && kernelKnowsCursor ? this.#onRunRecorded : undefined;
+    if (onRunRecorded) onRunRecorded(cursor);
+    else if (shouldFollow && cursor !== this.cursor) this.#followKernel(cursor, answered);
   }
 
   /**
@@ -509,21 +538,12 @@ export class Session {
   }
 
   /**
-   * Go to the kernel's step. If the new steps show what an answer to a question leads to, play them from their
-   * beginning instead.
-   * @param {KernelUpdate} update
+   * Go to the kernel's step.
+   * @param {number} cursor
    * @param {Answered} answered
    */
-  #followKernel({ steps, cursor }, answered) {
+  #followKernel(cursor, answered) {
     if (!answered) this.pause(); // something other than this lab has changed the cluster
-    const beginning = steps[0]?.parent ?? NO_STEP;
-    const showsQuizAnswer = answered === "answer";
-    if (showsQuizAnswer && this.tape.has(beginning)) {
-      this.#moveCursor(beginning);
-      this.tape.chooseBranch(cursor);
-      this.play("answer", steps.length / USUAL_ANSWER_STEPS);
-    } else {
-      this.#moveCursor(cursor, { skips: answered === "run" });
-    }
+    this.#moveCursor(cursor, { skips: answered === "run" });
   }
 }

@@ -1,0 +1,362 @@
+/**
+ * The reader's guess at a lab's question, from the click to the mark. All views of a session share it.
+ *
+ * A guess is marked only after the run on screen has reached the step that decides the question. A notebook's own
+ * question is about one particular run, its route. A built-in prediction is judged on whatever run follows.
+ */
+
+import { prefersReducedMotion } from "../common/theme.js";
+import { unpackSteps } from "../run/saved_tape.js";
+import { NO_STEP } from "../run/tape.js";
+import { choicesOf, NO_ENTRY, outcomeOf } from "./outcomes.js";
+import { addRoute, stepsAlong } from "./route.js";
+
+/** @typedef {import("./outcomes.js").Choice} Choice */
+/**
+ * How a question turned out, and at which step. That is NO_STEP if no run has shown it.
+ * @typedef {import("./outcomes.js").Verdict & {step: number}} Result
+ */
+/**
+ * A notebook's own question. It has a `decision` if a run shows its answer.
+ * @typedef {object} OwnQuestion
+ * @property {"answers"} kind
+ * @property {number} at
+ * @property {string} text
+ * @property {QuizAnswer[]} answers
+ * @property {{server?: string, index?: number, remark?: string, is_example?: boolean}} [decision]
+ */
+/**
+ * A question as view/lab/ask.py sends it. We add `guess` and `result`, so that the notebook saves them.
+ * @typedef {(PredictionQuestion | OwnQuestion) & {route?: string, guess?: string[], result?: Result}} LabQuestion
+ */
+/**
+ * Where the step on screen is: at the question or before it, on the way to the decisive step, at that step or after it,
+ * or in a run that the question is not about.
+ * @typedef {"before" | "on the way" | "decided" | "elsewhere"} Position
+ */
+
+/** The mark follows the blue frame by this time. The frame itself appears when the step's message has arrived. */
+const MARK_AFTER_MS = 600;
+const ARRIVAL_MS = 330;
+const NOTED = "Your guess is noted. The run will stop at the step that decides it.";
+
+/** @type {WeakMap<Session, Guess>} */
+const guesses = new WeakMap();
+
+/**
+ * Return the guess at a session's question. A new question ends the one before it.
+ * @param {Session} session
+ * @param {LabQuestion | undefined} question
+ */
+export function guessAt(session, question) {
+  const earlier = guesses.get(session);
+  if (earlier?.question === question) return earlier;
+  earlier?.close();
+  guesses.delete(session);
+  if (question) guesses.set(session, new Guess(session, question));
+  return guesses.get(session);
+}
+
+export class Guess {
+  /** @type {Position} */
+  position = "before";
+  /** Is "Find out" playing the run? */
+  isFindingOut = false;
+  /** Did "Find out" need steps that were not recorded, in a lab without a kernel? */
+  lacksSteps = false;
+  /** @type {Step[]} */
+  #route = [];
+  /**
+   * The decisive step as the kernel has reported it. It is needed if the route was not known in advance.
+   * @type {number | undefined}
+   */
+  #reportedStep;
+  /**
+   * How the question turns out on the tape, even if the reader has not seen that step yet.
+   * @type {Result | undefined}
+   */
+  #upcoming;
+  #markTimer = 0;
+  /** The guide that we gave to the session last, as JSON. */
+  #shownGuide = "";
+
+  /**
+   * @param {Session} session
+   * @param {LabQuestion} question
+   */
+  constructor(session, question) {
+    this.session = session;
+    this.question = question;
+    this.stopListening = session.listen((news) => {
+      if (news === "cursor" || news === "steps" || news === "play" || news === "repaint") this.#update();
+    });
+    this.routeLoaded = this.#loadRoute();
+    session.guide = { isOpen: !question.result, flags: [] };
+  }
+
+  close() {
+    this.stopListening();
+    clearTimeout(this.#markTimer);
+    this.session.guide = { isOpen: false, flags: [] };
+  }
+
+  // What the view reads
+
+  /** Is the step of the question on the tape? */
+  get isAsked() {
+    return this.session.tape.has(this.question.at);
+  }
+
+  /** @returns {Choice[]} */
+  get choices() {
+    const { question } = this;
+    if (question.kind !== "answers") return choicesOf(question, this.session.tape.frame(question.at));
+    return question.answers.flatMap(({ text, because, runs, is_hint }, number) =>
+      is_hint ? [] : [{ key: String(number), words: text, because, runs }]
+    );
+  }
+
+  /** The keys of the chosen answers. */
+  get keys() {
+    return this.question.guess ?? [];
+  }
+
+  get hasGuessed() {
+    return this.keys.length > 0;
+  }
+
+  /** Is there a run that shows the answer? */
+  get hasRun() {
+    return this.question.kind !== "answers" || this.question.decision !== undefined;
+  }
+
+  /** The result to show. A reader who has not guessed sees it only from the decisive step on, and can still go back. */
+  get result() {
+    const hasLookedAhead = !this.hasGuessed && this.position === "decided";
+    return this.question.result ?? (hasLookedAhead ? this.#upcoming : undefined);
+  }
+
+  get isRight() {
+    const { rightKeys = [], unknownKeys = [] } = this.result ?? {};
+    const judged = this.keys.filter((key) => !unknownKeys.includes(key));
+    const keys = judged.length ? judged : [NO_ENTRY];
+    return keys.length === rightKeys.length && keys.every((key) => rightKeys.includes(key));
+  }
+
+  /** A guess cannot be changed while the run is on its way to the answer. */
+  get canChange() {
+    if (this.result || this.isFindingOut) return false;
+    return !this.hasGuessed || this.position === "before" || this.position === "elsewhere";
+  }
+
+  // What the reader does
+
+  /**
+   * Pin an answer. If several can be right, add it to the guess or take it out.
+   * @param {string} key
+   */
+  choose(key) {
+    if (!this.canChange) return;
+    const allowsSeveral = this.question.kind === "overwritten" && key !== NO_ENTRY;
+    const others = allowsSeveral ? this.keys.filter((other) => other !== key && other !== NO_ENTRY) : [];
+    const takesBack = this.question.kind === "overwritten" && this.keys.includes(key);
+    this.question.guess = takesBack ? others : [...others, key];
+    this.#update();
+  }
+
+  /** Play to the decisive step. If the run is already playing there, skip the rest. */
+  async findOut() {
+    await this.routeLoaded;
+    const { session, question } = this;
+    if (this.isFindingOut && this.#upcoming) {
+      session.pause();
+      return session.go(this.#upcoming.step, { skips: true });
+    }
+    if (!this.#upcoming && session.isReadOnly) this.#useRecordedRoute();
+    if (this.#upcoming) return this.#playTo(this.#upcoming.step);
+    if (session.isReadOnly) return this.#doWithoutRun();
+
+    const isBuiltIn = question.kind !== "answers";
+    if (isBuiltIn && !this.#leadsTo(question.at, session.cursor)) session.visit(question.at);
+    session.requestRun({ do: "run", until: "decided" }, (lastStep) => {
+      this.#reportedStep = lastStep;
+      session.tape.chooseBranch(lastStep);
+      this.#update();
+      this.#playTo(this.#upcoming?.step ?? lastStep);
+    });
+  }
+
+  /**
+   * After the mark, play what an answer leads to.
+   * @param {string} key
+   */
+  showRunOf(key) {
+    const { session, question } = this;
+    const play = (/** @type {number} */ lastStep) => {
+      session.playBetween(session.tape.lastCommonStep(question.at, lastStep), lastStep);
+    };
+    if (this.canReplay(key) && this.result) play(this.result.step);
+    else session.requestRun({ do: "answer", number: Number(key) }, play);
+  }
+
+  /**
+   * Is the run that shows this answer on the tape?
+   * @param {string} key
+   */
+  canReplay(key) {
+    const { result } = this;
+    return result !== undefined && result.rightKeys.includes(key) && this.session.tape.has(result.step);
+  }
+
+  // Following the run
+
+  async #loadRoute() {
+    const { route } = this.question;
+    this.#route = await unpackSteps(route ? [route] : []).catch(() => []); // if it is damaged, we do without it
+    if (guesses.get(this.session) === this) this.#update();
+  }
+
+  #useRecordedRoute() {
+    const { session, question } = this;
+    if (!this.#route.length) return;
+    addRoute(session.tape, question.at, this.#route);
+    session.tape.chooseBranch(stepsAlong(session.tape, question.at, this.#route).at(-1) ?? question.at);
+    if (!session.tape.isOnBranch(session.cursor)) session.visit(question.at);
+    session.notify("steps");
+  }
+
+  /** The answer to a notebook's own question is known without its run. That to a built-in prediction is not. */
+  #doWithoutRun() {
+    const { question } = this;
+    this.lacksSteps = true;
+    if (question.kind === "answers") question.result = this.#resultOfOwn(question, NO_STEP);
+    this.#update();
+  }
+
+  /**
+   * Play to a step: from the one on screen if that is on the way, and otherwise from the question.
+   * @param {number} lastStep
+   */
+  #playTo(lastStep) {
+    const { session, question } = this;
+    const isOnTheWay = this.#leadsTo(question.at, session.cursor) && this.#leadsTo(session.cursor, lastStep);
+    session.playBetween(isOnTheWay ? session.cursor : session.tape.lastCommonStep(question.at, lastStep), lastStep);
+    this.isFindingOut = session.playing;
+    this.#update();
+  }
+
+  /**
+   * Is the first step the second one, or an earlier step of its run?
+   * @param {number} earlier
+   * @param {number} later
+   */
+  #leadsTo(earlier, later) {
+    const { tape } = this.session;
+    return tape.path(later)[tape.depth(earlier)] === earlier;
+  }
+
+  /** Find out where the run is, mark the guess if it is decided, and tell the other parts of the lab. */
+  #update() {
+    const { session, question } = this;
+    if (this.isAsked && !question.result) {
+      this.isFindingOut &&= session.playing;
+      this.#upcoming = this.#findResult();
+      this.position = this.#findPosition();
+      this.#markOnceDecided();
+    }
+    const guide = this.isAsked ? this.#guide() : { isOpen: false, flags: [] };
+    const asText = JSON.stringify([guide, this.keys, this.position, this.isFindingOut, this.lacksSteps]);
+    if (asText === this.#shownGuide) return;
+    this.#shownGuide = asText;
+    session.guide = guide;
+    session.notify("repaint");
+  }
+
+  /** @returns {Result | undefined} */
+  #findResult() {
+    const { question, session: { tape } } = this;
+    if (question.kind !== "answers") return outcomeOf(question, tape, tape.tip);
+    const steps = stepsAlong(tape, question.at, this.#route);
+    const isComplete = this.#route.length > 0 && steps.length > this.#route.length;
+    const step = isComplete ? steps.at(-1) : this.#reportedStep;
+    return step !== undefined && tape.has(step) ? this.#resultOfOwn(question, step) : undefined;
+  }
+
+  /**
+   * @param {OwnQuestion} question
+   * @param {number} step
+   * @returns {Result}
+   */
+  #resultOfOwn({ answers, decision = {} }, step) {
+    const rightKeys = answers.flatMap(({ right }, number) => (right ? [String(number)] : []));
+    if (step === NO_STEP) return { step, rightKeys, words: "", focus: {} };
+    const server = decision.server || this.session.tape.step(step).actor;
+    return { step, rightKeys, words: "", focus: { server: server || undefined, index: decision.index || undefined } };
+  }
+
+  /** @returns {Position} */
+  #findPosition() {
+    const { question, session: { tape, cursor } } = this;
+    const decisiveStep = this.#upcoming?.step;
+    if (decisiveStep !== undefined && this.#leadsTo(decisiveStep, cursor)) return "decided";
+    if (!this.hasRun || this.#leadsTo(cursor, question.at)) return "before";
+    if (decisiveStep !== undefined && this.#leadsTo(cursor, decisiveStep)) return "on the way";
+    const isOnRoute = question.kind === "answers"
+      ? stepsAlong(tape, question.at, this.#route).includes(cursor)
+      : this.#leadsTo(question.at, cursor);
+    return isOnRoute ? "on the way" : "elsewhere";
+  }
+
+  /** Stop at the decisive step, and leave time to look at it before the mark appears. */
+  #markOnceDecided() {
+    const result = this.#upcoming;
+    if (this.position !== "decided" || !this.hasGuessed || this.#markTimer) return;
+    const delayMs = prefersReducedMotion() ? MARK_AFTER_MS : ARRIVAL_MS + MARK_AFTER_MS;
+    this.#markTimer = setTimeout(() => this.#mark(result), delayMs);
+    this.session.pause();
+  }
+
+  /** @param {Result | undefined} result */
+  #mark(result) {
+    this.question.result = result;
+    this.isFindingOut = false;
+    this.#update();
+  }
+
+  // The guide
+
+  /** @returns {Guide} */
+  #guide() {
+    const { question, result, session: { tape } } = this;
+    const decided = result ?? this.#upcoming;
+    const isDecidedOnTape = decided !== undefined && tape.has(decided.step);
+    const flags = [];
+    if (this.hasGuessed && this.hasRun) flags.push({ step: question.at, words: "you guessed", isDecisive: false });
+    if (result && isDecidedOnTape) flags.push({ step: result.step, words: "decided", isDecisive: true });
+    const focus = isDecidedOnTape ? { ...decided.focus, step: decided.step } : undefined;
+    return { isOpen: !result, flags, focus, action: this.#action(), remark: this.#remark() };
+  }
+
+  /** @returns {Guide["action"]} */
+  #action() {
+    const { question, session } = this;
+    if (!this.hasGuessed) return undefined;
+    if (question.result) {
+      const canContinue = session.cursor === question.result.step && !(session.isReadOnly && session.atTip);
+      return canContinue ? { label: "Continue", run: () => session.stepOnce() } : undefined;
+    }
+    if (question.kind === "answers" && !this.hasRun) {
+      return { label: "Check", run: () => this.#mark(this.#resultOfOwn(question, NO_STEP)) };
+    }
+    const isAboutToMark = this.#markTimer !== 0;
+    return { label: "Find out", run: () => isAboutToMark || this.findOut() };
+  }
+
+  /** @returns {Guide["remark"]} */
+  #remark() {
+    const { question, result } = this;
+    if (!result) return this.hasGuessed && this.hasRun ? { step: question.at, words: NOTED } : undefined;
+    const words = question.kind === "answers" && question.decision?.remark;
+    return words && result.step !== NO_STEP ? { step: result.step, words } : undefined;
+  }
+}
