@@ -115,7 +115,7 @@ def first_snapshot(cluster: Cluster) -> None:
 
 def snapshot_is_installed(cluster: Cluster) -> None:
     """S3 receives S1's snapshot."""
-    _run_until(cluster, lambda: cluster["S3"].log.snapshot.last_index > 0)
+    _run_until(cluster, lambda: cluster["S3"].log.snapshot.last_included_index > 0)
 
 
 def order_survives(cluster: Cluster) -> None:

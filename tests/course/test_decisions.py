@@ -115,7 +115,7 @@ SHOWS_THE_ANSWER: dict[str, Callable[[Cluster], bool]] = {
     "02-figure-8": lambda c: waits_with(c, 2, {"S1", "S2", "S3"}) and len(copies(c, 3)) < 3,
     "02-own-term": lambda c: c["S5"].current_term > 4 and 0 < votes(c, "S5") < 3 and not c.leader,
     "03-first": lambda c: c["S3"].log.snapshot.machine.data == {"x": "3", "y": "2"},
-    "03-behind": lambda c: before(c).server("S3").log.snapshot.last_index == 0 < c["S3"].log.snapshot.last_index,
+    "03-behind": lambda c: before(c).server("S3").log.last_index < c["S3"].log.snapshot.last_included_index,
     "03-tail": lambda c: before(c).server("S3").log.last_index == 5 and c["S3"].log.last_index == 3,
     "03-power": lambda c: c["S3"].last_applied >= 2 and "Ben" in str(c["S3"].log.entry(2)) and not ever_led(c, "S3"),
     "03-wipe": lambda c: has_just_erased(c, "S1", "Ben") and c.leader == "S3",

@@ -2,76 +2,263 @@
 
 from __future__ import annotations
 
+import time
 from typing import Any
+from unittest.mock import ANY
 
 import pytest
 
-from raft_lab import ActionRefused, Cluster
+from raft_lab import ActionRefused, Cluster, Server
+from raft_lab.course import question
+from raft_lab.course.claims import CLAIMS
 from raft_lab.sim import scenarios
-from raft_lab.view.lab.ask import COMMIT, OVERWRITTEN, WINNER, asked
-from raft_lab.view.lab.frames import Recording
-from view.lab_page import DARK, LIGHT, LabPage, bundle
+from raft_lab.view.lab.ask import COMMIT, OVERWRITTEN, WINNER
+from raft_lab.view.lab.session import LabSession
+from raft_lab.view.payload import Json
+from raft_lab.view.questions import Decision, Option, Question
+from view.lab_page import LabPage, Recorded, bundle
+
+WRONG, RIGHT = "It wins, because Ben ordered first", "It is erased"
 
 
-class Recorded:
-    """A run of a real cluster that tests can use like a toy run."""
+class Asking:
+    """A lab with a question. Its kernel is a real `LabSession`, which answers whenever a test waits."""
 
-    def __init__(self, cluster: Cluster) -> None:
-        self.cluster = cluster
+    def __init__(
+        self, lab: LabPage, cluster: Cluster, ask: str | Question, *, has_kernel: bool = True, **looks: Any
+    ) -> None:
+        self.lab, self.page, self.start = lab, lab.page, cluster.now.id
+        self.answers: list[Json] = []
+        self.session = LabSession(cluster, self.answers.append, lambda *_: None, ask=ask, show="everything")
+        self.session.listen()
+        self.read = 0
+        options = {**self.session.options, "recording": not has_kernel, **looks.pop("options", {})}
+        lab.show(Recorded(cluster), options=options, **looks)
+        self.panel = self.page.get_by_role("region", name="Prediction")
+        self.until("true")
 
-    def tape(self, cursor: int | None = None) -> dict[str, Any]:
-        return {"steps": Recording(self.cluster).steps(), "cursor": cursor or 0, "title": "", "modified": ""}
+    def until(self, condition: str) -> None:
+        """Pass messages on until a JavaScript expression is true."""
+        deadline_s = time.monotonic() + 20
+        while True:
+            for message in self.page.evaluate(f"model.sent.slice({self.read})"):
+                self.read += 1
+                self.session.receive(message)
+            while self.answers:
+                self.page.evaluate("kernel", self.answers.pop(0))
+            if self.page.evaluate(f"Boolean({condition})"):
+                return
+            assert time.monotonic() < deadline_s, condition
+            self.page.wait_for_timeout(20)
+
+    def choose(self, answer: str) -> None:
+        self.panel.get_by_label(answer).click(force=True)  # a locked answer takes clicks, too
+
+    def press(self, key: str) -> None:
+        """Press a key of the lab."""
+        self.page.locator(".raft-lab").press(key)
+        self.until("!document.querySelector('[data-asking]')")
+
+    def marked(self) -> str:
+        """Wait for the mark, and return it in words."""
+        self.until("document.querySelector('.rl-ask-verdict').textContent")
+        return self.verdict
+
+    def find_out(self, button: str = "Find out") -> str:
+        self.lab.button(button).click()
+        return self.marked()
+
+    @property
+    def verdict(self) -> str:
+        return self.panel.locator(".rl-ask-verdict").text_content()
+
+    @property
+    def tags(self) -> list[str]:
+        return self.panel.locator(".rq-choice-tag").all_text_contents()
+
+    @property
+    def note(self) -> str:
+        return self.panel.locator(".rl-ask-note").text_content()
 
 
-def show(lab: LabPage, cluster: Cluster, question: str, css: str = LIGHT) -> LabPage:
-    """Show the lab as in a saved notebook, at the step of the question. The following steps are on the tape."""
-    here = cluster.now
-    ask = asked(cluster, question)
-    yield_to_the_future(cluster, question)
-    cluster.goto(here)
-    return lab.show(Recorded(cluster), options={"ask": ask}, css=css)  # type: ignore[arg-type]
+def about_ben(lab: LabPage, **how: Any) -> Asking:
+    return Asking(lab, scenarios.healed_partition(), question("01-ben"), options={"speed": 8}, **how)
 
 
-def yield_to_the_future(cluster: Cluster, question: str) -> None:
-    """Go through the steps after the question."""
-    if question == WINNER:
-        cluster.run_until(leader=True)
-    else:
-        cluster.deliver_all()
+def yes_or_no(run: Any = None, decision: Decision | None = None) -> Question:
+    return Question("Will it?", (Option("Yes", True, "It does.", run), Option("No", False, "Look again.")), decision)
 
 
-def verdict(lab: LabPage) -> str:
-    return lab.text(".rl-ask-verdict")
+# --- Questions with answers ---
+def test_a_click_pins_a_guess_that_can_be_changed_and_marks_nothing(lab: LabPage) -> None:
+    asking = about_ben(lab)
+    assert lab.button("Find out").count() == 0
+
+    asking.choose(WRONG)
+    wrong = asking.panel.locator(".rq-choice").first.inner_html().replace(WRONG, RIGHT)
+    asking.choose(RIGHT)
+
+    assert asking.panel.locator(".rq-choice").last.inner_html() == wrong
+    assert (asking.tags, asking.verdict) == (["Your guess"], "")
 
 
-def test_a_server_that_was_clicked_is_the_answer_and_the_run_judges(lab: LabPage) -> None:
-    cluster = Cluster(5, seed=4)
-    show(lab, cluster, WINNER)
-    winner = max(cluster.tape.steps, key=lambda step: step.id).world
-    leader = next(name for name, state in winner.servers.items() if state.is_leader)
+@pytest.mark.parametrize("has_kernel", [True, False])
+def test_find_out_stops_at_the_decisive_step_and_only_then_marks(lab: LabPage, has_kernel: bool) -> None:
+    asking = about_ben(lab, has_kernel=has_kernel)
+    asking.choose(WRONG)
 
-    lab.server(leader).click()
-    assert verdict(lab) == "Now let the cluster run to find out."
+    assert asking.find_out().startswith("✗ Not quite. Being first does not count.")
+    assert asking.tags == ["Your guess", "What happened"]
+    assert lab.step == asking.start + 6
+    assert lab.button("Continue").count() == has_kernel
+
+    asking.press("ArrowLeft")
+    asking.choose(RIGHT)
+    assert asking.tags == ["Your guess", "What happened"]
+
+
+def test_steps_reach_the_mark_too_and_the_guess_is_locked_on_the_way(lab: LabPage) -> None:
+    asking = about_ben(lab)
+    asking.choose(RIGHT)
+    asking.press(".")
+    asking.choose(WRONG)
+    assert asking.panel.get_by_label(RIGHT).is_checked()
+
+    for _ in range(5):
+        assert asking.verdict == ""
+        asking.press(".")
+
+    assert asking.marked().startswith("✓ Right.")
+
+
+def test_play_stops_at_the_decisive_step(lab: LabPage) -> None:
+    asking = about_ben(lab)
+    asking.choose(RIGHT)
+    asking.press(" ")
+
+    asking.marked()
+    assert lab.step == asking.start + 6
+
+
+def test_a_changed_run_marks_nothing_and_find_out_goes_back(lab: LabPage) -> None:
+    asking = about_ben(lab)
+    asking.choose(RIGHT)
+    asking.session.cluster.crash("S3")
+    changed = asking.session.cluster.step(20)
+    asking.until(f"document.querySelector('.raft-lab').dataset.step == {changed.id}")
+    assert (asking.verdict, asking.note[:19]) == ("", "The run has changed")
+
+    assert asking.find_out().startswith("✓ Right.")
+    assert not asking.session.cluster.tape[lab.step].world.crashed
+
+
+def test_a_reader_who_looks_ahead_sees_the_answer_and_can_still_guess(lab: LabPage) -> None:
+    asking = about_ben(lab)
+    asking.session.cluster.step(8)
+    assert asking.marked().startswith("The answer is “It is erased”.")
+
+    lab.button("Back to the question").click()
+    asking.choose(WRONG)
+
+    assert (lab.step, asking.tags) == (asking.start, ["Your guess"])
+
+
+def test_the_keyboard_chooses_and_finds_out(lab: LabPage) -> None:
+    asking = about_ben(lab)
+    asking.panel.get_by_label(WRONG).press("ArrowRight")
+    lab.page.keyboard.press("ArrowDown")
+    assert lab.step == asking.start
+
+    lab.page.keyboard.press("Enter")
+    assert asking.marked().startswith("✓ Right.")
+
+
+def test_a_reopened_lab_remembers_its_mark(lab: LabPage) -> None:
+    asking = about_ben(lab, has_kernel=False)
+    asking.choose(WRONG)
+    asking.find_out()
+
+    lab.page.evaluate("views[0].close(); model = new Model(JSON.parse(JSON.stringify(model.state))); view(1200)")
+
+    assert asking.tags == ["Your guess", "What happened"]
+
+
+def test_a_long_run_takes_only_a_few_seconds(lab: LabPage) -> None:
+    asking = Asking(lab, Cluster(3), yes_or_no(decision=Decision(lambda cluster: cluster.step(400))), has_kernel=False)
+    asking.choose("Yes")
+    begun_s = time.monotonic()
+
+    asking.find_out()
+
+    assert lab.step == 400
+    assert time.monotonic() - begun_s < 12  # with time to spare for a busy machine
+
+
+def test_after_the_mark_any_answer_is_explained_and_shown(lab: LabPage) -> None:
+    asking = Asking(lab, scenarios.log_conflict_start(), question("02-check"))
+    asking.choose("Refuse it")
+    asking.find_out()
+
+    asking.panel.locator(".rq-choice", has_text="Store it in place").get_by_role("button", name="Why not?").click()
+    lab.button("See it happen").click()
+    asking.until("document.querySelector('.raft-lab').dataset.step == 3")
+
+    assert [broken.invariant for broken in asking.session.cluster.tape[3].violations] == ["Log Matching"]
+
+
+def test_without_a_decision_the_run_of_the_right_answer_decides(lab: LabPage) -> None:
+    asking = Asking(lab, Cluster(3), yes_or_no(run=lambda cluster: cluster.step(2)), options={"speed": 8})
+    asking.choose("No")
+
+    assert asking.find_out().startswith("✗ Not quite. Look again.")
+    assert lab.step == 2
+
+
+def test_a_run_that_was_not_recorded_is_not_claimed_to_have_happened(lab: LabPage) -> None:
+    asking = Asking(lab, Cluster(3), yes_or_no(run=lambda cluster: cluster.step(2)), has_kernel=False)
+    asking.choose("No")
+    asking.find_out()
+
+    assert asking.tags == ["The answer", "Your guess"]
+    assert asking.note.startswith("The run that shows this was not recorded.")
+
+
+def test_with_nothing_to_run_the_button_checks(lab: LabPage) -> None:
+    asking = Asking(lab, Cluster(3), yes_or_no())
+    asking.choose("Yes")
+
+    assert asking.find_out("Check").startswith("✓ Right.")
+    assert (lab.step, asking.note) == (0, "")
+
+
+def test_a_hint_opens_at_once_and_is_no_guess(lab: LabPage) -> None:
+    asking = Asking(lab, CLAIMS["09-backup"].begin(), question("09-backup"))
+    asking.panel.get_by_text("I need a hint").click()
+
+    assert asking.panel.get_by_text("Does S1 need both of its messages").is_visible()
+    assert (asking.tags, asking.panel.get_by_role("radio").count()) == ([], 2)
+
+
+# --- Built-in predictions ---
+def predicting(lab: LabPage, cluster: Cluster, ask: str, **how: Any) -> Asking:
+    return Asking(lab, cluster, ask, options={"speed": 8}, **how)
+
+
+@pytest.mark.parametrize("has_kernel", [True, False])
+def test_a_server_that_was_clicked_is_the_guess_and_the_run_judges(lab: LabPage, has_kernel: bool) -> None:
+    elected = Cluster(5, seed=4)
+    elected.run_until(leader=True)
+    assert elected.leader is not None
+    asking = predicting(lab, Cluster(5, seed=4), WINNER, has_kernel=has_kernel)
+
+    lab.server(elected.leader).click()
     assert lab.page.locator(".rl-menu").is_hidden()
 
-    lab.button("End").click()
-    assert verdict(lab) == f"✓ Right. {leader} became leader of term 1."
+    assert asking.find_out() == f"✓ Right. {elected.leader} became leader of term 1."
 
 
-def test_another_server_was_not_it(lab: LabPage) -> None:
-    cluster = Cluster(5, seed=4)
-    show(lab, cluster, WINNER)
-    leaders = {n for step in cluster.tape for n, s in step.world.servers.items() if s.is_leader}
-    other = next(name for name in cluster.servers if name not in leaders)
-
-    lab.page.locator(".rl-ask").get_by_role("button", name=other).press("Enter")
-    lab.button("End").click()
-
-    assert verdict(lab) == f"✗ Not quite. {leaders.pop()} became leader of term 1."
-
-
-def test_once_answered_a_server_opens_its_menu_again(lab: LabPage) -> None:
-    show(lab, Cluster(5, seed=4), WINNER)
+def test_a_second_click_on_the_chosen_server_opens_its_menu(lab: LabPage) -> None:
+    predicting(lab, Cluster(5, seed=4), WINNER)
     lab.server("S2").click()
 
     lab.server("S2").click()
@@ -84,47 +271,82 @@ def test_a_command_that_is_overwritten_is_not_committed(lab: LabPage, answer: st
     cluster = scenarios.led(3)
     cluster.partition({"S1"})
     cluster.propose("set x 9", "S1")
-    ask, here = asked(cluster, COMMIT), cluster.now
-    cluster.timeout("S2")
-    cluster.deliver_all()
-    lab.show(Recorded(cluster), cursor=here.id, options={"ask": ask})  # type: ignore[arg-type]
+    asking = predicting(lab, cluster, COMMIT)
+    asking.choose(answer)
 
-    lab.button(answer).click()
-    lab.button("End").click()
-
-    assert verdict(lab).startswith(f"{said} Entry 2 was replaced by “no-op” of term 2")
+    assert asking.find_out().startswith(f"{said} Entry 2 was replaced by “no-op” of term 2")
 
 
-def test_entries_are_chosen_in_the_ledger(lab: LabPage) -> None:
-    show(lab, scenarios.log_conflict_start(), OVERWRITTEN)
-    ledger = lab.page.locator(".rl-ledger-row[data-about='S2'] .rl-cell")
+def test_a_recording_that_decides_nothing_says_so(lab: LabPage) -> None:
+    cluster = scenarios.led(3)
+    cluster.crash("S2")
+    cluster.crash("S3")
+    cluster.propose("set x 9", "S1")
+    asking = predicting(lab, cluster, COMMIT, has_kernel=False)
+    asking.choose("No")
 
-    assert ledger.get_by_text("≠").first.is_hidden()  # that would be the answer
-    ledger.nth(1).click()
-    ledger.nth(2).click()
-    lab.button("Submit").click()
-    assert ledger.get_by_text("≠").first.is_visible()
-    lab.button("End").click()
+    lab.button("Find out").click()
 
-    assert verdict(lab) == "✓ Right. S2 lost entries 2 and 3."
+    assert (asking.verdict, asking.note[:37]) == ("", "The recorded steps do not decide this")
+
+
+class CompactsAtOnce(Server):
+    compact_above = 0
+
+
+@pytest.mark.parametrize(
+    ("ask", "answer", "said"),
+    [(COMMIT, "Yes", "Entry 2 is committed."), (OVERWRITTEN, "None", "Nothing was overwritten.")],
+)
+def test_an_entry_that_is_committed_and_compacted_is_not_lost(lab: LabPage, ask: str, answer: str, said: str) -> None:
+    cluster = scenarios.led(3, CompactsAtOnce)
+    cluster.propose("set x 1")
+    if ask == OVERWRITTEN:
+        cluster.deliver("S1", "S2")
+        cluster.deliver("S2", "S1")
+    asking = predicting(lab, cluster, ask)
+    asking.choose(answer)
+
+    assert asking.find_out() == f"✓ Right. {said}"
+
+
+def test_entries_are_chosen_in_the_logs(lab: LabPage) -> None:
+    asking = predicting(lab, scenarios.log_conflict_start(), OVERWRITTEN)
+    cells = lab.page.locator(".rl-ledger-row[data-about='S2'] .rl-cell")
+    cells.nth(1).click()
+    cells.nth(2).click()
+
+    assert asking.find_out() == "✓ Right. S2 lost entries 2 and 3."
 
 
 def test_one_of_two_entries_is_not_all(lab: LabPage) -> None:
-    show(lab, scenarios.log_conflict_start(), OVERWRITTEN, css=DARK)
-    lab.button("S2: 3 (Command 3)").click()
-    lab.button("Submit").click()
-    lab.button("End").click()
+    asking = predicting(lab, scenarios.log_conflict_start(), OVERWRITTEN)
+    asking.choose("S2: 3 (Command 3)")
 
-    assert verdict(lab).startswith("✗ Not quite. S2 lost entries 2 and 3.")
+    assert asking.find_out() == "✗ Not quite. S2 lost entries 2 and 3."
 
 
-def test_who_looks_ahead_first_is_told_to_go_back(lab: LabPage) -> None:
-    show(lab, scenarios.log_conflict_start(), OVERWRITTEN)
-    lab.button("End").click()
-    assert verdict(lab).endswith("To predict it, go back to the question.")
+def test_entries_that_a_snapshot_replaces_by_others_are_lost(lab: LabPage) -> None:
+    asking = predicting(lab, scenarios.stray_tail_start(), OVERWRITTEN)
+    asking.choose("None")
 
-    lab.button("Start").click()
-    assert lab.page.locator(".rl-ask-verdict").is_hidden() or verdict(lab) == ""
+    assert "3, 4 and 5." in asking.find_out()
+
+
+def test_play_stops_at_a_disaster_after_another_invariant_was_broken(lab: LabPage) -> None:
+    cluster = scenarios.half_switched()
+    decision = question("04-first").decision
+    assert decision is not None
+    decision.run(cluster)
+    two_leaders = cluster.now
+    cluster.step(3)
+    assert two_leaders.parent is not None
+    lab.show(Recorded(cluster), cursor=two_leaders.parent.id, options={"speed": 8})
+
+    lab.page.locator(".raft-lab").press(" ")
+    lab.page.locator(".raft-lab:not([data-playing])").wait_for()
+
+    assert lab.step == two_leaders.id
 
 
 def test_a_lab_asks_from_python_and_says_what_it_cannot_ask() -> None:
@@ -139,6 +361,7 @@ def test_a_lab_asks_from_python_and_says_what_it_cannot_ask() -> None:
     lab.ask(COMMIT)
 
     assert lab.options["ask"] == {
+        "route": ANY,
         "kind": "commit",
         "at": 1,
         "index": 2,
@@ -160,8 +383,8 @@ def test_asterisks_in_a_question_and_its_answers_are_emphasis_and_nothing_is_rea
     lab.page.evaluate(START_QUIZ, [bundle("quiz/quiz.js")[0], state])
 
     assert lab.page.locator(".raft-quiz em").all_text_contents() == ["one", "votes", "was", "the"]
-    assert lab.page.locator("legend").text_content() == "PredictWhat is one <i>term</i>?"
-    assert lab.page.locator("output").text_content() == 'Right. It was "the leader". <b>2*3*4</b>'
+    assert lab.page.locator("legend").text_content() == "Your predictionWhat is one <i>term</i>?"
+    assert lab.page.locator(".rq-feedback p").text_content() == 'Right. It was "the leader". <b>2*3*4</b>'
 
 
 def test_shift_enter_leads_from_an_answer_to_the_next_cell(lab: LabPage) -> None:

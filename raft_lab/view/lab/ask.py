@@ -7,9 +7,6 @@ steps through it, and can play it without a kernel.
 The browser judges the built-in predictions itself, on whatever run follows; see `outcomes.js`.
 """
 
-import base64
-import json
-import zlib
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
@@ -17,7 +14,7 @@ from functools import partial
 from raft_lab.base.errors import RaftLabError
 from raft_lab.sim import ActionRefused, Cluster, Step
 from raft_lab.view.lab import requests
-from raft_lab.view.lab.frames import Recording
+from raft_lab.view.lab.frames import Recording, compress
 from raft_lab.view.payload import Json
 from raft_lab.view.questions import Question
 
@@ -149,5 +146,4 @@ def _rehearse(cluster: Cluster, run: Callable[[Cluster], object]) -> list[Step]:
 def _pack(route: list[Step], recording: Recording) -> str:
     """Return the steps as one compressed chunk of a saved tape."""
     recording.steps()  # a step's patch builds on the steps before it
-    text = json.dumps([recording.encoded(step) for step in route], ensure_ascii=False, separators=(",", ":"))
-    return base64.b64encode(zlib.compress(text.encode())).decode()
+    return compress([recording.encoded(step) for step in route])

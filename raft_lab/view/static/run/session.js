@@ -492,10 +492,10 @@ export class Session {
       this.tape.chooseBranch(this.cursor);
       this.saved.saveSoon();
     }
-    this.notify("steps");
     const onRunRecorded = answered && kernelKnowsCursor ? this.#onRunRecorded : undefined;
     if (onRunRecorded) onRunRecorded(cursor);
     else if (shouldFollow && cursor !== this.cursor) this.#followKernel(cursor, answered);
+    this.notify("steps"); // last, so that the views do not paint the step that we are about to leave
   }
 
   /**
