@@ -7,6 +7,7 @@ is simply what happens next, it only lets time pass, so that Step and Play reach
 from collections.abc import Callable
 
 from raft_lab import Cluster, Server, Shop
+from raft_lab.course.scenarios import two_majorities
 from raft_lab.sim import ActionRefused
 from raft_lab.sim.scenarios import Director
 
@@ -162,6 +163,11 @@ def empty_voter_delays_a_sale(cluster: Cluster) -> None:
     cluster.reconfigure(add={"S4"}, single=True)
     cluster.crash("S3")
     _sell(cluster, "Ben", seat=14)
+
+
+def both_sides_elect(cluster: Cluster) -> None:
+    """S2 and S4 both become leader of term 2."""
+    two_majorities(cluster)
 
 
 def new_majority_is_not_enough(cluster: Cluster) -> None:

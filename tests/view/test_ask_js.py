@@ -7,9 +7,10 @@ from typing import Any
 from unittest.mock import ANY
 
 import pytest
+from playwright.sync_api import expect
 
 from raft_lab import ActionRefused, Cluster, Server
-from raft_lab.course import question
+from raft_lab.course import decisions, question
 from raft_lab.course.claims import CLAIMS
 from raft_lab.sim import scenarios
 from raft_lab.view.lab.ask import COMMIT, OVERWRITTEN, WINNER
@@ -334,19 +335,22 @@ def test_entries_that_a_snapshot_replaces_by_others_are_lost(lab: LabPage) -> No
 
 
 def test_play_stops_at_a_disaster_after_another_invariant_was_broken(lab: LabPage) -> None:
-    cluster = scenarios.half_switched()
-    decision = question("04-first").decision
-    assert decision is not None
-    decision.run(cluster)
-    two_leaders = cluster.now
+    cluster = scenarios.led(3)
+    cluster.crash("S3")
+    cluster.propose("set seat14 Ben")
+    cluster.run_until(committed="set seat14 Ben")
+    cluster.crash("S1")
+    cluster.crash("S2")
+    cluster.restart("S3")
+    decisions.last_copy_is_erased(cluster)
+    erased = cluster.now
     cluster.step(3)
-    assert two_leaders.parent is not None
-    lab.show(Recorded(cluster), cursor=two_leaders.parent.id, options={"speed": 8})
+    lab.show(Recorded(cluster), cursor=erased.id - 5, options={"speed": 8})
 
     lab.page.locator(".raft-lab").press(" ")
     lab.page.locator(".raft-lab:not([data-playing])").wait_for()
 
-    assert lab.step == two_leaders.id
+    expect(lab.page.locator(".raft-lab")).to_have_attribute("data-step", str(erased.id))
 
 
 def test_a_lab_asks_from_python_and_says_what_it_cannot_ask() -> None:
