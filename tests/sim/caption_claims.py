@@ -170,7 +170,7 @@ def commits(s, name, command):
     return any(s.old.commit_index < i <= s.new.commit_index for i in indexes(s, name, command))
 
 
-@claim(r"has already committed <COMMAND>")
+@claim(r"confirms that it has <COMMAND>\. \| \w+ has already committed it")
 def has_committed(s, command):
     return any(i <= s.old.commit_index for i in indexes(s, s.name, command))
 

@@ -280,6 +280,11 @@ class ServerDetails(Details):
         return self._step.new.commit_index >= (self._index or self._entries.last)
 
     @property
+    def knows_thing_committed(self) -> bool:
+        """The same, if one entry stands for them."""
+        return bool(self.thing) and self.knows_committed
+
+    @property
     def copies(self) -> str:
         """How many of the voters have the entry on their disks: "2 of 5"."""
         configuration = self._step.new.configuration
@@ -339,10 +344,15 @@ class ServerDetails(Details):
             return ""
         if index := _main_index(log, entries):
             return _entry_name(log.entry(index), self._words)
-        ops = operations(log, entries).values()
-        return names([command_name(op, self._words) for op in ops]) if len(ops) == 2 else ""
+        called = [command_name(op, self._words) for op in operations(log, entries).values()]
+        return names(called) if len(called) == len(set(called)) == 2 else ""
 
     # Clients
+
+    @property
+    def refuses_as_backup(self) -> bool:
+        """Whether a backup refuses a request."""
+        return any(fact.kind == "shop_refuses" for fact in self._facts) and not self._step.old.is_leader
 
     @property
     def opens_session(self) -> bool:

@@ -13,7 +13,7 @@ from raft_lab.sim.wording import Fact
 
 def backup_event(step: ServerStep, silence_ms: str) -> list[Fact]:
     """Explain what a primary or a backup did. `silence_ms` is for how long it had received nothing, or ''."""
-    role = "primary" if step.new.is_leader else "backup"
+    role = _role(step)
     match step.action:
         case actions.Crash():
             return [step.fact("shop_crashes" if step.new.machine.data == step.old.machine.data else "loses_data")]
@@ -28,6 +28,10 @@ def backup_event(step: ServerStep, silence_ms: str) -> list[Fact]:
     return [*_event(step), *_change_of_role(step, silence_ms)] or [step.fact("stays_in_role", role=role)]
 
 
+def _role(step: ServerStep) -> str:
+    return "primary" if step.new.is_leader else "backup"
+
+
 def _other_server(step: ServerStep) -> str:
     return names([name for name in step.before.servers if name != step.name])
 
@@ -37,7 +41,7 @@ def _event(step: ServerStep) -> list[Fact]:
     if isinstance(reply, Rejected):
         return [step.fact("shop_refuses", reason=reply.reason or "it gives no reason")]
     if isinstance(step.message, AppendEntries):
-        return _copies(step, step.message) or [step.fact("hears_primary", src=other)]
+        return _copies(step, step.message) or [step.fact("hears_primary", src=other, role=_role(step))]
     if step.message is not None:
         has_news = step.new.extra.get("confirmed") != step.old.extra.get("confirmed")
         return [step.fact("sale_confirmed" if has_news else "primary_is_answered", peer=other)]
@@ -79,8 +83,8 @@ def _change_of_role(step: ServerStep, silence_ms: str) -> list[Fact]:
 def on_the_cable(fact: Fact, action: actions.Action) -> Fact:
     """Return a fact about the network without Raft's words for majorities and messages."""
     if isinstance(action, actions.Partition):
-        one, other = (min(group) for group in action.groups[:2])
-        return Fact("cut", data={"src": other, "dst": one})
+        one, other = sorted(name for group in action.groups for name in group)
+        return Fact("cut", data={"src": one, "dst": other, "ends": frozenset((one, other))})
     message: Message | None = getattr(action, "message", None)
     if isinstance(message, AppendEntries) and message.entries:
         return replace(fact, data={**fact.data, "what": f"{message.src}'s copy of its sales"})

@@ -58,7 +58,7 @@ def _with_names(step: ServerStep, fact: Fact, words: MachineWords) -> Fact:
     called = [name for op in operations(log, entries).values() if (name := words.name(op))]
     if not called:
         return fact
-    entries.called = names(called)
+    entries.called = names(list(dict.fromkeys(called)))
     entries.has_others = len(called) <= entries.last - entries.first
     return replace(fact, kind="erases" if fact.kind == "deletes" else fact.kind, data={**fact.data, "entries": entries})
 

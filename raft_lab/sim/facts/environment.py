@@ -77,7 +77,8 @@ def _link(before: World, action: actions.OnLink) -> Fact:
     if isinstance(action, actions.Mend):
         return Fact("mend", data={"src": src, "dst": dst})
     way_back_is_cut = (dst, src) in before.cuts
-    return Fact("cut" if way_back_is_cut else "cut_one_way", data={"src": src, "dst": dst})
+    data = {"src": src, "dst": dst, "ends": frozenset((src, dst))}
+    return Fact("cut" if way_back_is_cut else "cut_one_way", data=data)
 
 
 def _partition(before: World, groups: tuple[frozenset[str], ...]) -> Fact:
