@@ -60,7 +60,7 @@ def _parsed(op: Any) -> Any:
 def _first_key(txn: etcd.Txn) -> str:
     """Return the first key that a transaction compares or uses, or ''."""
     parts = (*txn.compare, *txn.success, *txn.failure)
-    return next((shown(part.key) for part in parts if not isinstance(part, etcd.Txn)), "")
+    return next((shown(part.key) for part in parts if not isinstance(part, etcd.Txn | None)), "")
 
 
 def _counted(count: int, noun: str) -> str:

@@ -48,7 +48,7 @@ class MachineWords:
 
     def _ask(self, question: Callable[[Vocabulary], T], is_valid: Callable[[object], bool]) -> T:
         """Return the vocabulary's words, or the standard ones if it has no valid ones."""
-        kind = type(self._vocabulary)
+        kind: type = type(self._vocabulary)
         if is_all_ours(kind):
             return question(self._vocabulary)
         from raft_lab.raft.guard.work_limit import limited  # only a user's code needs the guard

@@ -1,5 +1,6 @@
 """Every step has a short headline and a reason. They are true, and they use the state machine's own words."""
 
+import json
 import os
 import random
 import re
@@ -8,7 +9,7 @@ from dataclasses import replace
 
 import pytest
 
-from raft_lab import Cluster, PrimaryAndBackup, RaftLabError, Server, Shop, with_rules, without
+from raft_lab import Cluster, PrimaryAndBackup, RaftLabError, Server, Shop, replay, with_rules, without
 from raft_lab.check.fuzz.mixes import MIXES, SWARM
 from raft_lab.check.fuzz.random_run import RandomRun
 from raft_lab.kv import KV, KVServer
@@ -120,7 +121,7 @@ def test_every_condition_is_a_fact_or_a_detail_and_the_last_text_has_none():
     for texts in (*HEADLINES.values(), *REASONS.values()):
         assert texts[-1].condition == ""
         for text in texts:
-            assert text.condition in ("", "is_long", *WORDS) or hasattr(ServerDetails, text.condition)
+            assert text.condition in ("", "is_long", "sends", *WORDS) or hasattr(ServerDetails, text.condition)
 
 
 # --- The scenes ----------------------------------------------------------------------------------------
@@ -215,6 +216,20 @@ def test_a_backup_says_for_how_long_it_has_heard_nothing():
 def test_the_captions_of_copies_do_not_speak_of_terms_or_logs(seed):
     for step in with_faults(Copy, seed).history:
         assert not re.search(r"\b(terms?|vot\w+|logs?)\b", " ".join(caption(step))), caption(step)
+
+
+def test_a_recorded_step_names_its_line_and_claims_no_cause(tmp_path):
+    lines = [{"role": "candidate", "term": 1}, {"role": "leader", "term": 1}, {"role": "follower", "term": 2}]
+    log = tmp_path / "s1.log"
+    log.write_text(
+        "".join(json.dumps({"time": time, "server": "S1", **line}) + "\n" for time, line in enumerate(lines))
+    )
+    assert [caption(step) for step in replay(log).cluster.history] == [
+        ("The recording begins.", "It shows one server. Each step comes from a line of the logs."),
+        ("S1 starts an election.", "It is a candidate in term 1. Source: s1.log, line 1."),
+        ("S1 becomes the leader.", "It leads term 1. Source: s1.log, line 2."),
+        ("S1 is no longer the leader.", "It is now in term 2. Source: s1.log, line 3."),
+    ]
 
 
 # --- A state machine's words ---------------------------------------------------------------------------

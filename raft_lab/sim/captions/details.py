@@ -19,7 +19,7 @@ from raft_lab.sim.wording import Entries, Fact, message_name
 from raft_lab.sim.world import World
 
 _NUMBERS = ("no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten")
-_MOST_VOTES_NAMED = 5
+_MOST_LISTED = 5  # more servers are only counted
 
 
 def number_in_words(number: int) -> str:
@@ -229,7 +229,7 @@ class ServerDetails(Details):
     @property
     def vote_list(self) -> str:
         """Whose votes the new leader has: "its own, S4's and S5's"."""
-        if len(self._counted_votes) > _MOST_VOTES_NAMED:
+        if len(self._counted_votes) > _MOST_LISTED:
             return ""
         own = ["its own"] if self._step.name in self._counted_votes else []
         return names([*own, *(f"{voter}'s" for voter in sorted(self._counted_votes - {self._step.name}))])
@@ -322,6 +322,12 @@ class ServerDetails(Details):
     def majority(self) -> int:
         """How many voters are a majority."""
         return len(self._step.new.configuration.voters) // 2 + 1
+
+    @property
+    def majority_list(self) -> str:
+        """The servers by whose copies the leader commits, if they are few."""
+        holders = next(fact.data["holders"] for fact in self._facts if fact.kind == "commits")
+        return names(sorted(holders)) if len(holders) <= _MOST_LISTED else ""
 
     @property
     def share(self) -> str:
