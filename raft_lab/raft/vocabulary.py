@@ -22,7 +22,7 @@ class Vocabulary:
         ...     vocabulary = Diary()
         >>> cluster = Cluster(3, server=DiaryServer)
         >>> _ = cluster.timeout("S1"), cluster.deliver_all()
-        >>> cluster.propose("set Monday rain", "S1").sentence.headline
+        >>> cluster.propose("set Monday rain", "S1").step.sentence.headline
         'Ada writes a note on Monday at S1.'
     """
 
