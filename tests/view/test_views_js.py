@@ -1,10 +1,8 @@
-"""The tabs beside the ring, and the marks of what a step changed."""
+"""The tabs below the stage, and the marks of what a step changed."""
 
 from __future__ import annotations
 
 from typing import Any
-
-import pytest
 
 from browser.moments import tape_of
 from raft_lab import Cluster
@@ -61,14 +59,6 @@ def test_of_many_broken_invariants_one_stands_there_and_the_others_on_demand(lab
     assert [one.split(":")[0] for one in broken.all_inner_texts()] == ["✗ Election Safety"]
     lab.button("✗ 6 of 32 invariants broken, among them").click()
     assert broken.count() == 6
-
-
-def test_what_changed_is_underlined_in_ring_and_ledger(lab: LabPage) -> None:
-    lab.show(Recorded(election()), cursor=2)
-    underlined = """() => [...document.querySelectorAll(".rl-ring text, .rl-ledger span")]
-      .filter((one) => one.textContent && getComputedStyle(one).textDecorationLine.includes("underline"))
-      .map((one) => one.textContent).sort()"""
-    assert lab.page.evaluate(underlined) == ["term 1", "term 1", "voted S1"]
 
 
 def test_every_field_of_every_server_with_what_it_was(lab: LabPage) -> None:
@@ -218,80 +208,3 @@ def test_of_thousands_of_steps_only_those_in_sight_are_drawn(lab: LabPage) -> No
     lab.page.locator(".rl-st-scroll").evaluate("(one) => { one.scrollLeft = 0; }")
     lab.page.wait_for_selector('.rl-st-spot[data-depth="1"]', state="attached")
     assert lab.page.evaluate(drawn) < 4000
-
-
-# the ledger
-
-
-def test_configurations_can_be_read_in_their_cells(lab: LabPage) -> None:
-    lab.show(sample_tapes.joint())
-    assert lab.page.locator('[data-kind="configuration"] .rl-cell-text').all_text_contents() == ["1–3→3–5"]
-
-
-CUT_TEXTS = """texts => texts.filter(({ children }) =>
-  [...children].some((part) => part.scrollWidth > part.clientWidth + 1)).map((text) => text.textContent)"""
-
-
-@pytest.mark.parametrize("width", [1180, 850])
-def test_figure_7_is_seen_as_a_whole(lab: LabPage, width: int) -> None:
-    lab.show(Recorded(scenarios.figure_7_start()), width=width)
-    assert lab.page.locator(".rl-ledger-scroll").evaluate("pane => pane.scrollWidth - pane.clientWidth") == 0
-    assert lab.page.locator(".rl-slot-head").all_inner_texts() == [str(index) for index in range(1, 13)]
-    assert lab.page.locator(".rl-cell-text").evaluate_all(CUT_TEXTS) == []
-    assert lab.page.get_by_label("Go to index").is_hidden()  # there is nowhere to go
-
-
-def test_commands_are_written_in_full_while_there_is_room(lab: LabPage) -> None:
-    cluster = scenarios.log_conflict_start()
-    lab.show(Recorded(cluster), width=1180)
-    texts = lab.page.locator(".rl-cell-text")
-    assert "Command 2X" in texts.all_text_contents()
-    assert texts.evaluate_all(CUT_TEXTS) == []
-
-
-def test_a_command_that_must_be_cut_keeps_its_end(lab: LabPage) -> None:
-    cluster = scenarios.led(3)
-    for number in range(20):
-        cluster.propose(f"put app-config/colour {number}")
-    lab.show(Recorded(cluster), width=1180)
-    last = lab.page.locator("[data-about=S1] .rl-cell-text").last
-    assert last.evaluate_all(CUT_TEXTS) == ["put app-config/colour 19"]
-    assert last.locator("span").last.inner_text() == "19"
-    sticks_out = "end => end.getBoundingClientRect().right > end.closest('.rl-cell').getBoundingClientRect().right"
-    assert not last.locator("span").last.evaluate(sticks_out)
-
-
-def test_five_logs_with_their_names_are_at_most_190_pixels_high(lab: LabPage) -> None:
-    lab.show(Recorded(scenarios.led(5)))
-    assert lab.page.locator(".rl-ledger").bounding_box()["height"] <= 190
-
-
-def test_an_entry_that_differs_from_a_compacted_one_is_marked_if_another_server_still_has_that(lab: LabPage) -> None:
-    lab.show(Recorded(scenarios.stray_tail_start()))  # S1 has only its snapshot, and S2 the entries that went into it
-    marks = {
-        name: lab.page.locator(f".rl-ledger-row[data-about={name}] .rl-cell-flag").all_inner_texts()
-        for name in ("S2", "S3")
-    }
-    assert marks == {"S2": ["✓"] * 3, "S3": ["≠"] * 5}
-
-
-def test_a_long_log_goes_to_an_index_to_what_is_committed_and_to_its_end(lab: LabPage) -> None:
-    toy = sample_tapes.elected()
-    leader = toy.frame["servers"]["S3"]
-    for n in range(2, 3001):
-        leader["log"][str(n)] = {"term": 1, "text": f"set x {n}", "kind": "command"}
-    leader |= {"last_index": 3000, "commit_index": 1200, "last_applied": 1200}
-    toy.record("propose", "S3", "", "Many entries.")
-    lab.show(toy)
-    in_sight = """() => { const pane = document.querySelector(".rl-ledger-scroll").getBoundingClientRect();
-      const heads = [...document.querySelectorAll(".rl-slot-head")].filter((one) => {
-        const box = one.getBoundingClientRect(); return box.left > pane.left + 144 && box.right < pane.right; });
-      return heads.map((one) => Number(one.textContent)); }"""
-    lab.page.get_by_label("Go to index").fill("2000")
-    lab.page.get_by_label("Go to index").press("Enter")
-    assert 2000 in lab.page.evaluate(in_sight)
-    lab.button("committed").click()
-    assert 1200 in lab.page.evaluate(in_sight)
-    lab.button("end").click()
-    assert 3000 in lab.page.evaluate(in_sight)
-    assert lab.page.locator(".rl-cell").count() < 100

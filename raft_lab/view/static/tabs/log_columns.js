@@ -26,14 +26,14 @@ import { integersBetween } from "../common/numbers.js";
  * @property {(index: number) => number} fullWidthOf
  */
 
-const INTEREST = { settled: 0, pending: 1, differing: 2, pinned: 3 };
+const INTEREST = { settled: 0, pendingNoOp: 1, pending: 2, differing: 3, pinned: 4 };
 /** No more columns than this can be full in any lab, so the others need not be measured. */
 const MOST_FULL = 10;
 /** In logs longer than those of Figure 7, the latest entry stays large, whatever has to merge for it. */
 const LONG_LOG = 12;
 
 // Widths in pixels
-const WIDTH = { tiny: 23, small: 58, run: 92, roomy: 124, narrowestFull: 168 };
+const WIDTH = { tiny: 23, tinyRun: 32, small: 58, run: 92, roomy: 124, narrowestFull: 168 };
 const SNAPSHOT_WIDTH = { full: 200, small: 92, tiny: 66 };
 const DIGIT_WIDTH = 7.7;
 
@@ -44,15 +44,16 @@ const DIGIT_WIDTH = 7.7;
  */
 export function columnsFor(servers, wishes) {
   const fitting = new Fitting(servers, wishes);
-  const { settled, differing, pinned } = INTEREST;
+  const { settled, pendingNoOp, differing, pinned } = INTEREST;
   fitting.shrink("small", settled);
+  fitting.shrink("small", pendingNoOp);
   fitting.merge(settled, { acrossTerms: true });
   fitting.trimLongTexts();
   fitting.shrink("small", differing);
   fitting.merge(differing, { acrossTerms: false });
   fitting.shrink("tiny", differing);
-  fitting.merge(differing, { acrossTerms: true });
   fitting.shrink("small", pinned);
+  fitting.merge(differing, { acrossTerms: true });
   fitting.shrink("tiny", pinned);
   return fitting.placedColumns();
 }
@@ -148,10 +149,11 @@ class Fitting {
     this.#columns = merged;
   }
 
-  /** Share what room is left among the small columns, and return all with their places. */
+  /** Share what room is left among the narrowest columns, and return all with their places. */
   placedColumns() {
     const { gap, lanes } = this.wishes;
-    const shrunk = this.#columns.filter(({ form }) => form !== "full");
+    const tiny = this.#columns.filter(({ form }) => form === "tiny");
+    const shrunk = tiny.length ? tiny : this.#columns.filter(({ form }) => form === "small");
     const share = Math.max(0, Math.floor(-this.#excess / shrunk.length));
     for (const column of shrunk) column.width = Math.max(column.width, Math.min(WIDTH.roomy, column.width + share));
     let { left } = this.wishes;
@@ -185,7 +187,7 @@ class Fitting {
     if (form === "full") return Math.max(forSnapshot, fullWidth);
     if (form === "small") return Math.max(forSnapshot, first === last ? WIDTH.small : WIDTH.run);
     const forHeading = Math.ceil(rangeText(first, last).length * DIGIT_WIDTH);
-    return Math.max(forSnapshot, forHeading, WIDTH.tiny);
+    return Math.max(forSnapshot, forHeading, first === last ? WIDTH.tiny : WIDTH.tinyRun);
   }
 }
 
@@ -218,9 +220,11 @@ function separateColumns(servers, borders, pinned) {
   /** @type {(index: number, holders: Server[]) => number} */
   const interestOf = (index, holders) => {
     if (pinned.includes(index) || (index === latest && latest > LONG_LOG)) return INTEREST.pinned;
-    if (holders.some(({ log }) => log[index]?.term !== holders[0].log[index]?.term)) return INTEREST.differing;
+    const differs = holders.some(({ log }) => log[index]?.term !== holders[0].log[index]?.term);
     const isOnlyInMemory = holders.some((server) => index > (server.durable_index ?? index));
-    return index > committed || index === latest || isOnlyInMemory ? INTEREST.pending : INTEREST.settled;
+    if (!differs && !isOnlyInMemory && index <= committed && index !== latest) return INTEREST.settled;
+    if (holders.every(({ log }) => log[index]?.kind === "no-op")) return INTEREST.pendingNoOp;
+    return differs ? INTEREST.differing : INTEREST.pending;
   };
 
   return ends.flatMap((last, position) => {

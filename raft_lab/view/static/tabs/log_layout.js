@@ -31,11 +31,12 @@ import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "./log_slips.js";
 // Lengths in pixels
 const SIZES = {
   compact: { heading: 20, shelf: 35, row: 37, gap: 4, margin: 1 },
-  large: { heading: 28, shelf: 62, row: 68, gap: 12, margin: 8 },
+  large: { heading: 28, shelf: 62, row: 68, gap: 10, margin: 8 },
 };
 const CARD_WIDTH = { usual: 116, narrow: 68 };
 const COPY_WIDTH = { usual: 172, narrow: 136 };
 const TORN_LANE = 144;
+const ROOM_PER_ATTEMPT = 30;
 const PROGRESS_HEIGHT = 15;
 const NARROW_BELOW = 560;
 const NARROW_GAP = 3;
@@ -77,15 +78,10 @@ export function layOutLogs(frame, scene, width, wantsLarge) {
     lanes,
     fullWidthOf: (/** @type {number} */ index) => widestSlip(servers, index, isLarge),
   };
-  let columns = columnsFor(servers, wishes);
-  if (arrival) {
-    const column = columnAt(columns, arrival.index) ?? columns[0];
-    const hasRoom = column.left + column.width + copyWidth <= wishes.right;
-    if (!isLarge || !hasRoom || lanes.has(arrival.index) || !isWayFree(frame, arrival)) {
-      lanes.set(arrival.index, Math.max(copyWidth, TORN_LANE));
-      columns = columnsFor(servers, wishes);
-    }
-  }
+  const mayLieOnShelf = arrival && hasHat && !deletion && isWayFree(frame, arrival);
+  const withoutLane = mayLieOnShelf && columnsWithRoomAfter(arrival.index, copyWidth, servers, wishes);
+  if (arrival && !withoutLane) lanes.set(arrival.index, Math.max(copyWidth, TORN_LANE));
+  const columns = withoutLane || columnsFor(servers, wishes);
 
   const rowHeight = size.row + (scene.showsProgress ? PROGRESS_HEIGHT : 0);
   const lastColumn = columns[columns.length - 1];
@@ -103,6 +99,22 @@ export function layOutLogs(frame, scene, width, wantsLarge) {
     height: size.heading + ids.length * rowHeight + 2,
     middleOf: (id) => size.heading + ids.indexOf(id) * rowHeight + size.shelf / 2,
   };
+}
+
+/**
+ * Return columns in which an index is far enough from the right edge, or undefined if there are none.
+ * @param {number} index
+ * @param {number} room
+ * @param {Server[]} servers
+ * @param {import("./log_columns.js").ColumnWishes} wishes
+ */
+function columnsWithRoomAfter(index, room, servers, wishes) {
+  for (let reserved = 0; reserved < room; reserved += ROOM_PER_ATTEMPT) {
+    const columns = columnsFor(servers, { ...wishes, right: wishes.right - reserved });
+    const column = columnAt(columns, index);
+    if (column && column.left + column.width + room <= wishes.right) return columns;
+  }
+  return undefined;
 }
 
 /**

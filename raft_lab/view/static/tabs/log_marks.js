@@ -84,14 +84,16 @@ export function arrivalPart(layout, { sender, receiver, index, entry }, frame) {
  * Describe the slip that a step has pushed out of a log. A heading above it says what happened.
  * @param {LogLayout} layout
  * @param {import("./overwrites.js").Deletion} deletion
+ * @param {Frame} frame
  */
-export function deletionPart(layout, { server, index, entry, count, isReplaced }) {
+export function deletionPart(layout, { server, index, entry, count, isReplaced }, frame) {
+  const loser = shortName(frame.servers, server);
   const { headingHeight, height } = layout;
   const x = rightEdgeOf(layout, index) + TORN_HALF.width + 2;
   const y = clamp(layout.middleOf(server) + 3, headingHeight + TORN_HALF.height, height - TORN_HALF.height + 8);
   const verb = isReplaced ? "overwritten" : "deleted";
-  const heading = count === 1 ? verb : `${verb}, +${count - 1} more`;
-  const others = count === 1 ? "" : `, and ${count - 1} more after it`;
+  const heading = count === 1 ? verb : `${loser} lost ${count} entries`;
+  const others = count === 1 ? "" : `, and ${count - 1} more`;
   const style = { weight: MEDIUM, colour: SOFT, anchor: /** @type {const} */ ("middle"), room: 2 * TORN_HALF.width - 8 };
   return markup`
     <g key="torn ${server} ${index}" class="rl-ledger-deletion" role="img" data-loser=${server} data-index=${index}

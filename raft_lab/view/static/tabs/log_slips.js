@@ -35,12 +35,13 @@ import { membersText, shortConfiguration } from "./short_configuration.js";
 /** `upper` and `lower` are the middles of the two lines. `face` is the width of a face. */
 const SLIP_SIZES = {
   compact: { height: 33, padding: 5, textSize: 12, upper: -8, lower: 7.5, chip: 14, face: 28, narrowest: 132 },
-  large: { height: 50, padding: 8, textSize: 14, upper: -10, lower: 11, chip: 18, face: 38, narrowest: 176 },
+  large: { height: 50, padding: 8, textSize: 14, upper: -10, lower: 11, chip: 18, face: 38, narrowest: 160 },
 };
 const WIDEST_SLIP = 300;
 /** A slip that is narrower has room only for a sign and the number of its term. */
 export const NARROWEST_WITH_WORDS = 56;
 const FACE_WIDTH = 76; // as art/people.js draws it
+const TINY_FACE_SCALE = 0.23;
 const SIGN_WIDTH = 15;
 const SPACE = 4;
 const CHIP_PADDING = 4;
@@ -74,9 +75,12 @@ export function fullSlipWidth(entry, isLarge) {
  */
 export const entrySlipPart = remembered((entry, state, shape, isWorried) => {
   const paper = paperPart(shape, state.isCommitted);
-  if (shape.width < NARROWEST_WITH_WORDS) return [...paper, ...tinyPart(signOf(state), String(entry.term || ""), shape)];
   const calmMood = entry.outcome === "sold out" ? "sad" : "calm";
   const mood = isWorried ? "worried" : calmMood;
+  if (shape.width < NARROWEST_WITH_WORDS) {
+    const face = entry.customer && placedPart({ x: 0, y: 1, scale: TINY_FACE_SCALE }, facePart(entry.customer, mood));
+    return [...paper, ...tinyPart(face || signOf(state), String(entry.term || ""), shape)];
+  }
   return [...paper, ...(shape.isFull ? fullPart(entry, shape, mood, state) : smallPart(entry, shape, mood, state))];
 });
 
@@ -105,7 +109,7 @@ export const runSlipPart = remembered((count, [firstTerm, lastTerm], state, shap
   const room = top.width - 2 * SPACE;
   const words = firstThatFits([`${count} entries`, `×${count}`], room - SIGN_WIDTH, {});
   const content = top.width < NARROWEST_WITH_WORDS
-    ? tinyPart(textPart({ x: 0, y: TO_BASELINE }, `×${count}`, { anchor: "middle", room }), terms, top)
+    ? tinyPart(textPart({ x: 0, y: TO_BASELINE }, `×${count}`, { anchor: "middle", room: room + SPACE }), terms, top)
     : markup`
       ${textPart({ x: left + 1, y: upper + TO_BASELINE }, words, { room: room - SIGN_WIDTH })}
       ${placedPart({ x: top.width / 2 - 10, y: upper }, signOf(state))}
@@ -183,19 +187,19 @@ function smallPart(entry, shape, mood, state) {
   const edge = SPACE - shape.width / 2;
   const right = -edge;
   const chip = chipWidth(`term ${term}`);
-  const isSignBelow = chip + SIGN_WIDTH <= right - edge;
   const hasWholeFace = Boolean(customer) && face + SPACE + chip <= right - edge;
   const faceWidth = hasWholeFace ? face : 0.62 * face;
   const facePlace = { x: edge + faceWidth / 2, y: hasWholeFace ? face / 16 : upper + 1, scale: faceWidth / FACE_WIDTH };
   const left = hasWholeFace ? edge + face + SPACE : edge;
-  const signY = isSignBelow && !hasWholeFace ? lower : upper;
-  const room = right - left - (signY === upper ? SIGN_WIDTH - 1 : 0);
+  const signY = left + chip + SIGN_WIDTH <= right ? lower : upper;
+  const wordLeft = customer ? edge + faceWidth + SPACE : edge;
+  const room = right - wordLeft - (signY === upper ? SIGN_WIDTH - 1 : 0);
   const style = { isCode: !customer && entry.kind === "command", colour: entry.kind === "no-op" ? SOFT : INK };
   const word = firstThatFits(shortTitlesOf(entry), room, style);
-  const hasWord = hasWholeFace || !customer;
+  const hasWord = !customer || textWidth(word) <= room;
   return markup`
     ${customer && placedPart(facePlace, facePart(customer, mood))}
-    ${hasWord && textPart({ x: left, y: upper + TO_BASELINE }, word, { ...style, room })}
+    ${hasWord && textPart({ x: wordLeft, y: upper + TO_BASELINE }, word, { ...style, room })}
     ${placedPart({ x: right - 6, y: signY }, signOf(state))}
     ${term > 0 && chipPart({ x: left, y: lower }, `term ${term}`, right - left, shape)}`;
 }
@@ -238,7 +242,7 @@ function chipPart({ x, y }, words, room, { isLarge }) {
   const height = slipSize(isLarge).chip;
   const width = Math.min(room, chipWidth(words));
   /** @type {TextStyle} */
-  const style = { weight: BOLD, colour: ON_HUE, anchor: "middle", room: width - SPACE, className: "rl-cell-chip" };
+  const style = { weight: BOLD, colour: ON_HUE, anchor: "middle", room: width - 2, className: "rl-cell-chip" };
   return markup`
     ${shapePart(roundedPath({ x, y: y - height / 2, width, height }, 4.5), HUE, "none")}
     ${textPart({ x: x + width / 2, y: y + TO_BASELINE }, words, style)}`;
@@ -277,7 +281,9 @@ function statePart({ x, y }, entry, state, room) {
 function titleOf(entry, isLarge) {
   const size = slipSize(isLarge).textSize;
   const [head, tail] = entryLines(entry);
-  if (entry.customer) return { head, tail: `· ${tail}`, headStyle: { size, weight: BOLD }, tailStyle: { size } };
+  if (entry.customer) {
+    return { head, tail: tail && `· ${tail}`, headStyle: { size, weight: BOLD }, tailStyle: { size } };
+  }
   if (entry.kind === "no-op") {
     return { head, tail, headStyle: { size, colour: SOFT }, tailStyle: { size, colour: SOFT } };
   }

@@ -18,6 +18,7 @@ import { deletionBetween, nextArrival } from "./overwrites.js";
  * @property {boolean} isLarge
  */
 
+const ROLES_WITHOUT_LOG = ["primary", "backup"];
 const TABLE_LABEL = "Logs of all servers by index. To read an entry in full, press Enter and use the arrow keys.";
 
 /** @implements {View} */
@@ -85,7 +86,7 @@ export class Logs {
         ${this.#table}
         <svg class="rl-art rl-ledger-marks" role="presentation" width=${width} height=${height}>
           ${scene.arrival && arrivalPart(layout, scene.arrival, frame)}
-          ${scene.deletion && deletionPart(layout, scene.deletion)}
+          ${scene.deletion && deletionPart(layout, scene.deletion, frame)}
         </svg>
         ${framePart(layout, scene.framed)}
       </div>
@@ -128,7 +129,9 @@ export class Logs {
     /** @param {any} event */
     const onCardClicked = (event) => this.host.onClick({ kind: "server", id }, event.currentTarget);
     const emptyShelf = markup`
-      <div key="empty" class="rl-ledger-empty" role="cell" style="left:${layout.columns[0].left}px">no entries</div>`;
+      <div key="empty" class="rl-ledger-empty" role="cell" style="left:${layout.columns[0].left}px">
+        ${ROLES_WITHOUT_LOG.includes(server.role) ? "keeps no log" : "no entries"}
+      </div>`;
     return markup`
       <div key=${id} class="rl-ledger-row" role="row" data-about=${id} data-crashed=${server.crashed}>
         ${cardPart(frame, id, layout.card, onCardClicked)}

@@ -1,5 +1,6 @@
 /** Find the entry that a step has overwritten, and the one that a message is about to overwrite. */
 
+import { integersBetween } from "../common/numbers.js";
 import { dueEvents } from "../run/cluster.js";
 
 /**
@@ -7,7 +8,7 @@ import { dueEvents } from "../run/cluster.js";
  * @typedef {{sender: string, receiver: string, index: number, entry: Entry}} Arrival
  */
 /**
- * The first of `count` entries that a server has deleted. `isReplaced` says whether it has another at that index.
+ * One of `count` entries that a server has deleted. `isReplaced` says whether it has another at that index.
  * @typedef {{server: string, index: number, entry: Entry, count: number, isReplaced: boolean}} Deletion
  */
 
@@ -24,7 +25,7 @@ export function nextArrival(frame) {
     if (verb === "timeout") busy.add(subject.id);
     if (!message || message.held || message.can.deliver || busy.has(message.dst)) continue;
     busy.add(message.dst);
-    const arrival = isAccepted(message, frame.servers[message.dst]) && firstConflict(message, frame);
+    const arrival = isAccepted(message, frame.servers[message.dst]) && conflictOf(message, frame);
     if (arrival) return arrival;
   }
   return undefined;
@@ -40,11 +41,10 @@ export function deletionBetween(before, frame) {
   for (const [server, now] of Object.entries(frame.servers)) {
     const old = before.servers[server];
     if (!old || old.log === now.log || old.crashed || now.crashed) continue;
-    for (let index = Math.max(old.first_index, now.first_index); index <= old.last_index; index += 1) {
-      const entry = old.log[index];
-      if (!entry || entry.term === now.log[index]?.term) continue;
-      return { server, index, entry, count: old.last_index - index + 1, isReplaced: index <= now.last_index };
-    }
+    const uncompacted = integersBetween(Math.max(old.first_index, now.first_index), old.last_index);
+    const deleted = uncompacted.filter((index) => old.log[index] && old.log[index].term !== now.log[index]?.term);
+    const index = mostTelling(deleted, old);
+    if (index) return { server, index, entry: old.log[index], count: deleted.length, isReplaced: index <= now.last_index };
   }
   return undefined;
 }
@@ -69,14 +69,25 @@ function isAccepted({ cargo, term, fields }, receiver) {
  * @param {Frame} frame
  * @returns {Arrival | undefined}
  */
-function firstConflict({ cargo, term, src: sender, dst: receiver }, { servers }) {
+function conflictOf({ cargo, term, src: sender, dst: receiver }, { servers }) {
   if (!cargo) return undefined;
   // The cargo names only one entry. The sender's log has the others, as long as it is in the same term.
   const sendersLog = servers[sender]?.term === term ? servers[sender].log : {};
-  for (let index = cargo.first_index; index < cargo.first_index + cargo.count; index += 1) {
-    const entry = index === cargo.main_index ? cargo.main : sendersLog[index];
-    const own = servers[receiver].log[index];
-    if (entry && own && entry.term !== own.term) return { sender, receiver, index, entry };
-  }
-  return undefined;
+  /** @param {number} index */
+  const carriedAt = (index) => (index === cargo.main_index ? cargo.main : sendersLog[index]);
+  const { log } = servers[receiver];
+  const carried = integersBetween(cargo.first_index, cargo.first_index + cargo.count - 1);
+  const conflicts = carried.filter((index) => log[index] && carriedAt(index) && log[index].term !== carriedAt(index).term);
+  const index = mostTelling(conflicts, servers[receiver]);
+  return index ? { sender, receiver, index, entry: carriedAt(index) } : undefined;
+}
+
+/**
+ * Choose which of a server's entries to draw. Losing a no-op harms nobody, so prefer any other entry.
+ * @param {number[]} indices
+ * @param {Server} server
+ * @returns {number | undefined}
+ */
+function mostTelling(indices, { log }) {
+  return indices.find((index) => log[index].kind !== "no-op") ?? indices[0];
 }
