@@ -4,7 +4,19 @@ import { markup } from "../common/dom.js";
 import { shortName } from "../common/short_names.js";
 import { hueOf } from "../common/theme.js";
 import { candidateHatPart, leaderHatPart, plainHatPart } from "../art/hats.js";
-import { CARD, EDGE, HUE, INK, ON_HUE, PAPER, placedPart, remembered, roundedPath, shapePart, SOFT } from "../art/pen.js";
+import {
+  CARD,
+  EDGE,
+  HUE,
+  INK,
+  ON_HUE,
+  PAPER,
+  placedPart,
+  remembered,
+  roundedPath,
+  shapePart,
+  SOFT,
+} from "../art/pen.js";
 import { awningPart } from "../art/props.js";
 import { CROWN } from "../art/signs.js";
 import { BOLD, MEDIUM, textPart, textWidth } from "../art/text.js";
@@ -49,7 +61,9 @@ export function cardPart(frame, id, size, onClick) {
     look: crashed ? "crashed" : LOOKS[role] ?? "plain",
     isInShop: frame.shop !== undefined,
   };
-  const words = [id, fullRole, facts.term, voted_for && `voted for ${voted_for}`, membership].filter(Boolean).join(", ");
+  const words = [id, fullRole, facts.term, voted_for && `voted for ${voted_for}`, membership].filter(Boolean).join(
+    ", ",
+  );
   return markup`
     <div key="card" class="rl-ledger-name" role="rowheader">
       <button class="rl-ledger-card" title=${words} aria-label="Log of ${words}" data-hue=${hueOf(term)}

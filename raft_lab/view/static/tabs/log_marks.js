@@ -94,7 +94,12 @@ export function deletionPart(layout, { server, index, entry, count, isReplaced }
   const verb = isReplaced ? "overwritten" : "deleted";
   const heading = count === 1 ? verb : `${loser} lost ${count} entries`;
   const others = count === 1 ? "" : `, and ${count - 1} more`;
-  const style = { weight: MEDIUM, colour: SOFT, anchor: /** @type {const} */ ("middle"), room: 2 * TORN_HALF.width - 8 };
+  const style = {
+    weight: MEDIUM,
+    colour: SOFT,
+    anchor: /** @type {const} */ ("middle"),
+    room: 2 * TORN_HALF.width - 8,
+  };
   return markup`
     <g key="torn ${server} ${index}" class="rl-ledger-deletion" role="img" data-loser=${server} data-index=${index}
       aria-label="${server} lost entry ${index} (${entry.text}, term ${entry.term})${others}.">

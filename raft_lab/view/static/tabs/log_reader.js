@@ -42,7 +42,8 @@ export class LogReader {
     setVisible(this.element, this.index > 0);
     if (!this.index) return;
     fill(this.element)`
-      <button class="rl-mode" aria-label="Previous entry" click=${() => this.open(this.server, this.index - 1)}>‹</button>
+      <button class="rl-mode" aria-label="Previous entry" click=${() =>
+      this.open(this.server, this.index - 1)}>‹</button>
       <input type="text" class="rl-input" aria-label="Go to index" inputmode="numeric" value=${this.index}
         change=${(event) => this.open(this.server, Math.trunc(Number(event.target.value)) || this.index)} />
       <button class="rl-mode" aria-label="Next entry" click=${() => this.open(this.server, this.index + 1)}>›</button>

@@ -44,7 +44,9 @@ export function deletionBetween(before, frame) {
     const uncompacted = integersBetween(Math.max(old.first_index, now.first_index), old.last_index);
     const deleted = uncompacted.filter((index) => old.log[index] && old.log[index].term !== now.log[index]?.term);
     const index = mostTelling(deleted, old);
-    if (index) return { server, index, entry: old.log[index], count: deleted.length, isReplaced: index <= now.last_index };
+    if (index) {
+      return { server, index, entry: old.log[index], count: deleted.length, isReplaced: index <= now.last_index };
+    }
   }
   return undefined;
 }
@@ -77,7 +79,9 @@ function conflictOf({ cargo, term, src: sender, dst: receiver }, { servers }) {
   const carriedAt = (index) => (index === cargo.main_index ? cargo.main : sendersLog[index]);
   const { log } = servers[receiver];
   const carried = integersBetween(cargo.first_index, cargo.first_index + cargo.count - 1);
-  const conflicts = carried.filter((index) => log[index] && carriedAt(index) && log[index].term !== carriedAt(index).term);
+  const conflicts = carried.filter((index) =>
+    log[index] && carriedAt(index) && log[index].term !== carriedAt(index).term
+  );
   const index = mostTelling(conflicts, servers[receiver]);
   return index ? { sender, receiver, index, entry: carriedAt(index) } : undefined;
 }
