@@ -10,6 +10,8 @@ import itertools
 import json
 import zlib
 from collections.abc import Sequence
+from typing import NamedTuple
+from weakref import WeakKeyDictionary
 
 from raft_lab.raft.rules import RULES
 from raft_lab.sim import World, actions
@@ -271,22 +273,35 @@ def _latencies_ms(step: Step) -> dict[str, float]:
 
 
 # --- Patches ---
+class _Encoded(NamedTuple):
+    """The parts of a step's frame that the patch of the next step is compared with."""
+
+    cluster_fields: Json
+    servers: dict[str, Json]  # without their logs, and only those that an earlier patch has needed
+
+
+_latest_encoded: WeakKeyDictionary[Step, _Encoded] = WeakKeyDictionary()  # only for the last step of each branch
+
+
 def patch(step: Step) -> Json:
     """Return what a step changed in the frame of its parent. For speed, encode only what can have changed."""
     parent = step.parent
     assert parent is not None
-    changes = merge_patch(_cluster_fields(parent), _cluster_fields(step))
+    before = _latest_encoded.pop(parent, None) or _Encoded(_cluster_fields(parent), {})
+    after = _Encoded(_cluster_fields(step), dict(before.servers))
+    changes = merge_patch(before.cluster_fields, after.cluster_fields)
     layer_before, layer = encode_layer(parent), encode_layer(step)
     if layer is not layer_before:
         changes |= merge_patch(layer_before, layer)
     if isinstance(step.action, actions.Swap):
         changes["modified"] = step.modified
-    if servers := _servers_patch(parent, step):
+    if servers := _servers_patch(parent, step, after.servers):
         changes["servers"] = servers
     if messages := _messages_patch(parent, step):
         changes["messages"] = messages
     if step.violations or isinstance(step.action, actions.Swap):
         changes["invariants"] = merge_patch(_invariants(parent), _invariants(step))
+    _latest_encoded[step] = after
     return changes
 
 
@@ -294,7 +309,8 @@ def _same_servers_run(old: World, new: World) -> bool:
     return old.crashed == new.crashed and old.paused == new.paused
 
 
-def _servers_patch(parent: Step, step: Step) -> Json:
+def _servers_patch(parent: Step, step: Step, encoded: dict[str, Json]) -> Json:
+    """Return the patch of all servers. `encoded` has some of them as they were before, and is brought up to date."""
     world, schedule = step.world, step.schedule
     # What a server can do, and what it concludes from silence, also depends on the rules, the links and the others.
     same_network = _same_servers_run(parent.world, world) and world.cuts == parent.world.cuts
@@ -309,7 +325,9 @@ def _servers_patch(parent: Step, step: Step) -> Json:
         is_untouched = state is old and due_times(name, schedule) == due_times(name, parent.schedule)
         if is_untouched and same_surroundings:
             continue
-        change = merge_patch(encode_server(old, parent), encode_server(state, step))
+        before = encoded.get(name) or encode_server(old, parent)
+        encoded[name] = encode_server(state, step)
+        change = merge_patch(before, encoded[name])
         if log := log_patch(name, parent, step):
             change["log"] = log
         if change:

@@ -63,6 +63,8 @@ _stories: WeakKeyDictionary[Step, Story] = WeakKeyDictionary()
 
 def story_of(step: Step) -> Story:
     """Return the story up to a step, which need not be on a tape. It is worked out only once."""
+    if story := _stories.get(step):
+        return story
     untold = []
     while step not in _stories and step.parent is not None:
         untold.append((step.parent.world, step))
