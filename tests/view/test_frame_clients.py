@@ -3,18 +3,23 @@
 from __future__ import annotations
 
 import gc
+import sys
 import weakref
+from pathlib import Path
 from typing import Any
 
 import pytest
 
 from raft_lab import INVARIANTS, Cluster, PrimaryAndBackup, Server, Shop, Timing, invariant
 from raft_lab.kv import KV, KVServer
+from raft_lab.programs import program
 from raft_lab.sim import ActionRefused, UnknownName, scenarios
 from raft_lab.sim.copies import Copy
 from raft_lab.view.lab import frames, requests
 from raft_lab.view.lab.story.leaving import LINGER_STEPS, MOST_ENDED
 from raft_lab.view.lab.story.story import story_of
+
+RAFT_PROGRAM = Path(__file__).parents[1] / "programs" / "raft.py"
 
 
 def led(size: int = 3, server: type[Server] = Server, **options: Any) -> Cluster:
@@ -167,6 +172,22 @@ def test_each_server_says_what_came_of_the_orders_that_it_has_applied():
     assert [entry.get("outcome") for entry in logs["S3"].values()] == [None, None, None]
 
 
+def test_showing_a_run_does_not_call_a_users_handlers_again():
+    calls = []
+
+    class Counting(Server):
+        def apply_command(self, command):
+            calls.append(command)
+            return super().apply_command(command)
+
+    cluster = led(server=Counting)
+    cluster.propose("set seat14 Ben")
+    cluster.deliver_all()
+    calls.clear()
+    assert shown(cluster)["servers"]["S1"]["log"]["2"]["outcome"] == "sold"
+    assert not calls
+
+
 # other clients
 
 
@@ -194,6 +215,14 @@ def test_a_client_of_etcd_has_its_name():
     KV(cluster, name="pod-a").put("/lock", "pod-a")
     client = shown(cluster)["clients"]["pod-a"]
     assert (client["request"], client["answer"], client["is_customer"]) == ("put /lock pod-a", "OK", False)
+
+
+def test_a_program_answers_its_client():
+    cluster = led(server=program([sys.executable, str(RAFT_PROGRAM)]))
+    cluster.propose("set seat14 Ben")
+    assert states(cluster) == {"client 1": "waiting"}
+    cluster.deliver_all()
+    assert shown(cluster)["clients"]["client 1"]["answer"] == "ok"
 
 
 def test_a_card_knows_its_region_and_the_last_command_in_its_snapshot():

@@ -203,6 +203,15 @@ def test_roles_crashes_cuts_and_logs_are_those_of_the_world():
                 assert max(outcomes, default=0) <= state.last_applied
 
 
+def test_an_order_that_a_server_calls_sold_is_in_its_state_machine():
+    for run in runs():
+        for step, _, frame in run:
+            for name, server in frame["servers"].items():
+                buyers = {entry["customer"] for entry in server["log"].values() if entry.get("outcome") == "sold"}
+                if step.world.is_shop and "disaster" not in frame:
+                    assert buyers <= set(step.world.servers[name].machine.data.values()), step
+
+
 def test_a_ticket_appears_at_the_very_step_of_its_answer():
     for moment in moments():
         sales = moment.diary.sales()

@@ -23,6 +23,11 @@ def opens_session(command: Command) -> bool:
     return bool(command.client) and command.seq == 0
 
 
+def client_name(session: str) -> str:
+    """Return the name of a session's client. Kubernetes' first API server has the session "apiserver -1"."""
+    return shortened(session.replace(" -", " "))
+
+
 def order_in(command: object, behaviour: Behaviour) -> Order | None:
     """Return the customer's order in the value of an entry, if these servers understand it as one."""
     if not isinstance(command, Command) or opens_session(command):
@@ -40,7 +45,9 @@ def encode_entry(entry: Entry, behaviour: Behaviour, outcome: str = "") -> Json:
     value = entry.value
     encoded: Json = {"term": entry.term, "text": cut(str(value)), "kind": _ENTRY_KINDS.get(type(value), "command")}
     if isinstance(value, Command):
-        lines = ("new session", value.client) if opens_session(value) else words_of(behaviour).slip(value.op)
+        lines = (
+            ("new session", client_name(value.client)) if opens_session(value) else words_of(behaviour).slip(value.op)
+        )
         encoded["lines"] = [shortened(line) for line in lines]
     if order := order_in(value, behaviour):
         encoded["customer"] = shortened(order.customer)

@@ -3,12 +3,14 @@
 from collections.abc import Mapping
 from typing import Any
 
+from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.values import FrozenMap, Value
 from raft_lab.raft import Command, Entry, Log, Server, State
 from raft_lab.raft.state import Applied
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.machine_words import words_of
 from raft_lab.sim.shop.orders import Order, Ticket
+from raft_lab.sim.shop.server import Shop
 from raft_lab.view.lab.slips import SOLD, order_in, shortened
 
 MOST_OUTCOMES = 100  # of each server; older slips are too small to show theirs
@@ -56,17 +58,24 @@ def _new_outcomes(old: State | None, new: State, world: World) -> dict[int, str]
     if old is not None and old.last_applied >= done:
         done, machine = old.last_applied, old.machine
     values = {index: log.entry(index).value for index in range(done + 1, min(new.last_applied, log.last_index) + 1)}
-    if not any(order_in(value, behaviour) for value in values.values()):
+    if not isinstance(machine.data, FrozenMap) or not any(order_in(value, behaviour) for value in values.values()):
         return {}
-    server_class: Any = behaviour
-    server: Server = server_class(State(new.id, new.current_term, new.voted_for, log, machine=machine, extra=new.extra))
+    server = _stand_in(world)(State(new.id, new.current_term, new.voted_for, log, machine=machine))
     outcomes = {}
     for index, value in values.items():
         if isinstance(value, Command):
             reply = server.apply_command(value)
             if order := order_in(value, behaviour):
                 outcomes[index] = _outcome(order, value, reply, world)
-    return outcomes
+    return outcomes if server.machine.data == new.machine.data else {}
+
+
+def _stand_in(world: World) -> type[Server]:
+    """Return the class that applies entries once more. A user's code may print or fail, so it is not run again."""
+    behaviour = world.behaviour
+    if isinstance(behaviour, type) and issubclass(behaviour, Server) and is_all_ours(behaviour):
+        return behaviour
+    return Shop if world.is_shop else Server
 
 
 def _outcome(order: Order, command: Command, reply: Any, world: World) -> str:

@@ -9,7 +9,7 @@ from raft_lab.raft.state import Accepted, Rejected
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.machine_words import words_of
 from raft_lab.sim.shop.orders import question_of
-from raft_lab.view.lab.slips import OPEN_SESSION, opens_session, order_in, shortened
+from raft_lab.view.lab.slips import OPEN_SESSION, client_name, opens_session, order_in, shortened
 from raft_lab.view.lab.story.requests import Request, Status
 from raft_lab.view.lab.story.visits import with_latest_visit
 
@@ -37,7 +37,7 @@ def _new_command(action: actions.Propose, before: World, number: int) -> Request
     client_of = getattr(behaviour, "client_of", None)  # only programs have it
     return Request(
         number,
-        client=shortened(order.customer) if order else _plain_name(action.client),
+        client=shortened(order.customer) if order else client_name(action.client),
         is_nameless=False,
         is_customer=order is not None,
         server=action.server,
@@ -54,7 +54,7 @@ def _new_read(action: actions.Read, before: World, number: int) -> Request:
     question = question_of(action.id) if before.is_shop else None
     return Request(
         number,
-        client=shortened(question.customer) if question else _plain_name(client),
+        client=shortened(question.customer) if question else client_name(client),
         is_nameless=False,
         is_customer=question is not None,
         server=action.server,
@@ -62,11 +62,6 @@ def _new_read(action: actions.Read, before: World, number: int) -> Request:
         order=question,
         address=action.id,
     )
-
-
-def _plain_name(session: str) -> str:
-    """Return the name of a session's client. Kubernetes' first API server has the session "apiserver -1"."""
-    return shortened(session.replace(" -", " "))
 
 
 def _free_name(requests: Sequence[Request]) -> str:

@@ -101,7 +101,7 @@ def _is_answer_to(request: Request, answer: Applied | ReadDone, sender: str) -> 
     if command is None or answer.index != request.index:
         return False
     if request.entry is None:
-        return answer.command.op == command.op
+        return bool(answer.command.op == command.op)
     return answer.command == request.entry.value
 
 
