@@ -152,6 +152,31 @@ def test_a_disaster_grows_from_a_lost_commit_to_two_tickets(server, order):
     assert shown(cluster)["disaster"]["victims"] == ["Ben", "Cleo"]
 
 
+def test_a_repeated_order_that_is_charged_twice_names_its_victim():
+    cluster = led(server=Shop, without=["session de-duplication"])
+    cluster.propose("open", client="till", seq=0)
+    for _ in range(2):
+        cluster.order("Ben", seat="any", client="till", seq=1)
+        cluster.deliver_all()
+    frame = shown(cluster)
+    assert (frame["disaster"]["stamp"], frame["disaster"]["victims"]) == ("PAID TWICE", ["Ben"])
+    assert frame["clients"]["Ben"]["tickets"] == ["14", "15"]
+    assert frame["servers"]["S1"]["log"]["4"]["outcome"] == "sold"
+
+
+def test_a_deposed_leader_that_calls_a_sold_seat_free_names_its_victim():
+    cluster = led(server=Shop, without=["read-index round"])
+    cluster.partition({"S1"})
+    cluster.timeout("S2")
+    cluster.deliver_all()
+    cluster.order("Ben")
+    cluster.deliver_all()
+    cluster.ask("Cleo", server="S1")
+    frame = shown(cluster)
+    assert (frame["disaster"]["stamp"], frame["disaster"]["victims"]) == ("STALE ANSWER", ["Cleo"])
+    assert frame["clients"]["Cleo"]["words"] == "is told “free”"
+
+
 def test_a_users_invariant_is_a_disaster_without_victims():
     invariant("Few Terms", lambda world: world.servers["S1"].current_term < 1)
     try:

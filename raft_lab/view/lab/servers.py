@@ -148,7 +148,8 @@ def log_patch(name: str, parent: Step, step: Step) -> Json:
     changes: Json = {str(index): None for index in (*truncated, *compacted)}
     changed = {index for index, _ in old_outcomes.items() ^ outcomes.items()}
     changed.update(range(max(last_common_index + 1, new.log.first_index), new.log.last_index + 1))
-    changed.update(range(new.log.first_index, old.log.first_index))  # a crash can take a snapshot back
+    # A crash can take back a snapshot that was not on disk.
+    changed.update(range(new.log.first_index, min(old.log.first_index, new.log.last_index + 1)))
     for index in sorted(changed):
         if _has_entry(new.log, index):
             before = _encode_entry(old, parent, index) if _has_entry(old.log, index) else {}

@@ -72,9 +72,10 @@ def _new_outcomes(old: State | None, new: State, world: World) -> dict[int, str]
 
 def _stand_in(world: World) -> type[Server]:
     """Return the class that applies entries once more. A user's code may print or fail, so it is not run again."""
-    behaviour = world.behaviour
-    if isinstance(behaviour, type) and issubclass(behaviour, Server) and is_all_ours(behaviour):
-        return behaviour
+    behaviour: Any = world.behaviour
+    if is_all_ours(behaviour):
+        ours: type[Server] = behaviour
+        return ours
     return Shop if world.is_shop else Server
 
 
