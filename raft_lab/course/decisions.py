@@ -1,7 +1,7 @@
 """The runs that decide the questions that the lessons ask inside a lab. `predictions/` uses the functions' names.
 
-Each function gets the cluster at the step of the question, and stops at the step that shows the answer. Where the answer
-is simply what happens next, it only lets time pass, so that Step and Play reach the same step.
+Each function gets the cluster at the step of the question, and stops at the step that shows the answer. Where the
+answer is simply what happens next, it only lets time pass, so that Step and Play reach the same step.
 """
 
 from collections.abc import Callable

@@ -7,8 +7,8 @@ only asked by earlier versions of the lessons, which students may still have.
 An answer can be shown on the student's cluster. Then it has either `show`, the name of a function in `scenarios.py`, or
 `way`, the actions of a share line. An answer with `hint = true` only asks for help.
 
-A question that is asked inside a lab has a table `decision`, with the fields of a `Decision`. Its `run` is the name of a
-function in `decisions.py`. Without that table, the run of the right answer illustrates it.
+A question that is asked inside a lab has a table `decision`, with the fields of a `Decision`. Its `run` is the name of
+a function in `decisions.py`. Without that table, the run of the right answer illustrates it.
 """
 
 from __future__ import annotations
