@@ -130,9 +130,14 @@ export class Guess {
     return this.question.kind !== "answers" || this.question.decision !== undefined;
   }
 
+  /** Does that run only illustrate the answer? Then readers who have seen it can still be asked. */
+  get isExample() {
+    return this.question.kind === "answers" && Boolean(this.question.decision?.is_example);
+  }
+
   /** The result to show. A reader who has not guessed sees it only from the decisive step on, and can still go back. */
   get result() {
-    const hasLookedAhead = !this.hasGuessed && this.position === "decided";
+    const hasLookedAhead = !this.hasGuessed && !this.isExample && this.position === "decided";
     return this.question.result ?? (hasLookedAhead ? this.#upcoming : undefined);
   }
 

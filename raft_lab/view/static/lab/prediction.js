@@ -18,6 +18,7 @@ const LONG_QUESTION = 70;
 const MANY_CHOICES = 4;
 const NOTES = {
   elsewhere: "The run has changed, so the answer may no longer hold. “Find out” goes back to the question.",
+  otherRun: "“Find out” goes back to the question. Your own run stays as a branch.",
   notGuessed: "You have not guessed. To try it, go back to the question.",
   notShown: "The run that shows this was not recorded. To watch it, run this cell.",
   notDecided: "The recorded steps do not decide this. To find out, run this cell.",
@@ -193,11 +194,10 @@ function lookOf({ keys, result }, key) {
  * @param {Guess} guess
  * @param {string} key
  */
-function tagOf({ question, keys, result }, key) {
+function tagOf({ isExample, keys, result }, key) {
   const isGuessed = keys.includes(key);
   if (!result?.rightKeys.includes(key)) return isGuessed ? "Your guess" : "";
   if (isGuessed) return "You guessed it";
-  const isExample = question.kind === "answers" && question.decision?.is_example;
   return result.step === NO_STEP || isExample ? "The answer" : "What happened";
 }
 
@@ -227,7 +227,7 @@ function noteOn(guess) {
   if (result && !hasGuessed) return NOTES.notGuessed;
   if (result) return guess.hasRun && result.step === NO_STEP ? NOTES.notShown : "";
   if (guess.lacksSteps) return NOTES.notDecided;
-  if (hasGuessed && guess.position === "elsewhere") return NOTES.elsewhere;
+  if (hasGuessed && guess.position === "elsewhere") return guess.isExample ? NOTES.otherRun : NOTES.elsewhere;
   return question.kind === "overwritten" ? NOTES.several : "";
 }
 
