@@ -40,6 +40,8 @@ class Decision(Value):
             answer is then labelled "The answer", and not "What happened".
 
     Example:
+        >>> from raft_lab import Cluster
+        >>> from raft_lab.view.questions import Decision, Option, Question
         >>> options = (Option("Yes", True, "A majority is running."), Option("No", False, "Count again."))
         >>> election = Decision(lambda cluster: cluster.run_until(leader=True))
         >>> lab = Cluster(3).lab(ask=Question("Will there be a leader?", options, election))
