@@ -15,13 +15,16 @@ import raft_lab
 from raft_lab import Cluster
 from raft_lab.course import question
 from raft_lab.course.claims import CLAIMS
+from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.questions import questions
+from raft_lab.grading.register import GRADED
 from raft_lab.raft import Candidate, Leader
 from raft_lab.sim import World, scenarios
 from raft_lab.view.lab.ask import asked
 
 LESSONS = Path(__file__).parents[2] / "lessons"
 ASKED_IN_A_LAB = re.compile(r'ask=question\("([\w-]+)"\)')
+PUZZLES = [task.exercise.puzzle for task in GRADED.values() if isinstance(task.exercise, RunExercise)]
 WITHOUT_A_RUN = {"05-lease"}  # its answer is about clocks, whose speeds cannot change during a run
 
 
@@ -157,6 +160,17 @@ def test_the_attack_on_a_claim_is_recorded_and_its_hint_is_no_guess(name: str) -
 
     assert "route" in encoded
     assert [answer["is_hint"] for answer in encoded["answers"]] == [False, False, True]
+
+
+@pytest.mark.parametrize("name", SHOWS_THE_ANSWER)
+def test_the_run_solves_no_puzzle(name: str) -> None:
+    run, world = question(name).deciding_run, cluster_of(name).world
+    assert run is not None
+    for puzzle in PUZZLES:
+        cluster = puzzle.begin()
+        if cluster.world == world:
+            run(cluster)
+            assert not all(puzzle.check(cluster).reached)
 
 
 def test_a_question_about_another_cluster_is_asked_without_a_run() -> None:

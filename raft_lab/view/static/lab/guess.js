@@ -38,7 +38,6 @@ import { addRoute, stepsAlong } from "./route.js";
 /** The mark follows the blue frame by this time. The frame itself appears when the step's message has arrived. */
 const MARK_AFTER_MS = 600;
 const ARRIVAL_MS = 330;
-const NOTED = "Your guess is noted. The run will stop at the step that decides it.";
 
 /** @type {WeakMap<Session, Guess>} */
 const guesses = new WeakMap();
@@ -360,8 +359,15 @@ export class Guess {
   /** @returns {Guide["remark"]} */
   #remark() {
     const { question, result } = this;
-    if (!result) return this.hasGuessed && this.hasRun ? { step: question.at, words: NOTED } : undefined;
+    // The step's own reason could give the answer away.
+    if (!result) return { step: question.at, words: this.#instruction() };
     const words = question.kind === "answers" && question.decision?.remark;
     return words && result.step !== NO_STEP ? { step: result.step, words } : undefined;
+  }
+
+  #instruction() {
+    if (!this.hasGuessed) return "Make your guess first.";
+    if (!this.hasRun) return "Your guess is noted. You can change it until you press Check.";
+    return "Your guess is noted. The run will stop at the step that decides it.";
   }
 }
