@@ -183,7 +183,7 @@ def test_a_users_invariant_is_a_disaster_without_victims():
         disaster = shown(led())["disaster"]
     finally:
         INVARIANTS.remove("Few Terms")
-    assert (disaster["headline"], disaster["victims"]) == ("Few Terms is broken.", [])
+    assert (disaster["headline"], disaster["victims"]) == ("“Few Terms” is broken.", [])
 
 
 def test_each_server_says_what_came_of_the_orders_that_it_has_applied():
