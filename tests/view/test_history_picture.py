@@ -49,6 +49,15 @@ def test_bars_of_one_client_that_overlap_stand_in_two_rows():
     assert [name for name, *_ in layout.lanes] == ["c1"]
 
 
+def test_the_axis_names_each_time_only_once():
+    cluster = scenarios.deposed()
+    cluster.propose("set x newer")
+    cluster.run_until(committed="set x newer")
+    cluster.read("S1", how="local")  # it is called and answered at the very time of the write's answer
+    times = [tick.text for tick in arrange(cluster.operations).ticks]
+    assert len(times) == len(set(times)) == 2
+
+
 def test_the_verdict_shows_itself_with_the_reason_and_the_picture(stale):
     verdict = check_linearizable(stale)
     bundle = verdict._repr_mimebundle_()
@@ -121,12 +130,12 @@ def test_words_stay_in_their_bars_and_every_text_can_be_read(browser, stale, sch
       const texts = [...document.querySelectorAll("svg text, p, p span, summary")].filter((text) => text.textContent);
       return texts.map((text) => {
         const inside = text.parentElement.querySelector("rect, path");
-        const fill = text.closest(".rh-bar, .rh-dot") && inside ? getComputedStyle(inside).fill : "none";
+        const fill = text.closest(".rh-bar, .rh-dot, .rh-client") && inside ? getComputedStyle(inside).fill : "none";
         const under = fill === "none" || fill.startsWith("url") ? paper : "rgb(" + rgb(fill, paper).join() + ")";
-        const swatch = text.closest('[data-kind="order"]');
+        const painted = text.closest('[data-kind="order"], [data-kind="impossible"], [data-verdict^="not"]');
         const style = getComputedStyle(text);
         const ink = text instanceof SVGElement ? style.fill : style.color;
-        const ground = swatch ? "#0072b2" : under;
+        const ground = painted ? getComputedStyle(painted).backgroundColor : under;
         const [a, b] = [light(rgb(ink, ground)), light(rgb(ground, ground))];
         return [(Math.max(a, b) + 0.05) / (Math.min(a, b) + 0.05), text.textContent];
       }).filter(([contrast]) => contrast < 4.5);

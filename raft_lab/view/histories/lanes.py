@@ -20,15 +20,16 @@ from raft_lab.view.picture import clip
 
 MOST = 40  # a history with up to this many operations is drawn in full
 AROUND = 16  # of a longer one, this many are drawn: the last ones up to the error
-BAR_HEIGHT = 27
-AXIS_HEIGHT = 30
+BAR_HEIGHT = 32
+LANE_GAP = 5  # the empty strip at the bottom of a lane
+AXIS_HEIGHT = 24
 MARKS_LABEL = "servers"  # the name beside the marks, which show what happened to the servers
 
-_ROW_HEIGHT = 46
+_ROW_HEIGHT = 59
 _MARK_ROW_HEIGHT = 20
 _SMALLEST_GAP = 14
-_DOT_WIDTH = 22
-_CHARACTER_WIDTH = 6.8
+_DOT_WIDTH = 24
+_CHARACTER_WIDTH = 7.3  # of the font for code
 _LONGEST_LABEL = 40  # in characters
 _WITHOUT_RESULT = ("set", "write", "put", "append")  # operations whose results need not be shown
 
@@ -208,21 +209,19 @@ def _text_width(text: str) -> float:
 
 
 def _label_width(operation: Operation) -> float:
-    return 20 + _text_width(label(operation))
+    return 22 + _text_width(label(operation))
 
 
 def _sign_width(operation: Operation, impossible: Operation | None) -> int:
-    """Return the room that a bar needs for a ✗ before its label. The impossible operation is also drawn in bold."""
-    if operation is impossible:
-        return 34
-    return 16 if operation.failed else 0
+    """Return the room that a bar needs for a ✗ before its label."""
+    return 18 if operation is impossible or operation.failed else 0
 
 
 def _names_width(shown: Sequence[Operation], marks: Sequence[Mark]) -> float:
     names = [operation.client for operation in shown]
     if marks:
         names.append(MARKS_LABEL)
-    return 16 + max(map(_text_width, names), default=0.0)
+    return 36 + max(map(_text_width, names), default=0.0)
 
 
 def _place_slots(
@@ -232,7 +231,7 @@ def _place_slots(
     dots_in = Counter(_Slot(effects[operation]) for operation in shown if operation in effects)
     slots = _slots_of(shown) | {_Slot(mark.at) for mark in marks} | set(dots_in)
     places: _Places = {}
-    x = left + 32
+    x = left + 28
     for slot in sorted(slots):
         for operation in shown:
             if _return_slot(operation) == slot:  # its bar ends here, so its label must fit before this slot
@@ -267,12 +266,14 @@ def _place_dots(shown: Sequence[Operation], effects: _Effects, places: _Places) 
 
 
 def _ticks(shown: Sequence[Operation], places: _Places, history: History) -> Iterator[Tick]:
-    """Yield the times at the bottom of the picture, as many as fit."""
+    """Yield the times at the bottom of the picture, as many as fit. Of events at the same time, the first gets it."""
     free_from = 0.0
+    previous_text = None
     for slot in sorted(_slots_of(shown)):
-        if places[slot] >= free_from:
-            tick = Tick(places[slot], history.when(slot.moment))
+        tick = Tick(places[slot], history.when(slot.moment))
+        if tick.x >= free_from and tick.text != previous_text:
             free_from = tick.x + 22 + _text_width(tick.text)
+            previous_text = tick.text
             yield tick
 
 
@@ -293,15 +294,15 @@ def _take_row(row_ends: list[float], begin: float, end: float) -> int:
 def _place_marks(marks: Sequence[Mark], places: _Places) -> tuple[list[PlacedMark], float]:
     """Place the marks in as few rows as their texts allow. Also return where the lanes begin."""
     if not marks:
-        return [], 14.0
+        return [], 0.0
     row_ends: list[float] = []
     placed = []
     for mark in marks:
         x = places[_Slot(mark.at)]
         end = x + 30 + _text_width(mark.text)
         row = _take_row(row_ends, x, math.nextafter(end, math.inf))  # unlike bars, marks must not touch
-        placed.append(PlacedMark(mark, x, 20.0 + _MARK_ROW_HEIGHT * row))
-    return placed, 22.0 + _MARK_ROW_HEIGHT * len(row_ends)
+        placed.append(PlacedMark(mark, x, 10.0 + _MARK_ROW_HEIGHT * row))
+    return placed, 6.0 + _MARK_ROW_HEIGHT * len(row_ends)
 
 
 def _place_bars(
@@ -320,7 +321,7 @@ def _place_bars(
             end = right if return_slot is None else places[return_slot]
             row = _take_row(row_ends, begin, end)
             point, number = dots.get(operation, (None, None))
-            bars.append(Bar(operation, begin, end, top + 6 + _ROW_HEIGHT * row, point, number))
+            bars.append(Bar(operation, begin, end, top + 8 + _ROW_HEIGHT * row, point, number))
         bottom = top + _ROW_HEIGHT * len(row_ends)
         lanes.append(Lane(client, top, bottom))
         top = bottom

@@ -4,14 +4,23 @@ import tomllib
 from collections.abc import Iterator
 from itertools import chain
 from pathlib import Path
-from zlib import crc32
 
 from raft_lab.histories.history import History
 from raft_lab.histories.linearizability import Linearizability
 from raft_lab.histories.operation import Operation
 from raft_lab.histories.recorder import EARLIER
 from raft_lab.histories.texts import value_text
-from raft_lab.view.histories.lanes import AXIS_HEIGHT, BAR_HEIGHT, MARKS_LABEL, Bar, Layout, arrange, label
+from raft_lab.view.histories.lanes import (
+    AXIS_HEIGHT,
+    BAR_HEIGHT,
+    LANE_GAP,
+    MARKS_LABEL,
+    Bar,
+    Lane,
+    Layout,
+    arrange,
+    label,
+)
 from raft_lab.view.picture import escaped
 
 _STYLE = Path(__file__).with_name("history.css").read_text(encoding="utf-8")
@@ -46,7 +55,7 @@ def page(history: History, verdict: Linearizability | None = None) -> str:
 
 
 def html(history: History, verdict: Linearizability | None = None) -> str:
-    """Return HTML with the verdict, the picture and its legend, and a table of the operations.
+    """Return HTML with the picture and its legend, the verdict, and a table of the operations.
 
     Args:
         history: the operations to draw. Of a long history, only the last ones are drawn, or those up to the error.
@@ -54,10 +63,14 @@ def html(history: History, verdict: Linearizability | None = None) -> str:
     """
     layout = arrange(history, verdict)
     at_end = " data-at-end" if layout.hidden else ""
+    picture = (
+        f'<div class="rh-frame">{_names(layout)}'
+        f'<div class="rh-scroll" tabindex="0"{at_end}>{svg(layout, history, verdict)}</div></div>'
+    )
     return (
-        f'<div class="raft-history"><style>{_STYLE}</style>{_headline(verdict)}{_notes(layout, history, verdict)}'
-        f'<div class="rh-frame">{_names(layout)}<div class="rh-scroll" tabindex="0"{at_end}>'
-        f"{svg(layout, history, verdict)}</div></div>{_legend(layout, verdict)}{_table(layout, history)}</div>"
+        f'<div class="raft-history"><style>{_STYLE}</style>'
+        f'<div class="rh-stage">{_notes(layout, history, verdict)}{picture}{_legend(layout, verdict)}</div>'
+        f"{_headline(verdict)}{_table(layout, history)}</div>"
     )
 
 
@@ -80,9 +93,16 @@ def _names(layout: Layout) -> str:
     size = f'viewBox="0 0 {layout.left:.0f} {layout.height:.0f}" width="{layout.left:.0f}" height="{layout.height:.0f}"'
     parts = list(_draw_lanes(layout))
     if layout.marks:
-        parts.append(f'<text x="4" y="24.0">{MARKS_LABEL}</text>')
-    parts += [f'<text x="4" y="{lane.top + 24:.1f}">{escaped(lane.client)}</text>' for lane in layout.lanes]
+        parts.append(f'<text class="rh-servers" x="10" y="14">{MARKS_LABEL}</text>')
+    parts += [_draw_name(lane, layout.left) for lane in layout.lanes]
     return f'<svg class="rh-names" {size} aria-hidden="true">{"".join(parts)}</svg>'
+
+
+def _draw_name(lane: Lane, room: float) -> str:
+    return (
+        f'<g class="rh-client"><rect x="8" y="{lane.top + 11:.1f}" width="{room - 14:.1f}" height="26" rx="8"/>'
+        f'<text x="{room / 2 + 1:.1f}" y="{lane.top + 28.5:.1f}">{escaped(lane.client)}</text></g>'
+    )
 
 
 def svg(layout: Layout, history: History, verdict: Linearizability | None = None) -> str:
@@ -96,60 +116,50 @@ def svg(layout: Layout, history: History, verdict: Linearizability | None = None
     impossible = None if verdict is None else verdict.impossible
     description = escaped(str(history if verdict is None else verdict))
     width = layout.width - layout.left
-    hatch = _hatch_id(layout)
-    bars = (_draw_bar(bar, impossible, hatch) for bar in layout.bars)
-    drawn = chain(_draw_lanes(layout), _draw_marks(layout), bars, _draw_order(layout), _draw_ticks(layout))
+    bars = (_draw_bar(bar, impossible) for bar in layout.bars)
+    ground = chain(_draw_lanes(layout), _draw_marks(layout), _draw_order(layout))
+    drawn = chain(ground, bars, _draw_dots(layout), _draw_ticks(layout))
     return (
         f'<svg viewBox="{layout.left:.0f} 0 {width:.0f} {layout.height:.0f}" width="{width:.0f}" '
-        f'height="{layout.height:.0f}" role="img" aria-label="{description}">'
-        f'<defs><pattern id="{hatch}" width="7" height="7" patternUnits="userSpaceOnUse" '
-        f'patternTransform="rotate(45)"><path d="M0 0V7" class="rh-hatch"/></pattern></defs>{"".join(drawn)}</svg>'
+        f'height="{layout.height:.0f}" role="img" aria-label="{description}">{"".join(drawn)}</svg>'
     )
 
 
 def _draw_lanes(layout: Layout) -> Iterator[str]:
-    """Draw a line above each lane, and one below the last."""
-    edges = [lane.top for lane in layout.lanes]
-    if layout.lanes:
-        edges.append(layout.lanes[-1].bottom)
-    for y in edges:
-        yield f'<path class="rh-lane" d="M0 {y:.1f}H{layout.width:.1f}"/>'
+    """Draw each lane as a strip of floor."""
+    for _, top, bottom in layout.lanes:
+        size = f'width="{layout.width:.0f}" height="{bottom - top - LANE_GAP:.1f}"'
+        yield f'<rect class="rh-lane" y="{top:.1f}" {size} rx="12"/>'
 
 
 def _draw_marks(layout: Layout) -> Iterator[str]:
-    bottom = layout.lanes[-1].bottom if layout.lanes else layout.height
+    bottom = layout.lanes[-1].bottom - LANE_GAP if layout.lanes else layout.height
     for mark, x, y in layout.marks:
         sign = _SIGNS.get(mark.kind, _SIGNS["other"])
         yield f'<g class="rh-mark" data-kind="{escaped(mark.kind)}">'
-        yield f'<path class="rh-line" d="M{x:.1f} {y}V{bottom:.1f}"/>'
+        yield f'<path class="rh-line" d="M{x:.1f} {y + 10}V{bottom:.1f}"/>'
         yield f'<g transform="translate({x:.1f} {y})">{sign}</g>'
-        yield f'<text x="{x + 11:.1f}" y="{y + 4}">{escaped(mark.text)}</text></g>'
+        yield f'<text x="{x + 13:.1f}" y="{y + 4}">{escaped(mark.text)}</text></g>'
 
 
-def _hatch_id(layout: Layout) -> str:
-    """Return an id for this picture's hatching. A hatching shared with a hidden picture would not be drawn."""
-    places = repr([(bar.x, bar.y, bar.end) for bar in layout.bars])
-    return f"rh-hatch-{crc32(places.encode()):08x}"
-
-
-def _draw_bar(bar: Bar, impossible: Operation | None, hatch: str) -> str:
+def _draw_bar(bar: Bar, impossible: Operation | None) -> str:
     operation = bar.operation
     is_impossible = operation is impossible
     flag = ' data-impossible=""' if is_impossible else ""
     title = escaped(f"{operation.client}: {label(operation)}")
     sign = "✗ " if is_impossible or operation.failed else ""
     return (
-        f'<g class="rh-bar" data-kind="{_kind(operation)}"{flag}><title>{title}</title>{_bar_shape(bar, hatch)}'
-        f'<text x="{bar.x + 8:.1f}" y="{bar.y + 16:.1f}">{sign}{escaped(label(operation))}</text></g>'
+        f'<g class="rh-bar" data-kind="{_kind(operation)}"{flag}><title>{title}</title>{_bar_shape(bar)}'
+        f'<text x="{bar.x + 10:.1f}" y="{bar.y + 19:.1f}">{sign}{escaped(label(operation))}</text></g>'
     )
 
 
-def _bar_shape(bar: Bar, hatch: str) -> str:
-    """Draw a rounded box. If the operation got no answer, the box is hatched, and open on the right."""
+def _bar_shape(bar: Bar) -> str:
+    """Draw a rounded box. If the operation got no answer, the box is dashed, and open on the right."""
     if bar.operation.unknown:
-        edge = f"M{bar.end:.1f} {bar.y:.1f}H{bar.x + 5:.1f}q-5 0-5 5v{BAR_HEIGHT - 10}q0 5 5 5H{bar.end:.1f}"
-        return f'<path d="{edge}" style="fill:url(#{hatch})"/>'
-    return f'<rect x="{bar.x:.1f}" y="{bar.y:.1f}" width="{bar.end - bar.x:.1f}" height="{BAR_HEIGHT}" rx="5"/>'
+        edge = f"M{bar.end:.1f} {bar.y:.1f}H{bar.x + 8:.1f}q-8 0-8 8v{BAR_HEIGHT - 16}q0 8 8 8H{bar.end:.1f}"
+        return f'<path d="{edge}"/>'
+    return f'<rect x="{bar.x:.1f}" y="{bar.y:.1f}" width="{bar.end - bar.x:.1f}" height="{BAR_HEIGHT}" rx="8"/>'
 
 
 def _kind(operation: Operation) -> str:
@@ -163,29 +173,37 @@ def _kind(operation: Operation) -> str:
     return "write"
 
 
-def _draw_order(layout: Layout) -> Iterator[str]:
-    """Draw the order that was found: a numbered dot on each bar, and a line that connects them."""
-    dots = sorted(
+def _dots(layout: Layout) -> list[tuple[int, float, float]]:
+    """Return the number, x and y of each point at which an operation takes effect, in the order that was found."""
+    return sorted(
         (bar.number, bar.point, bar.y + BAR_HEIGHT + 2)
         for bar in layout.bars
         if bar.number is not None and bar.point is not None
     )
+
+
+def _draw_order(layout: Layout) -> Iterator[str]:
+    """Draw a line that connects the dots. It runs behind the bars, so that it crosses no text."""
+    dots = _dots(layout)
     if len(dots) > 1:
         line = "L".join(f"{x:.1f} {y:.1f}" for _, x, y in dots)
         yield f'<path class="rh-order" d="M{line}"/>'
-    for number, x, y in dots:
-        half = max(8.0, 4 + 3.2 * len(str(number)))
+
+
+def _draw_dots(layout: Layout) -> Iterator[str]:
+    for number, x, y in _dots(layout):
+        half = max(9.0, 4 + 3.8 * len(str(number)))
         yield (
-            f'<g class="rh-dot"><rect x="{x - half:.1f}" y="{y - 8:.1f}" width="{2 * half:.1f}" height="16" rx="8"/>'
-            f'<text x="{x:.1f}" y="{y + 3.5:.1f}">{number}</text></g>'
+            f'<g class="rh-dot"><rect x="{x - half:.1f}" y="{y - 9:.1f}" width="{2 * half:.1f}" height="18" rx="9"/>'
+            f'<text x="{x:.1f}" y="{y + 4.3:.1f}">{number}</text></g>'
         )
 
 
 def _draw_ticks(layout: Layout) -> Iterator[str]:
-    foot = layout.height - AXIS_HEIGHT
+    foot = layout.height - AXIS_HEIGHT - LANE_GAP
     for x, time in layout.ticks:
         yield f'<path class="rh-tick" d="M{x:.1f} {foot:.1f}v5"/>'
-        yield f'<text class="rh-time" x="{x:.1f}" y="{foot + 19:.1f}">{escaped(time)}</text>'
+        yield f'<text class="rh-time" x="{x:.1f}" y="{foot + 20:.1f}">{escaped(time)}</text>'
 
 
 def _headline(verdict: Linearizability | None) -> str:
