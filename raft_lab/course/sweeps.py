@@ -116,18 +116,17 @@ class Trial(Value):
 class _Style(NamedTuple):
     """How the line of one setting is drawn. Many people cannot tell all colours apart, so colour is not enough."""
 
-    colour: str
     dash: str
     symbol: str
 
 
 _STYLES = (
-    _Style("#0072B2", "solid", "circle"),
-    _Style("#D55E00", "dash", "square"),
-    _Style("#009E73", "dot", "diamond"),
-    _Style("#CC79A7", "dashdot", "cross"),
-    _Style("#E69F00", "longdash", "x"),
-    _Style("#56B4E9", "longdashdot", "triangle-up"),
+    _Style("solid", "circle"),
+    _Style("dash", "square"),
+    _Style("dot", "diamond"),
+    _Style("dashdot", "cross"),
+    _Style("longdash", "x"),
+    _Style("longdashdot", "triangle-up"),
 )
 
 
@@ -191,7 +190,6 @@ class Sweep(Value):
             _add_line(figure, setting, self._trials_with(setting), style)
         figure.update_xaxes(title="milliseconds", rangemode="tozero")
         figure.update_yaxes(title="percent of the trials")
-        figure.update_layout(margin={"l": 60, "r": 20, "t": 50, "b": 45})
         return on_any_page(figure)
 
     def _trials_with(self, setting: str) -> list[Trial]:
@@ -232,8 +230,8 @@ def _add_line(figure: Any, setting: str, trials: Sequence[Trial], style: _Style)
         mode="lines+markers",
         x=[trial.value for trial in finished],
         y=[100 * count / len(trials) for count in range(1, len(finished) + 1)],
-        line={"shape": "hv", "color": style.colour, "dash": style.dash},
-        marker_symbol=style.symbol,
+        line={"shape": "hv", "width": 2.5, "dash": style.dash},
+        marker={"symbol": style.symbol, "size": 8},
         customdata=[[trial.term, trial.code] for trial in finished],
         hovertemplate="%{x:.1f} ms, term %{customdata[0]}<br><b>%{customdata[1]}</b><extra></extra>",
     )

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from raft_lab.sim import Cluster, Step
-from raft_lab.view.picture import term_colour
+from raft_lab.view import palette
 from raft_lab.view.tables import commit_times
 
 if TYPE_CHECKING:
@@ -15,21 +15,39 @@ if TYPE_CHECKING:
 
 _LOOK: dict[str, Any] = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
 
+LINE_COLOURS = tuple(palette.hue_of(term).colour for term in (5, 2, 3, 4, 1))
+"""The colours of a chart's lines: those of the terms, the strongest first. Vermilion is kept for broken promises."""
+
 
 def on_any_page(figure: Any) -> "go.Figure":
-    """Return the figure with a transparent background, and with a text for pages that cannot draw it.
+    """Return the figure in the look of the lab, and with a text for pages that cannot draw it.
 
-    The background is transparent because plotly does not follow the notebook's theme.
+    plotly does not follow the notebook's theme. So the background is transparent, and the text has a grey that is
+    readable on both light and dark pages.
 
     Args:
         figure: any plotly figure. Its layout is changed, too.
     """
     from raft_lab.view.figure import Figure
 
+    figure.layout.template = _template()
     figure.update_layout(_LOOK["page"])
-    figure.update_xaxes(_LOOK["axes"])
-    figure.update_yaxes(_LOOK["axes"])
     return Figure(figure)
+
+
+def _template() -> dict[str, Any]:
+    """Return the plotly template that all charts share."""
+    layout = _LOOK["template"]
+    return {
+        "layout": {
+            **layout,
+            "font": {**layout["font"], "family": palette.FONT},
+            "colorway": LINE_COLOURS,
+            "xaxis": _LOOK["axes"],
+            "yaxis": _LOOK["axes"],
+            "hoverlabel": {"bgcolor": palette.INK, "font": {"family": palette.FONT, "color": palette.PAPER}},
+        }
+    }
 
 
 # --- Roles and terms ---
@@ -46,7 +64,7 @@ class _Tenure(NamedTuple):
 def timeline(cluster: Cluster) -> "go.Figure":
     """Draw the role and term of each server over time, from the first step to the current one.
 
-    The colour of a bar shows the term, and its pattern shows the role. The axis shows the cluster's clock in
+    The colour of a bar shows the term, and its shape shows the role. The axis shows the cluster's clock in
     milliseconds, or the number of steps if the clock never moved.
 
     Args:
@@ -83,7 +101,7 @@ def timeline(cluster: Cluster) -> "go.Figure":
         _LOOK["timeline"]["layout"],
         xaxis_title="milliseconds" if is_timed else "steps",
         yaxis={"categoryorder": "array", "categoryarray": list(reversed(cluster.servers))},
-        height=120 + 44 * len(cluster.servers),
+        height=110 + 46 * len(cluster.servers),
     )
     return on_any_page(figure)
 
@@ -108,21 +126,36 @@ def _add_tenures(figure: Any, tenures: Sequence[_Tenure], axis_end: float, unit:
     """Add the bars for tenures that all have the same term and role."""
     term, role = tenures[0].term, tenures[0].role
     lengths = [tenure.end - tenure.begin for tenure in tenures]
-    room_for_words = axis_end / 12
+    hue = palette.hue_of(term)
+    is_crashed = role == "crashed"
+    fill, ink = (hue.colour, hue.text) if role == "leader" else (hue.tint, palette.INK)
     figure.add_bar(
         name=f"term {term}, {role}",
         y=[tenure.server for tenure in tenures],
         base=[tenure.begin for tenure in tenures],
         x=lengths,
-        text=[str(term) if length < room_for_words else f"{role}, term {term}" for length in lengths],
+        width=_LOOK["heights"][role],
+        text=[_bar_words(role, term, length / axis_end) for length in lengths],
+        insidetextfont={"color": ink, "weight": 700 if role == "leader" else 400},
         marker={
-            "color": "#d5d9dd" if role == "crashed" else term_colour(term),
-            "pattern": {"shape": _LOOK["patterns"][role], "fgcolor": "rgba(0,0,0,0.35)", "size": 6},
-            "line": {"color": "#1f2328", "width": 2.5 if role == "leader" else 0.5},
+            "color": palette.OFF if is_crashed else fill,
+            "pattern": {"shape": _LOOK["patterns"].get(role, ""), "fgcolor": hue.colour, "fillmode": "overlay"},
+            "line": {"color": _outline_of(role, hue), "width": 1.5},
         },
         hovertemplate=f"%{{y}}: {role} in term {term}, from %{{base:.1f}} {unit}<extra></extra>",
         **_LOOK["timeline"]["bars"],
     )
+
+
+def _bar_words(role: str, term: int, share_of_axis: float) -> str:
+    """Return as many words as a bar has room for. plotly hides those that still do not fit."""
+    if share_of_axis > _LOOK["timeline"]["share_for_role"]:
+        return f"{role}, term {term}"
+    return f"term {term}" if share_of_axis > _LOOK["timeline"]["share_for_term"] else str(term)
+
+
+def _outline_of(role: str, hue: palette.Hue) -> str:
+    return {"leader": palette.INK, "crashed": palette.SOFT}.get(role, hue.colour)
 
 
 # --- From request to commit ---
@@ -162,9 +195,12 @@ def commit_latency(cluster: Cluster) -> "go.Figure":
             committed.append(_Wait(times.index, str(times.command), times.proposed_us, until_us=times.committed_us))
 
     figure: Any = go.Figure()
-    _add_waits(figure, committed, name="committed", colour="#0072B2", pattern="")
-    _add_waits(figure, waiting, name="not committed yet", colour="#D55E00", pattern="/")
-    figure.update_layout(_LOOK["commit latency"], xaxis_range=[-5, max(now_us / 1000, 50)])
+    _add_waits(figure, committed, name="committed", colour=LINE_COLOURS[0], pattern="")
+    _add_waits(figure, waiting, name="not committed yet", colour=palette.WIRE, pattern="/")
+    axis_end = max(now_us / 1000, 50)
+    bar_width = axis_end / 80
+    figure.update_traces(width=bar_width)
+    figure.update_layout(_LOOK["commit latency"], xaxis_range=[-bar_width, axis_end + bar_width])
     return on_any_page(figure)
 
 
@@ -173,8 +209,7 @@ def _add_waits(figure: Any, waits: Sequence[_Wait], *, name: str, colour: str, p
         name=name,
         x=[wait.requested_us / 1000 for wait in waits],
         y=[(wait.until_us - wait.requested_us) / 1000 for wait in waits],
-        width=3,
-        marker={"color": colour, "pattern": {"shape": pattern}, "line": {"color": "#1f2328", "width": 0.5}},
+        marker={"color": colour, "pattern": {"shape": pattern}, "line": {"color": colour, "width": 1.5}},
         customdata=[[wait.log_index, wait.command] for wait in waits],
         hovertemplate="%{customdata[1]}, entry %{customdata[0]}<br>%{y:.1f} ms after %{x:.1f} ms<extra></extra>",
     )
