@@ -183,7 +183,7 @@ def test_the_page_says_who_answered(lab: LabPage, demo: Demo) -> None:
     assert lab.text(".demo-says") == "Hello from pod-b, not the leader (that is pod-a)."
     assert lab.text(".demo-how") == 'pod-b asked its sidecar for the leader. The answer was {"name":"pod-a"}.'
     assert lab.page.locator(".demo-strip li").all_text_contents() == ["a★", "b"]
-    assert lab.page.locator(".demo-pod").first.get_by_text("★ leads").count() == 1
+    assert lab.page.locator(".demo-pod").first.locator(".demo-hat").inner_text() == "leads"
 
 
 def test_its_buttons_are_wishes(lab: LabPage, demo: Demo) -> None:

@@ -71,15 +71,17 @@ class Demo {
       <div class="demo-browser">
         <div class="demo-bar">
           <span class="demo-address">http://demo/</span>
-          <button class="demo-button" click=${() => this.reload()}>Reload</button>
+          <button class="demo-button demo-reload" click=${() => this.reload()}>Reload</button>
           <label>${this.#autoReload} every second</label><span class="demo-clock">${secondsText(time_us)}</span>
         </div>
         <div class="demo-page" data-who=${latest ? kindOf(latest) : "none"}>${pagePart(latest)}</div>
         <ol class="demo-strip" aria-label="Earlier answers, oldest first">${answers.map(stripItem)}</ol>
       </div>
       <p class="demo-said" role="status">${said}</p>
-      <div class="demo-pods">${pods.map((pod) => podSection(pod, this.send))}</div>
-      <div class="demo-below">${recordSection(state)}${serversSection(state, this.send)}</div>`;
+      <div class="demo-floor">
+        <div class="demo-pods">${pods.map((pod) => podSection(pod, this.send))}</div>
+        <div class="demo-below">${recordSection(state)}${serversSection(state, this.send)}</div>
+      </div>`;
   }
 
   stopReloading() {
@@ -137,7 +139,11 @@ function stripItem(answer) {
 function podSection(pod, send) {
   const placeholder = isUp(pod) ? "(nothing)" : "–";
   return markup`
-    <section class="demo-pod" aria-label=${pod.name} data-leads=${pod.leads} data-state=${pod.state}>
+    <section class="demo-card demo-pod" aria-label=${pod.name} data-leads=${pod.leads} data-state=${pod.state}>
+      ${
+    pod.leads && pod.state === "running" &&
+    markup`<span class="demo-hat">${pod.cut ? "thinks it leads" : "leads"}</span>`
+  }
       <h4>${pod.name}<span class="demo-state">${podStateWords(pod)}</span></h4>
       <p class="demo-small">its sidecar says</p>
       <code class="demo-answer">${pod.answer || placeholder}</code>
@@ -151,10 +157,9 @@ function isUp({ state }) {
 }
 
 /** @param {DemoPod} pod */
-function podStateWords({ state, leads, cut }) {
+function podStateWords({ state, cut }) {
   if (state === "paused") return "❚❚ paused";
   if (state !== "running") return "✗ down";
-  if (leads) return cut ? "★ thinks it leads · cut off" : "★ leads";
   return cut ? "cut off" : "";
 }
 
@@ -192,7 +197,7 @@ function podButtons(pod, send) {
 function recordSection({ kind, name, record }) {
   const rows = record.map(([field, value]) => markup`<tr><th scope="row">${field}</th><td>${value}</td></tr>`);
   return markup`
-    <section>
+    <section class="demo-card">
       <h4>The record: ${kind} ${name}</h4>
       <table>
         <caption class="demo-hidden">The record of the election</caption>
@@ -206,17 +211,17 @@ function recordSection({ kind, name, record }) {
  * @param {SendRequest | null} send
  */
 function serversSection({ servers }, send) {
-  const descriptions = servers.map(({ name, leads, down }) => {
-    const words = [name];
-    if (leads) words.push("★ leads");
-    if (down) words.push("✗ down");
-    return words.join(" ");
-  });
+  const cards = servers.map(({ name, leads, down }) =>
+    markup`
+      <li data-down=${down}>
+        ${leads && markup`<span class="demo-hat">leads</span>`}<strong>${name}</strong>${down && " ✗ down"}
+      </li>`
+  );
   return markup`
-    <section>
+    <section class="demo-card">
       <h4>etcd, on Raft</h4>
-      <p class="demo-servers">${descriptions.join("   ")}</p>
-      ${send && serversButton(servers, send)}
+      <ol class="demo-servers">${cards}</ol>
+      <div class="demo-acts">${send && serversButton(servers, send)}</div>
     </section>`;
 }
 
