@@ -35,10 +35,10 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     expect(picture.locator(".el-code")).to_contain_text("electors.run(")
 
     picture.press("u")  # takes back the crash
-    expect(picture.get_by_role("group", name=before, exact=True)).to_contain_text("★ works")
+    expect(picture.get_by_role("group", name=before, exact=True)).to_contain_text("works")
     expect(picture.get_by_role("group", name="Runs").get_by_role("button")).to_have_text(["Run 1"])
     picture.get_by_role("button", name="Run 1", exact=True).click()
-    expect(picture.get_by_role("group", name=before, exact=True)).not_to_contain_text("★ works")
+    expect(picture.get_by_role("group", name=before, exact=True)).not_to_contain_text("works")
 
     doubled = lesson.cell("l7-build-lab").locator(".raft-electors .el-lanes")
     expect(doubled).to_contain_text("2 work")  # with the draft, and a clock that is ahead

@@ -9,7 +9,7 @@ from raft_lab.kube import scenarios
 from raft_lab.view.demo import Demo
 from view.lab_page import DARK, LIGHT, LabPage
 from view.test_demo import shown
-from view.test_electors_lab_js import Picture
+from view.test_electors_lab_js import Picture, paused
 from view.test_electors_layout_js import much_at_once
 
 
@@ -23,8 +23,15 @@ def test_axe_finds_nothing_in_the_picture(lab: LabPage, css: str) -> None:
     Picture(lab, much_at_once(), css)
     assert problems(lab, ".raft-electors") == []
     lab.button("More").click()
-    for summary in lab.page.locator(".rl-foot summary").all():
+    for summary in lab.page.locator(".el-foot summary").all():
         summary.click()
+    assert problems(lab, ".raft-electors") == []
+
+
+@pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
+def test_axe_finds_nothing_while_two_pods_work(lab: LabPage, css: str) -> None:
+    Picture(lab, paused()[0], css)
+    lab.button("More").click()
     assert problems(lab, ".raft-electors") == []
 
 

@@ -55,10 +55,13 @@ class Picture:
 
     @property
     def sentence(self) -> str:
-        return str(self.lab.text(".el-sentence"))
+        return " ".join(self.lab.text(".el-sentence").split())
 
     def pod(self, name: str) -> Any:
         return self.page.get_by_role("group", name=name, exact=True)
+
+    def hat(self, pod: str) -> str:
+        return str(self.pod(pod).locator(".el-hat").text_content())
 
     def bars(self, what: str) -> int:
         return int(self.page.locator(f".el-bar[data-what={what}]").count())
@@ -79,9 +82,9 @@ def test_two_workers_at_once_are_said_drawn_and_named(lab: LabPage) -> None:
 
     old, new = sorted(pod.turn.version for pod in electors.pods.values() if pod.turn)
     refuses = f"The resource refuses the writes of {electors.guarded.rejected[-1].who}."
-    assert picture.sentence == f"⚠ {first} and {second} work at the same time. {refuses}"
+    assert picture.sentence == f"{first} and {second} work at the same time. {refuses}"
     clash = lab.page.locator('.el-clash[data-what="works"]')
-    assert str(clash.locator("text").text_content()).startswith("⚠ 2 work for ")
+    assert str(clash.locator("text").text_content()).startswith("2 work for ")
     assert " worked at the same time, from " in str(clash.locator("title").text_content())
     assert lab.page.locator('.el-lanes .el-mark[data-what="rejected"]').count() == len(electors.guarded.rejected) > 0
     refused = lab.page.locator('.el-mark-text[data-what="rejected"]')
@@ -91,6 +94,48 @@ def test_two_workers_at_once_are_said_drawn_and_named(lab: LabPage) -> None:
     picture.look(woke - 1)
     assert "work at the same time" not in picture.sentence
     assert clash.count() == 0
+
+
+def test_the_picture_is_loud_only_while_two_pods_work(lab: LabPage) -> None:
+    electors, woke = paused()
+    picture = Picture(lab, electors)
+    loud = lab.page.locator(".raft-electors[data-alarm], .el-stamp")
+    assert loud.count() == 2
+    assert [picture.hat(pod) for pod in sorted(electors.workers)] == ["works", "works"]
+
+    picture.look(woke - 1)
+    assert "both believe that they lead. Only pod-" in picture.sentence
+    assert loud.count() == 0
+
+
+def test_the_resource_lists_the_latest_writes(lab: LabPage) -> None:
+    electors, _ = paused()
+    picture = Picture(lab, electors)
+    refused = lab.page.locator('.el-resource [data-what="rejected"] .el-writer')
+    assert set(refused.all_inner_texts()) == {electors.guarded.rejected[-1].who}
+    picture.look(0.5)
+    assert lab.text(".el-resource ol") == "no writes yet"
+
+
+def test_each_server_of_etcd_shows_its_own_term(lab: LabPage) -> None:
+    electors = elected()
+    old_leader = str(electors.cluster.leader)
+    electors.cluster.crash(old_leader)
+    electors.run(5)
+    Picture(lab, electors)
+    for name, server in electors.cluster.world.servers.items():
+        words = "✕ crashed" if name == old_leader else f"term {server.current_term}"
+        assert lab.text(f'[data-at="{name}"] .el-server-term') == words
+
+
+def test_a_jump_to_another_run_ends_the_request_on_screen(lab: LabPage) -> None:
+    other_run = ElectionRecording(paused()[0]).whole()
+    Picture(lab, elected())
+    lab.page.locator('.el-lanes .el-mark[data-what="update"]').last.dispatch_event("pointerdown")
+    lab.page.wait_for_selector(".el-packet")
+    lab.page.evaluate("picture => model.set('picture', picture)", other_run)
+    assert lab.page.locator(".el-packet").count() == 0
+    assert lab.page.locator(".el-sentence").get_attribute("aria-live") == "polite"
 
 
 def test_without_a_fence_it_says_that_both_are_taken(lab: LabPage) -> None:
@@ -127,21 +172,21 @@ def test_one_whose_lease_was_taken_away_works_on_and_it_says_so(lab: LabPage) ->
     electors.ask(Update(*place, {**lease, "spec": {**lease["spec"], "holderIdentity": "intruder"}}))
     electors.run(5)  # it has tried to renew, and has seen whose it is
     sentence = Picture(lab, electors).sentence
-    assert sentence == f"⚠ {leader} no longer believes that it leads, but still works; the record names intruder."
+    assert sentence == f"{leader} still works. It no longer believes that it leads. The record names intruder."
 
 
 def test_without_a_majority_of_servers_it_says_that_no_pod_can_take_the_lease(lab: LabPage) -> None:
     electors = elected()
     electors.crash(str(electors.leader))
     electors.run(16)
-    free = "Nobody leads, and the lease is free"
+    free = "Nobody leads. The lease is free"
     for server in electors.cluster.servers[:2]:
         electors.cluster.crash(server)
     electors.run(16)
     picture = Picture(lab, electors)
     assert picture.sentence == f"{free}, but no pod can take it while etcd cannot store anything."
     waiting = [name for name, pod in electors.pods.items() if pod.lives]
-    assert ["waits, cannot take over" in picture.pod(name).inner_text() for name in waiting] == [True, True]
+    assert ["cannot take over" in picture.pod(name).inner_text() for name in waiting] == [True, True]
 
 
 def test_a_new_speed_of_a_clock_does_not_change_the_past(lab: LabPage) -> None:
@@ -150,22 +195,23 @@ def test_a_new_speed_of_a_clock_does_not_change_the_past(lab: LabPage) -> None:
     electors.run(10)
     picture = Picture(lab, electors)
     picture.look(10)
-    words = picture.pod(name).locator(".el-says")
-    expect(words).to_have_text(re.compile(r"waits: 1[0-5]\.. s left"))
+    words = picture.pod(name).locator(".el-note")
+    expect(words).to_have_text(re.compile(r"1[0-5]\.. s left"))
 
     electors.set_clock(name, speed=0.5)
     electors.run(10)
     picture.told()
-    expect(words).to_have_text(re.compile(r"waits: 2[0-9]\.. s left"))
+    expect(words).to_have_text(re.compile(r"2[0-9]\.. s left"))
     picture.look(10)
-    expect(words).to_have_text("waits")
+    expect(words).to_have_text("")
+    assert picture.hat(name) == "waits"
 
 
 def test_before_its_start_a_pod_has_no_buttons(lab: LabPage) -> None:
     picture = Picture(lab, elected())
     lab.page.locator(".raft-electors").press("Home")
     pod = picture.pod("pod-a")
-    assert pod.locator(".el-says").inner_text() == "not started"
+    assert pod.locator(".el-note").inner_text() == "not started"
     assert all(button.is_disabled() for button in [*pod.get_by_role("button").all(), lab.button("Crash leader")])
 
 
@@ -233,7 +279,7 @@ def test_the_record_is_that_of_the_time_one_looks_at(lab: LabPage) -> None:
     assert old
     assert new
     picture = Picture(lab, electors)
-    holder = lab.page.locator('.el-record tr:has-text("holderIdentity") .rl-field-text')
+    holder = lab.page.locator('.el-record tr:has-text("holderIdentity") .el-field-text')
 
     assert holder.text_content() == new.holder_identity
     lab.page.get_by_text("All fields of the record").click()
@@ -242,12 +288,12 @@ def test_the_record_is_that_of_the_time_one_looks_at(lab: LabPage) -> None:
 
     picture.look(5)
     assert holder.text_content() == old.holder_identity
-    assert "5.0 s of" in lab.text(".rl-when")
+    assert "5.0 s of" in lab.text(".el-when")
 
     lab.button("Now").click()
     assert holder.text_content() == new.holder_identity
     picture.look(1.1)
-    assert picture.sentence == "Nobody leads yet: there is no record."
+    assert picture.sentence == "Nobody leads yet. There is no record."
 
 
 def test_whoever_looks_back_is_left_there_until_time_goes_on(lab: LabPage) -> None:
@@ -342,7 +388,7 @@ def test_play_asks_for_one_piece_after_another_until_it_is_stopped(lab: LabPage)
         electors.run(0.5)
         picture.told()
         lab.page.wait_for_function("n => model.sent.filter(m => m.do === 'run').length > n", arg=asked)
-    lab.button("Pause").first.click()
+    lab.page.locator(".el-play").click()
     asked = len(lab.sent("run"))
     electors.run(0.5)
     picture.told()
@@ -399,7 +445,7 @@ def test_without_a_kernel_one_can_look_and_nothing_else(lab: LabPage) -> None:
     assert "leads, and works" in picture.sentence
     lab.button("Play").click()  # plays what was recorded
     lab.page.wait_for_function("Number(document.querySelector('.raft-electors').dataset.shown) > 5.4e6")
-    lab.button("Pause").first.click()
+    lab.page.locator(".el-play").click()
 
 
 def test_other_pods_are_another_picture(lab: LabPage) -> None:
@@ -425,4 +471,4 @@ def test_the_chart_says_what_it_shows(lab: LabPage) -> None:
     electors, _ = paused()
     picture = Picture(lab, electors)
     chart = lab.page.get_by_role("slider", name="Look back")
-    assert chart.get_attribute("aria-valuetext").endswith(picture.sentence.removeprefix("⚠ "))
+    assert chart.get_attribute("aria-valuetext").endswith(picture.sentence)

@@ -15,17 +15,18 @@ TEXTS = """root => { // every visible piece of text with its box, and whether it
   const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT);
   while (walker.nextNode()) {
     const { data, parentElement: parent } = walker.currentNode;
-    if (!data.trim() || parent.closest("title, option, .rl-sr") || !parent.checkVisibility()) continue;
+    if (!data.trim() || parent.closest("title, option") || !parent.checkVisibility()) continue;
     const range = document.createRange();
     range.selectNodeContents(walker.currentNode);
     const outer = (parent.closest(".el-card, svg") ?? root).getBoundingClientRect();
-    const inner = (parent.closest("button, .el-server") ?? range).getBoundingClientRect();
+    const inner = (parent.closest("button") ?? range).getBoundingClientRect();
     const hidden = getComputedStyle(parent).overflow === "hidden" && parent.scrollWidth > parent.clientWidth + 1;
     const isCut = hidden || inner.left < outer.left - 1 || inner.right > outer.right + 1
       || inner.top < outer.top - 2 || inner.bottom > outer.bottom + 2;
+    const size = parseFloat(getComputedStyle(parent).fontSize);
     for (const { left, top, right, bottom } of range.getClientRects()) {
       const slack = (bottom - top) * 0.2; // a line of text is higher than its letters
-      if (right > left) found.push({ text: data, isCut, box: [left, top + slack, right, bottom - slack] });
+      if (right > left) found.push({ text: data, isCut, size, box: [left, top + slack, right, bottom - slack] });
     }
   }
   return found;
@@ -33,9 +34,10 @@ TEXTS = """root => { // every visible piece of text with its box, and whether it
 
 
 def collisions(lab: LabPage) -> list[str]:
-    """Return the texts that are cut off, and those that overlap."""
+    """Return the texts that are cut off, are too small, or overlap."""
     texts = lab.page.locator(".raft-electors").evaluate(TEXTS)
     bad = [f"cut off: {one['text']}" for one in texts if one["isCut"]]
+    bad += [f"too small: {one['text']}" for one in texts if one["size"] < 12]
     for number, one in enumerate(texts):
         for other in texts[:number]:
             (left, top, right, bottom), (x1, y1, x2, y2) = one["box"], other["box"]
@@ -56,7 +58,7 @@ def much_at_once() -> Electors:
     return electors
 
 
-@pytest.mark.parametrize("width", [520, 600, 850, 1180])
+@pytest.mark.parametrize("width", [390, 600, 700, 850, 1180])
 @pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
 def test_nothing_overlaps_or_is_cut_off_and_it_knows_its_theme(lab: LabPage, width: int, css: str) -> None:
     lab.page.set_viewport_size({"width": width + 60, "height": 1200})
@@ -66,11 +68,11 @@ def test_nothing_overlaps_or_is_cut_off_and_it_knows_its_theme(lab: LabPage, wid
 
     assert collisions(lab) == []
     lab.button("More").click()
-    for summary in lab.page.locator(".rl-foot summary").all():
+    for summary in lab.page.locator(".el-foot summary").all():
         summary.click()
     assert collisions(lab) == []
     ends = root.evaluate("e => [...e.querySelectorAll('.el-head')].map((h, i) => h.getBoundingClientRect().bottom)")
-    rules = root.evaluate("e => [...e.querySelectorAll('.el-rule')].map(r => r.getBoundingClientRect().bottom)")
+    rules = root.evaluate("e => [...e.querySelectorAll('.el-row')].map(r => r.getBoundingClientRect().bottom)")
     assert [round(end) for end in ends] == pytest.approx([round(rule) for rule in rules], abs=1.5)
 
 

@@ -55,14 +55,14 @@ def test_a_pod_crashes_at_the_time_on_screen_and_a_button_leads_back(lab: LabPag
 
     assert wish == {"do": "crash", "pod": leader, "at": wish["at"]}
     assert 11.8 < picture.now == round(wish["at"] / SECOND, 6) < 12.2
-    assert "✗ down" in picture.pod(leader).inner_text()
+    assert "✕ down" in picture.pod(leader).inner_text()
     runs = lab.page.get_by_role("group", name="Runs").get_by_role("button")
     assert runs.all_inner_texts() == ["Run 1", "Run 2"]
     expect(runs.nth(1)).to_have_attribute("aria-pressed", "true")
 
     picture.press(runs.nth(0))
     assert picture.now == 30
-    assert "★ works" in picture.pod(leader).inner_text()
+    assert picture.hat(leader) == "works"
 
 
 def test_undo_works_with_the_keyboard_and_keeps_the_focus(lab: LabPage) -> None:
@@ -72,7 +72,7 @@ def test_undo_works_with_the_keyboard_and_keeps_the_focus(lab: LabPage) -> None:
     picture.press(picture.pod(leader).get_by_role("button", name="Crash"))
     lab.page.locator(".raft-electors").press("u")
     picture._answer()
-    assert "★ works" in picture.pod(leader).inner_text()
+    assert picture.hat(leader) == "works"
     assert lab.page.evaluate("document.activeElement.closest('.raft-electors') !== null")
 
 

@@ -154,7 +154,7 @@ class ElectionRecording:
             "from": interval.begin_us,
             "to": interval.end_us,
             "text": text,
-            "term": 0,  # only the spans of Raft leaders have one
+            "term": 0,  # only the spans of etcd's servers have one
         }
 
     def _token_label(self, work: Interval) -> str:

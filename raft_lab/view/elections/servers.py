@@ -8,12 +8,12 @@ from raft_lab.raft import Candidate, State
 from raft_lab.sim import Step, World
 from raft_lab.view.payload import Json
 
-# The states of a server. Each is drawn as a span of time, except for that of a follower.
+# The states of a server. Each is drawn as a span of time.
 LEADS = "leads"
 STALE = "stale"  # it leads, and does not know yet that there is a newer leader
 CANDIDATE = "candidate"
 CRASHED = "crashed"
-FOLLOWS = ""
+FOLLOWS = "follower"
 
 
 class _UpToDate(NamedTuple):
@@ -60,22 +60,20 @@ class ServerHistory:
         return self._up_to_date[count - 1].servers if count else []
 
     def _update_spans(self, world: World, leader: State | None, now_us: int) -> list[Json]:
-        """End the span of each server whose state has changed. Return the spans that begin."""
+        """End the span of each server whose state or term has changed. Return the spans that begin."""
         begun = []
         for server in world.servers.values():
             what = _state_of(server, world, leader)
-            term = server.current_term if what in (LEADS, STALE) else 0  # only a leader's span shows its term
-            old_span = self.open_spans.get(server.id)  # a follower has none
+            term = server.current_term
+            old_span = self.open_spans.get(server.id)
             if old_span is not None:
                 if old_span["what"] == what and old_span["term"] == term:
                     continue
                 self._ended_spans.append({**old_span, "to": now_us})
-                del self.open_spans[server.id]
-            if what != FOLLOWS:
-                text = f"{server.id}, term {term}" if term else ""
-                span = {"lane": server.id, "what": what, "from": now_us, "to": None, "text": text, "term": term}
-                self.open_spans[server.id] = span
-                begun.append(span)
+            text = f"{server.id}, term {term}" if what in (LEADS, STALE) else ""
+            span = {"lane": server.id, "what": what, "from": now_us, "to": None, "text": text, "term": term}
+            self.open_spans[server.id] = span
+            begun.append(span)
         return begun
 
     def _note_who_is_up_to_date(self, world: World, leader: State, now_us: int) -> None:

@@ -6,6 +6,7 @@ from html import escape
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.timeline import BELIEVES, CUT, DOWN, MAY, PAUSED, WORKS, Timeline
+from raft_lab.view import palette
 
 # The text
 COLUMNS = 60  # how many characters the time axis has
@@ -13,12 +14,20 @@ _SIGNS = {BELIEVES: "b", WORKS: "#", PAUSED: "p", DOWN: "x"}  # later signs cove
 
 # The picture; all lengths are in pixels
 WIDTH = 760
-GUTTER = 150  # the space for names, left of the time axis
-RIGHT_MARGIN = 12
-TOP = 20  # the space above the first pod
-ROW = 56  # the height of a pod's row
-_BARS = ((MAY, "lease valid", "none"), (BELIEVES, "believes", "#9ad0f5"), (WORKS, "works", "#0072b2"))  # label, fill
+MARGIN = 14
+GUTTER = 176  # the space for names, left of the time axis
+RIGHT_MARGIN = 26
+TOP = 38  # the space above the first pod
+ROW = 74  # the height of a pod's row, with the gap below it
+ROW_GAP = 5
+_LINE_HEIGHT = 16
+_BAR_HEIGHT = 11
+_LETTER_WIDTH = 7.5
+_TERM_OF_FIRST_POD = 3  # the pods take the colours of the terms from this one on, as in `hues.js`
+_BARS = {MAY: "lease valid", BELIEVES: "believes", WORKS: "works"}
 _FAULTS = {PAUSED: "paused", CUT: "cut off", DOWN: "down"}
+_FLOOR = f"rx='10' fill='{palette.FLOOR}'"
+_DASHED = f"stroke='{palette.SOFT}' stroke-width='1.2' stroke-dasharray='4 3'"
 
 
 def mimebundle(electors: Electors) -> dict[str, str]:
@@ -63,19 +72,23 @@ def _signs(timeline: Timeline, pod: str, now_us: int) -> str:
 
 
 def svg(electors: Electors) -> str:
-    """Draw one row for each pod: an outline for a valid lease, light for believing, dark for working."""
+    """Draw one row for each pod: a pale bar for a valid lease, a dashed one for believing, a solid one for working."""
     now_us = max(electors.now_us, 1)
     height = TOP + ROW * len(electors.pods) + 24
-    parts = [f"<title>{escape(summary(electors))}</title>", *_draw_overlaps(electors, now_us)]
+    parts = [_box(MARGIN, TOP + row * ROW, WIDTH - MARGIN, ROW - ROW_GAP, _FLOOR) for row in range(len(electors.pods))]
+    parts += _draw_overlaps(electors, now_us)
     for row, pod in enumerate(electors.pods):
-        parts += _draw_pod(electors.timeline, pod, TOP + row * ROW, now_us)
-    end_label = f"{now_us / SECOND:.1f} s"
-    parts.append(_text(GUTTER, height - 8, "0 s", "font-size='11'"))
-    parts.append(_text(WIDTH - RIGHT_MARGIN, height - 8, end_label, "text-anchor='end' font-size='11'"))
+        hue = palette.hue_of(_TERM_OF_FIRST_POD + row)
+        parts += _draw_name(pod, TOP + row * ROW, hue)
+        parts += _draw_faults(electors.timeline, pod, TOP + row * ROW, now_us)
+        parts += _draw_bars(electors.timeline, pod, TOP + row * ROW, now_us, hue)
+    parts.append(_text(GUTTER, height - 11, "0 s"))
+    parts.append(_text(WIDTH - RIGHT_MARGIN, height - 11, f"{now_us / SECOND:.1f} s", "text-anchor='end'"))
     return (
         f"<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 {WIDTH} {height}' width='{WIDTH}' height='{height}' "
-        f"role='img' font-family='system-ui, sans-serif' font-size='13'>"
-        f"<rect width='100%' height='100%' fill='white'/>{''.join(parts)}</svg>"
+        f"role='img' font-family='{palette.FONT}' font-size='12' fill='{palette.SOFT}'>"
+        f"<title>{escape(summary(electors))}</title><rect x='0.5' y='0.5' width='{WIDTH - 1}' height='{height - 1}' "
+        f"rx='14' fill='{palette.PAPER}' stroke='{palette.LINE}'/>{''.join(parts)}</svg>"
     )
 
 
@@ -87,35 +100,54 @@ def _x(time_us: int | None, now_us: int) -> float:
 
 
 def _draw_overlaps(electors: Electors, now_us: int) -> Iterator[str]:
-    """Draw a red box around each time at which two pods work."""
+    """Draw a vermilion box with a stamp around each time at which two pods work."""
     pods = list(electors.pods)
-    alarm = "fill-opacity='0.25' style='stroke: #d55e00; stroke-width: 2'"
+    alarm = f"rx='4' fill='{palette.ALARM_GROUND}' stroke='{palette.ALARM}' stroke-width='2'"
+    half_stamp = 38
     for overlap in electors.overlaps():
         upper_row, lower_row = sorted((pods.index(overlap.first), pods.index(overlap.second)))
         left, right = _x(overlap.begin_us, now_us), _x(overlap.end_us, now_us)
-        yield _bar(left, TOP + upper_row * ROW, right, (lower_row - upper_row + 1) * ROW, "#d55e00", alarm)
-        yield _text((left + right) / 2, TOP - 6, "two work", "text-anchor='middle' font-weight='bold'")
+        yield _box(left, TOP + upper_row * ROW, right, (lower_row - upper_row + 1) * ROW - ROW_GAP, alarm)
+        middle = min((left + right) / 2, WIDTH - MARGIN - half_stamp)
+        yield _box(middle - half_stamp, TOP - 26, middle + half_stamp, 21, f"rx='6' fill='{palette.ALARM}'")
+        yield _text(middle, TOP - 11, "two work", "text-anchor='middle' font-weight='bold' fill='white'")
 
 
-def _draw_pod(timeline: Timeline, pod: str, top: int, now_us: int) -> Iterator[str]:
-    """Draw a pod's name, its three bars, and a dashed box around each of its faults."""
-    yield _text(8, top + 30, pod, "font-weight='bold'")
-    for number, (what, label, fill) in enumerate(_BARS):
-        bar_top = top + 5 + 15 * number
-        yield _text(GUTTER - 6, bar_top + 10, label, "text-anchor='end' font-size='10'")
+def _draw_name(pod: str, top: int, hue: palette.Hue) -> Iterator[str]:
+    """Draw a pod's name in its colour."""
+    left = MARGIN + 7
+    right = left + 14 + _LETTER_WIDTH * len(pod)
+    yield _box(left, top + 24, right, 20, f"rx='6' fill='{hue.colour}'")
+    yield _text((left + right) / 2, top + 38, pod, f"text-anchor='middle' font-weight='bold' fill='{hue.text}'")
+
+
+def _draw_bars(timeline: Timeline, pod: str, top: int, now_us: int, hue: palette.Hue) -> Iterator[str]:
+    looks = {
+        MAY: f"fill='{hue.tint}' stroke='{hue.colour}' stroke-width='1.5'",
+        BELIEVES: f"fill='{palette.PAPER}' {_DASHED}",
+        WORKS: f"fill='{hue.colour}'",
+    }
+    for number, (what, label) in enumerate(_BARS.items()):
+        bar_top = top + 6 + _LINE_HEIGHT * number
+        yield _text(GUTTER - 8, bar_top + 10, label, "text-anchor='end'")
         for interval in timeline.intervals(what, pod):
-            yield _bar(_x(interval.begin_us, now_us), bar_top, _x(interval.end_us, now_us), 12, fill)
+            left, right = _x(interval.begin_us, now_us), _x(interval.end_us, now_us)
+            yield _box(left, bar_top, right, _BAR_HEIGHT, f"rx='4' {looks[what]}")
+
+
+def _draw_faults(timeline: Timeline, pod: str, top: int, now_us: int) -> Iterator[str]:
+    """Shade the times of a pod's faults, and name those that are long enough."""
     for what, label in _FAULTS.items():
         for interval in timeline.intervals(what, pod):
             left, right = _x(interval.begin_us, now_us), _x(interval.end_us, now_us)
-            yield _bar(left, top + 1, right, ROW - 4, "none", "stroke-dasharray='3 3'")
-            yield _text(left + 4, top + ROW - 7, label, "font-size='10'")
+            yield _box(left, top, right, ROW - ROW_GAP, f"rx='4' fill='{palette.INK}' fill-opacity='0.09'")
+            if right - left > _LETTER_WIDTH * len(label):
+                yield _text(left + 4, top + 63, label, f"font-weight='bold' fill='{palette.INK}'")
 
 
-def _bar(left: float, top: float, right: float, height: float, fill: str, style: str = "") -> str:
-    width = max(1.5, right - left)
-    return f"<rect x='{left:.1f}' y='{top}' width='{width:.1f}' height='{height}' fill='{fill}' stroke='#333' {style}/>"
+def _box(left: float, top: float, right: float, height: float, style: str) -> str:
+    return f"<rect x='{left:.1f}' y='{top}' width='{max(1.5, right - left):.1f}' height='{height}' {style}/>"
 
 
-def _text(x: float, y: float, words: str, style: str) -> str:
-    return f"<text x='{x:.1f}' y='{y}' fill='#111' {style}>{escape(words)}</text>"
+def _text(x: float, y: float, words: str, style: str = "") -> str:
+    return f"<text x='{x:.1f}' y='{y}' {style}>{escape(words)}</text>"

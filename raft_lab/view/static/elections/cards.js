@@ -1,18 +1,17 @@
-/** The pods and the servers of etcd: the name and the state of each, and what can be done to it. */
+/** The pods and the servers of etcd as cards: a hat shows the role of each, and buttons what can be done to it. */
 
+import { candidateHatPart, leaderHatPart, plainHatPart } from "../art/hats.js";
 import { markup } from "../common/dom.js";
 import { hueOf } from "../common/theme.js";
 import { secondsText } from "../common/words.js";
+import { podHue } from "./hues.js";
 
 const CLOCK_SPEEDS = ["0.5", "0.8", "1", "1.25", "2"];
 const USUAL_CLOCK_SPEED = "1";
-/**
- * The states in which a pod does not wait, with their words. The first one that applies counts.
- * @type {Record<string, string>}
- */
-const POD_STATES = { down: "✗ down", paused: "❚❚ paused", works: "★ works", believes: "☆ believes it leads" };
-/** @type {Record<string, string>} */
-const SERVER_STATES = { leads: "★ leader", stale: "former leader", candidate: "candidate", crashed: "✗ crashed" };
+/** The states in which a pod does not wait. The first one that applies counts. */
+const POD_STATES = ["down", "paused", "works", "believes"];
+/** The room for a hat, in pixels. */
+const HAT = { width: 104, height: 23 };
 /**
  * The tooltips of the buttons that need an explanation.
  * @type {Record<string, string>}
@@ -31,6 +30,13 @@ const BUTTON_HINTS = {
  * @property {number} pauseSeconds how long a pause lasts
  */
 
+/**
+ * @typedef {object} PodStatus
+ * @property {string} state "new", "waits", or one of `POD_STATES`
+ * @property {string} note the words beside the pod's name
+ * @property {number} [waitLeft] the fraction of its wait that a waiting pod still has before it, if that is known
+ */
+
 // Pods
 
 /**
@@ -41,7 +47,7 @@ const BUTTON_HINTS = {
  * @param {CardControls} controls
  */
 export function podCard(pod, history, timeUs, { send, disabled, pauseSeconds }) {
-  const { state, words } = podStatus(pod, history, timeUs);
+  const { state, note, waitLeft } = podStatus(pod, history, timeUs);
   const isPaused = history.has(pod, "paused", timeUs);
   const isCutOff = history.has(pod, "cut", timeUs);
   const isFrozen = disabled || state === "new" || state === "down";
@@ -57,37 +63,67 @@ export function podCard(pod, history, timeUs, { send, disabled, pauseSeconds }) 
       : cardButton("Cut", isFrozen, () => send({ do: "cut", pod })),
   ];
   const clockSpeed = history.picture.clocks[pod] ?? USUAL_CLOCK_SPEED;
+  const claimsLead = history.has(pod, "works", timeUs) || history.has(pod, "believes", timeUs);
   return markup`
-    <div class="el-card el-pod" data-at=${pod} role="group" aria-label=${pod} data-state=${state}>
-      <div class="el-who"><strong class="el-name">${pod}</strong><span class="el-says" title=${words}>${words}</span></div>
-      <div class="el-acts">${buttons}${clockMenu(pod, clockSpeed, isFrozen, send)}</div>
+    <div class="el-pod" role="group" aria-label=${pod} data-state=${state}>
+      ${hatPicture(podHat(state, waitLeft !== undefined), waitLeft)}
+      <div class="el-card" data-at=${pod} data-hue=${claimsLead ? podHue(pod, history) : "none"}>
+        <div class="el-card-head"><strong>${pod}</strong><span class="el-note">${note}</span></div>
+        <div class="el-acts">${buttons}${clockMenu(pod, clockSpeed, isFrozen, send)}</div>
+      </div>
     </div>`;
 }
 
 /**
- * Return a pod's state for the style sheet, and in words.
  * @param {string} pod
  * @param {ElectionHistory} history
  * @param {number} timeUs
+ * @returns {PodStatus}
  */
 function podStatus(pod, history, timeUs) {
-  if (!history.hasStarted(pod, timeUs)) return { state: "new", words: "not started" };
-  const state = Object.keys(POD_STATES).find((what) => history.has(pod, what, timeUs));
-  if (state) return { state, words: POD_STATES[state] };
-  return { state: "waits", words: waitingWords(pod, history, timeUs) };
+  if (!history.hasStarted(pod, timeUs)) return { state: "new", note: "not started" };
+  const state = POD_STATES.find((what) => history.has(pod, what, timeUs));
+  if (!state) return waitingStatus(pod, history, timeUs);
+  if (state === "down") return { state, note: "✕ down" };
+  if (history.has(pod, "cut", timeUs)) return { state, note: "cut off" };
+  if (state === "works") return { state, note: history.span(pod, state, timeUs)?.text ?? "" };
+  if (state === "believes") return { state, note: "that it leads" };
+  return { state, note: history.has(pod, "believes", timeUs) ? "still believes" : "" };
 }
 
 /**
  * @param {string} pod
  * @param {ElectionHistory} history
  * @param {number} timeUs
+ * @returns {PodStatus}
  */
-function waitingWords(pod, history, timeUs) {
-  const leftUs = history.waitLeftUs(pod, timeUs);
-  if (leftUs === undefined) return "waits";
-  if (leftUs > 0) return `waits: ${secondsText(leftUs)} left`;
-  const canWrite = history.canStore(timeUs) && !history.has(pod, "cut", timeUs);
-  return canWrite ? "waits, may take over" : "waits, cannot take over";
+function waitingStatus(pod, history, timeUs) {
+  const state = "waits";
+  const wait = history.wait(pod, timeUs);
+  const waitLeft = wait?.fractionLeft;
+  if (history.has(pod, "cut", timeUs)) return { state, note: "cut off", waitLeft };
+  if (!wait) return { state, note: "" };
+  if (wait.leftUs > 0) return { state, note: `${secondsText(wait.leftUs)} left`, waitLeft };
+  return { state, note: history.canStore(timeUs) ? "may take over" : "cannot take over", waitLeft };
+}
+
+/**
+ * @param {string} state
+ * @param {boolean} hasStopwatch
+ */
+function podHat(state, hasStopwatch) {
+  switch (state) {
+    case "works":
+      return leaderHatPart(state, HAT.width, false);
+    case "believes":
+      return candidateHatPart(state, HAT.width, true);
+    case "paused":
+      return plainHatPart(state, HAT.width, "pause");
+    case "waits":
+      return plainHatPart(state, HAT.width, hasStopwatch ? "stopwatch" : "");
+    default:
+      return [];
+  }
 }
 
 /**
@@ -103,7 +139,7 @@ function clockMenu(pod, speed, disabled, send) {
   const speeds = new Set([...CLOCK_SPEEDS, speed]);
   const options = [...speeds].map((value) => markup`<option value=${value}>clock ${value}×</option>`);
   return markup`
-    <select class="rl-mode el-speed el-more" aria-label=${label} data-odd=${speed !== USUAL_CLOCK_SPEED}
+    <select class="el-small el-speed el-more" aria-label=${label} data-odd=${speed !== USUAL_CLOCK_SPEED}
       disabled=${disabled} value=${isChoosing ? null : speed}
       change=${(event) => send({ do: "clock", pod, speed: Number(event.target.value) })}>${options}</select>`;
 }
@@ -118,15 +154,13 @@ function clockMenu(pod, speed, disabled, send) {
  */
 export function serversCard(history, timeUs, { send, disabled }) {
   const servers = history.servers(timeUs);
-  const term = servers.find(({ what }) => what === "leads")?.term;
+  const hasLeader = servers.some(({ what }) => what === "leads");
   const crashed = servers.filter(({ what }) => what === "crashed").map(({ id }) => id);
   const restartButton = cardButton(`Restart ${crashed.join(", ")}`, disabled, () => send({ do: "restart_servers" }));
   return markup`
-    <section class="el-card el-etcd" aria-label="The servers of etcd" style="--servers:${servers.length}">
-      <h4 role="none">etcd <span class="el-object">${term ? `on Raft, term ${term}` : "on Raft"}</span></h4>
-      <div class="el-servers">
-        ${servers.map(serverChip)}${!term && markup`<span class="el-nobody rl-quiet">no leader</span>`}
-      </div>
+    <section class="el-etcd" aria-label="The servers of etcd" style="--followers:${Math.max(1, servers.length - 1)}">
+      <p class="el-etcd-name"><strong>etcd</strong> on Raft${!hasLeader && ": no leader"}</p>
+      <div class="el-servers" data-led=${hasLeader}>${servers.map(serverCard)}</div>
       <div class="el-acts">
         ${cardButton("Crash leader", disabled, () => send({ do: "crash_server" }))}
         ${crashed.length > 0 && restartButton}
@@ -135,11 +169,38 @@ export function serversCard(history, timeUs, { send, disabled }) {
 }
 
 /** @param {EtcdServer} server */
-function serverChip({ id, what, term }) {
+function serverCard({ id, what, term }) {
+  const termWords = term > 0 && `term ${term}`;
   return markup`
-    <div class="el-server" data-at=${id} data-what=${what} data-hue=${term > 0 && hueOf(term)}>
-      <strong>${id}</strong><span>${SERVER_STATES[what] ?? what}</span>
+    <div class="el-server" data-state=${what}>
+      ${hatPicture(serverHat(what))}
+      <div class="el-card" data-at=${id} data-hue=${hueOf(term)}>
+        <div class="el-card-head"><strong>${id}</strong></div>
+        <div class="el-server-term">${what === "crashed" ? "✕ crashed" : termWords}</div>
+      </div>
     </div>`;
+}
+
+/** @param {string} what */
+function serverHat(what) {
+  if (what === "crashed") return [];
+  if (what === "leads" || what === "stale") return leaderHatPart("leader", HAT.width, false);
+  if (what === "candidate") return candidateHatPart(what, HAT.width, false);
+  return plainHatPart("follower", HAT.width, "");
+}
+
+// Parts of all cards
+
+/**
+ * Describe a hat as a picture that stands on a card.
+ * @param {Content[]} hat
+ * @param {number} [timeLeft] how full its stopwatch is, from 0 to 1
+ */
+function hatPicture(hat, timeLeft = 0) {
+  const { width, height } = HAT;
+  return markup`
+    <svg class="rl-art el-hat" width=${width} height=${height} viewBox="${-width / 2} ${1 - height} ${width} ${height}"
+      style="--percent-spent:${Math.round(100 - 100 * timeLeft)}px">${hat}</svg>`;
 }
 
 /**
@@ -148,7 +209,6 @@ function serverChip({ id, what, term }) {
  * @param {() => void} onClick
  */
 function cardButton(label, disabled, onClick) {
-  return markup`<button class="rl-mode" title=${
-    BUTTON_HINTS[label]
-  } disabled=${disabled} click=${onClick}>${label}</button>`;
+  const hint = BUTTON_HINTS[label];
+  return markup`<button class="el-small" title=${hint} disabled=${disabled} click=${onClick}>${label}</button>`;
 }

@@ -266,10 +266,14 @@ export class ElectionSession {
 
   #stop() {
     this.#isPlaying = false;
+    this.#endFilm();
+    this.view.repaint();
+  }
+
+  #endFilm() {
     this.film = undefined;
     this.travel = undefined;
     cancelAnimationFrame(this.#animationFrame);
-    this.view.repaint();
   }
 
   /**
@@ -304,7 +308,7 @@ export class ElectionSession {
    * @param {Mark} [followed] the request that the user wants explained
    */
   #showStretch(fromUs, toUs, followed) {
-    cancelAnimationFrame(this.#animationFrame);
+    this.#endFilm();
     const timePasses = toUs > fromUs;
     if (timePasses && !this.notice.isRefusal) this.#setNotice("");
     if (document.hidden) return this.#jumpTo(toUs);

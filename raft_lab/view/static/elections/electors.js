@@ -1,6 +1,6 @@
 /**
- * The picture of an election in Kubernetes: the path from the pods to the servers of etcd and, below it, a timeline of
- * what happened.
+ * The picture of an election in Kubernetes: a scene with the path from the pods to the servers of etcd, a band with a
+ * headline and the controls, and a timeline of what happened.
  */
 
 import { create, fill, make, markup, setData } from "../common/dom.js";
@@ -13,6 +13,7 @@ import { podCard, serversCard } from "./cards.js";
 import { ElectionSession } from "./election_session.js";
 import { fullRecordPart, recordCard } from "./lease.js";
 import { marksLegend } from "./marks.js";
+import { resourcePart } from "./resource.js";
 import { sharePart } from "./share.js";
 import { describeSituation } from "./situation.js";
 import { TimeBar } from "./time_bar.js";
@@ -23,7 +24,7 @@ import { Wires } from "./wires.js";
 const KERNEL_IS_GONE = "The kernel is gone. Run this cell again, or play what is recorded.";
 
 class ElectorsView {
-  #body = make("div", { class: "rl-body" });
+  #body = make("div", { class: "el-body" });
   /** @type {HTMLElement} */
   root = create`
     <div class="raft-lab raft-electors" tabindex="-1" role="region" aria-label="Leader election in Kubernetes">
@@ -76,35 +77,36 @@ class ElectorsView {
     const { session } = this;
     const { history, shownUs, notice } = session;
     const { title, code } = history.picture;
-    const situation = describeSituation(history, shownUs);
+    const { headline, reason, isDisaster = false } = describeSituation(history, shownUs);
     setData(this.root, {
       shown: Math.round(shownUs),
       now: history.nowUs,
       dead: session.hasNoKernel,
       waits: session.isWaiting,
       more: this.timeBar.showsMore,
+      alarm: isDisaster,
     });
     fill(this.#body)`
-      <strong class="rl-title" hidden=${!title}>${title}</strong>
-      <p class="el-sentence" role="status" aria-live=${
-      session.film ? "off" : "polite"
-    } data-alarm=${situation.isAlarming}>
-        ${situation.isAlarming ? `⚠ ${situation.text}` : situation.text}
-      </p>
-      ${this.timeBar.describe()}
+      <strong class="el-title" hidden=${!title}>${title}</strong>
       ${this.#scenePart()}
+      <div class="el-band">
+        <p class="el-sentence" role="status" aria-live=${session.film ? "off" : "polite"}>
+          <strong class="el-headline">${headline}</strong> <span class="el-reason">${reason}</span>
+        </p>
+        ${this.timeBar.describe()}
+      </div>
       <div class="el-said">
         <p class="el-lately" data-told=${notice.text !== ""} data-refused=${notice.isRefusal}>${this.#statusText()}</p>
         <code class="el-code">${code}</code>
       </div>
       ${this.timeline.element}
-      <div class="rl-foot">${this.drawers.map(({ element }) => element)}</div>`;
-    this.wires.update(history, shownUs, session.travel);
+      <div class="el-foot">${this.drawers.map(({ element }) => element)}</div>`;
+    this.wires.update(history, shownUs, session.travel, this.timeBar.showsMore);
     this.timeline.update(history, shownUs, session.windowUs);
     for (const drawer of this.drawers) drawer.update();
   }
 
-  /** Describe the pods, the API server and the servers of etcd, with the wires between them. */
+  /** Describe the resource, the pods, the API server and the servers of etcd, with the wires between them. */
   #scenePart() {
     const { session } = this;
     const { history, shownUs, showsPast } = session;
@@ -118,12 +120,15 @@ class ElectorsView {
     const client = history.otherClient(shownUs);
     return markup`
       <div class="el-scene">
-        <div class="el-pods">
-          ${history.picture.pods.map((pod) => podCard(pod, history, shownUs, controls))}
-          <div class="el-card el-client" data-at="client" hidden=${!client}>${client}</div>
+        ${resourcePart(history, shownUs)}
+        <div class="el-floor">
+          <div class="el-pods">
+            ${history.picture.pods.map((pod) => podCard(pod, history, shownUs, controls))}
+            <div class="el-client" data-at="client" hidden=${!client}>${client}</div>
+          </div>
+          ${recordCard(history, shownUs)}
+          ${serversCard(history, shownUs, controls)}
         </div>
-        ${recordCard(history, shownUs)}
-        ${serversCard(history, shownUs, controls)}
         ${this.wires.element}
       </div>`;
   }
@@ -138,7 +143,7 @@ class ElectorsView {
     return history.hasStarted(firstPod, shownUs); // without pods there is no election
   }
 
-  /** Return the line below the scene: a notice or the latest event, and perhaps a hint. */
+  /** Return the line above the timeline: a notice or the latest event, and perhaps a hint. */
   #statusText() {
     const { history, shownUs, notice } = this.session;
     const news = notice.text || history.latestEventText(shownUs);
@@ -157,7 +162,7 @@ class ElectorsView {
 /** @param {ElectionSession} session */
 function createDrawers(session) {
   const drawers = [
-    new Drawer("", () => "What the marks mean", marksLegend),
+    new Drawer("", () => "What the marks mean", () => marksLegend(session.history)),
     new Drawer("", () => "All fields of the record", () => fullRecordPart(session.history, session.shownUs)),
     new Drawer("", () => "Share", () => sharePart(session)),
   ];

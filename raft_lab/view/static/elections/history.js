@@ -91,21 +91,31 @@ export class ElectionHistory {
 
   /**
    * Return how much longer a pod waits before it may try to lead: one lease duration after it last saw the record
-   * change, by its own clock. Return 0 if it has not seen a record yet, and undefined if the speed of its clock has
-   * changed since it did.
+   * change, by its own clock. Nothing is left if it has not seen a record yet. Return undefined if the speed of its
+   * clock has changed since it did.
    * @param {string} pod
    * @param {number} timeUs
+   * @returns {{leftUs: number, fractionLeft: number} | undefined}
    */
-  waitLeftUs(pod, timeUs) {
+  wait(pod, timeUs) {
     const { marks, clocks } = this.picture;
     const sighting = marks.findLast(({ at, lane, what }) => at <= timeUs && lane === pod && what === "saw");
     const version = sighting && this.version(sighting.at);
-    if (!sighting || !version) return 0;
+    if (!sighting || !version) return { leftUs: 0, fractionLeft: 0 };
     const hasClockChanged = marks.some((mark) => mark.what === "clock" && mark.pod === pod && mark.at > sighting.at);
     if (hasClockChanged) return undefined;
     const leaseDurationUs = version.until - version.at;
     const waitUs = leaseDurationUs / Number(clocks[pod] ?? 1);
-    return Math.max(0, sighting.at + waitUs - timeUs);
+    const leftUs = Math.max(0, sighting.at + waitUs - timeUs);
+    return { leftUs, fractionLeft: leftUs && leftUs / waitUs };
+  }
+
+  /**
+   * Return the pods' writes to the resource up to a time, both the accepted and the rejected ones.
+   * @param {number} timeUs
+   */
+  writesUpTo(timeUs) {
+    return this.picture.marks.filter(({ at, what }) => at <= timeUs && (what === "accepted" || what === "rejected"));
   }
 
   // The record
@@ -168,7 +178,7 @@ export class ElectionHistory {
   // The servers of etcd
 
   /**
-   * Return the states of the servers at a time. A server without a span is a follower.
+   * Return the states of the servers at a time. A server without a span is a follower whose term is not known.
    * @param {number} timeUs
    * @returns {EtcdServer[]}
    */

@@ -3,26 +3,28 @@
  * All lengths are in pixels.
  */
 
-const AXIS_AND_FLAGS_HEIGHT = 35;
-const POD_ROW_HEIGHT = 56;
+const AXIS_AND_FLAGS_HEIGHT = 37;
+const POD_ROW_HEIGHT = 59;
 /** The rows below those of the pods. */
-const OTHER_ROW_HEIGHTS = { api: 42, raft: 26 };
+const OTHER_ROW_HEIGHTS = { api: 45, raft: 23 };
+/** The empty strip at the bottom of each row. */
+export const ROW_GAP = 3;
 /**
  * The place of each kind of span in its row. Any other kind covers the whole row.
  * @type {Record<string, Row>}
  */
 const BAR_PLACES = {
-  may: { y: 4, height: 10 },
-  believes: { y: 17, height: 10 },
-  works: { y: 30, height: 11 },
-  leads: { y: 4, height: 18 },
+  may: { y: 4, height: 8 },
+  believes: { y: 16, height: 8 },
+  works: { y: 27.5, height: 15 },
+  leads: { y: 1, height: 18 },
 };
 /** A bar that began earlier starts just outside of the picture, so that its round corners are not seen. */
 const LEFTMOST_X = -3;
 const NARROWEST_BAR = 1.5;
 
 /** About how wide a letter in a bar or a flag is. */
-export const BAR_LETTER_WIDTH = 6.9;
+export const BAR_LETTER_WIDTH = 7.3;
 
 /** Converts times and lanes to pixels. */
 export class Scale {
@@ -84,7 +86,7 @@ export class Scale {
    */
   bar(span) {
     const row = this.row(rowNameOf(span));
-    const place = BAR_PLACES[span.what] ?? { y: 1, height: row.height - 2 };
+    const place = BAR_PLACES[span.what] ?? { y: 0, height: row.height - ROW_GAP };
     const { left, right } = this.extent(span.from, span.to);
     return { left, right, width: Math.max(NARROWEST_BAR, right - left), y: row.y + place.y, height: place.height };
   }
@@ -123,5 +125,5 @@ export function textThatFits(text, left, right) {
  * @param {Row} bar
  */
 export function centredBaseline({ y, height }) {
-  return y + height / 2 + 3.6;
+  return y + height / 2 + 4.2;
 }

@@ -4,6 +4,7 @@
 
 import { markup } from "../common/dom.js";
 import { counted, secondsText } from "../common/words.js";
+import { podHue } from "./hues.js";
 
 /** The main fields. In the records of 2016, the number of transitions has another name. */
 const MAIN_FIELDS = ["holderIdentity", "renewTime", "leaseDurationSeconds", "leaseTransitions", "leaderTransitions"];
@@ -18,9 +19,9 @@ export function recordCard(history, timeUs) {
   const fields = (version?.fields ?? []).filter(([name]) => MAIN_FIELDS.includes(name));
   const rows = fields.map(([name, value, meaning]) =>
     markup`
-      <tr title=${meaning}>
+      <tr title=${meaning} data-field=${name}>
         <th scope="row">${name}</th>
-        <td><span class="rl-field-text">${readableValue(name, value, history, timeUs)}</span></td>
+        <td><span class="el-field-text">${readableValue(name, value, history, timeUs)}</span></td>
       </tr>`
   );
   const leftUs = history.leaseLeftUs(timeUs);
@@ -28,16 +29,17 @@ export function recordCard(history, timeUs) {
   // Each revision has another key and thus a new element, whose animation starts again.
   const flash = markup`<span class="el-flash" key=${version?.revision ?? 0} />`;
   return markup`
-    <section class="el-card el-record" data-at="api" aria-label="API server">
-      <h4 role="none">API server <span class="el-object">${history.picture.object}</span></h4>
-      <table class="rl-fields el-facts">
-        <caption class="rl-sr">The record</caption><tbody>${rows}</tbody>
-      </table>
-      <p class="rl-quiet" hidden=${fields.length > 0}>There is no record yet.</p>
-      <div class="el-left" title="How much of the lease is left" style="--left:${(100 * fractionLeft).toFixed(1)}%">
-        <span />
+    <section class="el-card el-record" data-at="api" data-hue="none" aria-label="API server">
+      <div class="el-card-head"><strong>API server</strong></div>
+      <div class="el-lease" data-hue=${podHue(version?.holder ?? "", history)} data-valid=${leftUs > 0}>
+        <strong>${history.picture.object}</strong>
+        <table class="el-facts" aria-label="The record" hidden=${!fields.length}><tbody>${rows}</tbody></table>
+        <p class="rl-quiet" hidden=${fields.length > 0}>There is no record yet.</p>
+        <div class="el-left" title="How much of the lease is left" style="--left:${(100 * fractionLeft).toFixed(1)}%">
+          <span />
+        </div>
+        <div>${flash}</div>
       </div>
-      <div>${flash}</div>
     </section>`;
 }
 
@@ -56,7 +58,7 @@ export function fullRecordPart(history, timeUs) {
       <tr>
         <th scope="row">${name}</th>
         <td data-changed=${oldValues.get(name) !== value}>
-          <span class="rl-field-text">${value}</span><small>${meaning}</small>
+          <span class="el-field-text">${value}</span><small>${meaning}</small>
         </td>
       </tr>`
   );
@@ -67,9 +69,7 @@ export function fullRecordPart(history, timeUs) {
     <div class="el-full">
       <section data-card="record">
         <h4>${object}${version && `, resourceVersion ${version.revision}`}</h4>
-        <table class="rl-fields el-fields">
-          <caption class="rl-sr">The record, field by field</caption><tbody>${rows}</tbody>
-        </table>
+        <table class="el-fields" aria-label="The record, field by field"><tbody>${rows}</tbody></table>
       </section>
       <section>
         <h4>The same record in etcd</h4>

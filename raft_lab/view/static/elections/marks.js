@@ -5,36 +5,39 @@
  * `way`: the list of places that the request reached. A click on such a mark shows the request in slow motion.
  */
 
+import { CROWN } from "../art/signs.js";
 import { markup } from "../common/dom.js";
 import { clamp, US_PER_SECOND } from "../common/numbers.js";
 import { secondsText } from "../common/words.js";
+import { podHue } from "./hues.js";
+import { ROW_GAP } from "./layout.js";
 
 /**
- * The shapes: a tick for a request that changed nothing, a bar for a renewal, a diamond for a new holder, a cross for a
+ * The shapes: a tick for a request that changed nothing, a bar for a renewal, a crown for a new holder, a cross for a
  * refusal.
  * @type {Record<string, string>}
  */
 const SHAPES = {
-  get: "M0 -3V3",
-  saw: "M0 -4 4 3 -4 3z",
-  update: "M0 -7V7",
-  take: "M0 -8 6 0 0 8 -6 0z",
-  other: "M-7 -7H7L0 6z",
-  refused: "M-4 -4 4 4M4 -4 -4 4",
-  lost: "M-4 -4 4 4",
+  get: "M0 -2V2",
+  saw: "M0 -3 3.5 3 -3.5 3z",
+  update: "M0 -5V5",
+  take: CROWN,
+  other: "M-6 -5H6L0 5z",
+  refused: "M-3 -3 3 3M3 -3 -3 3",
+  lost: "M-3 -3 3 3",
   accepted: "M-4 0a4 4 0 1 0 8 0a4 4 0 1 0 -8 0z",
-  rejected: "M-5 -5 5 5M5 -5 -5 5",
-  crash: "M-5 -5 5 5M5 -5 -5 5",
+  rejected: "M-4 -4 4 4M4 -4 -4 4",
+  crash: "M-4 -4 4 4M4 -4 -4 4",
 };
 /** The requests that leave the record as it is. They have a line of their own at the API server. */
 const WITHOUT_EFFECT = ["get", "refused", "lost"];
 
 // Lengths in pixels
 /** From the top of a pod's row: where it saw the record change, and where it wrote. */
-const POD_LINE_Y = { saw: 9, writes: 48 };
+const POD_LINE_Y = { saw: 8, writes: 49.5 };
 /** From the top of the API server's row: the names of the writers, the changes, and the other requests. */
-const API_LINE_Y = { names: 11, changes: 22, withoutEffect: 36 };
-const LETTER_WIDTH = 7.2;
+const API_LINE_Y = { names: 13, changes: 24, withoutEffect: 36 };
+const LETTER_WIDTH = 7.4;
 const GAP_BETWEEN_NAMES = 5;
 const GAP_TO_REFUSALS = 10;
 /** A leader writes once a second. If a second is narrower than this, the marks shrink so that they do not merge. */
@@ -94,7 +97,8 @@ export class Marks {
    * @param {number} untilUs
    * @param {Scale} scale
    */
-  describe({ picture }, untilUs, scale) {
+  describe(history, untilUs, scale) {
+    const { picture } = history;
     const pixelsPerUs = scale.width / scale.windowUs;
     if (pixelsPerUs !== this.#pixelsPerUs) this.#described.clear();
     this.#pixelsPerUs = pixelsPerUs;
@@ -103,20 +107,23 @@ export class Marks {
     for (const mark of visible) {
       if (this.#described.has(mark)) continue;
       const uniqueKey = this.#described.size;
-      this.#described.set(mark, this.#markPart(mark, uniqueKey, scale));
+      this.#described.set(mark, this.#markPart(mark, uniqueKey, podHue(mark.pod, history), scale));
     }
+    // A crown is drawn last, since the first renewal follows it closely.
+    const inLayers = visible.toSorted((a, b) => Number(a.what === "take") - Number(b.what === "take"));
     const refusals = picture.pods.map((pod) => refusalLabel(visible.filter((mark) => mark.pod === pod), scale));
     return markup`
-      <g transform="translate(${scale.x(0)} 0)">${visible.map((mark) => this.#described.get(mark))}</g>
+      <g transform="translate(${scale.x(0)} 0)">${inLayers.map((mark) => this.#described.get(mark))}</g>
       <g>${writerLabels(visible, scale)}${refusals}</g>`;
   }
 
   /**
    * @param {Mark} mark
    * @param {number} key
+   * @param {string} hue
    * @param {Scale} scale
    */
-  #markPart(mark, key, scale) {
+  #markPart(mark, key, hue, scale) {
     const { at, lane, what, pod, text } = mark;
     const isAttempt = mark.way !== null;
     const fittingSize = clamp(this.#pixelsPerUs * (US_PER_SECOND / SECOND_FOR_FULL_SIZE), SMALLEST_SIZE, 1);
@@ -127,7 +134,7 @@ export class Marks {
       this.onRequestClicked(mark);
     };
     return markup`
-      <g class="el-mark" key=${key} data-what=${what} data-pod=${pod} data-way=${isAttempt}
+      <g class="el-mark" key=${key} data-what=${what} data-pod=${pod} data-hue=${hue} data-way=${isAttempt}
         transform="translate(${at * this.#pixelsPerUs} ${markY(mark, scale)}) scale(${size})"
         pointerdown=${isAttempt && follow}>
         <title>${secondsText(at)}: ${text}</title><path d=${SHAPES[what] ?? SHAPES.update} />
@@ -141,7 +148,7 @@ export class Marks {
  */
 function markY({ lane, what }, scale) {
   const { y, height } = scale.row(lane);
-  if (lane === "raft") return y + height / 2;
+  if (lane === "raft") return y + (height - ROW_GAP) / 2;
   if (lane === "api") return y + (WITHOUT_EFFECT.includes(what) ? API_LINE_Y.withoutEffect : API_LINE_Y.changes);
   return y + (what === "saw" ? POD_LINE_Y.saw : POD_LINE_Y.writes);
 }
@@ -197,18 +204,22 @@ function refusalLabel(marks, scale) {
   return null;
 }
 
-/** Explain the bars and the marks. */
-export function marksLegend() {
+/**
+ * Explain the bars and the marks, in the colour of the first pod.
+ * @param {ElectionHistory} history
+ */
+export function marksLegend(history) {
+  const hue = podHue(history.picture.pods[0] ?? "", history);
   const bars = Object.entries(BAR_MEANINGS).map(([what, meaning]) => {
     const picture =
-      markup`<g class="el-bar" data-what=${what}><rect x="-10" y="-5" width="20" height="10" rx="2" /></g>`;
+      markup`<g class="el-bar" data-what=${what}><rect x="-10" y="-5" width="20" height="10" rx="4" /></g>`;
     return legendItem(picture, meaning);
   });
   const marks = Object.entries(MARK_MEANINGS).map(([what, { name, meaning }]) => {
     const picture = markup`<g class="el-mark" data-what=${what}><path d=${SHAPES[what]} /></g>`;
     return legendItem(picture, markup`<b>${name}</b>: ${meaning}`);
   });
-  return markup`<ul class="el-legend" aria-label="What the marks mean">${bars}${marks}</ul>`;
+  return markup`<ul class="el-legend" aria-label="What the marks mean" data-hue=${hue}>${bars}${marks}</ul>`;
 }
 
 /**
@@ -218,7 +229,7 @@ export function marksLegend() {
 function legendItem(picture, words) {
   return markup`
     <li>
-      <svg viewBox="-11 -11 22 22" width="18" height="18" class="el-legend-mark" aria-hidden="true">${picture}</svg>
+      <svg viewBox="-12 -10 24 20" width="24" height="20" class="el-legend-mark" aria-hidden="true">${picture}</svg>
       <span>${words}</span>
     </li>`;
 }

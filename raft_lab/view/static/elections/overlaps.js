@@ -1,16 +1,16 @@
 /**
- * The alarm when several pods believe that they lead, or even work, at the same time: a band, red bars, and a flag
- * above.
+ * The times at which several pods believe that they lead, or even work: a frame in the timeline, and a flag above it.
+ * Only working at once breaks a promise, so only that is vermilion.
  */
 
 import { markup } from "../common/dom.js";
 import { clamp } from "../common/numbers.js";
 import { secondsText } from "../common/words.js";
-import { BAR_LETTER_WIDTH, centredBaseline, textThatFits } from "./layout.js";
+import { BAR_LETTER_WIDTH, centredBaseline, ROW_GAP, textThatFits } from "./layout.js";
 import { overlapWords } from "./situation.js";
 
 // Lengths in pixels
-const FLAG = { y: 17, height: 16, padding: 10 };
+const FLAG = { y: 17, height: 18, padding: 12 };
 const GAP_BETWEEN_FLAGS = 4;
 
 /**
@@ -19,38 +19,36 @@ const GAP_BETWEEN_FLAGS = 4;
  */
 
 /**
- * Describe a band behind an overlap, from the first of its rows to the last.
+ * Describe a frame around an overlap, from the first of its rows to the last.
  * @param {Overlap} overlap
  * @param {Scale} scale
  */
-export function overlapBand({ lanes, what, from, to }, scale) {
+export function overlapFrame({ lanes, what, from, to }, scale) {
   const rows = lanes.map((lane) => scale.row(lane));
-  const top = Math.min(...rows.map(({ y }) => y)) + 1;
-  const bottom = Math.max(...rows.map(({ y, height }) => y + height)) - 1;
+  const top = Math.min(...rows.map(({ y }) => y));
+  const bottom = Math.max(...rows.map(({ y, height }) => y + height)) - ROW_GAP;
   const { left, right } = scale.extent(from, to);
   const edges = [left, right].map((x) => markup`<line x1=${x} x2=${x} y1=${FLAG.y + FLAG.height} y2=${bottom} />`);
   return markup`
-    <g class="el-band" data-what=${what}>
+    <g class="el-overlap" data-what=${what}>
       <rect x=${left} width=${Math.max(2, right - left)} y=${top} height=${bottom - top} />${edges}
     </g>`;
 }
 
 /**
- * Describe the red bars that cover the pods' own bars during an overlap.
+ * Describe the vermilion bars that cover the pods' own bars while several of them work.
  * @param {Overlap} overlap
  * @param {Scale} scale
  * @param {ElectionHistory} history
- * @param {string} hatching the fill for pods that only believe that they lead
  */
-export function overlapBars({ lanes, what, from, to }, scale, history, hatching) {
+export function overlapBars({ lanes, what, from, to }, scale, history) {
   return lanes.map((lane) => {
     const bar = scale.bar({ lane, what, from, to });
     const text = history.span(lane, what, from)?.text ?? "";
     const visibleLeft = Math.max(0, bar.left);
     return markup`
       <g class="el-hot" data-what=${what}>
-        <rect rx="2" x=${bar.left} y=${bar.y} width=${bar.width} height=${bar.height}
-          fill=${what === "believes" && hatching} />
+        <rect rx="4" x=${bar.left} y=${bar.y} width=${bar.width} height=${bar.height} />
         <text x=${visibleLeft + 5} y=${centredBaseline(bar)}>${textThatFits(text, visibleLeft, bar.right)}</text>
       </g>`;
   });
@@ -82,7 +80,7 @@ export function overlapFlags(overlaps, scale) {
  * @returns {Flag | undefined}
  */
 function placeFlag({ lanes, what, from, to }, placed, scale) {
-  const shortText = what === "works" ? `⚠ ${lanes.length} work` : `${lanes.length} believe`;
+  const shortText = what === "works" ? `${lanes.length} work` : `${lanes.length} believe`;
   const wholeText = `${shortText} for ${secondsText(to - from)}`;
   const middle = (Math.max(0, scale.x(from)) + scale.x(to)) / 2;
   return flagNear(middle, wholeText, placed, scale) ?? flagNear(middle, shortText, placed, scale);
@@ -121,7 +119,7 @@ function flagPart(overlap, { text, left, width }) {
   return markup`
     <g class="el-clash" data-what=${overlap.what}>
       <title>${overlapWords(overlap)}</title>
-      <rect rx="3" x=${left} y=${FLAG.y} width=${width} height=${FLAG.height} />
-      <text x=${left + width / 2} y=${FLAG.y + 12} text-anchor="middle">${text}</text>
+      <rect rx="6" x=${left} y=${FLAG.y} width=${width} height=${FLAG.height} />
+      <text x=${left + width / 2} y=${FLAG.y + 13.2} text-anchor="middle">${text}</text>
     </g>`;
 }

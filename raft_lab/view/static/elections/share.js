@@ -17,10 +17,10 @@ export function sharePart(session) {
     <p class="rl-quiet" hidden=${!script}>These lines of Python do the same as your clicks:</p>
     <pre class="el-script">${script}</pre>
     <p class="rl-quiet" hidden=${!line}>This line recreates the run up to now: Electors.from_share("…")</p>
-    <code class="rl-share-text" tabindex="0" hidden=${!line}>${line}</code>
-    <div class="rl-code-bar">
+    <code class="el-share-line" tabindex="0" hidden=${!line}>${line}</code>
+    <div class="el-copy">
       ${script && copyButton("Copy code", script, ".el-script")}
-      ${line ? copyButton("Copy line", line, ".rl-share-text") : requestButton}
+      ${line ? copyButton("Copy line", line, ".el-share-line") : requestButton}
       <span role="status" class="rl-quiet" />
     </div>
     <p class="rl-quiet">

@@ -1,8 +1,13 @@
-/** Say in a sentence or two who leads and who works at a time. */
+/** Say in a headline and a reason who leads and who works at a time. */
 
 import { listed, secondsText } from "../common/words.js";
 
-/** @typedef {{text: string, isAlarming: boolean}} Situation */
+/**
+ * @typedef {object} Situation
+ * @property {string} headline
+ * @property {string} reason may be ""
+ * @property {boolean} [isDisaster] whether several pods work at once, which an election is meant to prevent
+ */
 
 /**
  * @param {ElectionHistory} history
@@ -13,16 +18,17 @@ export function describeSituation(history, timeUs) {
   const workers = history.podsWith("works", timeUs);
   const believers = history.podsWith("believes", timeUs);
   if (workers.length > 1) {
-    const text = sentences(`${listed(workers)} work at the same time.`, writesSentence(workers, history, timeUs));
-    return { text, isAlarming: true };
+    const headline = `${listed(workers)} work at the same time.`;
+    return { headline, reason: writesSentence(workers, history, timeUs), isDisaster: true };
   }
   if (believers.length > 1) {
     const all = believers.length === 2 ? "both" : "all";
-    return { text: `${listed(believers)} ${all} believe that they lead.`, isAlarming: true };
+    const reason = workers.length ? `Only ${workers[0]} works.` : "Nobody works.";
+    return { headline: `${listed(believers)} ${all} believe that they lead.`, reason };
   }
   const leader = workers[0] ?? believers[0];
   if (leader) return describeLeader(leader, history, timeUs);
-  return { text: noLeaderText(history, timeUs), isAlarming: false };
+  return describeVacancy(history, timeUs);
 }
 
 /**
@@ -65,24 +71,27 @@ function writesSentence(workers, history, timeUs) {
  */
 function latestWrite(pod, history, timeUs) {
   const sinceUs = history.span(pod, "works", timeUs)?.from ?? 0;
-  const write = history.picture.marks.findLast(({ at, lane, what }) => {
-    const isWrite = what === "accepted" || what === "rejected";
-    return isWrite && lane === pod && sinceUs <= at && at <= timeUs;
-  });
-  return write?.what;
+  return history.writesUpTo(timeUs).findLast(({ at, lane }) => lane === pod && sinceUs <= at)?.what;
 }
 
 /**
+ * Describe a time at which no pod works or believes that it leads.
  * @param {ElectionHistory} history
  * @param {number} timeUs
+ * @returns {Situation}
  */
-function noLeaderText(history, timeUs) {
+function describeVacancy(history, timeUs) {
   const version = history.version(timeUs);
   const leftUs = history.leaseLeftUs(timeUs);
-  if (!version) return "Nobody leads yet: there is no record.";
-  if (leftUs) return `Nobody works. The lease of ${version.holder} is valid for another ${secondsText(leftUs)}.`;
-  if (history.canStore(timeUs)) return "Nobody leads, and the lease is free.";
-  return "Nobody leads, and the lease is free, but no pod can take it while etcd cannot store anything.";
+  if (!version) return { headline: "Nobody leads yet.", reason: "There is no record." };
+  if (leftUs) {
+    const reason = `The lease of ${version.holder} is valid for another ${secondsText(leftUs)}.`;
+    return { headline: "Nobody works.", reason };
+  }
+  const reason = history.canStore(timeUs)
+    ? "The lease is free."
+    : "The lease is free, but no pod can take it while etcd cannot store anything.";
+  return { headline: "Nobody leads.", reason };
 }
 
 /**
@@ -93,27 +102,29 @@ function noLeaderText(history, timeUs) {
  * @returns {Situation}
  */
 function describeLeader(pod, history, timeUs) {
-  const activity = activityOf(pod, history, timeUs);
+  const { headline, reason: belief } = describeActivity(pod, history, timeUs);
   const holder = history.version(timeUs)?.holder;
-  if (holder !== pod) return { text: `${pod} ${activity}; the record names ${holder || "nobody"}.`, isAlarming: true };
+  if (holder !== pod) return { headline, reason: sentences(belief, `The record names ${holder || "nobody"}.`) };
 
   const isActive = history.has(pod, "works", timeUs) && !history.has(pod, "paused", timeUs);
   const worksWhileCutOff = isActive && history.has(pod, "cut", timeUs);
   const cutOff = worksWhileCutOff ? "It is cut off from the API server, but can still reach the resource." : "";
-  const text = sentences(`${pod} ${activity}.`, cutOff, leaseSentence(history, timeUs));
-  return { text, isAlarming: history.leaseLeftUs(timeUs) === 0 };
+  return { headline, reason: sentences(belief, cutOff, leaseSentence(history, timeUs)) };
 }
 
 /**
  * @param {string} pod
  * @param {ElectionHistory} history
  * @param {number} timeUs
+ * @returns {Situation}
  */
-function activityOf(pod, history, timeUs) {
-  if (history.has(pod, "paused", timeUs)) return "is paused, and will believe that it leads when it wakes up";
-  if (!history.has(pod, "works", timeUs)) return "believes that it leads";
-  if (history.has(pod, "believes", timeUs)) return "leads, and works";
-  return "no longer believes that it leads, but still works";
+function describeActivity(pod, history, timeUs) {
+  if (history.has(pod, "paused", timeUs)) {
+    return { headline: `${pod} is paused.`, reason: "When it wakes up, it will believe that it leads." };
+  }
+  if (!history.has(pod, "works", timeUs)) return { headline: `${pod} believes that it leads.`, reason: "" };
+  if (history.has(pod, "believes", timeUs)) return { headline: `${pod} leads, and works.`, reason: "" };
+  return { headline: `${pod} still works.`, reason: "It no longer believes that it leads." };
 }
 
 /**

@@ -1,4 +1,4 @@
-/** The controls for time above the picture of an election, and their keys. */
+/** The controls for time in the picture of an election, and their keys. */
 
 import { markup } from "../common/dom.js";
 import { iconPart } from "../common/icons.js";
@@ -66,18 +66,24 @@ export class TimeBar {
       this.repaint();
     };
     return markup`
-      <div class="el-bar-row" role="group" aria-label="Time">
-        <button class="rl-button el-play" title="Run in real time (Space)" click=${() => session.playOrPause()}>
-          ${iconPart(isRunning ? "pause" : "play")}${isRunning ? "Pause" : "Play"}
-        </button>
-        ${runButtons}
-        ${this.#undoButton()}
-        <span class="rl-when">${secondsText(shownUs)}${shownUs < nowUs && ` of ${secondsText(nowUs)}`}</span>
-        <button class="rl-mode" hidden=${session.followsNow} click=${() => session.lookAt(nowUs)}>Now</button>
-        ${this.#runChooser()}
-        <button class="rl-button el-open" aria-expanded="${this.showsMore}" click=${toggleMore}>More</button>
-        <div class="el-rare el-more">${this.#pauseField()}${this.#windowChooser()}</div>
-      </div>`;
+      <div class="el-controls" role="group" aria-label="Time">
+        <div class="el-control-row">
+          <span class="el-when">
+            <strong>${secondsText(shownUs)}</strong>${shownUs < nowUs && ` of ${secondsText(nowUs)}`}
+          </span>
+          <button class="el-small" hidden=${session.followsNow} click=${() => session.lookAt(nowUs)}>Now</button>
+          ${this.#undoButton()}
+          <button class="el-small el-open" aria-expanded="${this.showsMore}" click=${toggleMore}>More</button>
+        </div>
+        <div class="el-control-row">
+          <button class="rl-button el-play" title="Run in real time (Space)" click=${() => session.playOrPause()}>
+            ${iconPart(isRunning ? "pause" : "play")}${isRunning ? "Pause" : "Play"}
+          </button>
+          ${runButtons}
+        </div>
+      </div>
+      ${this.#runChooser()}
+      <div class="el-rare el-more">${this.#pauseField()}${this.#windowChooser()}</div>`;
   }
 
   /**
@@ -95,8 +101,10 @@ export class TimeBar {
     const action = this.#undoableAction();
     const isLive = Boolean(session.history.picture.live);
     return markup`
-      <button class="rl-button" title=${action && `Take back ${action} (u)`} hidden=${isLive} aria-disabled=${!action}
-        disabled=${session.hasNoKernel} click=${() => session.stopAndSend({ do: "undo" })}>Undo</button>`;
+      <button class="el-small el-undo" title=${action && `Take back ${action} (u)`} hidden=${isLive}
+        aria-disabled=${!action} disabled=${session.hasNoKernel} click=${() => session.stopAndSend({ do: "undo" })}>
+        Undo
+      </button>`;
   }
 
   /** Describe a button for each run. They are hidden while there is no other run to go to. */
@@ -105,7 +113,7 @@ export class TimeBar {
     const { runs, run: currentTip } = session.history.picture;
     const buttons = runs.map(({ tip, title }, index) =>
       markup`
-        <button class="rl-mode" title=${title} aria-pressed="${tip === currentTip}"
+        <button class="el-small" title=${title} aria-pressed="${tip === currentTip}"
           click=${() => session.stopAndSend({ do: "visit", step: tip })}>Run ${index + 1}</button>`
     );
     const hasChoice = !session.hasNoKernel && runs.some(({ tip }) => tip !== currentTip);
@@ -132,12 +140,11 @@ export class TimeBar {
         session.windowUs = windowUs;
         this.repaint();
       };
-      return markup`<button class="rl-mode" aria-pressed="${
-        windowUs === session.windowUs
-      }" click=${choose}>${label}</button>`;
+      const isChosen = windowUs === session.windowUs;
+      return markup`<button class="el-small" aria-pressed="${isChosen}" click=${choose}>${label}</button>`;
     });
     return markup`
       <span>the timeline shows:</span>
-      <div class="rl-st-modes" role="group" aria-label="How much time the timeline shows">${buttons}</div>`;
+      <div class="el-acts" role="group" aria-label="How much time the timeline shows">${buttons}</div>`;
   }
 }

@@ -1,12 +1,13 @@
 /** The timeline: a row for each pod, and below them rows for the API server and for the leaders of etcd's servers. */
 
-import { create, fill, followWidth, make, markup, setAttribute, uniqueId } from "../common/dom.js";
+import { create, fill, followWidth, make, markup, setAttribute } from "../common/dom.js";
 import { clamp, integersBetween, US_PER_SECOND } from "../common/numbers.js";
 import { hueOf } from "../common/theme.js";
 import { secondsText } from "../common/words.js";
-import { centredBaseline, rowNameOf, Scale, textThatFits } from "./layout.js";
+import { podHue } from "./hues.js";
+import { centredBaseline, ROW_GAP, rowNameOf, Scale, textThatFits } from "./layout.js";
 import { Marks } from "./marks.js";
-import { overlapBand, overlapBars, overlapFlags } from "./overlaps.js";
+import { overlapBars, overlapFlags, overlapFrame } from "./overlaps.js";
 import { describeSituation } from "./situation.js";
 
 const SHORTEST_WINDOW_US = 20 * US_PER_SECOND;
@@ -26,14 +27,13 @@ const GRID_SECONDS = [1, 2, 5, 10, 20];
 const WIDEST_GRID_SECONDS = 60;
 
 // Lengths in pixels
-const TIME_LABELS_Y = 11;
+const TIME_LABELS_Y = 12;
 const ROOM_FOR_TIME_LABEL = 52;
 
 export class Timeline {
-  element = make("div", { class: "el-stage" });
+  element = make("div", { class: "el-timeline" });
   /** @type {HTMLElement} */
   #chart = create`<div class="el-chart" role="slider" tabindex="0" aria-label="Look back" aria-valuemin="0" />`;
-  #id = uniqueId("el");
   #width = 600;
 
   /**
@@ -58,13 +58,14 @@ export class Timeline {
     const windowUs = clamp(history.nowUs / PAST_FRACTION, SHORTEST_WINDOW_US, longestWindowUs);
     const fromUs = Math.max(0, Math.min(shownUs, history.nowUs) - windowUs * PAST_FRACTION);
     const scale = new Scale(history.picture.pods, fromUs, windowUs, this.#width);
-    const headings = [...scale.rows].map(([lane, row]) => rowHeading(lane, row));
+    const headings = [...scale.rows].map(([lane, row]) => rowHeading(lane, row, podHue(lane, history)));
     fill(this.element)`<div class="el-heads">${headings}</div>${this.#chart}`;
     this.#paintChart(history, shownUs, scale);
 
     setAttribute(this.#chart, "aria-valuemax", Math.round(history.nowUs / US_PER_SECOND));
     setAttribute(this.#chart, "aria-valuenow", Math.round(shownUs / US_PER_SECOND));
-    setAttribute(this.#chart, "aria-valuetext", `${secondsText(shownUs)}. ${describeSituation(history, shownUs).text}`);
+    const { headline, reason } = describeSituation(history, shownUs);
+    setAttribute(this.#chart, "aria-valuetext", `${secondsText(shownUs)}. ${headline} ${reason}`.trim());
   }
 
   /**
@@ -75,8 +76,9 @@ export class Timeline {
   #paintChart(history, shownUs, scale) {
     const overlaps = visibleOverlaps(history, shownUs, scale);
     const spans = visibleSpans(history, shownUs, scale);
-    const rowLines = [...scale.rows.values()].map(({ y, height }) =>
-      markup`<line class="el-rule" x1="0" x2="100%" y1=${y + height} y2=${y + height} />`
+    const doubleWork = overlaps.filter(({ what }) => what === "works");
+    const floors = [...scale.rows.values()].map(({ y, height }) =>
+      markup`<rect class="el-row" x="-10" y=${y} width=${scale.width + 10} height=${height - ROW_GAP} rx="10" />`
     );
     /** @param {PointerEvent} event */
     const seek = (event) => this.#seek(event, scale);
@@ -84,13 +86,12 @@ export class Timeline {
     fill(this.#chart)`
       <svg class="el-lanes" aria-hidden="true" viewBox="0 0 ${scale.width} ${chartHeight}" height=${chartHeight}
         pointerdown=${seek} pointermove=${seek}>
-        <defs>${this.#hatchingPattern("believes", 45)}${this.#hatchingPattern("clash", -45)}</defs>
-        <g>${rowLines}</g>
+        <g>${floors}</g>
         <g>${gridPart(scale)}</g>
-        <g>${overlaps.map((overlap) => overlapBand(overlap, scale))}</g>
-        <g>${spans.map((span) => this.#barPart(span, overlaps, scale))}</g>
-        <g>${overlaps.map((overlap) => overlapBars(overlap, scale, history, this.#hatching("clash")))}</g>
-        <path class="el-now" d="M${scale.x(shownUs)} ${scale.height}V${TIME_LABELS_Y + 9}m0 0l5 -6h-10z" />
+        <g>${overlaps.map((overlap) => overlapFrame(overlap, scale))}</g>
+        <g>${spans.map((span) => barPart(span, doubleWork, scale, history))}</g>
+        <g>${doubleWork.map((overlap) => overlapBars(overlap, scale, history))}</g>
+        <path class="el-now" d="M${scale.x(shownUs)} ${TIME_LABELS_Y + 8}V${scale.height - 2}" />
         ${this.marks.describe(history, shownUs, scale)}
         <g>${overlapFlags(overlaps, scale)}</g>
       </svg>`;
@@ -106,46 +107,26 @@ export class Timeline {
     if (event.type === "pointerdown") chart.setPointerCapture(event.pointerId); // so that dragging works outside, too
     if (event.buttons) this.onSeek(scale.timeAt(event.clientX - chart.getBoundingClientRect().x));
   }
+}
 
-  /**
-   * @param {string} name
-   * @param {number} angle in degrees
-   */
-  #hatchingPattern(name, angle) {
-    return markup`
-      <pattern id="${this.#id}-${name}" width="5" height="5" patternUnits="userSpaceOnUse"
-        patternTransform="rotate(${angle})">
-        <line x1="0" y1="0" x2="0" y2="5" class="el-hatch-${name}" />
-      </pattern>`;
-  }
-
-  /**
-   * Return the fill that uses one of those patterns.
-   * @param {string} name
-   */
-  #hatching(name) {
-    return `url(#${this.#id}-${name})`;
-  }
-
-  /**
-   * @param {Span & {to: number}} span
-   * @param {Overlap[]} overlaps
-   * @param {Scale} scale
-   */
-  #barPart(span, overlaps, scale) {
-    const { lane, what, text, term } = span;
-    const bar = scale.bar(span);
-    const covering = overlaps.filter((overlap) => overlap.what === what && overlap.lanes.includes(lane));
-    const free = firstUncoveredPart(bar, covering, scale);
-    return markup`
-      <g class="el-bar" data-what=${what} data-hue=${what === "leads" && hueOf(term)}>
-        <rect rx="2" x=${bar.left} y=${bar.y} width=${bar.width} height=${bar.height}
-          fill=${what === "believes" && this.#hatching("believes")} />
-        <text class="el-bar-text" x=${free.left + 5} y=${baselineOf(what, bar)}>
-          ${textThatFits(text, free.left, free.right)}
-        </text>
-      </g>`;
-  }
+/**
+ * @param {Span & {to: number}} span
+ * @param {Overlap[]} doubleWork the times at which several pods work
+ * @param {Scale} scale
+ * @param {ElectionHistory} history
+ */
+function barPart(span, doubleWork, scale, history) {
+  const { lane, what, text, term } = span;
+  const bar = scale.bar(span);
+  const covering = doubleWork.filter((overlap) => overlap.what === what && overlap.lanes.includes(lane));
+  const free = firstUncoveredPart(bar, covering, scale);
+  return markup`
+    <g class="el-bar" data-what=${what} data-hue=${what === "leads" ? hueOf(term) : podHue(lane, history)}>
+      <rect rx="4" x=${bar.left} y=${bar.y} width=${bar.width} height=${bar.height} />
+      <text class="el-bar-text" x=${free.left + 5} y=${baselineOf(what, bar)}>
+        ${textThatFits(text, free.left, free.right)}
+      </text>
+    </g>`;
 }
 
 /**
@@ -177,12 +158,13 @@ function visibleSpans(history, shownUs, scale) {
 /**
  * @param {string} lane
  * @param {Row} row
+ * @param {string} hue
  */
-function rowHeading(lane, { height }) {
+function rowHeading(lane, { height }, hue) {
   const isPod = !(lane in ROW_NAMES);
   return markup`
-    <div class="el-head" style="height:${height}px">
-      <strong class="el-name">${isPod ? lane : ROW_NAMES[lane]}</strong>
+    <div class="el-head" style="height:${height - ROW_GAP}px; margin-bottom:${ROW_GAP}px">
+      <strong class="el-name" data-hue=${isPod && hue}>${isPod ? lane : ROW_NAMES[lane]}</strong>
       <span class="el-lines">${isPod && POD_LINE_NAMES}</span>
     </div>`;
 }
@@ -201,7 +183,7 @@ function gridPart(scale) {
     const x = scale.x(line * gapUs);
     return markup`
       <line class="el-grid" x1=${x} x2=${x} y1=${TIME_LABELS_Y + 4} y2=${scale.height} />
-      <text class="el-time" x=${clamp(x, 10, scale.width - 14)} y=${TIME_LABELS_Y}>${line * gapSeconds} s</text>`;
+      <text class="el-time" x=${clamp(x, 11, scale.width - 18)} y=${TIME_LABELS_Y}>${line * gapSeconds} s</text>`;
   });
 }
 
@@ -213,12 +195,12 @@ function gridPart(scale) {
  */
 function baselineOf(what, bar) {
   if (what === "cut") return bar.y + 12;
-  if (what === "paused" || what === "down") return bar.y + bar.height - 11;
+  if (what === "paused" || what === "down") return bar.y + bar.height - 17;
   return centredBaseline(bar);
 }
 
 /**
- * Return the first visible part of a bar that no red bar covers. Its text goes there.
+ * Return the first visible part of a bar that no vermilion bar covers. Its text goes there.
  * @param {{left: number, right: number}} bar
  * @param {Overlap[]} overlaps by time
  * @param {Scale} scale

@@ -1,37 +1,49 @@
 /**
- * The wires between pods, API server and the servers of etcd, and the request that moves along them. These stations
- * have their names in `data-at`.
+ * The wires between the resource, the pods, the API server and the servers of etcd, and the request that moves along
+ * them. These stations have their names in `data-at`.
  */
 
+import { placedPart, SOFT, strokePart } from "../art/pen.js";
+import { ARROW_TIP, CROSS } from "../art/signs.js";
+import { tailPart, tokenPart } from "../art/tokens.js";
 import { fill, followWidth, makeSvg, markup } from "../common/dom.js";
 import { clamp, translation } from "../common/numbers.js";
 import { prefersReducedMotion } from "../common/theme.js";
-import { linkKey } from "../run/cluster.js";
+import { stationHue } from "./hues.js";
 
-const CROSS = "M-6 -6 6 6M6 -6 -6 6";
-const ENVELOPE = "M-7 -5H7V5H-7zM-7 -5 0 1 7 -5";
+/** Marks a wire that is cut, and the end of a lost message. */
+const CROSS_PART = placedPart({ x: 0, y: 0, scale: 1.6 }, strokePart(CROSS, SOFT, 1.5));
+/**
+ * Whether an answer says yes, by its label. Messages with other labels are requests.
+ * @type {Record<string, boolean>}
+ */
+const ANSWERS = { stored: true, done: true, no: false };
 /** The middle of a wire, and of the time that a message needs for it. */
 const HALFWAY = 0.5;
 /** A wire ends at least this many pixels from the corners of a station. */
-const CORNER_DISTANCE = 12;
+const CORNER_DISTANCE = 18;
+/** The direction of a wire is measured over the length of an arrow's tip, in pixels. */
+const ARROW_LENGTH = 12;
 
 /**
  * A connection between two stations. `to` is to the right of `from`, or below it.
- * @typedef {{from: string, to: string, state: "down" | "cut" | null}} Wire
+ * @typedef {{from: string, to: string, state: "down" | "cut" | "writes" | null}} Wire
  */
 
 export class Wires {
-  element = makeSvg("svg", { class: "el-wires", "aria-hidden": "true" });
+  element = makeSvg("svg", { class: "rl-art el-wires", "aria-hidden": "true" });
   /**
    * The shape of each wire, by the key of its ends. We keep the shapes, because measuring the stations is slow.
    * @type {Map<string, SVGPathElement>}
    */
   #paths = new Map();
+  /** All that the places of the stations depended on when we measured them. */
+  #measuredLayout = "";
 
   /** @param {() => void} onResize */
   constructor(onResize) {
     this.close = followWidth(this.element, () => {
-      this.#paths.clear();
+      this.#measuredLayout = "";
       onResize();
     });
   }
@@ -41,28 +53,49 @@ export class Wires {
    * @param {ElectionHistory} history
    * @param {number} timeUs
    * @param {Travel | undefined} travel
+   * @param {boolean} showsMore whether the cards have all their controls, which makes them larger
    */
-  update(history, timeUs, travel) {
-    const wires = [...clientWires(history, timeUs), ...serverWires(history, timeUs)];
-    this.#measureIfChanged(wires);
+  update(history, timeUs, travel, showsMore) {
+    const wires = [
+      ...resourceWires(history, timeUs),
+      ...clientWires(history, timeUs),
+      ...serverWires(history, timeUs),
+    ];
+    const layout = JSON.stringify([wires, showsMore, history.picture.clocks, history.version(timeUs)?.fields.length]);
+    if (layout !== this.#measuredLayout) this.#measure(wires);
+    this.#measuredLayout = layout;
+
     const moves = travel?.leg.moves ?? [];
-    const wireParts = wires.map((wire) => {
-      const path = this.#paths.get(linkKey(wire.from, wire.to))?.getAttribute("d");
-      const isBusy = moves.some((move) => usesWire(move, wire));
-      return markup`<path class="el-wire" d=${path} data-state=${wire.state} data-busy=${isBusy} />`;
+    const wireParts = wires.map((wire) => this.#wirePart(wire, moves.some((move) => usesWire(move, wire))));
+    const packets = travel && moves.map((move, index) => {
+      const hue = stationHue(move.from, history, timeUs);
+      return this.#packetPart(move, travel, { hue, hasLabel: index === 0 });
     });
-    const packets = travel && moves.map((move, index) => this.#packetPart(move, travel, { hasLabel: index === 0 }));
     fill(this.element)`<g>${wireParts}</g><g>${packets}</g>`;
   }
 
   /** @param {Wire[]} wires */
-  #measureIfChanged(wires) {
-    const keys = wires.map(({ from, to }) => linkKey(from, to));
-    if (keys.join() === [...this.#paths.keys()].join()) return;
+  #measure(wires) {
     this.#paths.clear();
     for (const { from, to } of wires) {
-      this.#paths.set(linkKey(from, to), makeSvg("path", { d: pathBetween(this.#boxOf(from), this.#boxOf(to)) }));
+      const shape = pathBetween(this.#boxOf(from), this.#boxOf(to));
+      if (shape) this.#paths.set(wireKey(from, to), makeSvg("path", { d: shape }));
     }
+  }
+
+  /**
+   * @param {Wire} wire
+   * @param {boolean} isBusy
+   */
+  #wirePart({ from, to, state }, isBusy) {
+    const path = this.#paths.get(wireKey(from, to));
+    if (!path) return null;
+    return markup`
+      <g class="el-wire" data-state=${state} data-busy=${isBusy}>
+        <path d=${path.getAttribute("d")} />
+        ${state === "cut" && placedPart(placeOn(path, HALFWAY), CROSS_PART)}
+        ${state === "writes" && arrowTipPart(path)}
+      </g>`;
   }
 
   /**
@@ -82,21 +115,64 @@ export class Wires {
    * Describe one of the messages of a leg.
    * @param {Move} move
    * @param {Travel} travel
-   * @param {{hasLabel: boolean}} look
+   * @param {{hue: string, hasLabel: boolean}} look
    */
-  #packetPart({ from, to }, travel, { hasLabel }) {
-    const forwardPath = this.#paths.get(linkKey(from, to));
-    const path = forwardPath ?? this.#paths.get(linkKey(to, from));
+  #packetPart({ from, to }, travel, { hue, hasLabel }) {
+    const forwardPath = this.#paths.get(wireKey(from, to));
+    const path = forwardPath ?? this.#paths.get(wireKey(to, from));
     if (!path) return null;
     const progress = progressOf(travel);
-    const position = path.getPointAtLength(path.getTotalLength() * (forwardPath ? progress : 1 - progress));
+    const place = placeOn(path, forwardPath ? progress : 1 - progress);
+    const heading = forwardPath ? place.turn : place.turn + 180;
     const { label, isLost } = travel.leg;
     const isGone = isLost && travel.fraction > HALFWAY;
+    const look = { kind: "AppendEntries", reply: label in ANSWERS, ok: ANSWERS[label] ?? true, heartbeat: false };
+    const token = markup`<g style="rotate:${heading.toFixed(0)}deg">${tailPart(look)}</g>${tokenPart(look)}`;
     return markup`
-      <g class="el-packet" data-label=${isGone ? "lost" : label} transform=${translation(position)}>
-        <path d=${isGone ? CROSS : ENVELOPE} /><text y="-10">${hasLabel && label}</text>
+      <g class="el-packet" data-label=${isGone ? "lost" : label} data-hue=${hue} transform=${translation(place)}>
+        ${isGone ? CROSS_PART : token}<text y="-19">${hasLabel && label}</text>
       </g>`;
   }
+}
+
+/**
+ * @param {string} from
+ * @param {string} to
+ */
+function wireKey(from, to) {
+  return JSON.stringify([from, to]);
+}
+
+/**
+ * Return a point on a wire, and the wire's direction there in degrees.
+ * @param {SVGPathElement} path
+ * @param {number} fraction of its length
+ */
+function placeOn(path, fraction) {
+  const distance = path.getTotalLength() * fraction;
+  const { x, y } = path.getPointAtLength(distance);
+  const before = path.getPointAtLength(Math.max(0, distance - ARROW_LENGTH));
+  const after = path.getPointAtLength(distance + ARROW_LENGTH);
+  return { x, y, turn: Math.atan2(after.y - before.y, after.x - before.x) * 180 / Math.PI };
+}
+
+/**
+ * Describe the tip of an arrow that points at the station where a wire begins.
+ * @param {SVGPathElement} path
+ */
+function arrowTipPart(path) {
+  const { x, y, turn } = placeOn(path, 0);
+  return placedPart({ x, y, turn: turn + 180 }, markup`<path d=${ARROW_TIP} />`);
+}
+
+/**
+ * Return the wires between the resource and the pods that work.
+ * @param {ElectionHistory} history
+ * @param {number} timeUs
+ * @returns {Wire[]}
+ */
+function resourceWires(history, timeUs) {
+  return history.podsWith("works", timeUs).map((pod) => ({ from: "resource", to: pod, state: "writes" }));
 }
 
 /**
@@ -153,8 +229,8 @@ function progressOf({ leg, fraction }) {
 }
 
 /**
- * Return the SVG path between two stations: straight down, or a curve to the right. At the taller station, the curve
- * ends opposite the other one.
+ * Return the SVG path between two stations: a curve downwards or to the right. At the larger station, the curve ends
+ * opposite the other one.
  * @param {DOMRect | undefined} first
  * @param {DOMRect | undefined} second
  */
@@ -162,15 +238,27 @@ function pathBetween(first, second) {
   if (!first || !second) return "";
   const isBelow = second.left < first.right;
   if (isBelow) {
-    const x = nearestOnEdge((second.left + second.right) / 2, first.left, first.right);
-    return `M${x} ${first.bottom}V${second.top}`;
+    const [startX, endX] = facingPlaces([first.left, first.right], [second.left, second.right]);
+    const bendY = (first.bottom + second.top) / 2;
+    return `M${startX} ${first.bottom}C${startX} ${bendY} ${endX} ${bendY} ${endX} ${second.top}`;
   }
-  let startY = (first.top + first.bottom) / 2;
-  let endY = (second.top + second.bottom) / 2;
-  if (first.height > second.height) startY = nearestOnEdge(endY, first.top, first.bottom);
-  else endY = nearestOnEdge(startY, second.top, second.bottom);
+  const [startY, endY] = facingPlaces([first.top, first.bottom], [second.top, second.bottom]);
   const bendX = (first.right + second.left) / 2;
   return `M${first.right} ${startY}C${bendX} ${startY} ${bendX} ${endY} ${second.left} ${endY}`;
+}
+
+/**
+ * Return where a wire meets two edges that face each other: the middle of the shorter one, and the nearest place on
+ * the other.
+ * @param {[start: number, end: number]} first
+ * @param {[start: number, end: number]} second
+ */
+function facingPlaces([firstStart, firstEnd], [secondStart, secondEnd]) {
+  const firstMiddle = (firstStart + firstEnd) / 2;
+  const secondMiddle = (secondStart + secondEnd) / 2;
+  const isFirstLonger = firstEnd - firstStart > secondEnd - secondStart;
+  if (isFirstLonger) return [nearestOnEdge(secondMiddle, firstStart, firstEnd), secondMiddle];
+  return [firstMiddle, nearestOnEdge(firstMiddle, secondStart, secondEnd)];
 }
 
 /**

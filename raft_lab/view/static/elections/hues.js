@@ -1,0 +1,27 @@
+/** The colours in the picture of an election. A server of etcd has that of its term, and each pod has one of its own. */
+
+import { hueOf } from "../common/theme.js";
+
+/** The pods take the colours of the terms from this one on, since etcd seldom gets that far. */
+const TERM_OF_FIRST_POD = 3;
+
+/**
+ * Return the hue of a pod. Any other name gets grey.
+ * @param {string} name
+ * @param {ElectionHistory} history
+ */
+export function podHue(name, history) {
+  const position = history.picture.pods.indexOf(name);
+  return hueOf(position < 0 ? 0 : TERM_OF_FIRST_POD + position);
+}
+
+/**
+ * Return the hue of a pod, a server of etcd or another station at a time.
+ * @param {string} station
+ * @param {ElectionHistory} history
+ * @param {number} timeUs
+ */
+export function stationHue(station, history, timeUs) {
+  const server = history.servers(timeUs).find(({ id }) => id === station);
+  return server ? hueOf(server.term) : podHue(station, history);
+}
