@@ -22,7 +22,9 @@ from raft_lab.sim import Action, Cluster, Violation
 from raft_lab.sim.behaviour import behaviour_name
 from raft_lab.sim.invariants.registry import INVARIANTS, Invariant
 from raft_lab.sim.questions import why_no_answer
-from raft_lab.sim.violations import broken_by, broken_in, known_names
+from raft_lab.sim.shop.orders import REGULARS
+from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.violations import broken_by, broken_in, check_promised, known_names, promised_by
 from raft_lab.sim.world import World
 
 __all__ = ["Bounds", "Counterexample", "Report", "Run", "explore"]
@@ -31,6 +33,7 @@ Question = Callable[[World], bool]
 
 _START_LATER = "To look further, start later: take the cluster to a point that interests you, and explore from there."
 MOST_RENAMED = 5  # 7 servers have 5,040 renamings, and with 25 a search would never begin
+_SHOP_BOUNDS = Bounds(commands=len(REGULARS))
 _LONGEST_ERROR = 200  # in characters; an error message quotes the wrong argument, which may be huge
 
 
@@ -140,8 +143,9 @@ def explore(
 
     Args:
         cluster: where to begin; it is not changed.
-        bounds: the bounds of the search.
-        invariants: names of the invariants to check after every action; all of them if None.
+        bounds: the bounds of the search. In a `Shop`, the default ones let two new customers order seat 14.
+        invariants: names of the invariants to check after every action; all of them if None. In a `Shop`, name only
+            "One Ticket per Seat" to look past a broken rule of Raft, to the run in which a seat is sold twice.
         reach: questions about a world, by name. The report says which of them came true in some run. A search that
             never reaches a leader proves nothing.
         until: stop at the nearest world for which this is true; the report has the run to it.
@@ -180,11 +184,11 @@ def explore(
                     reports = list(pool.map(with_crashes, [0, 1, 2]))
     """
     chosen_names = None if invariants is None else known_names(invariants)
-    chosen = [invariant for invariant in INVARIANTS if chosen_names is None or invariant.name in chosen_names]
     _check_cluster(cluster)
-    bounds = _combine_bounds(bounds, limits)
-    _check_questions(reach, until)
     world = cluster.world
+    chosen = _choose_invariants(chosen_names, world)
+    bounds = _combine_bounds(_SHOP_BOUNDS if bounds is None and world.is_shop else bounds, limits)
+    _check_questions(reach, until)
     has_questions = bool(reach or until)
 
     if symmetry == "auto":
@@ -214,6 +218,15 @@ def _check_cluster(cluster: object) -> None:
         raise ValueError(f"a search needs servers that can act: first wake {', '.join(sorted(cluster.world.paused))}")
 
 
+def _choose_invariants(names: frozenset[str] | None, world: World) -> list[Invariant]:
+    """Return the invariants with these names, or all that apply. A name that would go unchecked is refused."""
+    available = promised_by(world.behaviour) if world.is_shop else list(INVARIANTS)
+    if names is None:
+        return available
+    check_promised(names, world.behaviour)
+    return [invariant for invariant in available if invariant.name in names]
+
+
 def _combine_bounds(bounds: object, limits: Mapping[str, int]) -> Bounds:
     """Return `bounds`, or the default ones, with single `limits` replaced."""
     if not isinstance(bounds, Bounds | None):
@@ -236,7 +249,7 @@ def _check_questions(reach: object, until: object) -> None:
 
 def _symmetry_misses_nothing(world: World, bounds: Bounds, invariants: Iterable[Invariant]) -> bool:
     """Return whether servers are known to be interchangeable. The docstring of `explore` gives the reasons."""
-    if len(world.servers) > MOST_RENAMED or base(world.behaviour) is not Server:
+    if len(world.servers) > MOST_RENAMED or base(world.behaviour) not in (Server, Shop):
         return False
     if bounds.reconfigurations or bounds.single_changes or _members_have_changed(world):
         return False

@@ -5,6 +5,7 @@ from raft_lab.raft import Event, Outcome, Server, State, base
 from raft_lab.raft.guard.checks import mistake
 from raft_lab.raft.guard.step import explained
 from raft_lab.sim.behaviour import Behaviour, behaviour_name, is_shop
+from raft_lab.sim.shop.server import Shop
 
 
 class MemoizedServer:
@@ -17,7 +18,7 @@ class MemoizedServer:
         behaviour: the class whose steps are remembered.
         is_shop: whether that class is a `Shop`.
         outcomes: the outcome of each state and event so far.
-        trusted: whether the class is Raft's own, possibly with rules switched on or off.
+        trusted: whether the class is `Server` or `Shop`, possibly with rules switched on or off.
         calls: how many times a handler has run.
     """
 
@@ -27,7 +28,7 @@ class MemoizedServer:
         self.initial = behaviour.initial
         self.is_shop = is_shop(behaviour)
         self.outcomes: dict[tuple[State, Event], Outcome] = {}
-        self.trusted = base(behaviour) is Server
+        self.trusted = base(behaviour) in (Server, Shop)
         self.calls = 0
 
     def step(self, state: State, event: Event, now: int = 0) -> Outcome:

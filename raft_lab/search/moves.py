@@ -8,8 +8,10 @@ from typing import NamedTuple
 from raft_lab.base.values import Value
 from raft_lab.raft import Command, Configuration
 from raft_lab.raft.state import Follower, State
+from raft_lab.search import shoppers
 from raft_lab.sim import actions as act
 from raft_lab.sim.behaviour import Behaviour
+from raft_lab.sim.world import World
 
 
 class Bounds(Value):
@@ -25,7 +27,8 @@ class Bounds(Value):
         log: the longest log to which clients or administrators may still add an entry.
         messages: the most messages in flight.
         commands: how many commands clients send to a leader. They belong to no session; to have one that does, propose
-            it before the search.
+            it before the search. In a `Shop`, each is a new customer's order for seat 14, or a customer who already has
+            a ticket shows it at the door.
         retries: how often clients repeat their last command because they got no answer. This applies to every session
             in a leader's log.
         heartbeats: how many rounds of heartbeats leaders send.
@@ -33,7 +36,8 @@ class Bounds(Value):
         drops: how many messages are lost. A message that never arrives is as good as lost, so this matters only if
             `messages` is low.
         duplicates: how many messages are duplicated.
-        reads: how many strong reads clients request. Followers answer them only with the rule "follower reads".
+        reads: how many strong reads clients request. Followers answer them only with the rule "follower reads". In a
+            `Shop`, they ask whether seat 14 is free.
         reconfigurations: how many times an administrator asks a leader to add a learner, or to add, remove or exchange
             one or two voters by joint consensus.
         single_changes: how many times an administrator asks a leader to add or remove a single voter.
@@ -105,15 +109,15 @@ class Moves:
         bounds: the bounds of the whole search. The methods also take `left`, which is what one run has left of them.
         behaviour: the class of the servers, which says which timers are running.
         servers: the names of all servers.
-        reads: the names of reads that were in use before the search began.
+        start: the world in which the search begins.
         hit: the names of the bounds that have ruled out an action.
     """
 
-    def __init__(self, bounds: Bounds, behaviour: Behaviour, servers: tuple[str, ...], reads: frozenset[str]) -> None:
+    def __init__(self, bounds: Bounds, behaviour: Behaviour, start: World) -> None:
         self.bounds = bounds
         self.behaviour = behaviour
-        self.servers = servers
-        self.reads = reads
+        self.servers = tuple(start.servers)
+        self.start = start
         self.hit: set[str] = set()
 
     def of(self, state: State, crashed: bool, left: Bounds) -> Iterator[Option]:
@@ -163,8 +167,10 @@ class Moves:
 
     def _commands(self, state: State, left: Bounds) -> Iterator[Option]:
         if left.commands:
-            number = self.bounds.commands - left.commands + 1
-            yield Option(act.Propose(state.id, f"set x {number}"), "commands")
+            so_far = self.bounds.commands - left.commands
+            ops = shoppers.orders(self.start.customers, so_far) if self.start.is_shop else [f"set x {so_far + 1}"]
+            for op in ops:
+                yield Option(act.Propose(state.id, op), "commands")
         if left.retries:
             for command in _last_commands_of_sessions(state):
                 yield Option(act.Propose(state.id, command.op, command.client, command.seq), "retries")
@@ -185,8 +191,9 @@ class Moves:
     def _name_of_next_read(self, left: Bounds) -> str:
         """Name the reads of a run r1, r2 and so on, but skip the names that were in use before the search."""
         reads_so_far = self.bounds.reads - left.reads
-        names = (f"r{number}" for number in itertools.count(1))
-        free_names = (name for name in names if name not in self.reads)
+        numbered = (f"r{number}" for number in itertools.count(1))
+        names = shoppers.questions(self.start.customers) if self.start.is_shop else numbered
+        free_names = (name for name in names if name not in self.start.ghosts.reads)
         return next(itertools.islice(free_names, reads_so_far, None))
 
 

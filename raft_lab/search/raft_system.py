@@ -98,7 +98,7 @@ class RaftSystem:
         orders = renamings or [identity]  # without symmetry, every server keeps its place
         self.renamings = tuple((*order, self._ghosts_component, self._bounds_component) for order in orders)
         self.behaviour = MemoizedServer(start.behaviour)
-        self.options = Moves(bounds, self.behaviour, self.names, frozenset(start.ghosts.reads))
+        self.options = Moves(bounds, self.behaviour, start)
         self.hit = self.options.hit
         self.doing: Action | None = None
         self.locals: Interned[Any] = Interned()

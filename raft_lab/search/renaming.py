@@ -9,6 +9,7 @@ from typing import Any, TypeVar
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Command, Log, Machine, State
 from raft_lab.raft.messages import Message, RequestVote
+from raft_lab.sim.shop.customers import Customers
 from raft_lab.sim.world import World
 
 T = TypeVar("T")
@@ -35,6 +36,8 @@ def renamer(names: Mapping[str, str]) -> Callable[[T], T]:
         match value:
             case Command() | Machine():
                 return value  # their strings belong to clients, even if they look like names of servers
+            case Customers():
+                return value.with_servers_renamed(names)
             case FrozenMap():
                 return FrozenMap({rename_part(key): rename_part(item) for key, item in value.items()})
             case tuple():

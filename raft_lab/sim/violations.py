@@ -5,7 +5,7 @@ from functools import cache
 
 from raft_lab.raft import State
 from raft_lab.sim.actions import Action
-from raft_lab.sim.behaviour import Behaviour, is_shop
+from raft_lab.sim.behaviour import Behaviour, behaviour_name, is_shop
 from raft_lab.sim.invariants.of_the_shop import SHOP_INVARIANTS
 from raft_lab.sim.invariants.registry import INVARIANTS, Change, Invariant, Scope
 from raft_lab.sim.tape import Violation
@@ -40,6 +40,23 @@ def known_names(names: str | Iterable[str], *others: str) -> frozenset[str]:
 def promised_by(behaviour: Behaviour) -> list[Invariant]:
     """Return the invariants that are checked for servers of this class: Raft's, those of users, and the shop's."""
     return _chosen(_promises_of(behaviour), is_shop(behaviour))
+
+
+def check_promised(names: Collection[str], behaviour: Behaviour) -> None:
+    """Refuse to look for a harm to customers outside a shop, or for Raft's invariants in a shop without Raft.
+
+    Raises:
+        ValueError: these servers do not promise one of the invariants with these `names`, so it would go unchecked.
+    """
+    if not is_shop(behaviour):
+        for invariant in SHOP_INVARIANTS:
+            if invariant.name in names and all(known.name != invariant.name for known in INVARIANTS):
+                raise ValueError(f"only a shop promises {invariant.name!r}: use Shop in place of Server")
+        return
+    promised = promised_by(behaviour)
+    for invariant in INVARIANTS:
+        if invariant.name in names and invariant not in promised:
+            raise ValueError(f"{behaviour_name(behaviour)} is not Raft, so it does not promise {invariant.name!r}")
 
 
 def broken_by(before: World, action: Action, done: Transition) -> list[Violation]:

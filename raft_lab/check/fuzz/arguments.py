@@ -10,16 +10,21 @@ from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY, NO_HANDLER_FAILS
 from raft_lab.raft import Server
 from raft_lab.sim.invariants.registry import INVARIANTS
-from raft_lab.sim.violations import known_names
+from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.violations import check_promised, known_names
 
 
 def make_plan(server: type[Server], actions: int, mix: Mix | str | None, invariants: Collection[str] | None) -> Plan:
     """Return the plan for these arguments of `fuzz`."""
     if not (isinstance(server, type) and issubclass(server, Server)):
         raise ValueError(f"server must be a subclass of Server, not {server!r}")
+    if has_backup(server):
+        name = server.__name__
+        raise ValueError(f"random runs test Raft, and {name} is not Raft: use explore(Cluster(2, server={name}))")
     check_number("actions", actions, least=0)
     chosen_mix = _find_mix(mix, server)
     names = None if invariants is None else known_names(invariants, *GOALS, LINEARIZABILITY, NO_HANDLER_FAILS)
+    check_promised(names or (), server)
     users_own = tuple(invariant for invariant in INVARIANTS if invariant.scope == "world")
     return Plan(server, actions, chosen_mix, names, users_own)
 

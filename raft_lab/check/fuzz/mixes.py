@@ -27,6 +27,8 @@ SCENARIOS = (
 )  # fmt: skip
 """The scenarios in which a run may start, at any step. Random actions would take much longer to get there."""
 
+USUAL_COMMANDS = ("set x {digit}", "add x {digit}")
+
 USUAL_WEIGHTS = {
     "deliver": 14.0,
     "timeout": 0.8,
@@ -76,6 +78,7 @@ class Mix(Value):
         must: the events that should happen in a larger campaign. The report lists those that never did.
         commands: what clients ask for. In a command, `{number}` becomes the number of the action, `{digit}` its last
             digit, `{latest}` the number of the latest "set", and `{key}` becomes y early in the run and x later.
+            In a `Shop`, orders for seats replace the default commands.
         goal: what must happen once enough servers are healed: "A Leader Is Elected", "Progress" or
             "Clients Get Answers".
         scenarios: the names of the scenarios in which the `staged` runs may start.
@@ -96,7 +99,7 @@ class Mix(Value):
     staged: int = 0
     clocks: bool = False
     must: tuple[str, ...] = ()
-    commands: tuple[str, ...] = ("set x {digit}", "add x {digit}")
+    commands: tuple[str, ...] = USUAL_COMMANDS
     goal: str = PROGRESS
     scenarios: tuple[str, ...] = SCENARIOS
 

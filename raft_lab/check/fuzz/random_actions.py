@@ -32,7 +32,8 @@ import struct
 from collections.abc import Callable, Sequence
 from typing import TypeVar
 
-from raft_lab.check.fuzz.mixes import RunSettings
+from raft_lab.check.fuzz import shoppers
+from raft_lab.check.fuzz.mixes import USUAL_COMMANDS, RunSettings
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.raft import Applied, State
 from raft_lab.sim import Action, Transition, World, actions as act
@@ -217,15 +218,17 @@ class RandomActions:
     # Clients
 
     def propose(self, world: World, dice: Dice) -> Action:
-        return act.Propose(_leader_or_any(world, dice).id, self._new_command(dice))
+        return act.Propose(_leader_or_any(world, dice).id, self._new_command(world, dice))
 
     def order(self, world: World, dice: Dice) -> Action | None:
         return self.propose(world, dice) if _leader_or_any(world, dice).is_leader else None
 
     def request(self, world: World, dice: Dice) -> Action:
-        return act.Propose(_any_server(world, dice), self._new_command(dice))
+        return act.Propose(_any_server(world, dice), self._new_command(world, dice))
 
-    def _new_command(self, dice: Dice) -> str:
+    def _new_command(self, world: World, dice: Dice) -> str:
+        if world.is_shop and self._commands == USUAL_COMMANDS:
+            return dice.pick(HOW, shoppers.orders(world.customers, self.number))
         key = "y" if self.number < EARLY_ACTIONS else "x"
         template = dice.pick(HOW, self._commands)
         command = template.format(number=self.number, digit=self.number % 10, key=key, latest=self._latest_set)
@@ -241,15 +244,18 @@ class RandomActions:
             seq += 1  # she forgets to open her session
         if seq > 1 and dice.share(EXTRA) < 0.2:
             seq -= 1  # an old request arrives late
-        command = f"add {client} {seq}" if seq else "hello"
-        return act.Propose(_leader_or_any(world, dice).id, command, client, seq)
+        command = shoppers.order_in_session(client) if world.is_shop else f"add {client} {seq}"
+        return act.Propose(_leader_or_any(world, dice).id, command if seq else "hello", client, seq)
 
     def read(self, world: World, dice: Dice) -> Action:
         how = "read-index" if dice.share(HOW) < 0.8 else "local"
-        return act.Read(_probably_leader(world, dice, chance=0.8), f"r{self.number}", how)
+        return act.Read(_probably_leader(world, dice, chance=0.8), self._name_of_read(world), how)
 
     def lease(self, world: World, dice: Dice) -> Action:
-        return act.Read(_probably_leader(world, dice, chance=0.8), f"r{self.number}", "lease")
+        return act.Read(_probably_leader(world, dice, chance=0.8), self._name_of_read(world), "lease")
+
+    def _name_of_read(self, world: World) -> str:
+        return shoppers.question(world.customers, self.number) if world.is_shop else f"r{self.number}"
 
     # Administrators
 

@@ -15,6 +15,7 @@ from raft_lab.check.fuzz.stepper import LINEARIZABILITY, Stepper
 from raft_lab.sim import Violation, World, actions as act
 from raft_lab.sim.actions import Action, OnMessage
 from raft_lab.sim.external import is_program
+from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.start import first_world
 
 REPLAYS = 3000  # how many candidates to replay by default
@@ -180,7 +181,7 @@ def _without_server(world: World, name: str) -> World | None:
     names = tuple(world.servers)
     behaviour: Any = world.behaviour
     fewest = 3 if is_program(behaviour) else 1  # no level asks programs to work with fewer
-    if len(names) <= fewest or world != first_world(names, behaviour, logs={}):
+    if len(names) <= fewest or has_backup(behaviour) or world != first_world(names, behaviour, logs={}):
         return None
     return first_world(tuple(other for other in names if other != name), behaviour, logs={})
 

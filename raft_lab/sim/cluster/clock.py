@@ -147,7 +147,7 @@ class Clock(Simulation):
     def _why_nothing_happens(self) -> str:
         if self.world.paused:
             return f"nothing will happen by itself: first wake a paused server ({', '.join(sorted(self.world.paused))})"
-        why = why_stuck(self.now) or "Every message has arrived, and no timer is running."
+        why = why_stuck(self.now) or "No message is on its way, and no timer is running."
         return f"Nothing more will happen by itself. {why}"
 
     def _go_on(self, until_us: int | None = None) -> bool:

@@ -4,9 +4,10 @@ import itertools
 from dataclasses import dataclass
 from typing import Any
 
-from raft_lab.raft.state import Accepted, Leader, ReadDone, Rejected
+from raft_lab.raft.state import Accepted, Applied, Leader, ReadDone, Rejected
 from raft_lab.sim.actions import Crash
 from raft_lab.sim.cluster.simulation import Simulation
+from raft_lab.sim.external import is_program
 from raft_lab.sim.tape import Step
 
 
@@ -51,6 +52,7 @@ class Proposal(Handle):
     - "committed": it can no longer be lost.
     - "lost": another entry was committed in its place.
     - "unknown": the server crashed or no longer leads. The entry may still be committed or lost.
+    - "done": a server without Raft has carried it out at once. Other servers may never learn of it.
 
     Attributes:
         cluster: the cluster that was asked.
@@ -74,13 +76,18 @@ class Proposal(Handle):
         reply = self.reply
         if isinstance(reply, Rejected):
             return "rejected"
-        if reply is None:
-            return "unknown"
         if self._was_undone():
             return "unknown"
+        if reply is None:
+            return "done" if self._was_carried_out_at_once() else "unknown"
         if reply.index <= self.cluster.world.ghosts.committed.last_index:
             return "committed" if reply.term in self._terms_committed_at(reply.index) else "lost"
         return "pending" if self._leads(reply.term) else "unknown"
+
+    def _was_carried_out_at_once(self) -> bool:
+        if is_program(self.step.world.behaviour):  # its answer may belong to an earlier command
+            return False
+        return any(isinstance(answer, Applied) for answer in self.step.transition.answers)
 
     def _terms_committed_at(self, index: int) -> set[int]:
         """Return the term of the committed entry at this index. After servers have lost disks, there can be several."""

@@ -157,7 +157,7 @@ class Requests(Simulation):
         """
         with self.lock:
             question = checked_order(self.world, "ask", customer, seat)
-            name = self.world.customers.name_for(question)
+            name = next(self.world.customers.names_for(question))
             return self.read(server or self._the_leader("ask"), how=how, name=name)
 
     def reconfigure(

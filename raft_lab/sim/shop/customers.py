@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import itertools
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import field, replace
 from enum import StrEnum
 from typing import Any
@@ -136,11 +136,19 @@ class Customers(Value, repr=False):
                     told.append(visit)
         return told
 
-    def name_for(self, question: Order) -> str:
-        """Return a name for the read of a `question` that no earlier question has."""
+    def names_for(self, question: Order) -> Iterator[str]:
+        """Yield the names for the read of a `question` that no earlier question has."""
         taken = {visit.read for visit in self.visits.get(question.customer, ())}
         names = itertools.chain([str(question)], (f"{question} ({number})" for number in itertools.count(2)))
-        return next(name for name in names if name not in taken)
+        return (name for name in names if name not in taken)
+
+    def with_servers_renamed(self, names: Mapping[str, str]) -> Customers:
+        """Return the diary in which servers have these other `names`. A customer may be called like a server."""
+
+        def renamed(visit: Visit) -> Visit:
+            return replace(visit, server=names.get(visit.server, visit.server))
+
+        return self._with_each_visit(renamed)
 
     # What the world reports
 
@@ -240,7 +248,10 @@ class Customers(Value, repr=False):
         def ended(visit: Visit) -> Visit:
             return replace(visit, status=status) if visit.status is Status.WAITING and is_affected(visit) else visit
 
-        visits = FrozenMap({customer: tuple(map(ended, visits)) for customer, visits in self.visits.items()})
+        return self._with_each_visit(ended)
+
+    def _with_each_visit(self, changed: Callable[[Visit], Visit]) -> Customers:
+        visits = FrozenMap({customer: tuple(map(changed, visits)) for customer, visits in self.visits.items()})
         return self if visits == self.visits else replace(self, visits=visits)
 
 

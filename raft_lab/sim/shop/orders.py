@@ -10,7 +10,9 @@ from raft_lab.sim.saved import values
 ANY = "any"  # in place of a seat: the first free one of the hall
 HALL = ("14", "15", "16", "17")  # the seats that "buy any" chooses from. Customers can name any other seat, too
 WANTED_SEAT = "14"
-REGULARS = ("Ben", "Cleo")  # the customers who want that seat in lessons and searches
+REGULARS = ("Ben", "Cleo")  # the customers who want that seat in the lessons
+BUYERS = (*REGULARS, "Dan", "Mia")  # the customers who order it in searches and random runs
+ASKER = "Noor"  # the customer who asks there whether it is free
 
 SOLD_OUT = "sold out"  # the answer to "buy" if there is no ticket
 COME_IN, UNKNOWN_TICKET = "come in", "unknown ticket"  # the answers to "show"
@@ -18,7 +20,7 @@ FREE, SOLD = "free", "sold"  # the answers to "ask"
 
 _KEY_PREFIX = "seat"
 _QUESTION = re.compile(r"ask (?P<seat>\S+) (?P<customer>.+?)(?: \(\d+\))?")
-_PRONOUNS = {"Ada": "her", "Ben": "his", "Cleo": "her", "Dan": "his", "Mia": "her"}
+_PRONOUNS = {"Ada": "her", "Ben": "his", "Cleo": "her", "Dan": "his", "Mia": "her", "Noor": "her"}
 
 
 class Order(Value):
