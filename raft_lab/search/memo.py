@@ -4,7 +4,7 @@ from raft_lab.base.errors import ImpureHandler
 from raft_lab.raft import Event, Outcome, Server, State, base
 from raft_lab.raft.guard.checks import mistake
 from raft_lab.raft.guard.step import explained
-from raft_lab.sim.behaviour import Behaviour, behaviour_name, is_shop
+from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.shop.server import Shop
 
 
@@ -16,7 +16,6 @@ class MemoizedServer:
 
     Attributes:
         behaviour: the class whose steps are remembered.
-        is_shop: whether that class is a `Shop`.
         outcomes: the outcome of each state and event so far.
         trusted: whether the class is `Server` or `Shop`, possibly with rules switched on or off.
         calls: how many times a handler has run.
@@ -26,7 +25,6 @@ class MemoizedServer:
         self.__name__ = behaviour_name(behaviour)  # error messages use this object like the class that it wraps
         self.behaviour = behaviour
         self.initial = behaviour.initial
-        self.is_shop = is_shop(behaviour)
         self.outcomes: dict[tuple[State, Event], Outcome] = {}
         self.trusted = base(behaviour) in (Server, Shop)
         self.calls = 0

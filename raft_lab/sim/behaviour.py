@@ -23,7 +23,8 @@ class Behaviour(Protocol):
 
 def is_shop(behaviour: object) -> bool:
     """Return whether these servers are a `Shop`."""
-    return getattr(behaviour, "is_shop", False) is True
+    server = getattr(behaviour, "behaviour", behaviour)  # searches and saved runs wrap the class in another object
+    return getattr(server, "is_shop", False) is True
 
 
 def behaviour_name(behaviour: Behaviour) -> str:

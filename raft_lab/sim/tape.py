@@ -77,7 +77,7 @@ class Step(Value, _WeaklyReferable):
 
         if self.parent is None or self.action is None:
             return opening(self.world, self.schedule.timing.regions)
-        return narrate(self.parent.world, self.action, self.transition)
+        return narrate(self.parent.world, self.action, self.transition, self)
 
     @property
     def modified(self) -> str:

@@ -31,7 +31,7 @@ def test_two_changes_at_the_same_time_leave_copies_that_differ() -> None:
     assert prices(cluster) == {"S1": "12", "S2": "15", "S3": "10"}
     assert prices(to_the_end(cluster)) == {"S1": "15", "S2": "12", "S3": "15"}
     assert not cluster.messages
-    assert str(cluster.now.sentence).endswith("Every message has arrived, but the copies still differ.")
+    assert str(cluster.now.sentence).endswith("No message is on its way any more, but the copies still differ.")
 
 
 def test_a_leader_puts_the_changes_in_one_order_and_its_crash_loses_none() -> None:

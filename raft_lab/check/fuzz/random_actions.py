@@ -228,7 +228,7 @@ class RandomActions:
 
     def _new_command(self, world: World, dice: Dice) -> str:
         if world.is_shop and self._commands == USUAL_COMMANDS:
-            return dice.pick(HOW, shoppers.orders(world.customers, self.number))
+            return dice.pick(HOW, shoppers.orders(world.customers))
         key = "y" if self.number < EARLY_ACTIONS else "x"
         template = dice.pick(HOW, self._commands)
         command = template.format(number=self.number, digit=self.number % 10, key=key, latest=self._latest_set)
@@ -249,13 +249,13 @@ class RandomActions:
 
     def read(self, world: World, dice: Dice) -> Action:
         how = "read-index" if dice.share(HOW) < 0.8 else "local"
-        return act.Read(_probably_leader(world, dice, chance=0.8), self._name_of_read(world), how)
+        return act.Read(_probably_leader(world, dice, chance=0.8), self._name_of_read(world, dice), how)
 
     def lease(self, world: World, dice: Dice) -> Action:
-        return act.Read(_probably_leader(world, dice, chance=0.8), self._name_of_read(world), "lease")
+        return act.Read(_probably_leader(world, dice, chance=0.8), self._name_of_read(world, dice), "lease")
 
-    def _name_of_read(self, world: World) -> str:
-        return shoppers.question(world.customers, self.number) if world.is_shop else f"r{self.number}"
+    def _name_of_read(self, world: World, dice: Dice) -> str:
+        return dice.pick(WHICH, shoppers.questions(world.customers)) if world.is_shop else f"r{self.number}"
 
     # Administrators
 

@@ -1,25 +1,27 @@
 """What the customers of a shop ask for in a random run.
 
-A seat that is sold can do little more harm. So from time to time, everyone begins to want another one.
+They keep coming for a seat that is still free, so that there are new sales to lose. They also come for the seats that
+are sold, to find out whether the shop has lost one of those sales.
 """
+
+import itertools
 
 from raft_lab.sim.shop.customers import Customers
 from raft_lab.sim.shop.orders import ANY, ASKER, BUYERS, HALL, WANTED_SEAT, Order
 
-_ACTIONS_PER_SEAT = 80
+
+def _seats_of_interest(diary: Customers) -> list[str]:
+    """Return the seats that have a ticket, and one that has none. The rest of the hall is left to "buy any"."""
+    sold = list(dict.fromkeys(ticket.seat for ticket in diary.tickets()))
+    beyond_the_hall = map(str, itertools.count(int(HALL[-1]) + 1))
+    unsold = next(seat for seat in itertools.chain([WANTED_SEAT], beyond_the_hall) if seat not in sold)
+    return [*sold, unsold]
 
 
-def _wanted_seat(action_number: int) -> str:
-    """Return the seat that customers want now. Later seats are beyond the hall, which is left to "buy any"."""
-    changes = action_number // _ACTIONS_PER_SEAT
-    return str(int(HALL[-1]) + changes) if changes else WANTED_SEAT
-
-
-def orders(diary: Customers, action_number: int) -> list[str]:
-    """Return the commands to choose from: anyone orders the wanted seat, or its owner shows the ticket at the door."""
-    seat = _wanted_seat(action_number)
-    buying = [Order("buy", seat, name) for name in BUYERS]
-    showing = [Order("show", seat, ticket.customer) for ticket in diary.tickets() if ticket.seat == seat]
+def orders(diary: Customers) -> list[str]:
+    """Return the commands to choose from: anyone orders a seat, or a customer shows a ticket at the door."""
+    buying = [Order("buy", seat, name) for seat in _seats_of_interest(diary) for name in BUYERS]
+    showing = [Order("show", ticket.seat, ticket.customer) for ticket in diary.tickets()]
     return [str(order) for order in (*buying, *showing)]
 
 
@@ -28,6 +30,6 @@ def order_in_session(client: str) -> str:
     return str(Order("buy", ANY, client))
 
 
-def question(diary: Customers, action_number: int) -> str:
-    """Return the name of a read that asks whether the wanted seat is free."""
-    return next(diary.names_for(Order("ask", _wanted_seat(action_number), ASKER)))
+def questions(diary: Customers) -> list[str]:
+    """Return the names of the reads to choose from. Each asks whether a seat is free."""
+    return [next(diary.names_for(Order("ask", seat, ASKER))) for seat in _seats_of_interest(diary)]
