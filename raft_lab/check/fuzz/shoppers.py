@@ -22,6 +22,7 @@ def orders(diary: Customers) -> list[str]:
     """Return the commands to choose from: anyone orders a seat, or a customer shows a ticket at the door."""
     buying = [Order("buy", seat, name) for seat in _seats_of_interest(diary) for name in BUYERS]
     showing = [Order("show", ticket.seat, ticket.customer) for ticket in diary.tickets()]
+    showing *= len(BUYERS)  # a sold seat is shown as often as it is ordered
     return [str(order) for order in (*buying, *showing)]
 
 
