@@ -179,6 +179,17 @@ def test_an_overwritten_slip_stays_torn_until_the_next_step(lab: LabPage, large:
     assert logs.words(".rl-torn") == ["Ben", "seat 20"]
 
 
+def test_slips_move_at_a_step_forward_but_not_at_a_step_back(lab_apart: LabPage) -> None:
+    cluster = scenarios.figure_8_with_orders()
+    overwriting = cluster.step().id
+    cluster.step()
+    logs = logs_of(lab_apart, cluster)
+    moving = "step => (goTo(step), document.getAnimations().map((animation) => animation.animationName))"
+    assert lab_apart.page.evaluate(moving, overwriting) == []
+    logs.go_to(overwriting - 1)
+    assert {"rl-slip-slides-in", "rl-slip-is-pushed-out"} <= set(lab_apart.page.evaluate(moving, overwriting))
+
+
 # Random runs
 
 

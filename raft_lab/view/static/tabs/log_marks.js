@@ -55,7 +55,8 @@ export function framePart({ columns, card }, index) {
  * @param {Frame} frame
  */
 export function arrivalPart(layout, { sender, receiver, index, entry }, frame) {
-  const { copyWidth, isLarge, rowHeight, middleOf } = layout;
+  const { copyWidth, rowHeight, middleOf } = layout;
+  const isLarge = layout.card.hasHat; // on a phone, only a compact slip has room for its words
   const edge = rightEdgeOf(layout, index);
   const halfHeight = slipSize(isLarge).height / 2;
   const copy = { x: edge + copyWidth / 2 - 1, y: middleOf(receiver) - 2, turn: isLarge ? -5 : -2 };

@@ -15,6 +15,7 @@ import { arrowPart, AXIS_HEIGHT, BAR_ROW_HEIGHT, barPart, spotPart, STEP_WIDTH }
 const ROUTINE_STEP_WIDTH = 5; // while heartbeats are hidden, their steps are squeezed
 const LANE_HEIGHT = { usual: 43, smallest: 28 };
 const NAMES_WIDTH = 60;
+const ROOM_FOR_LAST_LABEL = 100;
 const SMALLEST_GAP_BETWEEN_TIMES = 80;
 /** The diagram is divided into blocks of this width. It is drawn again whenever it has scrolled on by a block. */
 const BLOCK_WIDTH = 350;
@@ -177,7 +178,7 @@ export class SpaceTime {
     const layout = this.#layout();
     this.#drawnBlock = Math.floor(layout.scrollLeft / BLOCK_WIDTH);
     const range = this.#rangeToDraw();
-    const width = Math.max(this.#x(events.length) + 2 * STEP_WIDTH, this.width - NAMES_WIDTH);
+    const width = Math.max(this.#x(events.length) + ROOM_FOR_LAST_LABEL, this.width - NAMES_WIDTH);
 
     const shownEvents = events.slice(range.low, range.high + 1).filter((event) => this.#isShown(event));
     const shownOperations = operations.filter((operation) => touches(operation, range));
@@ -228,7 +229,9 @@ export class SpaceTime {
       const height = ROLE_HEIGHTS[role] ?? USUAL_ROLE_HEIGHT;
       return markup`
         <rect class="rl-st-stretch" data-hue=${hueOf(term)} data-role=${role}
-          x=${x.toFixed(1)} y=${y - height / 2} width=${width.toFixed(1)} height=${height} />`;
+          x=${x.toFixed(1)} y=${y - height / 2} width=${width.toFixed(1)} height=${height}>
+          <title>${id}: ${role}, term ${term}</title>
+        </rect>`;
     });
   }
 
