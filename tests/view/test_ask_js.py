@@ -7,6 +7,7 @@ from typing import Any
 from unittest.mock import ANY
 
 import pytest
+from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import expect
 
 from raft_lab import ActionRefused, Cluster, Server
@@ -17,7 +18,7 @@ from raft_lab.view.lab.ask import COMMIT, OVERWRITTEN, WINNER
 from raft_lab.view.lab.session import LabSession
 from raft_lab.view.payload import Json
 from raft_lab.view.questions import Decision, Option, Question
-from view.lab_page import LabPage, Recorded, bundle
+from view.lab_page import DARK, LIGHT, LabPage, Recorded, bundle
 
 WRONG, RIGHT = "It wins, because Ben ordered first", "It is erased"
 
@@ -172,6 +173,47 @@ def test_the_keyboard_chooses_and_finds_out(lab: LabPage) -> None:
 
     lab.page.keyboard.press("Enter")
     assert asking.marked().startswith("✓ Right.")
+
+
+@pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
+def test_the_question_and_its_mark_are_accessible(lab: LabPage, css: str) -> None:
+    asking = about_ben(lab, css=css)
+    asking.choose(WRONG)
+    assert Axe().run(lab.page, context=".rl-prediction").response["violations"] == []
+
+    asking.find_out()
+    assert Axe().run(lab.page, context=".rl-prediction").response["violations"] == []
+
+
+def test_with_motion_the_decisive_step_is_on_screen_before_the_mark(lab_apart: LabPage) -> None:
+    asking = about_ben(lab_apart)
+    asking.choose(WRONG)
+    lab_apart.page.evaluate("""() => {
+      window.stepsBeforeMark = new Set();
+      new MutationObserver(() => {
+        const isMarked = document.querySelector(".rl-ask-verdict").textContent;
+        if (!isMarked) stepsBeforeMark.add(Number(document.querySelector(".raft-lab").dataset.step));
+      }).observe(document.body, { attributes: true, subtree: true });
+    }""")
+
+    asking.find_out()
+
+    assert lab_apart.page.evaluate("Math.max(...stepsBeforeMark)") == lab_apart.step == asking.start + 6
+
+
+def test_a_failure_to_save_the_run_does_not_stop_later_saves(lab: LabPage) -> None:
+    asking = about_ben(lab)
+    lab.page.evaluate("""() => {
+      const { set } = model;
+      model.set = () => { model.set = set; window.hasFailed = true; throw new Error("full"); };
+    }""")
+    asking.press(".")
+    asking.until("window.hasFailed")
+
+    asking.press(".")
+    asking.until(f"model.get('tape').cursor == {asking.start + 2}")
+
+    assert lab.troubles.pop().startswith("The lab could not save its run")
 
 
 def test_a_reopened_lab_remembers_its_mark(lab: LabPage) -> None:
