@@ -12,7 +12,7 @@ import zlib
 from pathlib import Path
 
 STATIC = Path(__file__).parent / "static"
-PARTS_OF_THE_LAB = ("common", "ring", "tabs", "lab", "playback", "quiz")
+PARTS_OF_THE_LAB = ("common", "stage", "tabs", "lab", "playback", "quiz")
 _IMPORT = re.compile(r'^import (\{[^}]*\}) from "(\..*)";$', flags=re.MULTILINE)
 _EXPORT = re.compile(r"^export (?=(?:async )?(?:function\*?|class|const) (\w+))", flags=re.MULTILINE)
 _DOC_COMMENT = re.compile(r"^ */\*\*(?:(?!\*/).)*\*/\n", flags=re.MULTILINE | re.DOTALL)

@@ -237,7 +237,7 @@ interface Message {
 }
 
 /** What the picture of a message depends on. */
-type MessageLook = Pick<Message, "kind" | "reply" | "ok" | "heartbeat">;
+type MessageLook = Pick<Message, "kind" | "reply" | "ok" | "heartbeat" | "cargo">;
 
 /** The key-value store, as one member has it. */
 interface Store {
@@ -362,7 +362,7 @@ type News =
 
 /** Why a run plays. This decides where it stops. */
 type PlayMode =
-  | "normal" // the user pressed Play; it stops at the first broken invariant
+  | "normal" // the user pressed Play; it stops at each new disaster, and at the first broken invariant
   | "introduction" // it started by itself; it leaves time to read, and stops at the first important event
   | "answer"; // it shows what an answer to a question leads to, up to its end
 
@@ -422,6 +422,9 @@ type Subject =
   | { kind: "client"; id: string }
   | { kind: "link"; a: string; b: string };
 
+/** What a click on the stage can be on. The scissors cut the cable between two servers, or mend it. */
+type Target = Subject | { kind: "scissors"; a: string; b: string };
+
 /** A call of a method of `Cluster` in the kernel. */
 type Call = { verb: string; args: unknown[] };
 
@@ -468,8 +471,80 @@ interface View {
   fits?(frame: Frame): boolean;
 }
 
-/** What the ring shows besides the frame. `lost` is the message that the step dropped. */
-type RingNews = { lost?: Message; ballots: Ballots; changed: ChangedFields };
+/** A step as the stage shows it. */
+interface Moment {
+  step: Step;
+  frame: Frame;
+  /** The frame before the step, unless it is the first. */
+  before?: Frame;
+  ballots: Ballots;
+  focus?: Focus;
+}
+
+// The stage
+
+/** All that a layout depends on. */
+interface Situation {
+  width: number;
+  ids: string[];
+  /** The groups of servers between which all links are cut. */
+  partition: string[][];
+  joint?: Configuration;
+  /** Whether it is a shop of two servers without Raft. */
+  isHall: boolean;
+  needsRoomForClients: boolean;
+}
+
+/** `hatHeight` is that of the highest hat. All three lengths are multiplied by `scale`. */
+type CardSize = { width: number; height: number; hatHeight: number; scale: number; isSmall: boolean };
+
+/** The boxes around the two groups of a joint configuration. */
+type Outlines = { old: Box; new: Box };
+
+/** Where the servers are. */
+interface Plan {
+  kind: "floor" | "hall" | "groups";
+  height: number;
+  floor: Box;
+  card: CardSize;
+  /** The middle of each server's card. */
+  seats: Map<string, Point>;
+  /** On how many sides of the floor clients can stand. */
+  wingCount?: number;
+  outlines?: Outlines;
+  /** Whether the groups of the partition are so mixed that no tear can separate them. */
+  mixesPartition?: boolean;
+}
+
+/** A plan with all that follows from it. */
+interface Layout extends Plan {
+  width: number;
+  routes: import("./stage/routes.js").Routes;
+  hasCable: boolean;
+  tear?: import("./stage/tear.js").Tear;
+}
+
+/** The way from one card to another. */
+type Way = { points: Point[]; length: number };
+
+/** A client of a frame, with its name. */
+type Visitor = Client & { name: string; isVictim: boolean };
+
+/** A client's place on the stage. */
+interface Stand {
+  visitor: Visitor;
+  /** The room for the customer or the terminal. */
+  box: Box;
+  feet: Point;
+  /** The size of a customer. With 0, only the face is drawn. */
+  scale: number;
+  /** 1 if it looks to the right, and -1 for the left. */
+  facing: number;
+  nameAt: Point & { room: number; anchor: "start" | "middle" | "end"; isStacked?: boolean };
+  /** Its count, by the top left corner. */
+  bubble?: Point & import("./stage/counts.js").Bubble;
+  hasNoArrow?: boolean;
+}
 
 /** The one thing that a blue frame says to look at: a server, a column of the logs, or both. */
 type Focus = { server?: string; index?: number };
@@ -500,11 +575,8 @@ interface PredictionQuestion {
   term?: number;
 }
 
-/** How a prediction turned out: the keys of the right answers, and what happened in words. */
-type Outcome = { rightKeys: string[]; words: string };
-
 /** An answer to choose from. If `runs` is true, a run can show what it leads to. */
-type QuizAnswer = { text: string; right: boolean; because: string; runs?: boolean };
+type QuizAnswer = { text: string; right: boolean; because: string; runs?: boolean; is_hint?: boolean };
 
 // The space-time diagram. Its times are depths on the branch on screen, or NOT_YET.
 
@@ -663,13 +735,11 @@ type Travel = { leg: Leg; fraction: number };
 // Each of these is declared in the script that it comes from.
 
 type CardControls = import("./elections/cards.js").CardControls;
-type Chord = import("./ring/circle.js").Chord;
 type ClusterControls = import("./lab/cluster_controls.js").ClusterControls;
 type ElectionHistory = import("./elections/history.js").ElectionHistory;
 type ElectionSession = import("./elections/election_session.js").ElectionSession;
-type Links = import("./ring/links.js").Links;
-type Nodes = import("./ring/nodes.js").Nodes;
 type Parts = import("./lab/parts.js").Parts;
 type Scale = import("./elections/layout.js").Scale;
 type Session = import("./run/session.js").Session;
+type Space = import("./stage/space.js").Space;
 type Tape = import("./run/tape.js").Tape;

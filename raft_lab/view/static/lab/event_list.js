@@ -3,8 +3,9 @@
  * and, on demand, the impossible ones with their reasons.
  */
 
+import { tokenPicture } from "../art/tokens.js";
 import { fill, make, markup, setAttribute, setText } from "../common/dom.js";
-import { iconPart, messagePart } from "../common/icons.js";
+import { iconPart } from "../common/icons.js";
 import { consume, verticalDirection } from "../common/keyboard.js";
 import { shortName } from "../common/short_names.js";
 import { hueOf } from "../common/theme.js";
@@ -99,7 +100,7 @@ export class EventList {
     const actions = this.#actionsFor(subject).filter(({ verb }) => ROW_VERBS.has(verb));
     const content = markup`
       <span class="rl-row-head" title="${src} → ${dst}">
-        ${messagePart(message, hueOf(term))}${shortName(servers, src)} → ${shortName(servers, dst)}
+        ${tokenPicture(message, hueOf(term))}${shortName(servers, src)} → ${shortName(servers, dst)}
       </span>
       <span class="rl-row-words" title=${text}>${text}</span>
       <span class="rl-row-due">${dueText(dueUs, time_us)}</span>

@@ -7,11 +7,10 @@ import { initialize } from "../common/saved_widget.js";
 import { nameServers } from "../common/short_names.js";
 import { followTheme } from "../common/theme.js";
 import { Transport } from "../playback/transport.js";
-import { Ring } from "../ring/ring.js";
-import { ballotsAt } from "../run/ballots.js";
 import { changedFieldsOf, changesBetween } from "../run/changes.js";
 import { sessionOf } from "../run/session.js";
 import { NO_STEP } from "../run/tape.js";
+import { momentOf, Stage } from "../stage/stage.js";
 import { TAB_NAMES, Tabs } from "../tabs/tabs.js";
 import { ClusterControls } from "./cluster_controls.js";
 import { codeDrawer } from "./code.js";
@@ -33,7 +32,7 @@ import { FULL_UNFOLDING_MS, Unfolding } from "./unfolding.js";
 
 /** While the run plays, the animation of a step takes this fraction of the step's time on screen. */
 const ANIMATED_FRACTION = 0.8;
-/** How much of the ring must be visible before a run starts automatically. */
+/** How much of the stage must be visible before a run starts automatically. */
 const VISIBLE_FRACTION = 0.95;
 /** How long the page gets to come to rest, before we scroll it or start a run. */
 const SETTLE_MS = 600;
@@ -78,10 +77,10 @@ class Lab {
     this.session = session;
     this.parts = parts;
 
-    this.ring = new Ring((subject, anchor) => this.#onSubjectClicked(subject, anchor));
+    this.stage = new Stage((subject, anchor) => this.#onSubjectClicked(subject, anchor));
     this.sentence = new Sentence();
     this.tabs = new Tabs(session, parts);
-    this.controls = new ClusterControls(session, parts, (servers) => this.ring.nodes.mark(servers));
+    this.controls = new ClusterControls(session, parts, (servers) => this.stage.mark(servers));
     this.events = new EventList(session, this.controls, (subject, anchor) => this.#onSubjectClicked(subject, anchor));
     this.transport = new Transport(session, parts, () => this.#finishAnimation());
     this.invariants = new Invariants(session);
@@ -111,7 +110,7 @@ class Lab {
     const { session } = this;
     const drawers = [
       codeDrawer(session),
-      shareDrawer(session, this.ring.element, this.root),
+      shareDrawer(session, this.stage.picture, this.root),
       new Drawer("rl-legend", () => "How to read this", legendPart),
     ];
     return session.rules.length ? [rulesDrawer(session, this.controls), ...drawers] : drawers;
@@ -124,7 +123,7 @@ class Lab {
       ${this.transport.element}
       ${this.sentence.element}
       <div class="rl-tasks">${this.prediction.element}${this.#goal}${this.#question}</div>
-      <div class="rl-ring-box">${this.ring.element}</div>
+      <div class="rl-stage-box">${this.stage.element}</div>
       <div class="rl-side">${this.tabs.element}${this.controls.element}</div>
       ${this.events.element}
       <footer class="rl-foot">${this.invariants.element}${this.drawers.map(({ element }) => element)}</footer>`;
@@ -133,14 +132,14 @@ class Lab {
   }
 
   #listenToUser() {
-    const { root, ring } = this;
+    const { root, stage } = this;
     /** @param {Event} event */
     const targetOf = (event) => /** @type {Element} */ (event.target);
     handleShortcuts(root, (event) => this.#runShortcut(event));
     root.addEventListener("pointerdown", (event) => this.#onPointerDown(targetOf(event)));
     root.addEventListener("click", (event) => this.prediction.chooseEntryAt(targetOf(event)));
     root.addEventListener("pointerenter", () => this.session.probe());
-    ring.element.addEventListener("dblclick", (event) => this.#deliverMessageAt(targetOf(event)));
+    stage.element.addEventListener("dblclick", (event) => this.#deliverMessageAt(targetOf(event)));
   }
 
   /** Show what the model and the session have now, and follow their changes. */
@@ -156,6 +155,7 @@ class Lab {
     updateGoal();
     this.#cleanUps = [
       followTheme(this.root),
+      this.stage.close,
       this.tabs.close,
       this.transport.close,
       listenTo(model, { "change:options": updateQuestion, "change:progress": updateGoal }),
@@ -180,7 +180,7 @@ class Lab {
   }
 
   /**
-   * Start the run automatically once the whole ring is visible, because JupyterLab scrolls on after each cell.
+   * Start the run automatically once the whole stage is visible, because JupyterLab scrolls on after each cell.
    * @param {number} firstStep where the run starts; if the user has left that step by then, nothing is played
    */
   #playOnceVisible(firstStep) {
@@ -189,7 +189,7 @@ class Lab {
       observer.disconnect();
       setTimeout(() => this.session.playIntroduction(firstStep), SETTLE_MS);
     }, { threshold: VISIBLE_FRACTION });
-    observer.observe(this.ring.element);
+    observer.observe(this.stage.element);
   }
 
   /** Show the chosen parts, and leave out the others. The style sheet chooses a layout by the data attributes. */
@@ -204,7 +204,7 @@ class Lab {
       views: hasTabs ? false : "none",
       open: parts.showsAll,
     });
-    this.ring.setNetworkClickable(parts.has("network"));
+    this.stage.setNetworkClickable(parts.has("network"));
     this.#repaint();
   }
 
@@ -215,7 +215,7 @@ class Lab {
     const { session } = this;
     switch (news) {
       case "glide":
-        if (!this.#unfolding.isMessageArriving) this.ring.glide(session.player.timeUs());
+        if (!this.#unfolding.isMessageArriving) this.stage.glide(session.player.timeUs());
         break;
       case "notice":
         this.sentence.showNotice(session.link.notice);
@@ -260,7 +260,7 @@ class Lab {
     const isNewStep = cursor !== this.#shownStep;
     if (isNewStep && this.#canUnfold()) {
       // After a skip, begin with the step before, so that users still see how this one happened.
-      if (step.parent !== this.#shownStep) this.#showInRing(step.parent);
+      if (step.parent !== this.#shownStep) this.#showOnStage(step.parent);
       this.#unfold();
     } else if (isNewStep || wasInterrupted || frame !== this.#shownFrame) {
       this.#paintStep({ animate: false });
@@ -276,20 +276,20 @@ class Lab {
   }
 
   /**
-   * Show a step in the ring only, as the starting point of an animation.
+   * Show a step in the stage only, as the starting point of an animation.
    * @param {number} stepId
    */
-  #showInRing(stepId) {
+  #showOnStage(stepId) {
     const { tape } = this.session;
     this.#shownStep = stepId;
-    this.ring.update(tape.frame(stepId), null, { ballots: ballotsAt(tape, stepId), changed: {} });
+    this.stage.show(momentOf(tape, stepId));
   }
 
   #unfold() {
     const { step, frame, playing, player } = this.session;
     const availableMs = playing ? player.stayMs() * ANIMATED_FRACTION : FULL_UNFOLDING_MS;
     this.#unfolding.begin(step.id, availableMs, {
-      arrive: (durationMs) => this.ring.arrive(step, frame.time_us, durationMs),
+      arrive: (durationMs) => this.stage.arrive(step, frame.time_us, durationMs),
       change: (replyDelayMs) => this.#paintStep({ animate: true, replyDelayMs }),
       explain: () => this.#paintExplanation(),
     });
@@ -301,7 +301,7 @@ class Lab {
    */
   #finishAnimation() {
     if (!this.#unfolding.finish()) return false;
-    this.ring.flight.finish();
+    this.stage.finish();
     return true;
   }
 
@@ -311,15 +311,15 @@ class Lab {
    *   they wait first
    */
   #paintStep({ animate, replyDelayMs = 0 }) {
-    const { tape, frame, step, cursor } = this.session;
+    const { tape, frame, cursor, guide } = this.session;
+    const focus = guide.focus?.step === cursor ? guide.focus : undefined;
     const before = tape.frameBefore(cursor);
     this.#shownFrame = frame;
     this.#shownStep = cursor;
     this.#changes = before ? changesBetween(before, frame) : undefined;
     const changed = changedFieldsOf(this.#changes ?? {});
-    const lost = step.verb === "drop" ? before?.messages[step.message] : undefined;
 
-    this.ring.update(frame, animate ? step : null, { lost, ballots: ballotsAt(tape, cursor), changed }, replyDelayMs);
+    this.stage.show({ ...momentOf(tape, cursor), focus }, { animate, replyDelayMs });
     this.tabs.update(frame, before, changed);
     this.controls.update();
     if (!this.events.element.hidden) this.events.update();

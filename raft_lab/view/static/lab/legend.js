@@ -1,15 +1,21 @@
-/** The legend: how to read the picture. */
+/** The legend: how to read the picture. It is made of the same drawings. */
 
+import { candidateHatPart, leaderHatPart, plainHatPart } from "../art/hats.js";
+import { placedPart, SOFT, strokePart, WIRE } from "../art/pen.js";
+import { facePart } from "../art/people.js";
+import { ticketPart } from "../art/props.js";
+import { ARROW_TIP, CROSS } from "../art/signs.js";
+import { slipPart } from "../art/slips.js";
+import { socketsPart } from "../art/sockets.js";
+import { tokenPicture } from "../art/tokens.js";
 import { markup } from "../common/dom.js";
-import { messagePart } from "../common/icons.js";
 import { scrubberLegend } from "../playback/scrubber.js";
-import { ballotShape, nodeOutline } from "../ring/nodes.js";
-import { majorityPart } from "../ring/quorums.js";
-import { BALLOT_WORDS } from "../run/ballots.js";
 
-const COLOURS_AND_KEYS = "Colours show terms. Underlined parts changed in the last step. " +
+const COLOURS_AND_KEYS = "Colours show terms. " +
   "Keys: Space plays and pauses, ← and → go back and forward, the full stop (.) runs one step, " +
-  "Home and End go to the start and the end, ↑ and ↓ move through the ring and the lists.";
+  "Home and End go to the start and the end, ↑ and ↓ move through the picture and the lists.";
+const CARD_WIDTH = 124;
+const ENTRY = { term: 1, kind: "command", text: "set x 1", lines: ["x", "= 1"] };
 
 /** Explain the shapes, lines and colours. */
 export function legendPart() {
@@ -27,57 +33,63 @@ export function legendPart() {
 function legendItems() {
   return {
     Servers: [
-      [serverPicture("follower"), "follower"],
-      [serverPicture("candidate"), "candidate, with a ballot for each voter"],
-      [serverPicture("precandidate"), "pre-candidate: asks whether it could win an election"],
-      [serverPicture("leader"), "leader, with a crown"],
-      [markup`<span class="rl-legend-arc">◔</span>`, "arc: time left on its timer"],
-      [majorityPicture(), "2 of 5 votes or copies; the line marks the majority"],
+      [hatPicture(plainHatPart("follower", CARD_WIDTH, "stopwatch")), "its election timer drains"],
+      [hatPicture(candidateHatPart("candidate", CARD_WIDTH, false)), "asks for votes"],
+      [hatPicture(candidateHatPart("pre-candidate", CARD_WIDTH, true)), "asks whether it could win"],
+      [hatPicture(leaderHatPart("leader", CARD_WIDTH, false)), "takes commands"],
+      [majorityPicture(), "2 of 5, and one refusal; the line marks the majority"],
     ],
-    Ballots: Object.entries(BALLOT_WORDS).map(([ballot, words]) => [ballotPicture(ballot), words]),
+    "Entries and answers": [
+      [picture(112, 42, slipPart(ENTRY, false)), "pending"],
+      [picture(112, 42, slipPart(ENTRY, true)), "this server knows that it is committed"],
+      [picture(112, 50, ticketPart("14")), "the shop’s answer to an order"],
+      [picture(112, 34, placedPart({ x: 0, y: 3, scale: 0.42 }, facePart("Ben", "worried"))), "his order is at risk"],
+    ],
     Messages: [
-      [messagePicture("RequestVote"), "asks for a vote"],
-      [messagePicture("AppendEntries"), "carries log entries"],
       [messagePicture("AppendEntries", { heartbeat: true }), "heartbeat"],
-      [messagePicture("PreVote"), "dashed: a pre-vote (“would you vote for me?”)"],
+      [messagePicture("AppendEntries"), "carries entries; an order shows its face"],
+      [messagePicture("RequestVote"), "asks for a vote"],
+      [messagePicture("PreVote"), "asks “would you vote for me?”"],
+      [messagePicture("AppendEntriesReply", { reply: true }), "a reply: ✓ or ✗"],
       [messagePicture("InstallSnapshot"), "carries a snapshot"],
       [messagePicture("TimeoutNow"), "tells a follower to take over"],
       [messagePicture("ReadIndex"), "asks when a follower can answer a read"],
-      [messagePicture("AppendEntriesReply", { reply: true }), "hollow: a reply, ✓ or ✗"],
     ],
-    Log: [
-      [cellPicture("rl-committed", "3"), "committed; the number is the entry's term"],
-      [cellPicture("", "3"), "not committed; ✓ means applied"],
-      [cellPicture("rl-differs", "≠"), "differs from the leader's log"],
-      [cellPicture("rl-in-memory", "3"), "○ not on this server's disk yet"],
-      [cellPicture("rl-legend-hatch", ""), "compacted into a snapshot"],
-      [markup`<span>● ▲</span>`, "the leader's match_index and next_index"],
+    Links: [
+      [linkPicture(""), "works; only a leader’s links are drawn"],
+      [linkPicture("12 7"), "is slow"],
+      [linkPicture("1 6", CROSS), "is cut"],
+      [linkPicture("", ARROW_TIP), "works only in this direction"],
     ],
     Timeline: scrubberLegend(),
   };
 }
 
-/** @param {string} role */
-function serverPicture(role) {
+/**
+ * @param {number} width
+ * @param {number} height
+ * @param {Value} drawing around (0, 0)
+ */
+function picture(width, height, drawing) {
   return markup`
-    <svg viewBox="-12 -12 24 24" class="rl-message-picture" data-hue="0" aria-hidden="true">
-      <path class=${["rl-shape", role === "precandidate" && "rl-pre"]} d=${nodeOutline(role, 9)} />
-    </svg>`;
+    <svg class="rl-art rl-legend-picture" width=${width} height=${height} data-hue="0" aria-hidden="true"
+      viewBox="${-width / 2} ${-height / 2} ${width} ${height}">${drawing}</svg>`;
+}
+
+/** @param {Content[]} hat */
+function hatPicture(hat) {
+  return picture(122, 28, placedPart({ x: 0, y: 11 }, hat));
 }
 
 function majorityPicture() {
   const have = 2;
   const members = ["S1", "S2", "S3", "S4", "S5"].map((id, position) => ({ id, counts: position < have }));
-  const { group } = majorityPart({ name: "", members, have, need: 3 });
-  return markup`<svg viewBox="-1 -8 58 16" width="58" height="16" aria-hidden="true">${group}</svg>`;
-}
-
-/** @param {string} ballot */
-function ballotPicture(ballot) {
-  return markup`
-    <span class="rl-legend-ballots">
-      <svg viewBox="-8 -8 16 16" aria-hidden="true"><g class="rl-ballot rl-${ballot}">${ballotShape(ballot)}</g></svg>
-    </span>`;
+  const sockets = socketsPart({ name: "", members, have, need: 3 }, {
+    width: 104,
+    height: 16,
+    ballots: { S5: "refused" },
+  });
+  return picture(122, 28, placedPart({ x: -52, y: -8 }, sockets));
 }
 
 /**
@@ -85,13 +97,14 @@ function ballotPicture(ballot) {
  * @param {{reply?: boolean, heartbeat?: boolean}} [variant]
  */
 function messagePicture(kind, { reply = false, heartbeat = false } = {}) {
-  return messagePart({ kind, reply, heartbeat, ok: true }, "0");
+  return tokenPicture({ kind, reply, heartbeat, ok: true }, "0");
 }
 
 /**
- * @param {string} className
- * @param {string} text
+ * @param {string} dashes
+ * @param {string} [sign] at its end
  */
-function cellPicture(className, text) {
-  return markup`<span class="rl-legend-cell ${className}" data-hue="0">${text}</span>`;
+function linkPicture(dashes, sign = "") {
+  const line = markup`<path d="M-20 0H16" stroke=${WIRE} stroke-width="2.2" stroke-dasharray=${dashes || null} />`;
+  return picture(46, 20, [line, placedPart({ x: 17, y: 0 }, strokePart(sign, SOFT))]);
 }

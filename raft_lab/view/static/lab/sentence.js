@@ -2,7 +2,6 @@
 
 import { fill, make, markup, setAttribute } from "../common/dom.js";
 import { withNames } from "../common/short_names.js";
-import { majoritiesPart } from "../ring/quorums.js";
 import { changesLine } from "../run/changes.js";
 
 export class Sentence {
@@ -25,8 +24,7 @@ export class Sentence {
           <p class="rl-rule">${[step.rule, step.section].filter(Boolean).join(" ")}</p>
           ${step.chosen && codeLinePart(step.code)}
         </div>
-      </div>
-      ${majoritiesPart(frame)}`;
+      </div>`;
     fill(this.#changes)`${changes && changesLine(changes)}`;
     setAttribute(this.#changes, "title", this.#changes.textContent); // the line may be too long for its place
     fill(this.element)`

@@ -3,7 +3,6 @@
 import { markup } from "../common/dom.js";
 import { hueOf } from "../common/theme.js";
 import { clockText } from "../common/words.js";
-import { nodeOutline } from "../ring/nodes.js";
 import { rolesLine } from "../run/cluster.js";
 
 // Lengths in pixels
@@ -59,7 +58,7 @@ function serverPart(id, { term, crashed, role }, position) {
   return markup`
     <g class="rl-mini-node" transform="translate(${position})"
       data-hue=${hueOf(term)} data-crashed="${crashed}" data-role=${role}>
-      <path class="rl-mini-shape" d=${nodeOutline(crashed ? "follower" : role, SERVER_RADIUS)} />
+      <circle class="rl-mini-shape" r=${SERVER_RADIUS} />
       <text y="1" class="rl-mini-name">${id}</text>
       <text y="10" class="rl-mini-term">t${term}</text>
     </g>`;

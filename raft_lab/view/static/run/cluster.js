@@ -1,5 +1,7 @@
 /** Read from a frame which server leads, which servers are members, and what is going to happen. */
 
+import { clamp } from "../common/numbers.js";
+
 /**
  * A configuration as Python prints it, such as "{S1, S2} and {S3}, learners {S4}". The groups are the old voters, the
  * voters and the learners.
@@ -58,7 +60,7 @@ export function leaderOf({ servers }) {
 }
 
 /**
- * Return a server's role in words. A leader is stale if another one leads a later term.
+ * Return a server's role in words, as the server itself sees it.
  * @param {Frame} frame
  * @param {string} id
  */
@@ -68,10 +70,18 @@ export function roleWords(frame, id) {
   if (server.crashed) return "crashed";
   const isPaused = server.can?.wake === ""; // only a paused server can wake up
   if (isPaused) return `paused ${server.role}`;
-  if (server.role === "precandidate") return "pre-candidate";
-  if (server.role !== "leader") return server.role;
-  const newestLeader = frame.servers[leaderOf(frame)];
-  return newestLeader.term > server.term ? "stale leader" : "leader";
+  return server.role === "precandidate" ? "pre-candidate" : server.role;
+}
+
+/**
+ * Return the fraction of its timer that a server has left, from 0 to 1.
+ * @param {Server} server
+ * @param {number} timeUs
+ */
+export function timerLeft(server, timeUs) {
+  const { kind, from_us, due_us } = server.timer;
+  if (!kind || server.crashed || due_us <= from_us) return 0;
+  return clamp((due_us - timeUs) / (due_us - from_us), 0, 1);
 }
 
 /**

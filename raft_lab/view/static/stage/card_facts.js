@@ -1,0 +1,166 @@
+/** What a server's card says. These are plain data, so that a card is described again only when they change. */
+
+import { shortName } from "../common/short_names.js";
+import { counted } from "../common/words.js";
+import { isCampaigning, membershipWords, roleWords } from "../run/cluster.js";
+import { tallyOf, tallyWords } from "../run/tallies.js";
+
+/**
+ * @typedef {object} CardFacts
+ * @property {string} name
+ * @property {number} term
+ * @property {string} headNote the words at the right of its head, such as "term 2"
+ * @property {"leader" | "candidate" | "pre-candidate" | "stopwatch" | "pause" | "plain" | ""} hat
+ * @property {string} hatWords
+ * @property {boolean} hasAwning
+ * @property {boolean} isCrashed
+ * @property {boolean} isPaused
+ * @property {boolean} hasVote
+ * @property {CardWindow} window
+ * @property {string[]} notes for the line below the card, the most important first
+ */
+
+/**
+ * What a card's window shows: votes, an entry, or a few words.
+ * @typedef {{votes: Tally, ballots?: Record<string, Ballot>} | {entry: Entry, isCommitted: boolean} | {words: string}
+ * } CardWindow
+ */
+
+/**
+ * @param {Moment} moment
+ * @param {string} id
+ * @returns {CardFacts}
+ */
+export function cardFactsOf({ frame, ballots }, id) {
+  const server = frame.servers[id];
+  const role = roleWords(frame, id);
+  const membership = membershipWords(frame, id);
+  const hasVote = membership !== "learner" && membership !== "not a member";
+  const showsMembershipInHat = !hasVote && role === "follower";
+  const tally = tallyOf(frame, id);
+  const votes = tally && tally.unit !== "copy" ? tally : undefined;
+  return {
+    name: shortName(frame.servers, id),
+    term: server.term,
+    headNote: headNoteOf(server),
+    hat: hatOf(server, role),
+    hatWords: showsMembershipInHat ? membership : role,
+    hasAwning: frame.shop !== undefined,
+    isCrashed: server.crashed,
+    isPaused: role.startsWith("paused"),
+    hasVote,
+    window: votes ? { votes, ballots: ballots[id] } : windowOf(frame, server),
+    notes: [
+      diskNote(server),
+      !hasVote && !showsMembershipInHat ? membership : "",
+      voteNote(server, id),
+      tally?.unit === "copy" ? confirmationNote(frame, server, tally) : "",
+      readsNote(server),
+      watchesNote(frame, id),
+      server.region ?? "",
+    ].filter(Boolean),
+  };
+}
+
+/**
+ * Describe a card for a screen reader.
+ * @param {Frame} frame
+ * @param {string} id
+ * @param {CardFacts} facts
+ */
+export function spokenCard(frame, id, { term, window, notes }) {
+  const tally = tallyOf(frame, id);
+  const membership = membershipWords(frame, id);
+  const phrases = [id, roleWords(frame, id), term > 0 && `term ${term}`, membership, tally && tallyWords(tally)];
+  if ("entry" in window) {
+    phrases.push(`latest: ${window.entry.text}`, window.isCommitted ? "done" : "pending");
+  }
+  return [...phrases, ...notes.filter((note) => note !== membership)].filter(Boolean).join(", ");
+}
+
+/** @param {Server} server */
+function headNoteOf({ crashed, note, term }) {
+  if (crashed) return "crashed";
+  return note || (term > 0 ? `term ${term}` : "");
+}
+
+/**
+ * @param {Server} server
+ * @param {string} role in words
+ * @returns {CardFacts["hat"]}
+ */
+function hatOf(server, role) {
+  if (role === "crashed" || role === "copy") return "";
+  if (role.startsWith("paused")) return "pause";
+  if (role === "leader" || role === "primary") return "leader";
+  if (role === "candidate" || role === "pre-candidate") return role;
+  return server.timer.kind ? "stopwatch" : "plain";
+}
+
+/**
+ * Return the latest entry that says something: in the shop a command, and elsewhere anything but a no-op.
+ * @param {Frame} frame
+ * @param {Server} server
+ * @returns {CardWindow}
+ */
+function windowOf({ shop }, server) {
+  const { log, first_index, last_index, commit_index, latest, snapshot } = server;
+  for (let index = last_index; index >= first_index && log[index]; index -= 1) {
+    const entry = log[index];
+    const saysSomething = entry.kind === "command" || (entry.kind === "configuration" && !shop);
+    if (saysSomething) return { entry, isCommitted: index <= commit_index };
+  }
+  if (latest) return { entry: latest, isCommitted: true };
+  if (snapshot?.index) return { words: `snapshot to ${snapshot.index}` };
+  const [key, value] = Object.entries(server.machine ?? {}).at(-1) ?? [];
+  if (key) { // a copy on a tape that does not name its latest command
+    const entry = { term: 0, kind: "command", text: `${key} = ${value}`, lines: [key, `= ${value}`] };
+    return { entry, isCommitted: true };
+  }
+  if (shop) return { words: "no order yet" };
+  return { words: server.role === "copy" ? "no data" : "no command yet" };
+}
+
+/** @param {Server} server */
+function diskNote({ crashed, waiting, durable_index, last_index }) {
+  const hasUnwrittenEntries = (durable_index ?? last_index) < last_index;
+  return !crashed && (waiting || hasUnwrittenEntries) ? "writes to disk" : "";
+}
+
+/**
+ * Say whom a follower has voted for, as long as it knows no leader.
+ * @param {Server} server
+ * @param {string} id
+ */
+function voteNote(server, id) {
+  const { crashed, voted_for, leader_id, role } = server;
+  const isUndecided = !crashed && !leader_id && role !== "leader" && !isCampaigning(server);
+  return isUndecided && voted_for && voted_for !== id ? `voted for ${voted_for}` : "";
+}
+
+/**
+ * Say how many servers have confirmed a leader's pending entry, unless a client's count is about that entry.
+ * @param {Frame} frame
+ * @param {Server} leader
+ * @param {Tally} tally
+ */
+function confirmationNote({ clients = {} }, { last_index, commit_index, term }, { counts }) {
+  const isClients = Object.values(clients).some((client) => client.index === last_index && client.term === term);
+  if (isClients || commit_index >= last_index || counts.length > 1) return "";
+  return `entry ${last_index}: ${counts[0].have} of ${counts[0].members.length}`;
+}
+
+/** @param {Server} server */
+function readsNote({ reads = {} }) {
+  const count = Object.keys(reads).length;
+  return count ? counted(count, "read") : "";
+}
+
+/**
+ * @param {Frame} frame
+ * @param {string} id
+ */
+function watchesNote({ store }, id) {
+  const count = Object.values(store?.watches ?? {}).filter(({ member }) => member === id).length;
+  return count ? counted(count, "watch", "watches") : "";
+}

@@ -1,0 +1,214 @@
+/** Clients on their stands. In the shop, they are customers whose faces show how they fare; otherwise, terminals. */
+
+import { EDGE, placedPart, remembered, roundedPath, shapePart, SOFT, strokePart, WHITE } from "../art/pen.js";
+import { facePart, PERSON_HEIGHT, personPart, RAISED_HAND } from "../art/people.js";
+import { TICKET_SIZE, ticketPart } from "../art/props.js";
+import { ARROW_TIP } from "../art/signs.js";
+import { BOLD, textPart, textWidth } from "../art/text.js";
+import { markup } from "../common/dom.js";
+import { shortName } from "../common/short_names.js";
+import { bubbleHeight, bubblePart, spokenCounts } from "./counts.js";
+import { centreOf, contains, distance, grown, headingOf, onCurve, pathThrough, spread } from "./geometry.js";
+import { TERMINAL_HEIGHT } from "./stands.js";
+
+/** @type {Record<ClientState, import("../art/people.js").Mood>} */
+const MOODS = { idle: "calm", waiting: "waiting", "at risk": "worried", served: "happy", refused: "sad", lost: "sad" };
+/** A ticket is never smaller than this, so that its words can be read. */
+const SMALLEST_TICKET_SCALE = 0.94;
+const WIDEST_TERMINAL = 196;
+const TERMINAL_COLOURS = { screen: "#2b3038", line: "#565d69", quiet: "#c9cdd5" };
+const LONGEST_ARROW = 330;
+
+/**
+ * Describe a client with its name, its count, and an arrow to or from its server.
+ * @param {Stand} stand
+ * @param {Frame} frame
+ * @param {Map<string, Box[]>} cardBoxes what the servers' cards cover
+ */
+export function clientPart(stand, frame, cardBoxes) {
+  const { visitor, bubble } = stand;
+  const { name, state, server, copies, isVictim } = visitor;
+  const arrow = stand.hasNoArrow ? null : arrowPart(stand, cardBoxes);
+  const namesServer = !arrow && visitor.words === "waits" && cardBoxes.size > 0;
+  const words = namesServer ? `waits at ${shortName(frame.servers, server)}` : visitor.words;
+  const label = [
+    `${name} ${visitor.words}.`,
+    server && `Request to ${server}: ${visitor.request}.`,
+    visitor.answer && `Answer: ${visitor.answer}.`,
+    copies && !isVictim && spokenCounts(copies),
+  ].filter(Boolean).join(" ");
+  const figure = visitor.is_customer
+    ? [customerPart(stand, ticketsToShow(visitor, frame)), namePart(stand, words)]
+    : terminalOnStandPart(stand, arrow ? "" : shortName(frame.servers, server));
+  return markup`
+    <g key=${name} class="rl-client" tabindex="0" role="button" aria-haspopup="menu" aria-label=${label}
+      data-client=${name} data-state=${state} data-victim=${isVictim}>
+      <g class="rl-client-arrow">${arrow}</g>
+      <g>${bubble && placedPart(bubble, bubblePart(bubble, frame))}</g>
+      <g class="rl-figure">${figure}</g>
+      <path class="rl-halo" d=${outlineOf(figureBox(stand))} />
+    </g>`;
+}
+
+/**
+ * Return what a stand covers.
+ * @param {Stand} stand
+ * @returns {Box[]}
+ */
+export function boxesOfStand({ box, bubble }) {
+  if (!bubble) return [box];
+  const { x, y, copies, width, isLarge } = bubble;
+  return [box, { left: x, top: y, right: x + width, bottom: y + bubbleHeight(copies, width, isLarge) }];
+}
+
+/**
+ * Return the box around a customer or a terminal alone.
+ * @param {Stand} stand
+ * @returns {Box}
+ */
+export function figureBox({ visitor, box, feet, scale }) {
+  if (!visitor.is_customer) {
+    const halfWidth = Math.min(WIDEST_TERMINAL, box.right - box.left) / 2;
+    const halfHeight = Math.min(TERMINAL_HEIGHT, box.bottom - box.top) / 2;
+    const { x, y } = centreOf(box);
+    return { left: x - halfWidth, right: x + halfWidth, top: y - halfHeight, bottom: y + halfHeight };
+  }
+  const halfWidth = Math.max(26, 44 * scale);
+  return {
+    left: feet.x - halfWidth,
+    right: feet.x + halfWidth,
+    top: feet.y - Math.max(46, PERSON_HEIGHT * scale),
+    bottom: feet.y,
+  };
+}
+
+/** @param {Box} box */
+function outlineOf(box) {
+  const { left, top, right, bottom } = grown(box, 3);
+  return roundedPath({ x: left, y: top, width: right - left, height: bottom - top }, 12);
+}
+
+/**
+ * Return the seats of a customer's tickets, the most telling first: the one that a disaster is about, and the latest.
+ * @param {Visitor} visitor
+ * @param {Frame} frame
+ */
+function ticketsToShow({ tickets }, { disaster }) {
+  return tickets.toReversed().sort((a, b) => Number(b === disaster?.seat) - Number(a === disaster?.seat));
+}
+
+/**
+ * @param {Stand} stand
+ * @param {string[]} seats of the tickets
+ */
+function customerPart({ visitor, feet, scale, facing }, seats) {
+  const mood = visitor.isVictim ? "shocked" : MOODS[visitor.state];
+  if (!scale) {
+    const ticket = { x: feet.x + facing * 132, y: feet.y - 22, scale: SMALLEST_TICKET_SCALE };
+    return markup`
+      ${placedPart({ x: feet.x, y: feet.y - 19, scale: 0.62 }, facePart(visitor.name, mood, facing))}
+      ${seats.length > 0 && placedPart(ticket, ticketPart(seats[0], -facing))}`;
+  }
+  const ticketScale = Math.max(SMALLEST_TICKET_SCALE, SMALLEST_TICKET_SCALE / scale);
+  const tickets = seats.slice(0, scale > 1 ? 2 : 1).map((seat, index) => {
+    const x = facing * (RAISED_HAND.x + 30 * ticketScale);
+    const y = RAISED_HAND.y - (scale > 0.8 ? 22 : 12) * ticketScale - index * (TICKET_SIZE.height - 2) * ticketScale;
+    return placedPart({ x, y, scale: ticketScale, turn: -facing * 6 }, ticketPart(seat, -facing));
+  });
+  const held = tickets.length ? markup`${tickets}` : undefined;
+  return placedPart({ ...feet, scale }, personPart(visitor.name, mood, facing, held));
+}
+
+/**
+ * Describe a customer's name with the words that follow it, in one line or in two.
+ * @param {Stand} stand
+ * @param {string} words
+ */
+function namePart({ visitor, nameAt, scale }, words) {
+  const { x, y, anchor, isStacked } = nameAt;
+  const sharesRowWithTicket = !scale && visitor.tickets.length > 0;
+  const room = sharesRowWithTicket ? 52 : nameAt.room;
+  const nameStyle = { size: 14, weight: BOLD, className: "rl-client-name" };
+  const wordsStyle = { size: isStacked ? 13 : 14, className: "rl-client-words" };
+  if (sharesRowWithTicket) return textPart({ x, y: y - 10 }, visitor.name, { ...nameStyle, anchor, room });
+  if (isStacked) {
+    return markup`
+      ${textPart({ x, y: y - 17 }, visitor.name, { ...nameStyle, anchor, room })}
+      ${textPart({ x, y }, words, { ...wordsStyle, anchor, room })}`;
+  }
+  const nameRoom = Math.max(room * 0.4, room - textWidth(words, wordsStyle) - 4);
+  const nameWidth = textWidth(visitor.name, { ...nameStyle, room: nameRoom }) + 4;
+  const wordsRoom = room - nameWidth;
+  const left = x - (nameWidth + textWidth(words, { ...wordsStyle, room: wordsRoom })) / 2;
+  return markup`
+    ${textPart({ x: left, y }, visitor.name, { ...nameStyle, room: nameRoom })}
+    ${textPart({ x: left + nameWidth, y }, words, { ...wordsStyle, room: wordsRoom })}`;
+}
+
+/**
+ * @param {Stand} stand
+ * @param {string} server to name in its title, or ""
+ */
+function terminalOnStandPart(stand, server) {
+  const { left, top, right, bottom } = figureBox(stand);
+  const { name, request, answer, words, state } = stand.visitor;
+  const isWaiting = state === "waiting" || state === "at risk";
+  const screen = { title: server ? `${name} → ${server}` : name, request, isWaiting, answer, words };
+  return placedPart({ x: left, y: top }, terminalPart(screen, right - left, bottom - top));
+}
+
+/**
+ * @typedef {{title: string, request: string, isWaiting: boolean, answer: string, words: string}} Screen
+ * @type {(screen: Screen, width: number, height: number) => Content[]}
+ */
+const terminalPart = remembered(({ title, request, isWaiting, answer, words }, width, height) => {
+  const { screen, line, quiet } = TERMINAL_COLOURS;
+  const room = width - 22;
+  const lineHeight = height / 3.5;
+  const lastY = height - lineHeight * 0.5;
+  const waiting = markup`
+    ${shapePart(`M11 ${lastY - 12}h7v15h-7z`, WHITE, "none")}
+    ${textPart({ x: 25, y: lastY }, "no answer yet", { size: 13, colour: quiet, room: room - 14 })}`;
+  const answerStyle = { size: answer.length <= 8 ? 16 : 12.5, weight: BOLD, isCode: true, colour: WHITE, room };
+  const result = answer
+    ? textPart({ x: 11, y: lastY }, answer, { ...answerStyle, className: "rl-answer" })
+    : textPart({ x: 11, y: lastY }, words, { size: 13, colour: quiet, room });
+  return markup`
+    ${shapePart(roundedPath({ x: 0, y: 0, width, height }, 10), screen, EDGE)}
+    ${strokePart(`M1 ${lineHeight + 1}H${width - 1}`, line, 1.2)}
+    ${textPart({ x: 11, y: lineHeight / 2 + 5.5 }, title, { size: 13, weight: BOLD, colour: WHITE, room })}
+    ${textPart({ x: 11, y: lineHeight * 1.95 }, `$ ${request}`, { isCode: true, colour: WHITE, room })}
+    <g>${isWaiting ? waiting : result}</g>`;
+});
+
+/**
+ * Describe an arrow to the server at which a client waits, or from the one that has answered. Return null if it would be
+ * too long, or cross another card.
+ * @param {Stand} stand
+ * @param {Map<string, Box[]>} cardBoxes
+ */
+function arrowPart(stand, cardBoxes) {
+  const { visitor, facing, scale, feet } = stand;
+  const [card] = cardBoxes.get(visitor.server) ?? [];
+  if (!card || visitor.state === "lost" || !scale && visitor.is_customer) return null;
+  const figure = figureBox(stand);
+  const holdsTicket = visitor.is_customer && visitor.tickets.length > 0;
+  const atClient = holdsTicket
+    ? { x: feet.x + facing * (RAISED_HAND.x * scale + 72 * Math.max(1, scale)), y: feet.y - 108 * scale }
+    : { x: (facing > 0 ? figure.right : figure.left) + facing * 7, y: centreOf(figure).y };
+  const atCard = { x: (facing > 0 ? card.left : card.right) - facing * 7, y: centreOf(card).y + 12 };
+  const span = (atCard.x - atClient.x) * facing;
+  if (span < 18 || distance(atClient, atCard) > LONGEST_ARROW) return null;
+
+  const pull = facing * Math.max(span * 0.55, 26);
+  const curve = [atClient, { x: atClient.x + pull, y: atClient.y }, { x: atCard.x - pull, y: atCard.y }, atCard];
+  const points = spread(0, 1, 24).map((t) => onCurve(curve, t));
+  const others = [...cardBoxes].filter(([id]) => id !== visitor.server).flatMap(([, boxes]) => boxes);
+  const obstacles = [...others, ...boxesOfStand(stand).slice(1)];
+  if (points.some((point) => obstacles.some((box) => contains(grown(box, 4), point)))) return null;
+  const isAnswered = visitor.state === "served" || visitor.state === "refused";
+  if (isAnswered) points.reverse();
+  const [beforeTip, tip] = points.slice(-2);
+  const arrowhead = placedPart({ ...tip, turn: headingOf(beforeTip, tip) }, strokePart(ARROW_TIP, SOFT, 2));
+  return markup`${strokePart(pathThrough(points), SOFT, 1.8)}${arrowhead}`;
+}

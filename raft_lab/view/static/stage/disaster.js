@@ -1,0 +1,99 @@
+/** A broken promise is loud: the stage changes its colour, bursts open behind the victims, and gets a stamp. */
+
+import { ALARM, centredPath, PEN, placedPart, shapePart, WHITE } from "../art/pen.js";
+import { textPart, textWidth } from "../art/text.js";
+import { markup } from "../common/dom.js";
+import { figureBox } from "./clients.js";
+import { centreOf, pathThrough } from "./geometry.js";
+import { hallSizeFor } from "./hall.js";
+
+/** The sizes of a stamp's letters, in the order in which we look for room. */
+const STAMP_SIZES = [33, 26, 20];
+const STAMP_TURN = -3;
+/** The height of the strip that is added for a stamp that finds no room. */
+const STAMP_STRIP = 56;
+const BURST_POINTS = 44;
+
+/** @typedef {Point & {size: number, width: number, height: number}} StampPlace */
+
+/**
+ * Find room for the stamp: as large as possible, and near the middle. If there is none, it goes below everything.
+ * @param {Disaster} disaster
+ * @param {Layout | undefined} layout undefined on a stage without servers
+ * @param {Space} space
+ * @returns {StampPlace}
+ */
+export function placeStamp({ stamp }, layout, space) {
+  const { right: width, bottom } = space.bounds;
+  const middle = layout ? centreOf(layout.floor) : { x: width / 2, y: 90 };
+  const measuresOf = (/** @type {number} */ size) => {
+    return { size, width: textWidth(stamp, stampStyle(size, width)) + size * 1.2, height: size * 1.58 };
+  };
+  if (layout?.kind === "hall") {
+    return { ...measuresOf(width < 740 ? 28 : 33), x: middle.x, y: hallSizeFor(width).stampY };
+  }
+  for (const reach of [72, 480]) {
+    for (const measures of STAMP_SIZES.map(measuresOf)) {
+      const room = { width: measures.width + 8, height: measures.height + measures.width / 18 + 4 };
+      const place = space.takeNearest(room, middle, reach);
+      if (place) return { ...measures, ...place };
+    }
+  }
+  return { ...measuresOf(STAMP_SIZES[1]), x: width / 2, y: bottom + STAMP_STRIP / 2 };
+}
+
+/**
+ * @param {Disaster} disaster
+ * @param {StampPlace} place
+ * @param {number} stageWidth
+ */
+export function stampPart({ stamp }, { x, y, size, width, height }, stageWidth) {
+  const drawing = markup`
+    <g class="rl-stamp">
+      ${shapePart(centredPath(width, height, 9), ALARM, PEN, 2.4)}
+      ${textPart({ x: 0, y: size * 0.36 }, stamp, { ...stampStyle(size, stageWidth), anchor: "middle" })}
+    </g>`;
+  return placedPart({ x, y, turn: STAMP_TURN }, drawing);
+}
+
+/**
+ * Describe the bursts: a large one in the hall, and otherwise one behind the stamp and one behind each victim.
+ * @param {StampPlace} stamp
+ * @param {Stand[]} stands
+ * @param {Layout | undefined} layout
+ */
+export function burstsPart(stamp, stands, layout) {
+  if (layout?.kind === "hall") {
+    const { apart, stampY } = hallSizeFor(layout.width);
+    const centre = { x: layout.width / 2, y: layout.floor.bottom + 2 };
+    return burstPart(centre, apart * 1.57, centre.y - stampY + 66, true);
+  }
+  const victims = stands.filter(({ visitor }) => visitor.isVictim).map(figureBox);
+  return markup`
+    ${burstPart(stamp, stamp.width * 0.72, stamp.height * 1.45)}
+    ${victims.map((box) => burstPart(centreOf(box), (box.bottom - box.top) * 0.68, (box.bottom - box.top) * 0.68))}`;
+}
+
+/**
+ * @param {number} size
+ * @param {number} stageWidth
+ */
+function stampStyle(size, stageWidth) {
+  return { size, weight: 850, colour: WHITE, room: stageWidth - 64 };
+}
+
+/**
+ * @param {Point} centre
+ * @param {number} radiusX
+ * @param {number} radiusY
+ * @param {boolean} [isUpperHalf]
+ */
+function burstPart({ x, y }, radiusX, radiusY, isUpperHalf = false) {
+  const count = isUpperHalf ? 31 : BURST_POINTS;
+  const points = Array.from({ length: count }, (_, index) => {
+    const angle = isUpperHalf ? index * Math.PI / (count - 1) : index * 2 * Math.PI / count;
+    const reach = [0.82, 0.95, 0.82, 1][index % 4];
+    return { x: x + Math.cos(angle) * radiusX * reach, y: y - Math.sin(angle) * radiusY * reach };
+  });
+  return markup`<path class="rl-burst" d="${pathThrough(points)}z" fill="var(--rl-burst)" />`;
+}

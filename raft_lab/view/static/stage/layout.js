@@ -1,0 +1,102 @@
+/**
+ * The plan of the stage: where the floor and the servers are, and where clients can stand. It follows from the width and
+ * from the few facts of a frame that `situationOf` collects, so most steps keep the layout of the step before.
+ *
+ * The stage is never scaled, so that all text keeps its size. In a narrow lab, its parts are rearranged instead.
+ */
+
+import { isJoint } from "../run/cluster.js";
+import { cableBetween } from "./cable.js";
+import { groupsPlan } from "./groups.js";
+import { hallPlan } from "./hall.js";
+import { Routes } from "./routes.js";
+import { cardSizeFor, footprintOf, MOST_FULL_CARDS, seatingOrder, seatsOnFloor } from "./seating.js";
+import { STRIP_HEIGHT, WING_WIDTH } from "./stands.js";
+import { partitionOf, Tear } from "./tear.js";
+
+/** The room around the floor. Its front edge needs more below. */
+const MARGIN = { top: 12, bottom: 18, side: 8 };
+const ROLES_WITHOUT_RAFT = ["primary", "backup", "copy"];
+
+/**
+ * Collect all that a layout depends on.
+ * @param {Frame} frame
+ * @param {number} width
+ * @param {boolean} needsRoomForClients
+ * @returns {Situation}
+ */
+export function situationOf(frame, width, needsRoomForClients) {
+  const ids = Object.keys(frame.servers);
+  const isWithoutRaft = Object.values(frame.servers).every(({ role }) => ROLES_WITHOUT_RAFT.includes(role));
+  return {
+    width,
+    ids,
+    partition: partitionOf(frame),
+    joint: isJoint(frame.quorum) ? frame.quorum : undefined,
+    isHall: ids.length === 2 && isWithoutRaft && frame.shop !== undefined,
+    needsRoomForClients,
+  };
+}
+
+/**
+ * @param {Situation} situation
+ * @returns {Layout}
+ */
+export function layoutOf(situation) {
+  const { ids, partition, width } = situation;
+  const plan = planOf(situation);
+  const { seats, card, floor } = plan;
+  const routes = new Routes(seats, card, floor);
+  const hasCable = ids.length === 2 && plan.kind !== "groups";
+  if (hasCable) routes.lay(ids[0], ids[1], cableBetween([...seats.values()], card, floor));
+
+  const footprints = new Map([...seats].map(([id, seat]) => [id, footprintOf(seat, card)]));
+  const isTorn = partition.length > 1 && !hasCable && !plan.mixesPartition;
+  return { ...plan, width, routes, hasCable, tear: isTorn ? new Tear(partition, footprints, floor) : undefined };
+}
+
+/** @param {Situation} situation */
+function planOf(situation) {
+  if (situation.isHall) return hallPlan(situation);
+  return situation.joint ? groupsPlan(situation, situation.joint) : floorPlan(situation);
+}
+
+/**
+ * Plan the usual picture: the floor, with a wing for clients on one or both sides, or else with a strip above it.
+ * @param {Situation} situation
+ * @returns {Plan}
+ */
+function floorPlan({ width, ids, partition, needsRoomForClients }) {
+  const { narrowest, widest } = floorWidthsFor(ids.length);
+  const wingsThatFit = Math.min(2, Math.max(0, Math.floor((width - narrowest - MARGIN.side) / WING_WIDTH)));
+  const wingCount = needsRoomForClients ? wingsThatFit : 0;
+  const roomLeft = wingCount > 0 ? WING_WIDTH : MARGIN.side;
+  const roomRight = wingCount > 1 ? WING_WIDTH : MARGIN.side;
+  const floorWidth = Math.min(widest, width - roomLeft - roomRight);
+  const left = roomLeft + (width - roomLeft - roomRight - floorWidth) / 2;
+  const hasStrip = needsRoomForClients && wingCount === 0;
+  const top = hasStrip ? STRIP_HEIGHT + MARGIN.top : MARGIN.top;
+
+  const { seats, height: floorHeight } = seatsOnFloor(ids.length, floorWidth);
+  const floor = { left, top, right: left + floorWidth, bottom: top + floorHeight };
+  const order = seatingOrder(ids, partition);
+  return {
+    kind: "floor",
+    height: floor.bottom + MARGIN.bottom,
+    floor,
+    card: cardSizeFor(ids.length),
+    seats: new Map(order.map((id, index) => [id, { x: left + seats[index].x, y: top + seats[index].y }])),
+    wingCount,
+  };
+}
+
+/**
+ * Return how narrow the floor may get to make room for wings, and how wide it gets at most.
+ * @param {number} serverCount
+ */
+function floorWidthsFor(serverCount) {
+  if (serverCount <= 3) return { narrowest: 450, widest: 640 };
+  if (serverCount <= 5) return { narrowest: 520, widest: 640 };
+  if (serverCount <= MOST_FULL_CARDS) return { narrowest: 620, widest: 860 };
+  return { narrowest: serverCount <= 12 ? 620 : 860, widest: 1200 };
+}

@@ -1,0 +1,125 @@
+/**
+ * Everything on the stage but the cards and the messages, in layers from the back to the front. Each part takes its room in a
+ * `Space`, in order of importance, so that later ones cover nothing.
+ */
+
+import { SOFT } from "../art/pen.js";
+import { textPart } from "../art/text.js";
+import { markup } from "../common/dom.js";
+import { scissorsPart } from "./cable.js";
+import { boxesOfStand, clientPart } from "./clients.js";
+import { burstsPart, placeStamp, stampPart } from "./disaster.js";
+import { floorPart, seamPart, tearLabelPart, tearPart } from "./floor.js";
+import { groupCounts, groupGroundPart, outlinesPart } from "./groups.js";
+import { hallPart, standsInHall, thoughtsPart } from "./hall.js";
+import { crossBoxes, linksOf, linksPart } from "./links.js";
+import { Space } from "./space.js";
+import { standsAlone, standsAroundFloor, visitorsOf } from "./stands.js";
+import { tracesOf } from "./traces.js";
+
+/** The height of a stage without servers. */
+const HEIGHT_OF_CLIENTS = 372;
+const MORE_CLIENTS_HEIGHT = 20;
+
+/**
+ * @typedef {object} Scenery
+ * @property {Value} ground the floor and all that is painted on it
+ * @property {Value} links
+ * @property {Value} middle what is above the links, but under messages and cards
+ * @property {Value} clients
+ * @property {Value} front
+ * @property {Space} space what messages must keep off
+ * @property {number} height of the stage
+ */
+
+/**
+ * @param {Moment} moment
+ * @param {{layout: Layout, healed?: Layout, cardBoxes: Map<string, Box[]>, clipId: string}} setting `healed` is the layout
+ *   with the tear that the step has closed
+ * @returns {Scenery}
+ */
+export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
+  const { frame } = moment;
+  const { kind, width, outlines } = layout;
+  const visitors = visitorsOf(frame);
+  const underGroups = kind === "groups" ? groupCounts(frame, visitors, layout) : undefined;
+  const stands = underGroups?.stands ?? (kind === "hall" ? standsInHall : standsAroundFloor)(visitors, layout);
+  const outside = [...stands.flatMap(boxesOfStand), ...(underGroups?.boxes ?? [])];
+  const bottom = Math.max(layout.height, ...outside.map((box) => box.bottom + 2));
+  const space = new Space({ left: 0, top: 0, right: width, bottom }, [...[...cardBoxes.values()].flat(), ...outside]);
+
+  const titles = outlines && outlinesPart(outlines, space);
+  const thoughts = kind === "hall" && thoughtsPart(frame, layout, space);
+  const scissors = layout.hasCable && scissorsPart(frame, layout, space);
+  const stamp = frame.disaster && placeStamp(frame.disaster, layout, space);
+  const traces = tracesOf(moment, layout, cardBoxes, space);
+  const links = linksOf(frame);
+  space.taken.push(...crossBoxes(links, layout));
+  const tearLabel = healed
+    ? tearLabelPart("partition healed", healed, space)
+    : tearLabelPart("partition", layout, space);
+
+  const bursts = stamp && burstsPart(stamp, stands, layout);
+  const moreClients = moreClientsPart(frame, stands, width, Math.max(bottom, stamp ? stamp.y + stamp.height : 0));
+  return {
+    ground: markup`
+      <g>${kind === "floor" && floorPart(layout.floor)}${outlines && groupGroundPart(outlines)}</g>
+      <g>${healed ? seamPart(healed, clipId) : tearPart(layout, clipId)}</g>
+      <g>${bursts}</g>
+      <g>${kind === "hall" && hallPart(frame, layout)}</g>`,
+    links: linksPart(links, frame, layout, space),
+    middle: markup`<g>${underGroups?.counts}</g><g>${titles}</g><g>${tearLabel}</g><g>${traces.under}</g>`,
+    clients: stands.map((stand) => clientPart(stand, frame, cardBoxes)),
+    front: markup`
+      <g>${thoughts}</g><g>${scissors}</g><g>${traces.over}</g><g>${moreClients.part}</g>
+      <g>${frame.disaster && stamp && stampPart(frame.disaster, stamp, width)}</g>`,
+    space,
+    height: moreClients.bottom,
+  };
+}
+
+/**
+ * Return the scenery of a stage that has only clients, because the logs take the place of the floor.
+ * @param {Frame} frame
+ * @param {number} width
+ * @returns {Scenery}
+ */
+export function sceneryOfClients(frame, width) {
+  const stands = standsAlone(visitorsOf(frame), width, HEIGHT_OF_CLIENTS);
+  const space = new Space({ left: 0, top: 0, right: width, bottom: HEIGHT_OF_CLIENTS }, stands.flatMap(boxesOfStand));
+  const stamp = frame.disaster && placeStamp(frame.disaster, undefined, space);
+  const bottom = Math.max(stands.length ? HEIGHT_OF_CLIENTS : 0, stamp ? stamp.y + stamp.height : 0);
+  const moreClients = moreClientsPart(frame, stands, width, bottom);
+  return {
+    ground: stamp && burstsPart(stamp, stands, undefined),
+    links: null,
+    middle: null,
+    clients: stands.map((stand) => clientPart(stand, frame, new Map())),
+    front: markup`<g>${moreClients.part}</g><g>${
+      frame.disaster && stamp && stampPart(frame.disaster, stamp, width)
+    }</g>`,
+    space,
+    height: moreClients.bottom,
+  };
+}
+
+/**
+ * Say below everything else how many clients wait without being drawn.
+ * @param {Frame} frame
+ * @param {Stand[]} stands
+ * @param {number} width
+ * @param {number} top
+ */
+function moreClientsPart(frame, stands, width, top) {
+  const drawn = new Set(stands.map(({ visitor }) => visitor.name));
+  const waiting = visitorsOf(frame).filter(({ state }) => state === "waiting" || state === "at risk");
+  const count = (frame.more_clients ?? 0) + waiting.filter(({ name }) => !drawn.has(name)).length;
+  if (!count) return { part: null, bottom: top };
+  const words = count === 1 ? "1 more client waits" : `${count} more clients wait`;
+  const part = textPart({ x: width / 2, y: top + 12 }, words, {
+    anchor: "middle",
+    colour: SOFT,
+    className: "rl-more-clients",
+  });
+  return { part, bottom: top + MORE_CLIENTS_HEIGHT };
+}

@@ -1,0 +1,105 @@
+/** Keep messages apart, and off cards and labels, so that each can be seen and clicked. */
+
+import { clamp } from "../common/numbers.js";
+import { boxAround, contains, grown, nearestIn } from "./geometry.js";
+import { pointOn } from "./routes.js";
+import { Space } from "./space.js";
+
+/** The distance between the centres of two messages in a queue. */
+const QUEUE_DISTANCE = 30;
+/** How far messages stay from the ends of their routes, if these are long enough. */
+const END_DISTANCE = 32;
+const GAP = 2;
+const MAX_ROUNDS = 8;
+/** With more messages than this, there is no room to keep them apart from each other. */
+const CROWD = 120;
+/** How far a message is moved at most to get it out from between two cards. */
+const RESCUE_REACH = 96;
+
+/** @typedef {Point & {radius: number}} Disc */
+
+/**
+ * Spread the messages on one route: each is where its time puts it, unless it must queue behind another.
+ * @param {number[]} flown how much of its way each message has covered, in order of sending
+ * @param {Way} route
+ * @param {number} reach the fraction of the route at which they must stop
+ * @returns {Point[]} in the same order
+ */
+export function queueOnRoute(flown, route, reach) {
+  const length = Math.max(1, route.length);
+  const margin = Math.min(reach * 0.4, END_DISTANCE / length);
+  const [first, last] = [margin, reach - (reach < 1 ? margin * 0.7 : margin)];
+  const gap = Math.min(QUEUE_DISTANCE / length, (last - first) / Math.max(1, flown.length - 1));
+  const frontToBack = flown
+    .map((fraction, index) => ({ fraction: first + clamp(fraction, 0, 1) * (last - first), index }))
+    .sort((a, b) => b.fraction - a.fraction);
+
+  /** @type {Point[]} */
+  const points = [];
+  let furthest = last;
+  for (const [rank, { fraction, index }] of frontToBack.entries()) {
+    const earliest = first + (frontToBack.length - 1 - rank) * gap; // leave room for those behind it
+    const place = clamp(fraction, earliest, furthest);
+    points[index] = pointOn(route, place);
+    furthest = place - gap;
+  }
+  return points;
+}
+
+/**
+ * Push messages away from each other and from everything else, a little at a time.
+ * @param {Disc[]} discs changed in place
+ * @param {Space} space
+ */
+export function pushApart(discs, space) {
+  for (let round = 0; round < MAX_ROUNDS; round += 1) {
+    let hasMoved = discs.length <= CROWD && pushFromEachOther(discs);
+    for (const disc of discs) {
+      for (const box of space.taken) hasMoved = pushOutOf(grown(box, disc.radius + GAP), disc) || hasMoved;
+      Object.assign(disc, nearestIn(grown(space.bounds, -disc.radius), disc));
+    }
+    if (!hasMoved) return;
+  }
+  for (const disc of discs) {
+    if (space.isFree(boxAround(disc, 2 * disc.radius))) continue;
+    const size = { width: 2 * disc.radius, height: 2 * disc.radius };
+    Object.assign(disc, new Space(space.bounds, space.taken).takeNearest(size, disc, RESCUE_REACH));
+  }
+}
+
+/**
+ * @param {Disc[]} discs
+ * @returns {boolean} whether any has moved
+ */
+function pushFromEachOther(discs) {
+  let hasMoved = false;
+  for (const [index, one] of discs.entries()) {
+    for (let otherIndex = index + 1; otherIndex < discs.length; otherIndex += 1) {
+      const other = discs[otherIndex];
+      const overlap = one.radius + other.radius + GAP - Math.hypot(one.x - other.x, one.y - other.y);
+      if (overlap <= 0.1) continue;
+      // Messages on one route are in a line. A small turn, which differs from pair to pair, lets a pile spread out.
+      const angle = Math.atan2(one.y - other.y, one.x - other.x) + 0.3 * Math.sin(index + 2 * otherIndex);
+      const push = { x: Math.cos(angle) * overlap / 2, y: Math.sin(angle) * overlap / 2 };
+      Object.assign(one, { x: one.x + push.x, y: one.y + push.y });
+      Object.assign(other, { x: other.x - push.x, y: other.y - push.y });
+      hasMoved = true;
+    }
+  }
+  return hasMoved;
+}
+
+/**
+ * Move a point out of a box by the shortest way.
+ * @param {Box} box
+ * @param {Point} point changed in place
+ * @returns {boolean} whether it was inside
+ */
+function pushOutOf(box, point) {
+  if (!contains(grown(box, -0.1), point)) return false;
+  const toSide = point.x - box.left < box.right - point.x ? box.left - point.x : box.right - point.x;
+  const toTopOrBottom = point.y - box.top < box.bottom - point.y ? box.top - point.y : box.bottom - point.y;
+  if (Math.abs(toSide) < Math.abs(toTopOrBottom)) point.x += toSide;
+  else point.y += toTopOrBottom;
+  return true;
+}

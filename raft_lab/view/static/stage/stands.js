@@ -1,0 +1,253 @@
+/**
+ * Where clients stand. They are outside the network: in a wing beside the floor, on the side of the server that they asked,
+ * or in strips above and below the floor. The more there are, the smaller they are drawn.
+ */
+
+import { PERSON_HEIGHT } from "../art/people.js";
+import { bubbleHeight } from "./counts.js";
+import { centreOf, spread } from "./geometry.js";
+
+export const WING_WIDTH = 228;
+export const STRIP_HEIGHT = 112;
+export const TERMINAL_HEIGHT = 86;
+export const NAME_HEIGHT = 24;
+const BUBBLE_WIDTH = 204;
+const NARROWEST_STRIP = 340;
+const MOST_IN_WING = 3;
+const MOST_IN_STRIPS = 4;
+const GAP = 10;
+const TAIL_LENGTH = 12;
+/** How much of a strip is for the client, and not for its count. */
+const FIGURE_WIDTH = 160;
+
+/**
+ * The ways to draw a client in a wing, from large to small. A scale of 0 leaves only the face.
+ * @typedef {{scale: number, isLarge: boolean, countsAll: boolean}} Pose
+ * @type {Pose[]}
+ */
+const POSES = [
+  { scale: 1.12, isLarge: true, countsAll: true },
+  { scale: 0.66, isLarge: false, countsAll: true },
+  { scale: 0.66, isLarge: false, countsAll: false },
+  { scale: 0, isLarge: false, countsAll: false },
+];
+/** Whom to draw first if there is no room for all. */
+const URGENCY = { "at risk": 1, waiting: 2, lost: 3, served: 4, refused: 4, idle: 5 };
+
+/**
+ * List the clients of a frame: victims first, then those who wait, and the latest first among equals.
+ * @param {Frame} frame
+ * @returns {Visitor[]}
+ */
+export function visitorsOf({ clients = {}, disaster }) {
+  const visitors = Object.entries(clients).map(([name, client]) => {
+    return { ...client, name, isVictim: disaster?.victims.includes(name) ?? false };
+  });
+  const urgencyOf = (/** @type {Visitor} */ { isVictim, state }) => (isVictim ? 0 : URGENCY[state]);
+  return visitors.sort((a, b) => urgencyOf(a) - urgencyOf(b) || b.rank - a.rank);
+}
+
+/** @param {Visitor[]} visitors */
+export function byRank(visitors) {
+  return visitors.toSorted((a, b) => a.rank - b.rank);
+}
+
+/**
+ * Place clients around the usual floor.
+ * @param {Visitor[]} visitors
+ * @param {Layout} layout
+ * @returns {Stand[]}
+ */
+export function standsAroundFloor(visitors, layout) {
+  const { floor, width, height, wingCount = 0 } = layout;
+  if (wingCount === 0) {
+    const shown = byRank(visitors.slice(0, MOST_IN_STRIPS));
+    const above = shown.slice(0, Math.floor(width / NARROWEST_STRIP) || 1).filter((one) => !hasHighCount(one, width));
+    const below = shown.filter((one) => !above.includes(one));
+    return [...standsInStrips(above, width, 6), ...standsInStrips(below, width, height - 6)];
+  }
+  const shown = visitors.slice(0, MOST_IN_WING * wingCount);
+  const [left, right] = wingCount === 1 ? [shown, []] : sidesOf(shown, layout);
+  return [
+    ...standsInWing(byRank(left), floor.left - WING_WIDTH / 2, 1, height),
+    ...standsInWing(byRank(right), floor.right + WING_WIDTH / 2, -1, height),
+  ];
+}
+
+/**
+ * Place clients in rows, each beside its count.
+ * @param {Visitor[]} visitors
+ * @param {number} width of the stage
+ * @param {number} top
+ * @returns {Stand[]}
+ */
+export function standsInStrips(visitors, width, top) {
+  const columns = Math.floor(width / NARROWEST_STRIP) || 1;
+  const columnWidth = Math.min(width / columns, 400);
+  const stands = [];
+  let rowTop = top;
+  for (let first = 0; first < visitors.length; first += columns) {
+    const row = visitors.slice(first, first + columns).map((visitor, column) => {
+      const left = (column + 0.5) * width / columns - columnWidth / 2;
+      return standInStrip(visitor, { left: left + 8, right: left + columnWidth - 8, top: rowTop });
+    });
+    stands.push(...row);
+    rowTop = Math.max(...row.map(({ box }) => box.bottom));
+  }
+  return stands;
+}
+
+/**
+ * Place clients on a stage without servers: side by side, under the count of the one who has most to fear.
+ * @param {Visitor[]} visitors
+ * @param {number} width
+ * @param {number} height
+ * @returns {Stand[]}
+ */
+export function standsAlone(visitors, width, height) {
+  const wantedWidth = (/** @type {Visitor} */ one) => (one.is_customer && !one.tickets.length ? 120 : 170);
+  const shown = byRank(visitors.filter((_, index) => sum(visitors.slice(0, index + 1).map(wantedWidth)) <= width));
+  const counted = visitors.find((one) => shown.includes(one) && countOf(one));
+  const centres = spread(width / shown.length / 2, width - width / shown.length / 2, shown.length);
+  return shown.map((visitor, index) => {
+    const x = centres[index];
+    const room = width / shown.length - 8;
+    const scale = visitor.tickets.length ? 0.9 : 1.08;
+    const feet = { x: visitor.tickets.length ? x + 34 : x, y: height - NAME_HEIGHT - 6 };
+    const box = { left: x - room / 2, right: x + room / 2, top: feet.y - PERSON_HEIGHT * 1.08, bottom: height };
+    /** @type {Stand} */
+    const stand = { visitor, box, feet, scale, facing: -1, nameAt: { x, y: height - 9, room, anchor: "middle" } };
+    if (!visitor.is_customer) stand.box = { ...box, top: feet.y - TERMINAL_HEIGHT - 60, bottom: feet.y - 60 };
+    const copies = visitor === counted ? countOf(visitor) : undefined;
+    if (!copies) return stand;
+    const bubbleWidth = width - 24;
+    const y = Math.max(6, box.top - TAIL_LENGTH - 6 - bubbleHeight(copies, bubbleWidth, true));
+    const tail = { x: x - 12, y: bubbleHeight(copies, bubbleWidth, true), turn: 90 };
+    return { ...stand, bubble: { x: 12, y, copies, term: visitor.term, width: bubbleWidth, isLarge: true, tail } };
+  });
+}
+
+/**
+ * Return a client's count. That of a victim is left out, because it no longer means anything.
+ * @param {Visitor} visitor
+ */
+function countOf({ copies, isVictim }) {
+  return isVictim ? undefined : copies;
+}
+
+/** @param {number[]} numbers */
+function sum(numbers) {
+  return numbers.reduce((total, number) => total + number, 0);
+}
+
+/**
+ * Divide clients between the left and the right wing, by where their servers are. Both wings are used if they can be.
+ * @param {Visitor[]} visitors
+ * @param {Layout} layout
+ */
+function sidesOf(visitors, { seats, floor }) {
+  const middle = centreOf(floor).x;
+  const xOf = (/** @type {Visitor} */ { server, rank }) =>
+    seats.get(server)?.x ?? (rank % 2 ? floor.right : floor.left);
+  const leftToRight = byRank(visitors).sort((a, b) => xOf(a) - xOf(b));
+  const wantLeft = visitors.filter((visitor) => xOf(visitor) <= middle).length;
+  const half = visitors.length / 2;
+  const onLeft = wantLeft > half ? Math.ceil(half) : Math.floor(half);
+  return [leftToRight.slice(0, onLeft), leftToRight.slice(onLeft)];
+}
+
+/**
+ * Stack clients in a wing, each under its count, in the largest pose in which they fit.
+ * @param {Visitor[]} visitors
+ * @param {number} x the middle of the wing
+ * @param {number} facing towards the floor: 1 for the right, and -1 for the left
+ * @param {number} height of the stage
+ * @returns {Stand[]}
+ */
+function standsInWing(visitors, x, facing, height) {
+  const neededFor = (/** @type {Pose} */ pose) => sum(visitors.map((one) => heightsOf(one, pose).whole + GAP));
+  const pose = POSES.find((candidate) => neededFor(candidate) <= height) ?? POSES[POSES.length - 1];
+  const spare = Math.max(0, height - neededFor(pose));
+  const standsOnGround = visitors.length === 1 && visitors[0].is_customer && spare < 200;
+  let top = standsOnGround ? spare + GAP / 2 : spare / (visitors.length + 1) + GAP / 2;
+  return visitors.map((visitor) => {
+    const stand = standInWing(visitor, pose, { x, y: top }, facing);
+    top += heightsOf(visitor, pose).whole + GAP + spare / (visitors.length + 1);
+    return stand;
+  });
+}
+
+/**
+ * @param {Visitor} visitor
+ * @param {Pose} pose
+ */
+function heightsOf(visitor, { scale, isLarge, countsAll }) {
+  const isWaiting = visitor.state === "waiting" || visitor.state === "at risk";
+  const copies = countsAll || isWaiting ? countOf(visitor) : undefined;
+  const bubble = copies ? bubbleHeight(copies, BUBBLE_WIDTH, isLarge) : 0;
+  const person = isLarge ? PERSON_HEIGHT * scale + NAME_HEIGHT + 6 : Math.max(48, PERSON_HEIGHT * scale);
+  const figure = visitor.is_customer ? person : TERMINAL_HEIGHT - (scale ? 0 : 22);
+  return { copies, bubble, figure, whole: figure + (copies ? bubble + TAIL_LENGTH + (isLarge ? 6 : 0) : 0) };
+}
+
+/**
+ * @param {Visitor} visitor
+ * @param {Pose} pose
+ * @param {Point} top the middle of its top edge
+ * @param {number} facing
+ * @returns {Stand}
+ */
+function standInWing(visitor, pose, { x, y }, facing) {
+  const { scale, isLarge } = pose;
+  const { copies, bubble, figure, whole } = heightsOf(visitor, pose);
+  const bottom = y + whole;
+  const box = { left: x - BUBBLE_WIDTH / 2, right: x + BUBBLE_WIDTH / 2, top: bottom - figure, bottom };
+  let feet = { x: x - facing * 70, y: bottom - 2 };
+  /** @type {Stand["nameAt"]} */
+  let nameAt = {
+    x: feet.x + facing * 36,
+    y: bottom - 8,
+    room: 138,
+    anchor: facing > 0 ? "start" : "end",
+    isStacked: true,
+  };
+  if (isLarge) {
+    feet = { x: visitor.tickets.length ? x - facing * 46 : x, y: bottom - NAME_HEIGHT - 2 };
+    nameAt = { x, y: bottom - 5, room: BUBBLE_WIDTH + 10, anchor: "middle" };
+  }
+  if (!copies) return { visitor, box, feet, scale, facing, nameAt };
+  const tail = { x: (visitor.is_customer ? feet.x : x) - box.left, y: bubble, turn: 90 };
+  const placed = { x: box.left, y, copies, term: visitor.term, width: BUBBLE_WIDTH, isLarge, tail };
+  return { visitor, box, feet, scale, facing, nameAt, bubble: placed };
+}
+
+/**
+ * Is a client's count too high for the strip above the floor?
+ * @param {Visitor} visitor
+ * @param {number} width of the stage
+ */
+function hasHighCount(visitor, width) {
+  const [{ bubble }] = standsInStrips([visitor], width, 0);
+  return bubble !== undefined && bubbleHeight(bubble.copies, bubble.width, false) > STRIP_HEIGHT + 22;
+}
+
+/**
+ * @param {Visitor} visitor
+ * @param {{left: number, right: number, top: number}} room
+ * @returns {Stand}
+ */
+function standInStrip(visitor, { left, right, top }) {
+  const copies = countOf(visitor);
+  const width = right - left - FIGURE_WIDTH;
+  const countHeight = copies ? bubbleHeight(copies, width, false) : 0;
+  const feet = { x: left + 34, y: top + STRIP_HEIGHT - 8 };
+  const figureRight = copies ? left + FIGURE_WIDTH - TAIL_LENGTH : Math.min(right, left + 240);
+  const box = { left, right: figureRight, top, bottom: top + Math.max(STRIP_HEIGHT, countHeight + GAP) };
+  /** @type {Stand["nameAt"]} */
+  const nameAt = { x: feet.x + 30, y: feet.y - 6, room: figureRight - feet.x - 22, anchor: "start", isStacked: true };
+  const stand = { visitor, box, feet, scale: 0.7, facing: 1, nameAt };
+  if (!copies) return stand;
+  const y = top + Math.max(0, (STRIP_HEIGHT - countHeight) / 2 - 4);
+  const tail = { x: 0, y: 24, turn: 180 };
+  return { ...stand, bubble: { x: right - width, y, copies, term: visitor.term, width, isLarge: false, tail } };
+}
