@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 
 from raft_lab import Cluster
+from raft_lab.sim import scenarios
 from raft_lab.view.lab import Lab, frames, requests
 from view.lab_page import LabPage
 
@@ -126,7 +127,8 @@ def test_running_until_something_is_so_asks_the_kernel_once(lab: LabPage, goal: 
 def test_the_lanes_show_who_led_and_when(lab: LabPage) -> None:
     cluster = elected()
     show(lab, cluster)
-    lanes = lab.page.locator(".rl-track .rl-lane-leader").get_attribute("d")
+    lab.button("More about the timeline").click()
+    lanes = lab.page.locator(".rl-lane-leader").get_attribute("d")
     spans = re.findall(r"M([\d.]+) ([\d.]+)H([\d.]+)", lanes)
     assert len(spans) == 2
     assert spans[0][1] != spans[1][1], "another server, another lane"
@@ -179,6 +181,22 @@ def test_two_branches_are_compared_from_where_they_part_to_their_ends(lab: LabPa
     assert ["S1 role", "follower", "candidate"] in rows
     assert ["S2 voted for", "nobody", "S1"] in rows
     assert not any(row[0].endswith(" log") for row in rows), "the logs are alike"
+
+
+def test_logs_that_differ_only_long_before_their_ends_are_told_apart(lab: LabPage) -> None:
+    cluster = scenarios.led(3)
+    fork = cluster.now
+    tips = []
+    for first in ("set x a", "set x b"):
+        cluster.goto(fork)
+        for command in (first, *["set y 1"] * 9):
+            cluster.propose(command)
+        tips.append(cluster.now.id)
+    show(lab, cluster)
+    lab.button("More about the timeline").click()
+    lab.page.get_by_label("Compare with").select_option(str(tips[0]))
+    logs = lab.page.locator(".rl-compare tr", has_text="S1 log").locator("td").all_inner_texts()
+    assert [log.split(",")[0] for log in logs] == ["from index 2: set x b (1)", "from index 2: set x a (1)"]
 
 
 def test_a_paused_leader_is_called_so_and_its_menu_wakes_it(lab: LabPage) -> None:
@@ -438,7 +456,6 @@ def test_an_exported_page_plays_scrubs_and_compares_without_network_or_kernel(of
     lab = offline.locator(".raft-lab[data-step]")
     assert lab.get_attribute("data-step") == "0"
     assert "This is a recording" in offline.locator(".rl-silent").inner_text()
-    offline.get_by_label("Speed").select_option("8")
     offline.get_by_role("button", name="Play", exact=True).click()
     offline.locator(f'.raft-lab[data-step="{end.id}"]').wait_for()
     offline.get_by_label("Step on this branch").fill("1")
@@ -450,14 +467,15 @@ def test_an_exported_page_plays_scrubs_and_compares_without_network_or_kernel(of
         assert offline.get_by_role("button", name=button, exact=True).get_attribute("aria-disabled") == "true"
 
 
-def test_at_the_end_of_an_exported_page_play_starts_the_run_again(offline: Any, tmp_path: Path) -> None:
+@pytest.mark.parametrize("button", ["Play", "Watch again"])
+def test_at_the_end_of_an_exported_page_the_run_starts_again(offline: Any, tmp_path: Path, button: str) -> None:
     cluster = elected()
     offline.clock.install(time=0)
     offline.goto(cluster.lab().save_html(tmp_path / "run.html").as_uri())
     offline.locator(f'.raft-lab[data-step="{cluster.now.id}"]').wait_for()
     offline.clock.pause_at(3600)
 
-    offline.get_by_role("button", name="Play", exact=True).click()
+    offline.get_by_role("button", name=button, exact=True).click()
     assert offline.locator(".raft-lab[data-step]").get_attribute("data-step") == "0"
 
     offline.clock.resume()

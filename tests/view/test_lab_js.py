@@ -152,14 +152,10 @@ def test_the_words_at_a_candidate_do_not_overlap(lab: LabPage) -> None:
 
 
 def test_scrubbing_says_in_words_where_one_is(lab: LabPage) -> None:
-    toy = sample_tapes.election()
-    lab.show(toy)
+    lab.show(sample_tapes.election())
     lab.page.get_by_label("Step on this branch").fill("1")
     assert lab.step == 1
-    assert (
-        lab.page.get_by_label("Step on this branch").get_attribute("aria-valuetext")
-        == f"step 1, 153.2 ms: {toy.steps[1]['sentence']}"
-    )
+    assert lab.page.get_by_label("Step on this branch").get_attribute("aria-valuetext") == "step 1, 153.2 ms"
 
 
 def test_branches_are_kept_and_can_be_changed(lab: LabPage) -> None:
@@ -447,6 +443,15 @@ def test_a_partition_is_drawn_by_clicking_servers(lab: LabPage) -> None:
     ]
 
 
+def test_the_hint_for_a_partition_names_only_servers_that_exist_at_this_step(lab: LabPage) -> None:
+    lab.show(sample_tapes.booted())
+    lab.button("Partition…").click()
+    for name in ("S1", "S6"):
+        lab.server(name).press("Enter")
+    lab.button("Back").click()
+    assert lab.text(".rl-hint") == "S1 on one side, all others on the other side."
+
+
 def test_proposals_go_to_the_leader_and_count_on(lab: LabPage) -> None:
     lab.show(sample_tapes.elected())
     lab.page.get_by_label("Command to propose").press("Enter")
@@ -673,21 +678,18 @@ def test_a_crash_is_not_told_as_a_commit_that_was_undone(lab: LabPage) -> None:
 
 
 @pytest.mark.parametrize("width", [1150, 620])
-def test_words_of_any_length_are_whole_and_move_no_button(lab: LabPage, width: int) -> None:
+def test_words_of_any_length_can_be_read_and_move_nothing(lab: LabPage, width: int) -> None:
     toy = sample_tapes.election()
     toy.steps[2]["sentence"] *= 12
     toy.steps[3]["sentence"] = "Short."
     lab.show(toy, cursor=0, width=width)
-    places = """() => [".rl-transport", ".rl-views", ".rl-said"].map((one) => {
-      const { y, bottom } = document.querySelector(one).getBoundingClientRect(); return { y, bottom }; })"""
     seen = []
     for _ in range(4):
         lab.button("Forward").click()
-        seen.append(lab.page.evaluate(places))
-        assert lab.page.locator(".rl-said").evaluate("(said) => said.scrollHeight <= said.clientHeight")
-    assert len({buttons["y"] for buttons, _, _ in seen}) == 1
-    assert all(logs["y"] >= words["bottom"] for _, logs, words in seen)
-    assert seen[1][1] == seen[2][1] == seen[3][1]  # a short text does not pull the logs up again
+        seen.append([lab.page.locator(part).bounding_box()["y"] for part in (".rl-transport", ".rl-views")])
+        is_whole_or_scrolls = "(words) => words.scrollHeight <= words.clientHeight || words.tabIndex === 0"
+        assert lab.page.locator(".rl-caption").evaluate(is_whole_or_scrolls)
+    assert all(places == seen[0] for places in seen)
 
 
 def test_two_views_show_one_model(lab: LabPage) -> None:
@@ -717,7 +719,7 @@ def test_the_lab_keeps_its_styles_in_a_shadow_root(lab: LabPage) -> None:
     there = lab.page.locator(".raft-lab").nth(1)
     assert there.evaluate("lab => [lab.getRootNode() instanceof ShadowRoot, getComputedStyle(lab).borderRadius]") == [
         True,
-        "10px",
+        "14px",
     ]
 
 

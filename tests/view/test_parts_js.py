@@ -36,7 +36,7 @@ OVERLAPS = """() => {
 def test_a_lab_with_the_ring_only_has_at_most_ten_controls(lab: LabPage) -> None:
     lab.show(Recorded(Cluster(5, seed=7)), options={"show": chosen_parts("ring")})
     assert lab.page.evaluate(CONTROLS) == [
-        *("Back", "Play", "Step", "Next event", "More"),
+        *("Step on this branch", "Back", "Play", "Step", "More"),
         *(f"S{number}, follower" for number in range(1, 6)),
     ]
 
@@ -69,8 +69,35 @@ def test_a_notebook_names_the_parts_that_it_needs(lab: LabPage) -> None:
     lab.show(sample_tapes.elected(), options={"show": chosen_parts(["logs", "members"])})
     assert lab.page.locator(".rl-ledger").is_visible()
     assert lab.button("Members…").is_visible()
-    assert lab.page.locator(".rl-scrubber").is_hidden()
+    assert lab.page.locator(".rl-toolbar").is_hidden()
     assert not lab.page.get_by_role("tab").count()  # one view needs no tabs
+
+
+@pytest.mark.parametrize(
+    ("part", "selector"),
+    [
+        ("clock", ".rl-when"),
+        ("speed", "[aria-label=Speed]"),
+        ("next-event", "text=Next event"),
+        ("explanation", ".rl-sentence"),
+        ("invariants", ".rl-invariants-summary"),
+        ("timeline", ".rl-branch"),
+    ],
+)
+def test_a_task_asks_for_what_is_otherwise_behind_more(lab: LabPage, part: str, selector: str) -> None:
+    for show in (None, part):
+        lab.show(sample_tapes.branches(), options={"show": chosen_parts(show)})
+        assert lab.page.locator(selector).is_visible() == (show == part)
+
+
+def test_a_button_moves_the_logs_to_the_stage_and_back(lab: LabPage) -> None:
+    lab.show(Recorded(scenarios.figure_8_with_orders()), options={"show": chosen_parts(None)})
+    lab.button("Large logs").click()
+    logs, stage = (lab.page.locator(selector).bounding_box() for selector in (".rl-large-logs", ".rl-stage-box"))
+    assert logs["x"] + logs["width"] <= stage["x"]
+    assert stage["width"] == 340
+    lab.button("Large logs").click()
+    assert lab.page.locator(".rl-large-logs").is_hidden()
 
 
 def test_two_views_have_tabs(lab: LabPage) -> None:
@@ -95,7 +122,8 @@ def test_the_usual_lab_leaves_room_for_the_text_around_it(lab: LabPage, width: i
 
 def test_a_broken_invariant_is_reported_in_every_lab(lab: LabPage) -> None:
     lab.show(sample_tapes.broken(), options={"show": chosen_parts("ring")})
-    assert "S1 and S3 both lead term 1." in lab.text(".rl-chip[data-broken]")
+    assert "S1 and S3 both lead term 1." in lab.text(".rl-why")
+    assert lab.page.get_attribute(".raft-lab", "data-disaster")
 
 
 def test_an_answer_is_explained_in_the_lab_and_its_run_is_played_there(lab: LabPage) -> None:

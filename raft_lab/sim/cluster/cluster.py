@@ -132,24 +132,31 @@ class Cluster(Requests, Faults, Saving):
         Clicks in the lab and calls in other cells drive the same cluster.
 
         Args:
-            title: a line above the picture.
+            title: a quiet line above each step's headline.
             speed: the initial speed of Play, from 0.25 to 8.
             ask: a question to answer in the lab: "which server wins?", "will this commit?", "which entries are
                 overwritten?", or a `Question`.
             show: the parts to open with. The button "More" shows the others. Give one name or a list:
 
                 - "logs": the logs of all servers
+                - "large-logs": the logs at full size, in place of the network
+                - "progress": what the leader knows about each log: next_index and match_index
                 - "space-time": who sent what to whom, over time
                 - "fields": all fields of all servers
                 - "store": the keys and values of an etcd-style store
-                - "commands": the field that sends a command to the leader
+                - "commands": the form that sends a command or an order to the leader
                 - "network": partitions, and the menus of messages and links
                 - "members": the button that adds, promotes and removes members
                 - "events": the list of everything that can happen now
-                - "timeline": the run so far, with all its branches
+                - "explanation": each step in full, with its rule, its Python code and what it changed
+                - "invariants": which invariants hold, and which are broken
+                - "next-event": the button that runs to the next election, commit or crash
+                - "clock": the number of the step, and the cluster's time
+                - "speed": the menu that sets the speed of Play
+                - "timeline": the clock, the speed, and the buttons that switch between branches
                 - "ring" for none of these, or "everything" for all
 
-                By default, it opens with "logs", "commands", "network" and "timeline".
+                By default, it opens with "logs", "commands" and "network".
             play: whether the run starts when the lab opens, and plays until a server becomes leader, crashes or
                 commits.
             goal: something to achieve, as a function of the cluster. It returns whether the goal is reached, or a

@@ -5,8 +5,8 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 
 PARTS: dict[str, str] = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
-"""What a lab can show in addition to the ring, the explanation and its buttons."""
-USUAL = ("logs", "commands", "network", "timeline")
+"""What a lab can show in addition to the stage and the band below it."""
+USUAL = ("logs", "commands", "network")
 EVERYTHING = "everything"
 RING = "ring"
 
@@ -21,4 +21,4 @@ def chosen_parts(show: str | Iterable[str] | None) -> list[str]:
     for name in names:
         if name not in (*PARTS, RING, EVERYTHING):
             raise ValueError(f"a lab has no part {name!r}; its parts are {', '.join((RING, *PARTS, EVERYTHING))}")
-    return [name for name in names if name != RING]  # a lab always shows the ring
+    return [name for name in names if name != RING]  # a lab always shows its servers

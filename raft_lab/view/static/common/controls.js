@@ -1,9 +1,11 @@
 /** Small pieces of markup that several widgets use. */
 
 import { markup } from "./dom.js";
+import { hueOf } from "./theme.js";
 
 /** A text between asterisks. It neither begins nor ends with a space, so that "2 * 3 * 4" stays as it is. */
 const EMPHASIS = /(?<!\w)\*([^\s*](?:[^*]*[^\s*])?)\*(?!\w)/;
+const TERM = /\b([Tt]erm \d+)\b/;
 
 /**
  * Describe a drop-down menu.
@@ -28,5 +30,18 @@ export function emphasised(text) {
   return text.split(EMPHASIS).map((piece, position) => {
     const wasBetweenAsterisks = position % 2 === 1;
     return wasBetweenAsterisks ? markup`<em>${piece}</em>` : piece;
+  });
+}
+
+/**
+ * Describe a text in which each "term 3" is a chip in that term's colour.
+ * @param {string} text
+ */
+export function withTermChips(text) {
+  return text.split(TERM).map((piece, position) => {
+    const isTerm = position % 2 === 1;
+    if (!isTerm) return piece;
+    const [, term] = piece.split(" ");
+    return markup`<span class="rl-term" data-hue=${hueOf(Number(term))}>${piece}</span>`;
   });
 }

@@ -64,6 +64,8 @@ function actionsIn(frame, subject, command) {
       return messageActions(frame, subject.id);
     case "link":
       return [...cutActions(frame, subject.a, subject.b), ...latencyActions(frame, subject.a, subject.b)];
+    case "client":
+      return []; // a customer's orders come from `OrderForm`
   }
 }
 

@@ -1,18 +1,21 @@
 /**
- * The controls for the whole cluster: propose to the leader, draw a partition, heal all links, change the members. The
- * other parts of the lab perform their actions through this one, because it knows the command that "Propose" sends.
+ * The controls for the whole cluster: order or propose, draw a partition, heal all links, change the members. The other
+ * parts of the lab perform their actions through this one, because it knows what the user has typed.
  */
 
 import { fill, make, markup } from "../common/dom.js";
 import { leaderOf } from "../run/cluster.js";
 import { canReconfigure } from "./actions.js";
 import { Members } from "./members.js";
+import { OrderForm } from "./orders.js";
 import { Partition } from "./partition.js";
 
 const NO_LEADER = "There is no leader now. To send a command to another server, open its menu.";
 
 export class ClusterControls {
   element = make("div", { class: "rl-faults", role: "group", "aria-label": "Actions on the whole cluster" });
+  /** Where an open form is shown. */
+  formElement = make("div", { class: "rl-form" });
   /**
    * The form for which the user is choosing servers, if one is open.
    * @type {ServerForm | null}
@@ -29,13 +32,14 @@ export class ClusterControls {
   /**
    * @param {Session} session
    * @param {Parts} parts
-   * @param {(servers: Set<string> | null) => void} markServers shows on the ring which servers were chosen; null ends
+   * @param {(servers: Set<string> | null) => void} markServers shows on the stage which servers were chosen; null ends
    *   the choice
    */
   constructor(session, parts, markServers) {
     this.session = session;
     this.parts = parts;
     this.markServers = markServers;
+    this.orders = new OrderForm(session, (call) => this.perform(call));
   }
 
   /** Return the command that "Propose" sends. */
@@ -56,6 +60,16 @@ export class ClusterControls {
   }
 
   /**
+   * Cut the cable between the only two servers, or mend it if it is cut.
+   * @param {string} a
+   * @param {string} b
+   */
+  cutOrMend(a, b) {
+    const hasCuts = Object.keys(this.session.frame.cuts).length > 0;
+    this.perform(hasCuts ? { verb: "heal", args: [] } : { verb: "partition", args: [[a], [b]] });
+  }
+
+  /**
    * Pass a click on a server to the open form.
    * @param {string} id
    * @returns {boolean} false if no form is open
@@ -73,7 +87,7 @@ export class ClusterControls {
    */
   cancel() {
     /** @type {HTMLElement | null} */
-    const opener = this.element.querySelector("[aria-pressed=true]");
+    const opener = this.element.querySelector(".rl-form-button[aria-pressed=true]");
     if (!opener) return false;
     opener.click();
     opener.focus();
@@ -85,12 +99,16 @@ export class ClusterControls {
     const { frame, isReadOnly } = this.session;
     if (isReadOnly) this.#form = null;
     const form = this.#form;
+    const hasOrderForm = parts.has("commands") && frame.shop !== undefined;
+    const hasCommandField = hasOrderForm ? parts.showsAll : parts.has("commands");
     fill(this.element)`
-      ${parts.has("commands") && this.#proposePart()}
+      ${hasOrderForm && this.orders.describe()}
+      ${hasCommandField && this.#proposePart()}
       ${parts.has("network") && this.#formButton("Partition…", Partition)}
       ${parts.has("members") && canReconfigure(frame) && this.#formButton("Members…", Members)}
       ${parts.has("network") && this.#healButton()}
-      ${form && this.#formPart(form)}`;
+      ${parts.has("logs") && parts.largeLogsButton()}`;
+    fill(this.formElement)`${form && this.#formPart(form)}`;
     this.markServers(form ? form.markedServers(frame) : null);
   }
 
@@ -137,7 +155,7 @@ export class ClusterControls {
     const hasCuts = Object.keys(frame.cuts).length > 0;
     const hint = hasCuts ? "Make all links work again." : "No link is cut.";
     return markup`
-      <button class="rl-button" data-idle=${!hasCuts} aria-disabled=${!hasCuts || isReadOnly}
+      <button class="rl-button" aria-disabled=${!hasCuts || isReadOnly}
         title=${readOnlyReason || hint} click=${() => this.perform({ verb: "heal", args: [] })}>Heal all</button>`;
   }
 
@@ -151,8 +169,8 @@ export class ClusterControls {
     const isOpen = this.#form instanceof Form;
     const toggle = () => this.#showForm(isOpen ? null : new Form());
     return markup`
-      <button class="rl-button" aria-pressed="${isOpen}" aria-disabled=${isReadOnly} title=${readOnlyReason || null}
-        click=${toggle}>${label}</button>`;
+      <button class="rl-button rl-form-button" aria-pressed="${isOpen}" aria-disabled=${isReadOnly}
+        title=${readOnlyReason || null} click=${toggle}>${label}</button>`;
   }
 
   /** @param {ServerForm} form */

@@ -13,6 +13,7 @@ export class Invariants {
   }
 
   update() {
+    if (this.session.guide.isOpen) return fill(this.element)``; // the list could give the answer away
     const reasons = this.session.frame.invariants;
     const names = Object.keys(reasons);
     const broken = names.filter((name) => reasons[name]);

@@ -1,6 +1,6 @@
 /** The lab: builds all parts, shows the session's current step in them, and handles clicks and keys. */
 
-import { fill, make, setData, setVisible } from "../common/dom.js";
+import { make, setData } from "../common/dom.js";
 import { handleShortcuts } from "../common/keyboard.js";
 import { isDisconnected, listenTo } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
@@ -11,13 +11,16 @@ import { changedFieldsOf, changesBetween } from "../run/changes.js";
 import { sessionOf } from "../run/session.js";
 import { NO_STEP } from "../run/tape.js";
 import { momentOf, Stage } from "../stage/stage.js";
-import { TAB_NAMES, Tabs } from "../tabs/tabs.js";
+import { Tabs } from "../tabs/tabs.js";
+import { Alarm } from "./alarm.js";
+import { Caption } from "./caption.js";
 import { ClusterControls } from "./cluster_controls.js";
 import { codeDrawer } from "./code.js";
 import { Drawer } from "./drawer.js";
 import { EventList } from "./event_list.js";
 import { Highlight } from "./highlight.js";
 import { Invariants } from "./invariants.js";
+import { Layout } from "./layout.js";
 import { legendPart } from "./legend.js";
 import { Menu } from "./menu.js";
 import { Parts } from "./parts.js";
@@ -25,7 +28,7 @@ import { Prediction } from "./prediction.js";
 import { rulesDrawer } from "./rules.js";
 import { Sentence } from "./sentence.js";
 import { shareDrawer } from "./share.js";
-import { showGoal, showQuestion } from "./tasks.js";
+import { showGoal } from "./tasks.js";
 import { FULL_UNFOLDING_MS, Unfolding } from "./unfolding.js";
 
 // `packed` in `assets.py` appends a line that calls `make`, so this script must import that function.
@@ -40,10 +43,9 @@ const SETTLE_MS = 600;
 const TALL_OUTPUT_FRACTION = 0.8;
 const FOCUSABLE = "button, input, select, summary, [tabindex]:not(.raft-lab)";
 
-class Lab {
+export class Lab {
   root = make("div", { class: "raft-lab", tabindex: "-1", role: "region", "aria-label": "Raft lab" });
-  #goal = make("section", { class: "rl-ask rl-goal", "aria-label": "Task" });
-  #question = make("div", { class: "rl-question" });
+  #alarm = new Alarm(() => this.#paintBand());
   #unfolding = new Unfolding();
   #highlight = new Highlight(this.root);
   /** The step that the pictures show. While a step unfolds, this is still the one before it. */
@@ -77,19 +79,23 @@ class Lab {
     this.session = session;
     this.parts = parts;
 
-    this.stage = new Stage((subject, anchor) => this.#onSubjectClicked(subject, anchor));
-    this.sentence = new Sentence();
-    this.tabs = new Tabs(session, parts);
+    /** @type {(target: Target, anchor: HTMLElement | SVGElement) => void} */
+    const onClick = (target, anchor) => this.#onClicked(target, anchor);
+    this.stage = new Stage(onClick);
+    this.caption = new Caption(session);
+    this.sentence = new Sentence(parts);
+    this.tabs = new Tabs(session, parts, onClick);
     this.controls = new ClusterControls(session, parts, (servers) => this.stage.mark(servers));
-    this.events = new EventList(session, this.controls, (subject, anchor) => this.#onSubjectClicked(subject, anchor));
+    this.events = new EventList(session, this.controls, onClick);
     this.transport = new Transport(session, parts, () => this.#finishAnimation());
     this.invariants = new Invariants(session);
     this.menu = new Menu(session, parts, this.controls);
     this.prediction = new Prediction(session);
     /** @type {Drawer[]} */
     this.drawers = this.#createDrawers();
+    /** @type {Layout} */
+    this.layout = new Layout(this);
 
-    this.#assemble();
     this.#listenToUser();
     container.append(this.root);
     this.#connect();
@@ -101,6 +107,8 @@ class Lab {
     for (const cleanUp of this.#cleanUps) cleanUp();
     this.session.detach(this.model);
     this.#unfolding.cancel();
+    this.#alarm.cancel();
+    this.caption.close();
     this.root.remove();
   }
 
@@ -114,21 +122,6 @@ class Lab {
       new Drawer("rl-legend", () => "How to read this", legendPart),
     ];
     return session.rules.length ? [rulesDrawer(session, this.controls), ...drawers] : drawers;
-  }
-
-  /** Put the elements of all parts together. */
-  #assemble() {
-    const body = make("div", { class: "rl-body" });
-    fill(body)`
-      ${this.transport.element}
-      ${this.sentence.element}
-      <div class="rl-tasks">${this.prediction.element}${this.#goal}${this.#question}</div>
-      <div class="rl-stage-box">${this.stage.element}</div>
-      <div class="rl-side">${this.tabs.element}${this.controls.element}</div>
-      ${this.events.element}
-      <footer class="rl-foot">${this.invariants.element}${this.drawers.map(({ element }) => element)}</footer>`;
-    const placeholder = make("p", { class: "rl-quiet rl-waiting" }, "Waiting for the cluster…");
-    this.root.append(placeholder, body, this.menu.element);
   }
 
   #listenToUser() {
@@ -145,12 +138,8 @@ class Lab {
   /** Show what the model and the session have now, and follow their changes. */
   #connect() {
     const { model, session } = this;
-    const updateQuestion = () => {
-      const question = model.get("options")?.ask;
-      this.prediction.ask(question);
-      showQuestion(this.#question, session, question);
-    };
-    const updateGoal = () => showGoal(this.#goal, model.get("progress"));
+    const updateQuestion = () => this.prediction.ask(model.get("options")?.ask);
+    const updateGoal = () => showGoal(this.layout.goal, model.get("progress"));
     updateQuestion();
     updateGoal();
     this.#cleanUps = [
@@ -158,6 +147,7 @@ class Lab {
       this.stage.close,
       this.tabs.close,
       this.transport.close,
+      this.transport.toolbar.close,
       listenTo(model, { "change:options": updateQuestion, "change:progress": updateGoal }),
       session.listen((news) => this.#onNews(news)),
     ];
@@ -189,22 +179,11 @@ class Lab {
       observer.disconnect();
       setTimeout(() => this.session.playIntroduction(firstStep), SETTLE_MS);
     }, { threshold: VISIBLE_FRACTION });
-    observer.observe(this.stage.element);
+    observer.observe(this.layout.picture);
   }
 
-  /** Show the chosen parts, and leave out the others. The style sheet chooses a layout by the data attributes. */
   #arrangeParts() {
-    const { parts } = this;
-    const hasTabs = parts.has(...TAB_NAMES);
-    const hasSideColumn = hasTabs || parts.has("commands", "network", "members");
-    const layoutWithoutSideColumn = parts.has("timeline") ? "timeline" : "ring";
-    setVisible(this.events.element, parts.has("events"));
-    setData(this.root, { // false removes an attribute
-      bare: hasSideColumn ? false : layoutWithoutSideColumn,
-      views: hasTabs ? false : "none",
-      open: parts.showsAll,
-    });
-    this.stage.setNetworkClickable(parts.has("network"));
+    this.layout.arrange();
     this.#repaint();
   }
 
@@ -300,7 +279,9 @@ class Lab {
    * @returns {boolean} whether there was one
    */
   #finishAnimation() {
-    if (!this.#unfolding.finish()) return false;
+    const wasUnfolding = this.#unfolding.finish();
+    const wasStill = this.#alarm.finish();
+    if (!wasUnfolding && !wasStill) return false;
     this.stage.finish();
     return true;
   }
@@ -319,6 +300,8 @@ class Lab {
     this.#changes = before ? changesBetween(before, frame) : undefined;
     const changed = changedFieldsOf(this.#changes ?? {});
 
+    this.#alarm.update(tape, cursor, animate);
+    this.layout.update(frame);
     this.stage.show({ ...momentOf(tape, cursor), focus }, { animate, replyDelayMs });
     this.tabs.update(frame, before, changed);
     this.controls.update();
@@ -330,20 +313,34 @@ class Lab {
 
   #paintExplanation() {
     setData(this.root, { step: this.#shownStep });
-    this.sentence.update(this.session, this.#changes);
-    this.invariants.update();
+    this.#paintBand();
+    this.sentence.update(this.session.tape.step(this.#shownStep), this.#changes);
+    if (this.parts.has("invariants")) this.invariants.update();
     this.prediction.update();
+  }
+
+  #paintBand() {
+    const { disaster, isAnnouncing } = this.#alarm;
+    setData(this.root, { disaster: disaster !== undefined });
+    this.caption.update(this.#shownStep, this.#alarm);
+    this.transport.showDisaster(isAnnouncing);
   }
 
   // Clicks and keys
 
   /**
-   * Open the menu of a server, message or link. A click on a server goes to an open form or question instead, if there
-   * is one.
-   * @param {Subject} subject
+   * Cut or mend the cable, or open the menu of what was clicked. A click on a server goes to an open form or question
+   * instead, if there is one.
+   * @param {Target} subject
    * @param {HTMLElement | SVGElement} anchor
    */
-  #onSubjectClicked(subject, anchor) {
+  #onClicked(subject, anchor) {
+    if (subject.kind === "scissors") {
+      const { a, b } = subject;
+      if (this.session.isReadOnly) this.menu.open({ kind: "link", a, b }, anchor); // it says why nothing can be cut
+      else this.controls.cutOrMend(a, b);
+      return;
+    }
     if (subject.kind === "server") {
       if (this.controls.chooseServer(subject.id)) return;
       if (this.prediction.choose(subject.id)) return;

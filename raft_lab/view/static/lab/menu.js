@@ -1,4 +1,4 @@
-/** The menu of a server, message or link: what can happen to it now, and its details. */
+/** The menu of a server, client, message or link: what can happen to it now, and its details. */
 
 import { fill, make, markup, setAttribute } from "../common/dom.js";
 import { consume } from "../common/keyboard.js";
@@ -11,7 +11,7 @@ import { actionsFor } from "./actions.js";
 
 /** The actions in a short menu. The others appear after a click on "More". */
 const MAIN_VERBS = new Set([
-  ...["timeout", "propose", "crash", "restart", "wipe", "wake"],
+  ...["order", "timeout", "crash", "restart", "wipe", "wake"],
   ...["deliver", "drop", "duplicate", "hold", "release"],
   ...["cut", "mend"],
 ]);
@@ -68,7 +68,8 @@ export class Menu {
     setAttribute(anchor, "aria-expanded", "true");
     this.update();
 
-    const showsDetails = parts.showsAll || (subject.kind === "message" && parts.has(...TAB_NAMES));
+    const hasOnlyFacts = subject.kind === "client" && this.#items().length === 0;
+    const showsDetails = parts.showsAll || hasOnlyFacts || (subject.kind === "message" && parts.has(...TAB_NAMES));
     this.element.querySelector("details")?.toggleAttribute("open", showsDetails);
     this.#placeBesideAnchor();
     const firstControl = this.#items()[0] ?? this.element.querySelector("summary");
@@ -92,18 +93,23 @@ export class Menu {
     if (!exists(subject, frame)) return this.close({ restoreFocus: true });
 
     const title = titleOf(subject, frame);
-    const possible = actionsFor(this.session, subject, this.controls.command()).filter(({ refusal }) => !refusal);
-    const shown = this.#showsAllActions ? possible : possible.filter(({ verb }) => MAIN_VERBS.has(verb));
+    const orders = this.controls.orders.actionsFor(subject);
+    const actions = [...orders, ...actionsFor(this.session, subject, this.controls.command())];
+    const possible = actions.filter(({ refusal }) => !refusal);
+    const shown = this.#showsAllActions ? possible : possible.filter((action) => isMainAction(action, frame));
+    const isTerminal = subject.kind === "client" && orders.length === 0;
     const hasMore = shown.length < possible.length;
     const facts = factsOf(subject, frame).map(({ label, text }) =>
       markup`<li><span>${label}</span><span>${text.replaceAll("\n", ", ")}</span></li>`
     );
     fill(this.element)`
       <h3 class="rl-menu-title">${title}</h3>
-      <div role="menu" class="rl-menu-list" aria-label="${title}: possible actions">
+      <div role="menu" class="rl-menu-list" aria-label="${title}: possible actions" hidden=${!possible.length}>
         ${shown.map((action) => this.#actionItem(action))}${hasMore && this.#moreItem()}
       </div>
-      <p class="rl-quiet" hidden=${possible.length > 0}>${readOnlyReason || "No action is possible here now."}</p>
+      <p class="rl-quiet" hidden=${possible.length > 0 || isTerminal}>
+        ${readOnlyReason || "No action is possible here now."}
+      </p>
       <details hidden=${!facts.length}>
         <summary>Details</summary>
         <ul class="rl-facts">${facts}</ul>
@@ -135,25 +141,28 @@ export class Menu {
   }
 
   /**
-   * Place the menu to the right of its anchor. If it would then reach beyond the picture and cover the words there,
-   * place it to the left, if there is room.
+   * Place the menu beside its anchor, on the side that is nearer to the lab's edge, so that it covers little of the
+   * stage. If there is room on neither side, place it below or above.
    */
   #placeBesideAnchor() {
     const anchor = this.#anchor;
     const root = this.element.parentElement;
     if (!anchor || !root) return;
     const lab = root.getBoundingClientRect();
-    const picture = (anchor.closest(".rl-ring-box") ?? root).getBoundingClientRect();
-    const shape = (anchor.querySelector(".rl-shape, .rl-hit, .rl-link-line") ?? anchor).getBoundingClientRect();
+    const shape = (anchor.querySelector(".rl-hit, .rl-link-line") ?? anchor).getBoundingClientRect();
     const menu = this.element.getBoundingClientRect();
 
     const keptFree = rangeToKeepFree(shape, this.#subject);
     const onRight = keptFree.right - lab.left;
     const onLeft = keptFree.left - lab.left - menu.width;
-    const fitsOnRight = keptFree.right + menu.width <= picture.right;
-    const fitsOnLeft = onLeft >= 0;
-    const left = fitsOnLeft && !fitsOnRight ? onLeft : onRight;
-    const top = shape.top + shape.height / 2 - lab.top - TOP_ABOVE_ANCHOR;
+    const middle = shape.left + shape.width / 2 - lab.left;
+    const sides = middle < lab.width / 2 ? [onLeft, onRight] : [onRight, onLeft];
+    const side = sides.find((x) => x >= MARGIN && x + menu.width <= lab.width - MARGIN);
+    const below = shape.bottom + GAP_TO_LINK - lab.top;
+    const above = shape.top - GAP_TO_LINK - lab.top - menu.height;
+    const belowOrAbove = below + menu.height <= lab.height - MARGIN ? below : above;
+    const left = side ?? middle - menu.width / 2;
+    const top = side === undefined ? belowOrAbove : shape.top + shape.height / 2 - lab.top - TOP_ABOVE_ANCHOR;
     this.element.style.left = `${clamp(left, MARGIN, lab.width - menu.width - MARGIN)}px`;
     this.element.style.top = `${clamp(top, MARGIN, lab.height - menu.height - MARGIN)}px`;
   }
@@ -184,6 +193,15 @@ export class Menu {
 }
 
 /**
+ * Does an action belong in a short menu? In the shop, orders take the place of plain commands.
+ * @param {Action} action
+ * @param {Frame} frame
+ */
+function isMainAction({ verb }, { shop }) {
+  return verb === "propose" ? shop === undefined : MAIN_VERBS.has(verb);
+}
+
+/**
  * Return the horizontal range that the menu must not cover. A link is long, so only its middle stays free.
  * @param {DOMRect} shape
  * @param {Subject | undefined} subject
@@ -201,6 +219,7 @@ function rangeToKeepFree(shape, subject) {
 function exists(subject, frame) {
   if (subject.kind === "server") return subject.id in frame.servers;
   if (subject.kind === "message") return subject.id in frame.messages;
+  if (subject.kind === "client") return subject.id in (frame.clients ?? {});
   return true;
 }
 
@@ -210,6 +229,7 @@ function exists(subject, frame) {
  */
 function titleOf(subject, frame) {
   if (subject.kind === "server") return `${subject.id}, ${roleWords(frame, subject.id)}`;
+  if (subject.kind === "client") return subject.id;
   if (subject.kind === "link") return `Link ${subject.a} – ${subject.b}`;
   const { kind, src, dst } = frame.messages[subject.id];
   return `${kind} ${src} → ${dst}`;
@@ -223,7 +243,21 @@ function titleOf(subject, frame) {
 function factsOf(subject, frame) {
   if (subject.kind === "server") return serverFacts(frame, subject.id);
   if (subject.kind === "message") return messageFacts(frame.messages[subject.id]);
+  if (subject.kind === "client" && frame.clients) return clientFacts(frame.clients[subject.id]);
   return [];
+}
+
+/**
+ * @param {Client} client
+ * @returns {Fact[]}
+ */
+function clientFacts({ request, server, index, term, answer, tickets }) {
+  if (!server) return [];
+  const facts = [{ label: "request", text: request }, { label: "sent to", text: server }];
+  if (index > 0) facts.push({ label: "log entry", text: term > 0 ? `${index}, in term ${term}` : String(index) });
+  facts.push({ label: "answer", text: answer || "none" });
+  if (tickets.length) facts.push({ label: "tickets", text: tickets.map((seat) => `seat ${seat}`).join(", ") });
+  return facts;
 }
 
 /**

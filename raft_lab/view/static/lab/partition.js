@@ -46,13 +46,14 @@ export class Partition {
       host.perform({ verb: "partition", args: [oneSide, otherSide] });
     };
     return markup`
-      <span class="rl-hint">${this.#hint()}</span>
+      <span class="rl-hint">${hintText(oneSide)}</span>
       <button class="rl-button" aria-disabled=${!leader} click=${isolateLeader}>Leader alone</button>
       <button class="rl-button rl-primary" aria-disabled=${!hasTwoSides} click=${apply}>Apply</button>`;
   }
+}
 
-  #hint() {
-    if (!this.#chosen.size) return "Click the servers that should be on one side.";
-    return `${[...this.#chosen].join(", ")} on one side, all others on the other side.`;
-  }
+/** @param {string[]} oneSide the chosen servers that exist at this step */
+function hintText(oneSide) {
+  if (!oneSide.length) return "Click the servers that should be on one side.";
+  return `${oneSide.join(", ")} on one side, all others on the other side.`;
 }

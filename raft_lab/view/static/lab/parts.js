@@ -4,8 +4,9 @@
 
 import { markup } from "../common/dom.js";
 
-const DEFAULT_PARTS = ["logs", "commands", "network", "timeline"];
-const ABOUT_MORE = "Show logs, faults, members, rules, the timeline and everything else.";
+const DEFAULT_PARTS = ["logs", "commands", "network"];
+const ABOUT_MORE = "Show the full explanation, logs, faults, rules, branches and everything else.";
+const ABOUT_LARGE_LOGS = "Show the logs at full size, in place of the network.";
 const ABOUT_LESS = "Show only the parts that were there at first.";
 
 export class Parts {
@@ -19,6 +20,7 @@ export class Parts {
   constructor(chosen, onChange) {
     this.#chosen = Array.isArray(chosen) ? chosen : DEFAULT_PARTS;
     this.showsAll = this.#chosen.includes("everything");
+    this.hasLargeLogs = this.#chosen.includes("large-logs");
     this.onChange = onChange;
   }
 
@@ -32,15 +34,24 @@ export class Parts {
 
   /** Describe the button that shows all parts, or only the chosen ones. */
   moreButton() {
-    /** @param {any} event */
-    const toggle = (event) => {
-      const row = event.currentTarget.parentElement;
+    const toggle = () => {
       this.showsAll = !this.showsAll;
+      if (!this.has("logs")) this.hasLargeLogs = this.#chosen.includes("large-logs"); // their button is gone
       this.onChange();
-      row.querySelector(".rl-more-parts").focus(); // the button may be another element now
     };
     return markup`
       <button class="rl-button rl-more-parts" aria-expanded="${this.showsAll}"
         title=${this.showsAll ? ABOUT_LESS : ABOUT_MORE} click=${toggle}>${this.showsAll ? "Less" : "More"}</button>`;
+  }
+
+  /** Describe the button that moves the logs from the desk to the stage, and back. */
+  largeLogsButton() {
+    const toggle = () => {
+      this.hasLargeLogs = !this.hasLargeLogs;
+      this.onChange();
+    };
+    return markup`
+      <button class="rl-button rl-enlarge" aria-pressed="${this.hasLargeLogs}" title=${ABOUT_LARGE_LOGS}
+        click=${toggle}>Large logs</button>`;
   }
 }

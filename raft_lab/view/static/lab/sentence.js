@@ -1,39 +1,43 @@
-/** The explanation of the current step, with the rule, its section in the paper, the Python code, and what changed. */
+/**
+ * What the band leaves out: the whole explanation of a step, its rule with the section of the paper, its Python code,
+ * and what changed. The desk has a quiet line with the code or else the rule, and "More" shows everything.
+ */
 
-import { fill, make, markup, setAttribute } from "../common/dom.js";
+import { fill, make, markup, setVisible } from "../common/dom.js";
 import { withNames } from "../common/short_names.js";
 import { changesLine } from "../run/changes.js";
 
 export class Sentence {
-  element = make("header", { class: "rl-words" });
-  #explanation = make("div", { class: "rl-said" });
-  #changes = make("p", { class: "rl-changes" });
-  #notice = make("div");
-  #lastWidth = 0;
+  element = make("section", { class: "rl-explanation", tabindex: "0", "aria-label": "The step in full" });
+  /** The quiet line on the desk. */
+  footnote = make("div", { class: "rl-footnote" });
+  /** What the lab has to say about its kernel. */
+  notice = make("div", { class: "rl-notice" });
+
+  /** @param {Parts} parts */
+  constructor(parts) {
+    this.parts = parts;
+  }
 
   /**
-   * @param {Session} session
+   * @param {Step} step
    * @param {Changes | undefined} changes what the step changed
    */
-  update({ step, title, frame, playing, speed }, changes) {
-    const isTooFastToReadAloud = playing && speed > 1;
-    fill(this.#explanation)`
-      <div class="rl-live" aria-live=${isTooFastToReadAloud ? "off" : "polite"} aria-atomic="true">
-        <p class="rl-sentence">${withNames(step.sentence) || "This is how the cluster starts."}</p>
-        <div class="rl-beneath">
-          <p class="rl-rule">${[step.rule, step.section].filter(Boolean).join(" ")}</p>
-          ${step.chosen && codeLinePart(step.code)}
-        </div>
-      </div>`;
-    fill(this.#changes)`${changes && changesLine(changes)}`;
-    setAttribute(this.#changes, "title", this.#changes.textContent); // the line may be too long for its place
+  update(step, changes) {
+    const isInFull = this.parts.has("explanation");
+    const rule = [step.rule, step.section].filter(Boolean).join(" ");
+    const ruleAndCode = markup`
+      <p class="rl-rule" title=${rule}>${rule}</p>
+      ${step.chosen && codeLinePart(step.code)}`;
+    setVisible(this.element, isInFull);
+    fill(this.footnote)`${!isInFull && ruleAndCode}`;
+    if (!isInFull) return fill(this.element)``;
     fill(this.element)`
-      <div class="rl-head">
-        <span class="rl-title">${title}</span>
-        ${frame.modified && markup`<span class="rl-modified">modified Raft: ${frame.modified}</span>`}
+      <div>
+        <p class="rl-sentence">${withNames(step.sentence) || "This is how the cluster starts."}</p>
+        <p class="rl-changes">${changes && changesLine(changes)}</p>
       </div>
-      ${this.#explanation}${this.#changes}${this.#notice}`;
-    this.#keepHeight();
+      <div>${ruleAndCode}</div>`;
   }
 
   /**
@@ -42,17 +46,9 @@ export class Sentence {
    */
   showNotice({ kind, text }) {
     const isRefusal = kind === "refused";
-    fill(this.#notice)`
+    fill(this.notice)`
       <div class="rl-alert" role="alert">${isRefusal && text}</div>
       <p class="rl-silent" role="status">${!isRefusal && text}</p>`;
-  }
-
-  /** Keep the height of the highest explanation at this width, so that what is below does not jump back. */
-  #keepHeight() {
-    const { style, offsetWidth } = this.#explanation;
-    if (offsetWidth !== this.#lastWidth) style.minHeight = "";
-    this.#lastWidth = offsetWidth;
-    style.minHeight = `${this.#explanation.offsetHeight}px`;
   }
 }
 

@@ -16,9 +16,9 @@ const LEFT_MARGIN = 12;
 const VERTICAL_MARGIN = 14;
 const ROOM_FOR_NAMES = 170;
 const CORNER_RADIUS = 6;
-const PREVIEW_WIDTH = 330;
+const PREVIEW_WIDTH = 330; // as in playback.css
 
-const MAX_NAME_LENGTH = 24;
+const MAX_NAME_LENGTH = 20;
 
 /**
  * A branch in the tree.
@@ -120,7 +120,9 @@ export class Branches {
         keydown=${(event) => this.#onKey(event, tip)}>
         <path class="rl-tree-line" d=${trackLine(start, end)} />
         <circle class="rl-tree-dot" r="3.5" cx=${end.x} cy=${end.y} />
-        <text class="rl-tree-name" x=${end.x + 9} y=${end.y + 4}>${shortened(name, MAX_NAME_LENGTH)}</text>
+        <text class="rl-tree-name" x=${end.x + 9} y=${end.y + 4}>
+          ${isBroken && "✗ "}${shortened(name, MAX_NAME_LENGTH)}
+        </text>
         <path class="rl-tree-hit" d="M${start.x} ${end.y}H${this.width}" />
       </g>`;
   }
@@ -159,7 +161,7 @@ export class Branches {
   }
 
   /**
-   * Show a small picture of a step below the tree. NO_STEP hides it.
+   * Show a small picture of a step above the tree. NO_STEP hides it.
    * @param {number} stepId
    */
   #preview(stepId) {

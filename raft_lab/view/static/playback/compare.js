@@ -15,7 +15,6 @@ const ASPECTS = {
   role: (frame, id) => roleWords(frame, id) || "not there",
   term: (frame, id) => frame.servers[id]?.term,
   "voted for": (frame, id) => frame.servers[id]?.voted_for || "nobody",
-  log: lastEntriesText,
   commit_index: (frame, id) => frame.servers[id]?.commit_index,
 };
 
@@ -88,20 +87,46 @@ function differenceRows(frame, otherFrame) {
     for (const [aspect, read] of Object.entries(ASPECTS)) {
       const value = read(frame, id);
       const otherValue = read(otherFrame, id);
-      if (value === otherValue) continue;
-      rows.push(markup`<tr><th scope="row">${id} ${aspect}</th><td>${value}</td><td>${otherValue}</td></tr>`);
+      if (value !== otherValue) rows.push(rowPart(`${id} ${aspect}`, value, otherValue));
     }
+    const log = frame.servers[id]?.log ?? {};
+    const otherLog = otherFrame.servers[id]?.log ?? {};
+    const index = firstDifference(log, otherLog);
+    if (index !== undefined) rows.push(rowPart(`${id} log`, entriesText(log, index), entriesText(otherLog, index)));
   }
   return rows;
 }
 
 /**
- * @param {Frame} frame
- * @param {string} id
+ * @param {string} heading
+ * @param {Value} value
+ * @param {Value} otherValue
  */
-function lastEntriesText(frame, id) {
-  const entries = Object.values(frame.servers[id]?.log ?? {});
-  if (!entries.length) return "empty";
-  const latest = entries.slice(-ENTRIES_SHOWN).map(({ text, term }) => `${text} (${term})`).join(", ");
-  return entries.length > ENTRIES_SHOWN ? `… ${latest}` : latest;
+function rowPart(heading, value, otherValue) {
+  return markup`<tr><th scope="row">${heading}</th><td>${value}</td><td>${otherValue}</td></tr>`;
+}
+
+/**
+ * Return the lowest index at which two logs differ, or undefined if they are the same.
+ * @param {Server["log"]} log
+ * @param {Server["log"]} otherLog
+ */
+function firstDifference(log, otherLog) {
+  const indexes = Object.keys({ ...log, ...otherLog }).map(Number); // keys that are numbers come in ascending order
+  return indexes.find((index) =>
+    log[index]?.term !== otherLog[index]?.term || log[index]?.text !== otherLog[index]?.text
+  );
+}
+
+/**
+ * List the first few entries of a log from an index on, each with its term.
+ * @param {Server["log"]} log
+ * @param {number} firstIndex
+ */
+function entriesText(log, firstIndex) {
+  const entries = Object.entries(log).filter(([index]) => Number(index) >= firstIndex);
+  if (!entries.length) return `no entries from index ${firstIndex} on`;
+  const shown = entries.slice(0, ENTRIES_SHOWN).map(([, { text, term }]) => `${text} (${term})`);
+  if (entries.length > ENTRIES_SHOWN) shown.push("…");
+  return `from index ${entries[0][0]}: ${shown.join(", ")}`;
 }

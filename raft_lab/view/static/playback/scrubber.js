@@ -1,81 +1,68 @@
 /**
- * The scrubber: the branch on screen as a track with marks, and a thin lane per server that shows its role. All marks
- * of one kind are a single SVG path, so that long runs stay fast.
+ * The timeline, along which users can drag. It shows only the past: terms as bands, with marks above them. The future
+ * is a plain line, so that it gives nothing away.
  */
 
+import { ON_HUE } from "../art/pen.js";
+import { MEDIUM, textPart, textWidth } from "../art/text.js";
 import { fill, make, markup, setText } from "../common/dom.js";
 import { clamp } from "../common/numbers.js";
+import { withNames } from "../common/short_names.js";
 import { hueOf } from "../common/theme.js";
 import { clockText } from "../common/words.js";
-import { rolesLine } from "../run/cluster.js";
 import { NO_STEP } from "../run/tape.js";
-
-/**
- * The name of each mark, and its SVG path at a position on the track.
- * @type {Record<string, {name: string, shape: (x: number) => string}>}
- */
-const TRACK_MARKS = {
-  commit: { name: "commit", shape: (x) => `M${x} 21v5` },
-  election: { name: "election starts", shape: (x) => `M${x} 2l4 4 -4 4 -4 -4z` },
-  leader: { name: "leader elected", shape: (x) => `M${x - 5.5} 10v-7.5l3.2 3 2.3 -4 2.3 4 3.2 -3v7.5z` },
-  crash: { name: "crash", shape: (x) => `M${x - 3.5} 2.5l7 7M${x + 3.5} 2.5l-7 7` },
-  violation: { name: "an invariant is broken", shape: (x) => `M${x} 0l5.5 10h-11z` },
-};
+import { stretchesOf } from "./lanes.js";
+import { marksPart, SIGNS, signsLegend } from "./timeline_marks.js";
 
 // Lengths in pixels
-const MARGIN = 8;
-const FIRST_LANE_Y = 31;
-const LANE_HEIGHT = 4;
-const MARK_SLOT = 2; // consecutive marks of one kind in the same slot are drawn only once
-const ROOM_FOR_TERM = { withWord: 44, numberOnly: 12 };
+const HEIGHT = 40;
+const MARGIN = 6;
+const BAND = { y: 21, height: 16, gap: 1.5, padding: 6, baseline: 33.2 };
+const HEAD = { y: 18, width: 6, height: 22, gap: 5 };
 
-/**
- * The pieces of SVG paths, by the name of the mark or role that they draw.
- * @typedef {Record<string, string[]>} PathsByName
- */
+/** While a run can go on, the timeline has room for at least this many steps. */
+const SHORTEST_SPAN = 6;
+const TERM_STYLE = { weight: MEDIUM, colour: ON_HUE };
 
 export class Scrubber {
   element = make("div", { class: "rl-scrubber" });
-  width = 600;
+  width = 372;
   #tooltip = make("div", { class: "rl-track-tip", "aria-hidden": "true" });
-  /**
-   * The description of the track, which changes only with the branch.
-   * @type {Content[]}
-   */
-  #track = [];
-  /** Everything that this description depends on, as a text. */
-  #cacheKey = "";
+  /** Everything that the picture depends on, except for the step itself, as a text. */
+  #shownKey = "";
+  /** @type {Step | undefined} */
+  #shownStep;
 
-  /**
-   * @param {Session} session
-   * @param {Parts} parts
-   */
-  constructor(session, parts) {
+  /** @param {Session} session */
+  constructor(session) {
     this.session = session;
-    this.parts = parts;
     this.element.addEventListener("pointermove", (event) => this.#showTooltip(event));
   }
 
   update() {
-    const { tape, cursor, step, frame } = this.session;
-    const serversWithLanes = this.parts.showsAll ? Object.keys(tape.frame(tape.tip).servers) : [];
-    const cacheKey = `${this.width} ${this.#lastDepth} ${tape.tip} ${tape.size} ${serversWithLanes}`;
-    if (cacheKey !== this.#cacheKey) {
-      this.#cacheKey = cacheKey;
-      this.#track = this.#trackPart(serversWithLanes);
-    }
+    const { tape, cursor, step, frame, guide } = this.session;
+    const key = JSON.stringify([this.width, this.#span, this.#lastDepth, tape.first, guide.flags]);
+    if (key === this.#shownKey && step === this.#shownStep) return;
+    this.#shownKey = key;
+    this.#shownStep = step;
+
     const depth = tape.depth(cursor);
-    const height = FIRST_LANE_Y - 1 + LANE_HEIGHT * serversWithLanes.length;
-    this.element.style.height = `${height}px`;
+    const past = tape.branch.slice(0, depth + 1);
+    const headX = this.#x(depth);
+    const futureX = Math.min(headX + HEAD.gap, this.width);
     fill(this.element)`
-      <svg class="rl-track" aria-hidden="true" viewBox="0 0 ${this.width} ${height}">
-        <g>${this.#track}</g>
-        <path class="rl-track-head" transform="translate(${this.#x(depth).toFixed(1)} 0)"
-          d="M0 0V${height}M-4.5 28h9l-4.5 -6z" />
+      <svg class="rl-art rl-track" aria-hidden="true" width=${this.width} height=${HEIGHT}>
+        <rect class="rl-track-future" x=${futureX} y="27.5" width=${this.width - futureX} height="3" rx="1.5" />
+        <g>${this.#termBands(past, headX - HEAD.gap)}</g>
+        <g>${marksPart(this.#happenings(past), this.#flags(past), this.width)}</g>
+        <rect class="rl-track-head" x=${headX - HEAD.width / 2} y=${HEAD.y} width=${HEAD.width} height=${HEAD.height}
+          rx="3" />
       </svg>
       <input type="range" min="0" max=${this.#lastDepth} step="1" value=${depth} aria-label="Step on this branch"
-        aria-valuetext="step ${cursor}, ${clockText(frame.time_us)}: ${step.sentence}"
-        input=${(event) => this.#visitDepth(Number(event.target.value))} />
+        style="width:${this.#x(this.#lastDepth) + MARGIN}px" aria-valuetext="step ${cursor}, ${
+      clockText(frame.time_us)
+    }"
+        input=${(event) => this.session.visit(tape.branch[Number(event.target.value)] ?? NO_STEP)} />
       ${this.#tooltip}`;
   }
 
@@ -83,118 +70,81 @@ export class Scrubber {
     return this.session.tape.branch.length - 1;
   }
 
-  /** @param {number} depth */
-  #visitDepth(depth) {
-    this.session.visit(this.session.tape.branch[depth] ?? NO_STEP);
+  /** How many steps the whole width stands for. */
+  get #span() {
+    return Math.max(this.#lastDepth, this.session.isReadOnly ? 1 : SHORTEST_SPAN);
   }
 
   /** @param {number} depth */
   #x(depth) {
-    return MARGIN + (depth / Math.max(1, this.#lastDepth)) * (this.width - 2 * MARGIN);
+    return MARGIN + (depth / this.#span) * (this.width - 2 * MARGIN);
   }
 
-  /** @param {string[]} serversWithLanes */
-  #trackPart(serversWithLanes) {
-    return markup`
-      <g class="rl-track-bands">${this.#termBands()}</g>
-      ${pathParts("rl-lane", this.#lanePaths(serversWithLanes))}
-      <path class="rl-track-forks" d=${this.#forkPath()} />
-      ${pathParts("rl-mark", this.#markPaths())}`;
-  }
-
-  /** Describe a coloured band for each value of the highest term. */
-  #termBands() {
-    return stretchesOf(highestTerms(this.session.tape)).map(({ value: term, from, to }) => {
-      const x = this.#x(from);
-      const width = Math.max(1, this.#x(to) - x);
+  /**
+   * Describe a coloured band for each value of the highest term.
+   * @param {number[]} past
+   * @param {number} endX
+   */
+  #termBands(past, endX) {
+    return stretchesOf(highestTerms(this.session.tape, past)).map(({ value: term, from, to }) => {
+      const x = from === 0 ? 0 : this.#x(from);
+      const width = Math.min(this.#x(to) - BAND.gap, endX) - x;
+      if (width <= 0) return null;
       return markup`
-        <rect x=${x} y="11.5" width=${width} height="9.5" class="rl-track-band" data-hue=${hueOf(term)} />
-        <text x=${x + 4} y="19.4" class="rl-track-term">${termLabel(term, width)}</text>`;
+        <g class="rl-track-term" data-hue=${hueOf(term)}>
+          <rect x=${x} y=${BAND.y} width=${width} height=${BAND.height} rx="4" />
+          ${termLabelPart(term, x, width)}
+        </g>`;
     });
   }
 
   /**
-   * Return the lines in the servers' lanes, by role.
-   * @param {string[]} servers
+   * Return the marks that have a sign. A promise that breaks at the step on screen needs none: the whole band says so.
+   * @param {number[]} past
    */
-  #lanePaths(servers) {
-    /** @type {PathsByName} */
-    const paths = {};
-    for (const [row, id] of servers.entries()) {
-      const y = FIRST_LANE_Y + LANE_HEIGHT * row;
-      for (const { value: role, from, to } of stretchesOf(rolesAlongBranch(this.session.tape, id))) {
-        if (!role) continue;
-        paths[role] ??= [];
-        paths[role].push(`M${this.#x(from).toFixed(1)} ${y}H${this.#x(to).toFixed(1)}`);
+  #happenings(past) {
+    const { tape, cursor } = this.session;
+    const happenings = [];
+    for (const [depth, id] of past.entries()) {
+      const { marks, customer = "" } = tape.step(id);
+      for (const kind of marks) {
+        if (!SIGNS[kind] || (kind === "violation" && id === cursor)) continue;
+        // Signs of the same step keep the order of its marks, so that an order comes before its ticket.
+        happenings.push({ kind, customer, x: this.#x(depth) + marks.indexOf(kind) / 100 });
       }
     }
-    return paths;
+    return happenings;
   }
 
-  /** Return an SVG path with a tick wherever another branch leaves this one. */
-  #forkPath() {
-    const { tape } = this.session;
-    const stepsAfterForks = tape.branch.filter((id) => tape.siblings(id).length > 1);
-    const forks = stepsAfterForks.map((id) => tape.step(id).parent);
-    return forks.map((id) => `M${this.#x(tape.depth(id)).toFixed(1)} 21v6`).join("");
-  }
-
-  /** Return the shapes of the marks, by kind. */
-  #markPaths() {
-    const { tape } = this.session;
-    /** @type {PathsByName} */
-    const paths = {};
-    let previous = { mark: "", slot: 0 };
-    for (const [depth, id] of tape.branch.entries()) {
-      const x = Math.round(this.#x(depth) * 10) / 10;
-      const slot = Math.round(x / MARK_SLOT);
-      for (const mark of tape.step(id).marks) {
-        const wouldCoverPrevious = mark === previous.mark && slot === previous.slot;
-        if (!TRACK_MARKS[mark] || wouldCoverPrevious) continue;
-        previous = { mark, slot };
-        paths[mark] ??= [];
-        paths[mark].push(TRACK_MARKS[mark].shape(x));
-      }
-    }
-    return paths;
+  /** @param {number[]} past */
+  #flags(past) {
+    const { tape, guide } = this.session;
+    const passed = guide.flags.filter(({ step }) => past[tape.depth(step)] === step);
+    return passed.map(({ step, words, isDecisive }) => ({ words, isDecisive, x: this.#x(tape.depth(step)) }));
   }
 
   /**
-   * Say what happened at the step under the pointer.
+   * Say what happened at the step under the pointer, if it is in the past.
    * @param {PointerEvent} event
    */
   #showTooltip(event) {
-    const { tape } = this.session;
-    const box = this.element.getBoundingClientRect();
-    const x = event.clientX - box.left;
-    const fraction = (x - MARGIN) / Math.max(1, box.width - 2 * MARGIN);
-    const id = tape.branch[clamp(Math.round(fraction * this.#lastDepth), 0, this.#lastDepth)];
-    if (id === undefined) return;
-    setText(this.#tooltip, stepSummary(tape, id));
+    const { tape, cursor } = this.session;
+    const x = event.clientX - this.element.getBoundingClientRect().left;
+    const depth = Math.max(0, Math.round(this.#span * (x - MARGIN) / (this.width - 2 * MARGIN)));
+    setText(this.#tooltip, depth <= tape.depth(cursor) ? stepSummary(tape.step(tape.branch[depth])) : "");
     const width = this.#tooltip.offsetWidth;
-    const centred = Math.max(0, x - width / 2);
-    this.#tooltip.style.left = `${Math.min(centred, box.width - width)}px`;
+    this.#tooltip.style.left = `${clamp(x - width / 2, 0, this.width - width)}px`;
   }
 }
 
 /**
- * Describe one <path> for each name.
- * @param {string} className
- * @param {PathsByName} paths
- */
-function pathParts(className, paths) {
-  return Object.entries(paths).map(([name, pieces]) =>
-    markup`<path class="${className} ${className}-${name}" d=${pieces.join("")} />`
-  );
-}
-
-/**
- * Return the highest term at each depth. Frames are computed only for steps that begin a new term.
+ * Return the highest term at each of these steps. Frames are computed only for steps that begin a new term.
  * @param {Tape} tape
+ * @param {number[]} stepIds
  */
-function highestTerms(tape) {
+function highestTerms(tape, stepIds) {
   let highest = 0;
-  return tape.branch.map((id, depth) => {
+  return stepIds.map((id, depth) => {
     if (depth === 0 || tape.step(id).marks.includes("term")) {
       highest = Math.max(0, ...Object.values(tape.frame(id).servers).map(({ term }) => term));
     }
@@ -203,73 +153,24 @@ function highestTerms(tape) {
 }
 
 /**
- * Return a server's role at each depth, or "" while it is down. Roles are read from the steps' changes, without
- * computing every frame.
- * @param {Tape} tape
- * @param {string} serverId
- */
-function rolesAlongBranch(tape, serverId) {
-  const server = { role: "", crashed: true }; // a server that has not started yet counts as down
-  return tape.branch.map((id) => {
-    Object.assign(server, tape.changedServers(id)[serverId]);
-    if (server.crashed) return "";
-    return server.role === "precandidate" ? "candidate" : server.role;
-  });
-}
-
-/**
- * Divide a branch into stretches with the same value. Each ends where the next one begins.
- * @template T
- * @param {T[]} values by depth
- */
-function stretchesOf(values) {
-  const starts = [...values.keys()].filter((depth) => depth === 0 || values[depth] !== values[depth - 1]);
-  const end = Math.max(1, values.length - 1); // a branch with a single step still fills the track
-  return starts.map((from, index) => ({ value: values[from], from, to: starts[index + 1] ?? end }));
-}
-
-/**
- * Return as much of "term 3" as fits into a band.
+ * Describe as much of "term 3" as fits into a band. The time before the first term has no label.
  * @param {number} term
+ * @param {number} x
  * @param {number} width
  */
-function termLabel(term, width) {
-  if (width > ROOM_FOR_TERM.withWord) return `term ${term}`;
-  return width > ROOM_FOR_TERM.numberOnly ? String(term) : "";
+function termLabelPart(term, x, width) {
+  const label = [`term ${term}`, String(term)].find((text) => textWidth(text, TERM_STYLE) + BAND.padding <= width);
+  if (term === 0 || !label) return null;
+  const indent = Math.min(BAND.padding, (width - textWidth(label, TERM_STYLE)) / 2);
+  return textPart({ x: x + indent, y: BAND.baseline }, label, TERM_STYLE);
 }
 
-/**
- * Describe a step in one line: its number and marks, its explanation, and the roles after it.
- * @param {Tape} tape
- * @param {number} id
- */
-function stepSummary(tape, id) {
-  const { marks, sentence } = tape.step(id);
-  const markNames = marks.map((mark) => TRACK_MARKS[mark]?.name).filter(Boolean);
-  const heading = markNames.length ? `Step ${id} (${markNames.join(", ")})` : `Step ${id}`;
-  const roles = rolesLine(tape.frame(id));
-  return roles ? `${heading} · ${sentence} · ${roles}` : `${heading} · ${sentence}`;
+/** @param {Step} step */
+function stepSummary({ id, headline, sentence }) {
+  return `Step ${id}: ${withNames(headline || sentence) || "the start"}`;
 }
 
-/**
- * Return a picture of each mark, and what it means.
- * @returns {LegendItem[]}
- */
+/** Return a picture of each mark on the timeline, and what it means. */
 export function scrubberLegend() {
-  /** @type {LegendItem[]} */
-  const marks = Object.entries(TRACK_MARKS).map(([mark, { name, shape }]) => {
-    const viewBox = mark === "commit" ? "0 15 16 16" : "0 -1 16 16"; // commits are drawn below the track
-    const picture = markup`
-      <svg viewBox=${viewBox} class="rl-legend-mark" aria-hidden="true">
-        <path class="rl-mark rl-mark-${mark}" d=${shape(8)} />
-      </svg>`;
-    return [picture, name];
-  });
-  const lanes = markup`
-    <svg viewBox="0 0 40 16" class="rl-legend-mark rl-legend-lanes" aria-hidden="true">
-      <path class="rl-lane rl-lane-follower" d="M0 8H13" />
-      <path class="rl-lane rl-lane-candidate" d="M14 8H26" />
-      <path class="rl-lane rl-lane-leader" d="M27 8H40" />
-    </svg>`;
-  return [...marks, [lanes, "one lane per server: follower, candidate, leader; a gap means that it was down"]];
+  return signsLegend();
 }

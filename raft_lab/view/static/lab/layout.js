@@ -1,0 +1,54 @@
+/** Put the parts of a lab in their places, and show only those that were chosen. lab.css has their sizes. */
+
+import { fill, make, setData, setVisible } from "../common/dom.js";
+import { TAB_NAMES } from "../tabs/tabs.js";
+
+/** @typedef {import("./lab.js").Lab} Lab */
+
+export class Layout {
+  /** The stage and the large logs. */
+  picture = make("div", { class: "rl-picture" });
+  goal = make("section", { class: "rl-ask rl-goal", "aria-label": "Task" });
+  #stageBox = make("div", { class: "rl-stage-box" });
+  #desk = make("div", { class: "rl-desk" });
+  #foot = make("footer", { class: "rl-foot" });
+
+  /** @param {Lab} lab */
+  constructor(lab) {
+    const { stage, prediction, caption, transport, sentence, tabs, controls, events, invariants, drawers } = lab;
+    this.lab = lab;
+    this.#stageBox.append(stage.element);
+    this.picture.append(tabs.largeLogs, this.#stageBox);
+    this.#desk.append(sentence.footnote, controls.element, controls.formElement, tabs.element);
+    this.#foot.append(invariants.element, ...drawers.map(({ element }) => element));
+    fill(lab.root)`
+      <p class="rl-quiet rl-waiting">Waiting for the cluster…</p>
+      <div class="rl-sheet">
+        <div class="rl-scene"><div class="rl-tasks">${this.goal}${prediction.element}</div>${this.picture}</div>
+        <div class="rl-band">${caption.element}${transport.element}</div>
+        ${sentence.notice}${transport.toolbar.element}${sentence.element}${this.#desk}${events.element}${this.#foot}
+      </div>
+      ${lab.menu.element}`;
+  }
+
+  /** Show the chosen parts, and leave out the others. */
+  arrange() {
+    const { root, parts, stage, tabs, events } = this.lab;
+    setData(root, { open: parts.showsAll, "large-logs": parts.hasLargeLogs });
+    setVisible(this.#desk, parts.has(...TAB_NAMES, "commands", "network", "members"));
+    setVisible(events.element, parts.has("events"));
+    setVisible(this.#foot, parts.has("invariants"));
+    tabs.setLarge(parts.hasLargeLogs);
+    stage.showOnlyClients(parts.hasLargeLogs);
+    stage.setNetworkClickable(parts.has("network"));
+  }
+
+  /**
+   * Give large logs the whole width if there are no clients to draw beside them.
+   * @param {Frame} frame
+   */
+  update({ shop, clients = {} }) {
+    const hasClients = shop !== undefined || Object.keys(clients).length > 0;
+    setVisible(this.#stageBox, hasClients || !this.lab.parts.hasLargeLogs);
+  }
+}
