@@ -271,6 +271,10 @@ export class Lab {
       arrive: (durationMs) => this.stage.arrive(step, frame.time_us, durationMs),
       change: (replyDelayMs) => this.#paintStep({ animate: true, replyDelayMs }),
       explain: () => this.#paintExplanation(),
+      end: () => {
+        const isRepaintDue = this.#shownFrame === undefined; // it was asked for while the step unfolded
+        if (isRepaintDue) this.#paint();
+      },
     });
   }
 

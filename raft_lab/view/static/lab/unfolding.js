@@ -18,6 +18,7 @@ const SHORTEST_UNFOLDING_MS = 240;
  *   before
  * @property {(replyDelayMs: number) => void} change shows the new state, and lets the replies leave after a delay
  * @property {() => void} explain shows the explanation
+ * @property {() => void} end is called when the step is complete
  */
 
 export class Unfolding {
@@ -40,7 +41,7 @@ export class Unfolding {
    * @param {number} availableMs
    * @param {Stages} stages
    */
-  begin(stepId, availableMs, { arrive, change, explain }) {
+  begin(stepId, availableMs, { arrive, change, explain, end }) {
     if (availableMs < SHORTEST_UNFOLDING_MS || prefersReducedMotion() || document.hidden) {
       change(0);
       explain();
@@ -53,6 +54,7 @@ export class Unfolding {
     this.#schedule("explain", EXPLAIN_AT_MS * scale, explain);
     this.#schedule("end", FULL_UNFOLDING_MS * scale, () => {
       this.stepId = NO_STEP;
+      end();
     });
   }
 
