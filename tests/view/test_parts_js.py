@@ -67,7 +67,7 @@ def test_more_shows_everything_and_less_what_there_was(lab: LabPage) -> None:
 
 def test_a_notebook_names_the_parts_that_it_needs(lab: LabPage) -> None:
     lab.show(sample_tapes.elected(), options={"show": chosen_parts(["logs", "members"])})
-    assert lab.page.locator(".rl-ledger").is_visible()
+    assert lab.page.locator(".rl-desk .rl-ledger").is_visible()
     assert lab.button("Members…").is_visible()
     assert lab.page.locator(".rl-toolbar").is_hidden()
     assert not lab.page.get_by_role("tab").count()  # one view needs no tabs

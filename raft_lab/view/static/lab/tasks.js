@@ -22,15 +22,6 @@ const GOAL_STYLES = {
 };
 
 /**
- * `Prediction` shows all questions, so this container stays empty.
- * @param {HTMLElement} container
- * @param {...unknown} _ignored
- */
-export function showQuestion(container, ..._ignored) {
-  setVisible(container, false);
-}
-
-/**
  * Show what to make happen in the lab, and how much of it is done. The kernel judges the run.
  * @param {HTMLElement} container
  * @param {GoalProgress | undefined} progress
