@@ -58,7 +58,7 @@ NAMES_OF_CONTROLS = """() => {
   return stops.map((one, index) => (one.id ||= `${one.className} ${index}`)); }"""
 FOCUSED = """() => { const one = document.activeElement;
   if (!one || one === document.body) return ["", false];
-  const style = getComputedStyle(one), inner = one.querySelector(".rl-focus, .rl-link-line, .rl-outline");
+  const style = getComputedStyle(one), inner = one.querySelector(".rl-halo");
   const beside = one.closest(".rl-scrubber")?.querySelector(".rl-track");
   const seen = (it) => it && (getComputedStyle(it).outlineStyle !== "none" || getComputedStyle(it).stroke !== "none");
   return [one.id, style.outlineStyle !== "none" || Boolean(seen(inner)) || Boolean(seen(beside))]; }"""

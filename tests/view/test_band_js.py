@@ -32,8 +32,8 @@ def test_a_step_has_one_headline_and_one_reason_with_its_terms_in_their_colours(
     run = Recorded(scenarios.figure_8_with_orders())
     step = run.tape()["steps"][run.cluster.now.id]
     lab.show(run, options=STAGE_ONLY)
-    assert (lab.text(".rl-headline"), lab.text(".rl-why")) == (step["headline"], step["reason"])
-    assert lab.page.locator('.rl-why .rl-term[data-hue="2"]').inner_text() == "term 3"
+    assert (lab.text(".rl-headline"), lab.text(".rl-caption-reason")) == (step["headline"], step["reason"])
+    assert lab.page.locator('.rl-caption-reason .rl-term[data-hue="2"]').inner_text() == "term 3"
     assert lab.page.locator(".raft-lab [aria-live]:visible").count() == 1
 
 
@@ -41,7 +41,7 @@ def test_an_older_tape_gives_its_first_sentence_as_the_headline(lab: LabPage) ->
     toy = sample_tapes.election()
     toy.steps[4] |= {"headline": "", "sentence": "S1 crashes. It keeps its log."}
     lab.show(toy)
-    assert (lab.text(".rl-headline"), lab.text(".rl-why")) == ("S1 crashes.", "It keeps its log.")
+    assert (lab.text(".rl-headline"), lab.text(".rl-caption-reason")) == ("S1 crashes.", "It keeps its log.")
 
 
 def test_the_python_line_of_a_click_is_on_the_desk_and_its_rule_one_click_away(lab: LabPage) -> None:

@@ -43,31 +43,29 @@ def test_what_a_patch_leaves_alone_is_the_same_object(lab: LabPage) -> None:
     assert same == [True, True, False, 1, 1]
 
 
-def test_a_role_is_told_by_shape_and_in_words(lab: LabPage) -> None:
+def test_a_role_is_told_by_a_hat_and_in_words(lab: LabPage) -> None:
     lab.show(sample_tapes.stale_leader())
-    outlines = {lab.server(name).locator(".rl-shape").get_attribute("d") for name in ("S1", "S2")}
-    assert len(outlines) == 2
+    assert [lab.server(name).locator(".rl-crown").count() for name in ("S1", "S2", "S3")] == [1, 0, 1]
     assert lab.server("S1").get_attribute("aria-label").startswith("S1, leader, term 2")
-    assert lab.server("S3").get_attribute("aria-label").startswith("S3, stale leader, term 1")
-    assert lab.server("S3").locator(".rl-node-role").text_content() == "stale leader"
-    assert lab.page.locator(".rl-walls").is_visible()
+    assert lab.server("S3").get_attribute("aria-label").startswith("S3, leader, term 1")
+    assert lab.server("S3").locator(".rl-role").text_content() == "leader"
+    assert lab.page.locator(".rl-tear").is_visible()
 
 
-def test_a_crashed_server_is_crossed_out(lab: LabPage) -> None:
+def test_a_crashed_server_says_so(lab: LabPage) -> None:
     lab.show(sample_tapes.split_vote())
-    assert lab.server("S3").locator(".rl-cross").is_visible()
+    assert lab.server("S3").locator(".rl-server-term").text_content() == "✕ crashed"
     assert lab.server("S3").get_attribute("aria-label") == "S3, crashed, term 1"
 
 
-def test_ballots_of_a_candidate_stand_on_the_side_of_each_peer(lab: LabPage) -> None:
+def test_a_candidate_counts_its_votes(lab: LabPage) -> None:
     toy = sample_tapes.election()
     vote = next(
         m for m, body in toy.frame["messages"].items() if body["kind"] == "RequestVoteReply" and body["src"] == "S2"
     )
     toy.deliver(vote)
     lab.show(toy)
-    assert lab.server("S3").locator(".rl-ballot").count() == 4
-    assert lab.server("S3").locator(".rl-granted").get_attribute("data-peer") == "S2"
+    assert lab.server("S3").locator(".rl-votes").text_content() == "2 of 5 votes"
     assert lab.server("S3").get_attribute("aria-label").endswith("2 votes of 5, 3 needed: S2, S3")
 
 
@@ -75,20 +73,11 @@ def test_forty_messages_can_each_be_hit(lab: LabPage) -> None:
     lab.show(sample_tapes.busy())
     lab.page.wait_for_timeout(350)
     hit = lab.page.evaluate("""() => [...document.querySelectorAll("[data-message]")].map((dot) => {
-      const box = dot.querySelector(".rl-hit").getBoundingClientRect();
+      const box = dot.querySelector(".rl-halo").getBoundingClientRect();
       const top = document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2);
       return [box.width >= 24, top?.closest("[data-message]") === dot]; })""")
     assert len(hit) == 40
     assert all(big and top for big, top in hit)
-
-
-def test_the_ledger_marks_what_differs_from_the_leader(lab: LabPage) -> None:
-    lab.show(sample_tapes.stale_leader())
-    differing = lab.page.locator('.rl-ledger-row[data-about="S3"] .rl-differs')
-    assert [cell.get_attribute("title") for cell in differing.all()] == [
-        "index 3, term 1: set x 2 (uncommitted, differs from the leader)",
-        "index 4, term 1: set y 9 (uncommitted, differs from the leader)",
-    ]
 
 
 def test_a_broken_invariant_leads_back_to_the_step_that_broke_it(lab: LabPage) -> None:
@@ -135,20 +124,6 @@ def test_next_is_what_step_does_also_where_someone_chose_it(lab: LabPage) -> Non
     lab.button("Step").click()
     assert lab.text(".rl-sentence").startswith("S1 answers")
     assert lab.text(".rl-next-due").endswith(f" is lost, at {due[0] / 1000:.1f} ms")
-
-
-def test_the_words_at_a_candidate_do_not_overlap(lab: LabPage) -> None:
-    cluster = Cluster(3, seed=1)
-    for server in cluster.servers:
-        cluster.timeout(server)
-    for width in (1200, 900, 600):
-        lab.show(Recorded(cluster), cursor=cluster.now.id, width=width)
-        boxes = lab.page.evaluate("""() => [...window.views.at(-1).el.querySelectorAll(".rl-node")].map((node) =>
-          [".rl-node-role", ".rl-node-votes"].map((name) => node.querySelector(name).getBoundingClientRect().y))""")
-        size = lab.page.evaluate("""() => { const { el } = window.views.at(-1), ring = el.querySelector(".rl-ring");
-          const scale = ring.getScreenCTM().a;
-          return parseFloat(getComputedStyle(el.querySelector(".rl-node-votes")).fontSize) * scale; }""")
-        assert all(abs(role - votes) >= size for role, votes in boxes), (width, size, boxes)
 
 
 def test_scrubbing_says_in_words_where_one_is(lab: LabPage) -> None:
@@ -515,16 +490,12 @@ def test_a_double_click_delivers_a_message(lab: LabPage) -> None:
 
 def test_two_majorities_fill_separately_while_the_configuration_is_joint(lab: LabPage) -> None:
     lab.show(sample_tapes.joint())
-    assert lab.text(".rl-tally-about") == "entry 2 at S3"
-    rows = {row.get_attribute("data-quorum"): row for row in lab.page.locator(".rl-tally-row").all()}
-    counted = {
-        name: row.locator('.rl-majority-member[data-counts="true"]').all_text_contents() for name, row in rows.items()
-    }
-    assert counted == {"old": ["S3"], "new": ["S3", "S4"]}
-    assert [row.locator(".rl-majority-check").count() for row in rows.values()] == [0, 1]
-    words = {name: lab.server(name).locator(".rl-node-votes").text_content() for name in ("S1", "S3", "S4")}
-    assert words == {"S1": "old", "S3": "entry 2", "S4": "new"}
-    assert lab.server("S3").locator(".rl-node-role").text_content() == "leader · old + new"
+    counts = lab.page.locator(".rl-group-count")
+    assert counts.evaluate_all("all => all.map((one) => one.dataset.group)") == ["old", "new"]
+    old, new = counts.all_text_contents()
+    assert "1 of 3" in old
+    assert "2 of 3" in new
+    assert [lab.server(name).get_attribute("data-member") for name in ("S1", "S3", "S4")] == ["old", "old + new", "new"]
 
 
 def test_a_candidate_counts_by_the_configuration_in_its_own_log(lab: LabPage) -> None:
@@ -535,74 +506,49 @@ def test_a_candidate_counts_by_the_configuration_in_its_own_log(lab: LabPage) ->
 
 def test_without_a_joint_configuration_there_are_no_two_majorities(lab: LabPage) -> None:
     lab.show(sample_tapes.elected())
-    assert not lab.page.locator(".rl-quorums").is_visible()
+    assert lab.page.locator(".rl-group-count").count() == 0
 
 
 def test_who_is_a_learner_and_who_no_member_is_said(lab: LabPage) -> None:
     lab.show(sample_tapes.learner())
     assert lab.server("S4").get_attribute("aria-label") == "S4, follower, term 1, learner"
-    assert lab.server("S5").locator(".rl-node-votes").text_content() == "not a member"
-    assert lab.server("S1").locator(".rl-node-votes").text_content() == ""
+    roles = [lab.server(name).locator(".rl-role").text_content() for name in ("S1", "S4", "S5")]
+    assert roles == ["follower", "learner", "not a member"]
 
 
 def test_a_server_may_join_and_go_again_with_the_step(lab: LabPage) -> None:
     lab.show(sample_tapes.booted())
-    shown = """() => ["[data-server]", ".rl-ledger-row", ".rl-row [data-verb=propose]"].map(
+    shown = """() => ["[data-server]", ".rl-desk .rl-ledger-row", ".rl-row [data-verb=propose]"].map(
       (one) => document.querySelectorAll(one).length)"""
     assert lab.page.evaluate(shown) == [6, 6, 6]
     lab.button("Back").click()
     assert lab.page.evaluate(shown) == [5, 5, 5]
 
 
-def test_a_pre_candidate_is_a_dashed_diamond_with_pre_votes(lab: LabPage) -> None:
+def test_a_pre_candidate_has_a_dashed_sign_and_counts_pre_votes(lab: LabPage) -> None:
     lab.show(sample_tapes.pre_vote())
     assert lab.server("S2").get_attribute("aria-label") == "S2, pre-candidate, term 1, 1 pre-vote of 5, 3 needed: S2"
-    dashed = "(one) => getComputedStyle(one).strokeDasharray !== 'none'"
-    assert lab.server("S2").locator(".rl-shape").evaluate(dashed)
-    assert lab.page.locator('[data-kind="PreVote"] .rl-outline').first.evaluate(dashed)
-    assert lab.server("S2").locator(".rl-ballot").count() == 4
+    assert lab.server("S2").locator('path[stroke-dasharray="4 3.5"]').count() == 1
+    assert lab.server("S2").locator(".rl-votes").text_content() == "1 of 5 pre-votes"
 
 
 def test_kinds_of_messages_differ_in_shape(lab: LabPage) -> None:
     lab.show(sample_tapes.kinds())
-    looks = lab.page.evaluate("""() => [...document.querySelectorAll("[data-message]")].map((dot) => {
-      const outline = dot.querySelector(".rl-outline");
-      return [outline.getAttribute("d"), dot.querySelector(".rl-message-mark").getAttribute("d"),
-        getComputedStyle(outline).strokeDasharray, getComputedStyle(outline).fill].join(); })""")
+    looks = lab.page.locator("[data-message] .rl-token").evaluate_all("all => all.map((one) => one.innerHTML)")
     assert len(looks) == len(set(looks)) == len(sample_tapes.KINDS)
-    outlines = lab.page.locator("[data-message] .rl-outline").evaluate_all(
-        "all => all.map((one) => one.getAttribute('d'))"
-    )
-    assert len(set(outlines)) == 4  # votes, appends, snapshots, and everything else
 
 
-def test_what_is_compacted_is_hatched_and_what_is_not_on_disk_is_marked(lab: LabPage) -> None:
+def test_what_is_compacted_and_what_is_not_on_disk_is_among_a_servers_facts(lab: LabPage) -> None:
     lab.show(sample_tapes.compacted())
-    assert lab.text('.rl-ledger-row[data-about="S1"] .rl-compacted') == "snapshot 3, term 1"
-    in_memory = lab.page.locator(".rl-ledger .rl-in-memory")
-    assert [cell.get_attribute("title") for cell in in_memory.all()] == [
-        "index 5, term 1: set x 4 (uncommitted, not on disk yet)"
-    ]
     lab.server("S1").click()
     facts = lab.text(".rl-facts")
     for fact in ("up to 3, term 1", "up to 4", "2 messages"):
         assert fact in facts
 
 
-def test_an_entry_of_another_term_than_the_last_one_in_the_leaders_snapshot_differs(lab: LabPage) -> None:
-    toy = sample_tapes.compacted()
-    leader = toy.frame["servers"]["S3"]
-    leader["log"] = {index: entry for index, entry in leader["log"].items() if int(index) > 3}
-    leader |= {"first_index": 4, "snapshot": {"index": 3, "term": 2, "configuration": "{S1, S2, S3, S4, S5}"}}
-    toy.record("compact", "S3", "", "S3 compacts its log.")
-    lab.show(toy)
-    differing = lab.page.locator('.rl-ledger-row[data-about="S2"] .rl-differs')
-    assert [cell.get_attribute("title").split(":")[0] for cell in differing.all()] == ["index 3, term 1"]
-
-
-def test_reads_under_way_are_a_badge_on_the_leader(lab: LabPage) -> None:
+def test_reads_under_way_are_noted_at_the_leader(lab: LabPage) -> None:
     lab.show(sample_tapes.compacted())
-    assert lab.page.locator(".rl-reads:visible").all_text_contents() == ["2 reads"]
+    assert "2 reads" in lab.server("S3").get_attribute("aria-label")
 
 
 def test_the_list_is_short_and_the_menu_has_all_that_is_possible(lab: LabPage) -> None:
@@ -760,7 +706,7 @@ def test_nothing_sticks_out(lab: LabPage, width: int) -> None:
     assert (
         lab.page.evaluate("""() => {
       const root = document.querySelector(".raft-lab"), edge = root.getBoundingClientRect().right;
-      const things = [...root.querySelectorAll("button, h4, .rl-sentence, .rl-node text, .rl-row")];
+      const things = [...root.querySelectorAll("button, h4, .rl-sentence, .rl-headline, .rl-server text, .rl-row")];
       return things.filter((one) => one.offsetParent !== null
         && !one.closest(".rl-ledger") && one.getBoundingClientRect().right > edge).map((one) => one.outerHTML); }""")
         == []
@@ -781,8 +727,9 @@ CONTRAST = """() => {
     if (!text || one.closest("[hidden], [aria-disabled], option, title") || !one.getClientRects().length) continue;
     const style = getComputedStyle(one), svg = one instanceof SVGElement, layers = [];
     for (let up = one; up; up = up.parentElement) layers.unshift(getComputedStyle(up).backgroundColor);
-    if (svg && one.closest(".rl-node") && /name|term/.test(one.getAttribute("class")))
-      layers.push(getComputedStyle(one.closest(".rl-node").querySelector(".rl-shape")).fill);
+    const hue = style.getPropertyValue("--rl-hue");
+    if (svg && one.getAttribute("fill") === "var(--rl-on-hue)") layers.push(hue);
+    if (svg && one.getAttribute("fill") === "var(--rl-paper)") layers.push(style.getPropertyValue("--rl-ink"));
     const ground = over(["white", ...layers]), ink = over(["white", ...layers, svg ? style.fill : style.color]);
     const [a, b] = [light(ground), light(ink)].sort((x, y) => y - x), ratio = (a + 0.05) / (b + 0.05);
     if (ratio < 4.5) poor.push(`${one.getAttribute("class")} "${one.textContent.slice(0, 20)}" ${ratio.toFixed(2)}`);

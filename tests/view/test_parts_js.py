@@ -48,7 +48,7 @@ def test_the_arrow_keys_reach_messages_and_links_only_if_those_can_be_clicked(la
         return str(lab.page.evaluate("document.activeElement.getAttribute('class')")).split()[0]
 
     lab.show(sample_tapes.election(), options={"show": chosen_parts("ring")})
-    assert focus_above_the_first_server() == "rl-node"
+    assert focus_above_the_first_server() == "rl-server"
     lab.button("More").click()
     assert focus_above_the_first_server() == "rl-link"
 
@@ -122,7 +122,7 @@ def test_the_usual_lab_leaves_room_for_the_text_around_it(lab: LabPage, width: i
 
 def test_a_broken_invariant_is_reported_in_every_lab(lab: LabPage) -> None:
     lab.show(sample_tapes.broken(), options={"show": chosen_parts("ring")})
-    assert "S1 and S3 both lead term 1." in lab.text(".rl-why")
+    assert "S1 and S3 both lead term 1." in lab.text(".rl-caption-reason")
     assert lab.page.get_attribute(".raft-lab", "data-disaster")
 
 

@@ -17,17 +17,17 @@ WATCHED = """([message, server]) => new Promise((done) => {
     return [x + width / 2, y + height / 2]; };
   const apart = (one, other) => { const [[x, y], [z, w]] = [centre(one), centre(other)];
     return Math.hypot(x - z, y - w); };
-  const node = root.querySelector(`[data-server=${server}]`), shape = node.querySelector(".rl-shape");
+  const node = root.querySelector(`[data-server=${server}]`), shape = node.querySelector(".rl-card");
   const known = new Set([...root.querySelectorAll("[data-message]")].map((one) => one.dataset.message));
   const [look, words] = [node.getAttribute("aria-label"), root.querySelector(".rl-sentence").textContent];
   const note = (what) => { seen[what] ??= performance.now() - began; };
   const watch = () => {
     const dot = root.querySelector(`[data-message=${message}]`);
-    if (!dot || apart(dot.querySelector(".rl-outline"), shape) < 12) note("arrives");
+    if (!dot || apart(dot.querySelector(".rl-halo"), shape) < 12) note("arrives");
     if (node.getAttribute("aria-label") !== look) note("changes");
     if (root.querySelector(".rl-sentence").textContent !== words) note("is explained");
     for (const one of root.querySelectorAll("[data-message]"))
-      if (!known.has(one.dataset.message) && apart(one.querySelector(".rl-outline"), shape) > 12) note("answers");
+      if (!known.has(one.dataset.message) && apart(one.querySelector(".rl-halo"), shape) > 12) note("answers");
     if ("answers" in seen || performance.now() - began > 5000) done(seen); else requestAnimationFrame(watch);
   };
   [...root.querySelectorAll("button")].find((one) => one.textContent === "Step").click();

@@ -93,7 +93,7 @@ export class Caption {
         </p>
         <div aria-live=${isTooFastToReadAloud ? "off" : "polite"} aria-atomic="true">
           <p class="rl-headline" style="font-size:${size.headline}px">${headline}</p>
-          <p class="rl-why" style="font-size:${size.reason}px">${withTermChips(reason)}</p>
+          <p class="rl-caption-reason" style="font-size:${size.reason}px">${withTermChips(reason)}</p>
         </div>
       </div>`;
   }

@@ -9,7 +9,6 @@ export class Layout {
   /** The stage and the large logs. */
   picture = make("div", { class: "rl-picture" });
   goal = make("section", { class: "rl-ask rl-goal", "aria-label": "Task" });
-  #stageBox = make("div", { class: "rl-stage-box" });
   #desk = make("div", { class: "rl-desk" });
   #foot = make("footer", { class: "rl-foot" });
 
@@ -17,8 +16,7 @@ export class Layout {
   constructor(lab) {
     const { stage, prediction, caption, transport, sentence, tabs, controls, events, invariants, drawers } = lab;
     this.lab = lab;
-    this.#stageBox.append(stage.element);
-    this.picture.append(tabs.largeLogs, this.#stageBox);
+    this.picture.append(tabs.largeLogs, stage.element);
     this.#desk.append(sentence.footnote, controls.element, controls.formElement, tabs.element);
     this.#foot.append(invariants.element, ...drawers.map(({ element }) => element));
     fill(lab.root)`
@@ -49,6 +47,6 @@ export class Layout {
    */
   update({ shop, clients = {} }) {
     const hasClients = shop !== undefined || Object.keys(clients).length > 0;
-    setVisible(this.#stageBox, hasClients || !this.lab.parts.hasLargeLogs);
+    setVisible(this.lab.stage.element, hasClients || !this.lab.parts.hasLargeLogs);
   }
 }

@@ -149,7 +149,7 @@ export class Menu {
     const root = this.element.parentElement;
     if (!anchor || !root) return;
     const lab = root.getBoundingClientRect();
-    const shape = (anchor.querySelector(".rl-hit, .rl-link-line") ?? anchor).getBoundingClientRect();
+    const shape = (anchor.querySelector(".rl-halo") ?? anchor).getBoundingClientRect();
     const menu = this.element.getBoundingClientRect();
 
     const keptFree = rangeToKeepFree(shape, this.#subject);
