@@ -58,7 +58,7 @@ def much_at_once() -> Electors:
     return electors
 
 
-@pytest.mark.parametrize("width", [390, 600, 700, 850, 1180])
+@pytest.mark.parametrize("width", [390, 600, 700, 850, 1100, 1180])
 @pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
 def test_nothing_overlaps_or_is_cut_off_and_it_knows_its_theme(lab: LabPage, width: int, css: str) -> None:
     lab.page.set_viewport_size({"width": width + 60, "height": 1200})

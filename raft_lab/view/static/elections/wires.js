@@ -22,8 +22,8 @@ const ANSWERS = { stored: true, done: true, no: false };
 const HALFWAY = 0.5;
 /** A wire ends at least this many pixels from the corners of a station. */
 const CORNER_DISTANCE = 18;
-/** The direction of a wire is measured over the length of an arrow's tip, in pixels. */
-const ARROW_LENGTH = 12;
+/** An arrow stops this many pixels before its station. */
+const ARROW_GAP = 5;
 
 /**
  * A connection between two stations. `to` is to the right of `from`, or below it.
@@ -77,9 +77,12 @@ export class Wires {
   /** @param {Wire[]} wires */
   #measure(wires) {
     this.#paths.clear();
-    for (const { from, to } of wires) {
-      const shape = pathBetween(this.#boxOf(from), this.#boxOf(to));
-      if (shape) this.#paths.set(wireKey(from, to), makeSvg("path", { d: shape }));
+    for (const { from, to, state } of wires) {
+      const first = this.#boxOf(from);
+      const second = this.#boxOf(to);
+      if (!first || !second) continue;
+      const shape = state === "writes" ? arrowBetween(first, second) : curveBetween(first, second);
+      this.#paths.set(wireKey(from, to), makeSvg("path", { d: shape }));
     }
   }
 
@@ -151,8 +154,8 @@ function wireKey(from, to) {
 function placeOn(path, fraction) {
   const distance = path.getTotalLength() * fraction;
   const { x, y } = path.getPointAtLength(distance);
-  const before = path.getPointAtLength(Math.max(0, distance - ARROW_LENGTH));
-  const after = path.getPointAtLength(distance + ARROW_LENGTH);
+  const before = path.getPointAtLength(Math.max(0, distance - 1));
+  const after = path.getPointAtLength(distance + 1);
   return { x, y, turn: Math.atan2(after.y - before.y, after.x - before.x) * 180 / Math.PI };
 }
 
@@ -229,22 +232,43 @@ function progressOf({ leg, fraction }) {
 }
 
 /**
- * Return the SVG path between two stations: a curve downwards or to the right. At the larger station, the curve ends
- * opposite the other one.
- * @param {DOMRect | undefined} first
- * @param {DOMRect | undefined} second
+ * Return the ends of a wire between two stations. It runs downwards or to the right.
+ * @param {DOMRect} first
+ * @param {DOMRect} second
  */
-function pathBetween(first, second) {
-  if (!first || !second) return "";
-  const isBelow = second.left < first.right;
-  if (isBelow) {
+function endsBetween(first, second) {
+  const isDownward = second.left < first.right;
+  if (isDownward) {
     const [startX, endX] = facingPlaces([first.left, first.right], [second.left, second.right]);
-    const bendY = (first.bottom + second.top) / 2;
-    return `M${startX} ${first.bottom}C${startX} ${bendY} ${endX} ${bendY} ${endX} ${second.top}`;
+    return { start: { x: startX, y: first.bottom }, end: { x: endX, y: second.top }, isDownward };
   }
   const [startY, endY] = facingPlaces([first.top, first.bottom], [second.top, second.bottom]);
-  const bendX = (first.right + second.left) / 2;
-  return `M${first.right} ${startY}C${bendX} ${startY} ${bendX} ${endY} ${second.left} ${endY}`;
+  return { start: { x: first.right, y: startY }, end: { x: second.left, y: endY }, isDownward };
+}
+
+/**
+ * Return the SVG path of a curve between two stations.
+ * @param {DOMRect} first
+ * @param {DOMRect} second
+ */
+function curveBetween(first, second) {
+  const { start, end, isDownward } = endsBetween(first, second);
+  const middle = { x: (start.x + end.x) / 2, y: (start.y + end.y) / 2 };
+  const bends = isDownward
+    ? `${start.x} ${middle.y} ${end.x} ${middle.y}`
+    : `${middle.x} ${start.y} ${middle.x} ${end.y}`;
+  return `M${start.x} ${start.y}C${bends} ${end.x} ${end.y}`;
+}
+
+/**
+ * Return the SVG path of a straight line between two stations, with room for an arrow's tip at the first.
+ * @param {DOMRect} first
+ * @param {DOMRect} second
+ */
+function arrowBetween(first, second) {
+  const { start, end, isDownward } = endsBetween(first, second);
+  const tip = isDownward ? `${start.x} ${start.y + ARROW_GAP}` : `${start.x + ARROW_GAP} ${start.y}`;
+  return `M${tip}L${end.x} ${end.y}`;
 }
 
 /**
