@@ -11,6 +11,7 @@ from raft_lab.course import elections_by_spread, reads_compared, sweep, until_co
 from raft_lab.kv import KV, KVServer
 from raft_lab.sim import scenarios
 from raft_lab.sim.timing import Timing
+from raft_lab.view import palette
 from raft_lab.view.charts import commit_latency
 
 
@@ -126,3 +127,12 @@ def test_the_chart_of_latencies_can_be_drawn_for_commands_that_are_not_text():
     cluster = Cluster(3, server=KVServer)
     KV(cluster).put("seat14", "Ben")
     assert "seat14" in commit_latency(cluster).to_json()
+
+
+def test_a_term_has_the_same_colour_in_a_chart_as_in_the_lab() -> None:
+    cluster = Cluster(3)
+    cluster.run(500)
+    colours = {bars.name: bars.marker.color for bars in cluster.timeline().data}
+
+    assert colours["term 1, leader"] == palette.hue_of(1).colour
+    assert colours["term 1, follower"] == palette.hue_of(1).tint
