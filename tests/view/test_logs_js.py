@@ -15,7 +15,7 @@ from raft_lab.sim import scenarios
 from view import sample_tapes
 from view.lab_page import LabPage, Recorded
 from view.logs_page import LogsPage
-from view.random_runs import CUSTOMERS, random_runs
+from view.random_runs import CUSTOMERS, random_run, random_runs
 
 PHONE = 366
 BESIDE_THE_CLIENTS = 740
@@ -227,6 +227,18 @@ def test_in_random_runs_every_slip_is_true_and_can_be_read(lab: LabPage) -> None
             places = {(one["first"], one["left"]) for one in entries}
             assert len(places) == len(dict(places)), "an index has one place"
             assert logs.flaws() == [], f"run {number}, step {step.id}"
+
+
+_STALE_STEPS = """steps => steps.filter((step) => {
+  const picture = () => (goTo(step), document.querySelector(".rl-ledger").innerHTML);
+  return picture() !== picture(); // the second call always paints
+})"""
+
+
+def test_skipping_the_steps_that_change_nothing_leaves_no_stale_picture(lab: LabPage) -> None:
+    for cluster in (run_with_conflicts(1), random_run(1, "joint"), random_run(2, "shop")):
+        logs_of(lab, cluster, large=True)
+        assert lab.page.evaluate(_STALE_STEPS, [step.id for step in cluster.now.path()]) == []
 
 
 _ARRIVALS = """steps => steps.flatMap((step) => {

@@ -18,6 +18,21 @@ import { deletionBetween, nextArrival } from "./overwrites.js";
  * @property {boolean} isLarge
  */
 
+/** @type {(keyof Server)[]} */
+const DRAWN_FIELDS = [
+  "role",
+  "crashed",
+  "term",
+  "voted_for",
+  "configuration",
+  "log",
+  "snapshot",
+  "first_index",
+  "last_index",
+  "commit_index",
+  "last_applied",
+  "durable_index",
+];
 const ROLES_WITHOUT_LOG = ["primary", "backup"];
 const TABLE_LABEL = "Logs of all servers by index. To read an entry in full, press Enter and use the arrow keys.";
 
@@ -41,6 +56,8 @@ export class Logs {
   #before;
   /** @type {ChangedFields} */
   #changed = {};
+  /** @type {unknown[]} */
+  #paintedIngredients = [];
 
   /**
    * @param {Session} session
@@ -59,12 +76,30 @@ export class Logs {
    * @param {ChangedFields} changed
    */
   update(frame, before, changed) {
+    const isOtherStep = frame !== this.#frame;
     // Slips move only when the run goes forward by one step.
-    if (frame !== this.#frame) setData(this.element, { moves: before === this.#frame });
+    if (isOtherStep) setData(this.element, { moves: before === this.#frame });
     this.#frame = frame;
     this.#before = before;
     this.#changed = changed;
-    this.#paint();
+    // Most steps are heartbeats, which change nothing here. The same step comes again if an entry's text is completed.
+    const ingredients = this.#ingredients();
+    const looksTheSame = isOtherStep && areIdentical(ingredients, this.#paintedIngredients);
+    this.#paintedIngredients = ingredients;
+    if (!looksTheSame) this.#paint();
+  }
+
+  /** Return all that the picture depends on. Frames share the objects that a step has not changed. */
+  #ingredients() {
+    const { servers, quorum, shop } = this.#frame;
+    const { arrival, framed, showsProgress } = this.#scene();
+    const ofServers = Object.entries(servers).flatMap(([id, server]) => {
+      const old = this.#before?.servers[id];
+      const fields = DRAWN_FIELDS.map((field) => server[field]);
+      return [id, ...fields, server.can?.wake, showsProgress && server.progress, old?.log, old?.commit_index];
+    });
+    const ofArrival = [arrival?.entry, arrival?.sender, arrival?.receiver];
+    return [this.width, quorum, shop !== undefined, framed, showsProgress, ...ofArrival, ...ofServers];
   }
 
   #paint() {
@@ -156,4 +191,12 @@ export class Logs {
     const cell = cellAround(target);
     if (cell?.server) this.#reader.requestWholeText(cell.server, cell.index);
   }
+}
+
+/**
+ * @param {unknown[]} items
+ * @param {unknown[]} others
+ */
+function areIdentical(items, others) {
+  return items.length === others.length && items.every((item, position) => item === others[position]);
 }
