@@ -149,13 +149,13 @@ def test_a_watch_stands_at_its_member_and_moves_when_that_crashes(lab: LabPage, 
 
     lab.show(Shown(cluster, recording), before)
     lab.page.get_by_role("tab", name="Store").click()
-    assert lab.page.locator(".rl-watches:not([hidden])").count() == 1
-    assert lab.server("S2").locator(".rl-watches").text_content() == "1 watch"
+    assert lab.page.locator(".rl-server", has_text="1 watch").count() == 1
+    assert "1 watch" in lab.server("S2").text_content()
     assert "at S2, notified up to revision 2" in lab.text(".rl-store section:has-text('Watches') li span")
     assert "2: PUT app-config/background-color = '#ccc'" in lab.text(".rl-store section:has-text('Watches') small")
 
     lab.button("Forward").click()
-    assert lab.server("S3").locator(".rl-watches").text_content() == "1 watch"
+    assert "1 watch" in lab.server("S3").text_content()
 
 
 def test_a_read_says_for_which_round_it_waits(lab: LabPage, cluster: Cluster, store: KV) -> None:

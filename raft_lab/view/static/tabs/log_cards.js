@@ -51,7 +51,7 @@ const NARROWEST_WITH_ROLE = 100;
 export function cardPart(frame, id, size, onClick) {
   const { term, role, crashed, voted_for } = frame.servers[id];
   const membership = membershipWords(frame, id);
-  const fullRole = roleWords(frame, id).replace("stale ", ""); // a leader cannot know that it is stale
+  const fullRole = roleWords(frame, id);
   const isSpecialFollower = fullRole === "follower" && ["learner", "not a member"].includes(membership);
   /** @type {CardFacts} */
   const facts = {

@@ -80,7 +80,7 @@ export function layOutLogs(frame, scene, width, wantsLarge) {
   };
   const mayLieOnShelf = arrival && hasHat && !deletion && isWayFree(frame, arrival);
   const withoutLane = mayLieOnShelf && columnsWithRoomAfter(arrival.index, copyWidth, servers, wishes);
-  if (arrival && !withoutLane) lanes.set(arrival.index, Math.max(copyWidth, TORN_LANE));
+  if (arrival && !withoutLane) lanes.set(arrival.index, Math.max(copyWidth, lanes.get(arrival.index) ?? 0));
   const columns = withoutLane || columnsFor(servers, wishes);
 
   const rowHeight = size.row + (scene.showsProgress ? PROGRESS_HEIGHT : 0);
