@@ -33,11 +33,11 @@ def test_in_the_shop_an_order_form_takes_the_place_of_the_command(lab: LabPage) 
     assert lab.button("Propose").is_visible()
 
 
-def test_a_customer_can_order_at_each_server_that_takes_orders(lab: LabPage) -> None:
+def test_a_customer_can_order_at_any_server(lab: LabPage) -> None:
     show(lab, scenarios.two_leaders_one_ticket())
     lab.page.locator('.rl-client[aria-label^="Ben"]').press("Enter")
-    assert lab.page.get_by_role("menuitem").all_inner_texts() == ["Order seat 14 at S1", "Order seat 14 at S3"]
-    lab.page.get_by_role("menuitem").last.click()
+    assert lab.page.get_by_role("menuitem").all_inner_texts() == [f"Order seat 14 at S{n}" for n in range(1, 6)]
+    lab.page.get_by_role("menuitem").nth(2).click()
     assert [(act["verb"], act["args"]) for act in lab.sent("act")] == [("order", ["Ben", "14", "S3"])]
 
 

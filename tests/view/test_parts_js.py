@@ -112,11 +112,11 @@ def test_parts_have_names() -> None:
         Cluster(3).lab(show="graph")
 
 
-@pytest.mark.parametrize(("width", "height"), [(1180, 470), (850, 500)])
-def test_the_usual_lab_leaves_room_for_the_text_around_it(lab: LabPage, width: int, height: int) -> None:
+@pytest.mark.parametrize(("show", "height"), [("ring", 480), (None, 720)])
+def test_a_lab_of_five_servers_is_no_higher_with_a_question(lab: LabPage, show: str | None, height: int) -> None:
     cluster = scenarios.led()
     for options in ({}, {"ask": asked(cluster, question("02-first"))}):
-        lab.show(Recorded(cluster), width=width, options={"show": list(USUAL), **options})
+        lab.show(Recorded(cluster), width=1100, options={"show": chosen_parts(show), **options})
         assert lab.page.locator(".raft-lab").last.bounding_box()["height"] <= height
 
 

@@ -142,7 +142,7 @@ export class Menu {
 
   /**
    * Place the menu beside its anchor, on the side that is nearer to the lab's edge, so that it covers little of the
-   * stage. If there is room on neither side, place it below or above.
+   * stage, and not the band. If there is room on neither side, place it below or above.
    */
   #placeBesideAnchor() {
     const anchor = this.#anchor;
@@ -162,7 +162,10 @@ export class Menu {
     const above = shape.top - GAP_TO_LINK - lab.top - menu.height;
     const belowOrAbove = below + menu.height <= lab.height - MARGIN ? below : above;
     const left = side ?? middle - menu.width / 2;
-    const top = side === undefined ? belowOrAbove : shape.top + shape.height / 2 - lab.top - TOP_ABOVE_ANCHOR;
+    const picture = (anchor.closest(".rl-picture") ?? root).getBoundingClientRect();
+    const aboveBand = picture.bottom - MARGIN - menu.height;
+    const beside = Math.min(shape.top + shape.height / 2 - TOP_ABOVE_ANCHOR, aboveBand) - lab.top;
+    const top = side === undefined ? belowOrAbove : beside;
     this.element.style.left = `${clamp(left, MARGIN, lab.width - menu.width - MARGIN)}px`;
     this.element.style.top = `${clamp(top, MARGIN, lab.height - menu.height - MARGIN)}px`;
   }
