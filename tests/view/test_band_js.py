@@ -101,6 +101,19 @@ def test_the_marks_of_a_crowded_run_neither_overlap_nor_leave_the_timeline(lab: 
     assert all(one <= other for one, other in pairwise(edges))
 
 
+def test_flags_say_where_the_reader_guessed_and_where_it_was_decided(lab: LabPage) -> None:
+    cluster = Cluster(3, seed=4)
+    question = asked(cluster, "which server wins?")
+    cluster.run_until(leader=True)
+    lab.show(Recorded(cluster), cursor=0, options={"ask": question, "speed": 8, **STAGE_ONLY})
+    lab.server("S1").click()
+    assert lab.button("Step").is_visible()
+    lab.button("Find out").click()
+    lab.button("Continue").wait_for()
+    flags = lab.page.locator('.rl-track-mark[data-mark="flag"]')
+    assert flags.all_text_contents() == ["you guessed", "decided"]
+
+
 def test_while_a_question_is_open_not_even_more_shows_the_future(lab: LabPage) -> None:
     cluster = Cluster(3, seed=4)
     lab.show(Recorded(cluster), options={"ask": asked(cluster, "which server wins?")})

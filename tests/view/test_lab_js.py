@@ -535,7 +535,9 @@ def test_a_pre_candidate_has_a_dashed_sign_and_counts_pre_votes(lab: LabPage) ->
 def test_kinds_of_messages_differ_in_shape(lab: LabPage) -> None:
     lab.show(sample_tapes.kinds())
     looks = lab.page.locator("[data-message] .rl-token").evaluate_all("all => all.map((one) => one.innerHTML)")
-    assert len(looks) == len(set(looks)) == len(sample_tapes.KINDS)
+    by_kind = dict(zip(sample_tapes.KINDS, looks, strict=True))
+    assert by_kind.pop("InstallSnapshotReply") == by_kind["AppendEntriesReply"]  # both say "stored"
+    assert len(set(by_kind.values())) == len(by_kind)
 
 
 def test_what_is_compacted_and_what_is_not_on_disk_is_among_a_servers_facts(lab: LabPage) -> None:
@@ -553,7 +555,7 @@ def test_reads_under_way_are_noted_at_the_leader(lab: LabPage) -> None:
 
 def test_the_list_is_short_and_the_menu_has_all_that_is_possible(lab: LabPage) -> None:
     lab.show(sample_tapes.compacted())
-    listed = lab.page.locator('.rl-row[data-about="S1"] [data-verb]').all_inner_texts()
+    listed = lab.page.locator('.rl-row[data-about="S1"] [data-verb]').all_text_contents()
     assert listed == ["Election timeout", "Propose", "Crash"]
     lab.page.locator('.rl-row[data-row="S1"] .rl-more').click()
     offered = [name.split("\n")[0] for name in lab.page.get_by_role("menuitem").all_inner_texts()]

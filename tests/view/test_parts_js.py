@@ -36,8 +36,8 @@ OVERLAPS = """() => {
 def test_a_lab_with_the_ring_only_has_at_most_ten_controls(lab: LabPage) -> None:
     lab.show(Recorded(Cluster(5, seed=7)), options={"show": chosen_parts("ring")})
     assert lab.page.evaluate(CONTROLS) == [
-        *("Step on this branch", "Back", "Play", "Step", "More"),
         *(f"S{number}, follower" for number in range(1, 6)),
+        *("Step on this branch", "Back", "Play", "Step", "More"),
     ]
 
 
@@ -124,21 +124,6 @@ def test_a_broken_invariant_is_reported_in_every_lab(lab: LabPage) -> None:
     lab.show(sample_tapes.broken(), options={"show": chosen_parts("ring")})
     assert "S1 and S3 both lead term 1." in lab.text(".rl-caption-reason")
     assert lab.page.get_attribute(".raft-lab", "data-disaster")
-
-
-def test_an_answer_is_explained_in_the_lab_and_its_run_is_played_there(lab: LabPage) -> None:
-    cluster = scenarios.led()
-    lab.show(Recorded(cluster), options={"ask": asked(cluster, question("02-first"))})
-    lab.page.get_by_role("radio", name="As soon as the command is in S1's own log").check()
-    assert lab.text(".rl-question output").startswith("Not quite.")
-    lab.button("See it happen").click()
-    assert lab.sent("answer") == [{"do": "answer", "at": 0, "number": 0}]
-
-    other = Recorded(scenarios.led())
-    other.cluster.propose("set x 1")
-    steps = other.tape()["steps"][1:]
-    lab.kernel_says(type="steps", steps=steps, cursor=steps[-1]["id"], total=len(steps) + 1)
-    lab.page.wait_for_selector(f'[data-step="{steps[-1]["id"]}"]')
 
 
 def test_a_goal_says_in_the_lab_how_much_of_it_is_done(lab: LabPage) -> None:

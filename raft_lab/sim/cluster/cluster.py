@@ -10,6 +10,7 @@ from raft_lab.sim.cluster.faults import Faults
 from raft_lab.sim.cluster.requests import Requests
 from raft_lab.sim.cluster.saving import Saving
 from raft_lab.sim.schedule import Schedule
+from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.start import EntryLike, first_world, origin_code
 from raft_lab.sim.timing import Timing
 
@@ -235,8 +236,16 @@ class Cluster(Requests, Faults, Saving):
 
         return mimebundle(self)
 
+    def _who_leads(self) -> str:
+        if not has_backup(self.world.behaviour):
+            return f"{self.leader} leads term {self[self.leader].current_term}" if self.leader else "no leader"
+        primaries = [name for name in self.servers if self[name].is_leader and name not in self.world.crashed]
+        if len(primaries) > 1:
+            return f"{' and '.join(primaries)} are both primaries"
+        return f"{primaries[0]} is the primary" if primaries else "no primary"
+
     def __repr__(self) -> str:
-        situation = f"{self.leader} leads term {self[self.leader].current_term}" if self.leader else "no leader"
+        situation = self._who_leads()
         if self.differs:
             situation += f". {self.differs}"
         return f"<Cluster of {len(self.servers)} at step {self.now.id}: {situation}>"
