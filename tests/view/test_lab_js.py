@@ -9,7 +9,6 @@ import zlib
 import pytest
 from playwright.sync_api import expect
 
-from raft_lab import Cluster
 from raft_lab.sim import scenarios
 from raft_lab.view import assets
 from view import sample_tapes
