@@ -10,6 +10,8 @@ import { pointOn, routeThrough, stretchOf } from "./routes.js";
 
 /** The gap in a cable that is cut. */
 const GAP = 116;
+/** A shorter cable has no room for words in its gap, or below it. */
+const NARROWEST_WIDE_CABLE = 260;
 const FRAYED_END = strokePart("M1 0 12 -6M1 0 14 1M1 0 10 8", "#c9772e", 2.2);
 const SCISSORS = markup`
   ${strokePart("M-3.5 4 7 -11M3.5 4 -7 -11", ACCENT, 2.2)}
@@ -25,7 +27,7 @@ export function cableBetween([leftSeat, rightSeat], card, floor) {
   const middleX = (leftSeat.x + rightSeat.x) / 2;
   const start = { x: leftSeat.x + (card.width / 2 - 3) * card.scale, y: leftSeat.y - 20 * card.scale };
   const span = middleX - start.x;
-  const crest = { x: start.x + span * 0.5, y: Math.max(floor.top + 22, start.y - span * 0.6) };
+  const crest = { x: start.x + span * 0.5, y: Math.max(floor.top + 22, start.y - Math.max(52, span * 0.6)) };
   const sag = { x: middleX, y: crest.y + span * 0.07 };
   const rise = [start, { x: start.x + span * 0.2, y: start.y }, { x: start.x + span * 0.17, y: crest.y }, crest];
   const fall = [crest, { x: crest.x + span * 0.22, y: crest.y }, { x: sag.x - span * 0.18, y: sag.y }, sag];
@@ -42,7 +44,7 @@ export function cableBetween([leftSeat, rightSeat], card, floor) {
  * @param {Way} cable
  */
 export function endOfStump({ length }) {
-  return Math.max(0.3, 0.5 - GAP / 2 / length);
+  return Math.max(0.27, 0.5 - GAP / 2 / length);
 }
 
 /**
@@ -71,7 +73,7 @@ export function scissorsPart(frame, { seats, routes }, space) {
   const middle = pointOn(routes.between(a, b), 0.5);
   const words = isSevered ? "cable cut" : "Cut the cable";
   const style = { size: 14, weight: BOLD, colour: isSevered ? undefined : ACCENT };
-  const textY = isSevered ? -4 : 40;
+  const textY = wordsBaseline(isSevered, routes.between(a, b).length < NARROWEST_WIDE_CABLE);
   const textBox = boxAround({ x: middle.x, y: middle.y + textY - 5 }, textWidth(words, style) + 4, 18);
   space.taken.push(textBox, boxAround(middle, isSevered ? 0 : 44));
   const button = markup`
@@ -83,6 +85,16 @@ export function scissorsPart(frame, { seats, routes }, space) {
     <g class="rl-scissors" tabindex="0" role="button" aria-label=${label} data-scissors data-a=${a} data-b=${b}>
       <title>${label}</title>${placedPart(middle, button)}
     </g>`;
+}
+
+/**
+ * Return the height of the words about a cable, relative to its middle.
+ * @param {boolean} isSevered
+ * @param {boolean} isShort
+ */
+function wordsBaseline(isSevered, isShort) {
+  if (isShort) return isSevered ? -14 : -29;
+  return isSevered ? -4 : 40;
 }
 
 /** @param {Point[]} points */

@@ -2,7 +2,7 @@
 
 import { shortName } from "../common/short_names.js";
 import { counted } from "../common/words.js";
-import { isCampaigning, membershipWords, roleWords } from "../run/cluster.js";
+import { isCampaigning, isJoint, membershipWords, roleWords } from "../run/cluster.js";
 import { tallyOf, tallyWords } from "../run/tallies.js";
 
 /**
@@ -31,14 +31,15 @@ import { tallyOf, tallyWords } from "../run/tallies.js";
  * @param {string} id
  * @returns {CardFacts}
  */
-export function cardFactsOf({ frame, ballots }, id) {
+export function cardFactsOf({ frame, before, ballots }, id) {
   const server = frame.servers[id];
   const role = roleWords(frame, id);
   const membership = membershipWords(frame, id);
   const hasVote = membership !== "learner" && membership !== "not a member";
   const showsMembershipInHat = !hasVote && role === "follower";
   const tally = tallyOf(frame, id);
-  const votes = tally && tally.unit !== "copy" ? tally : undefined;
+  const hasJustWon = server.role === "leader" && before?.servers[id]?.role !== "leader";
+  const votes = tally?.unit !== "copy" && (isCampaigning(server) || hasJustWon) ? tally : undefined;
   return {
     name: shortName(frame.servers, id),
     term: server.term,
@@ -55,6 +56,7 @@ export function cardFactsOf({ frame, ballots }, id) {
       !hasVote && !showsMembershipInHat ? membership : "",
       voteNote(server, id),
       tally?.unit === "copy" ? confirmationNote(frame, server, tally) : "",
+      membership === "old + new" && isJoint(frame.quorum) ? "counts in both" : "",
       readsNote(server),
       watchesNote(frame, id),
       server.region ?? "",

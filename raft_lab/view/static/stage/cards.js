@@ -103,13 +103,14 @@ export class Cards {
    */
   #serverPart(frame, id, facts, seat, card) {
     const server = frame.servers[id];
+    const isCulprit = !frame.disaster?.victims.length && frame.disaster?.servers.includes(id); // victims say more
     const label = spokenCard(frame, id, facts);
     return markup`
       <g key=${id} class="rl-server" transform="translate(${seat.x.toFixed(1)} ${seat.y.toFixed(1)})" tabindex="0"
         role="button" aria-haspopup="menu" aria-label=${label} data-server=${id} data-state=${roleWords(frame, id)}
         data-member=${membershipWords(frame, id) || null} data-role=${server.role} data-term=${server.term}
         data-crashed=${server.crashed} data-hue=${hueOf(server.term)}
-        data-culprit=${frame.disaster?.servers.includes(id)}>
+        data-culprit=${isCulprit}>
         <title>${label}</title>${cardPart(facts, card)}
       </g>`;
   }

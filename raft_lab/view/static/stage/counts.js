@@ -48,7 +48,7 @@ const TAIL = markup`${shapePart("M-1.5 -9 11 0 -1.5 9", CARD, "none")}${strokePa
  */
 export function bubbleHeight(copies, width, isLarge) {
   const whyLines = whyLinesOf(copies, width).length;
-  const whyHeight = whyLines ? whyLines * LINE_HEIGHT + 12 : 0;
+  const whyHeight = whyLines ? whyLines * LINE_HEIGHT + 9 : 0;
   return headHeightOf(isLarge) + copies.counts.length * rowOf(copies, isLarge).height + whyHeight;
 }
 

@@ -7,6 +7,7 @@ import { tailPart, tokenPart, tokenRadius } from "../art/tokens.js";
 import { fill, makeSvg, markup, setAttribute } from "../common/dom.js";
 import { hueOf, prefersReducedMotion } from "../common/theme.js";
 import { EMPTY_FRAME, linkKey } from "../run/cluster.js";
+import { play } from "./animations.js";
 import { boxAround, headingOf } from "./geometry.js";
 import { reachOf } from "./links.js";
 import { pointOn } from "./routes.js";
@@ -14,7 +15,6 @@ import { Space } from "./space.js";
 import { pushApart, queueOnRoute } from "./spacing.js";
 
 const LONGEST_FLIGHT_MS = 260;
-const EASING = "cubic-bezier(0.33, 1, 0.68, 1)";
 const LABEL_HEIGHT = 15;
 const LOSS_SIZE = 24;
 const HELD_SIGN = placedPart({ x: 11, y: -11 }, [discPart(ORIGIN, 7.5, CARD, INK), strokePart(PAUSE, INK, 1.8)]);
@@ -141,9 +141,8 @@ export class Flight {
     if (!durationMs) return;
     for (const element of this.#messages.children) {
       const start = starts.get(element.getAttribute("data-message") ?? "");
-      if (!start) continue;
-      const keyframes = [{ offset: 0, transform: shift(start, "px") }];
-      element.animate(keyframes, { duration: durationMs, delay: delayMs, easing: EASING, fill: "backwards" });
+      const isInPlace = !start || element.getAttribute("transform") === shift(start);
+      if (!isInPlace) play(element, [{ transform: shift(start, "px") }], durationMs, delayMs);
     }
   }
 
@@ -165,11 +164,11 @@ export class Flight {
     const verb = step.message === id ? step.verb : ""; // "" if the step is about something else
     const start = this.#positions.get(id) ?? ORIGIN;
     const end = this.#destination(message, verb) ?? start;
-    const animation = copy.animate([
+    const animation = play(copy, [
       { transform: `${shift(start, "px")} scale(1)`, opacity: 1 },
       { transform: `${shift(end, "px")} scale(${verb === "drop" ? 0.4 : 1})`, opacity: verb === "deliver" ? 1 : 0 },
     ], durationMs);
-    animation.onfinish = () => copy.remove();
+    animation?.addEventListener("finish", () => copy.remove());
   }
 
   // Positions
@@ -233,8 +232,10 @@ export class Flight {
       const first = messages[ids[0]];
       const flown = ids.map((id) => fractionFlown(messages[id], timeUs));
       const points = queueOnRoute(flown, this.#routeOf(first), this.#reachOf(first));
+      const { tear } = /** @type {Ground} */ (this.#ground).layout;
+      const mayBeAt = tear && ((/** @type {Point} */ point) => tear.isOnSideOf(first.src, point));
       for (const [index, id] of ids.entries()) {
-        positions.set(id, { ...points[index], radius: tokenRadius(messages[id]) });
+        positions.set(id, { ...points[index], radius: tokenRadius(messages[id]), mayBeAt });
       }
     }
     if (this.#ground) pushApart([...positions.values()], this.#ground.space);

@@ -10,7 +10,7 @@ import { clamp } from "../common/numbers.js";
 import { isCampaigning, leaderOf } from "../run/cluster.js";
 import { tallyOf } from "../run/tallies.js";
 import { bubbleHeight, bubblePart, groupBorderPart, spokenCounts } from "./counts.js";
-import { grown, rectangleOf, unionOf } from "./geometry.js";
+import { grown, intersect, rectangleOf, unionOf } from "./geometry.js";
 import { cardSizeFor, footprintOf, pitchOf } from "./seating.js";
 import { byRank, standsInStrips } from "./stands.js";
 
@@ -18,14 +18,14 @@ const MARGIN = 14;
 /** The room between the cards of two sections, through which an outline runs. */
 const SECTION_GAP = 26;
 /** The room above the hats, for the names of the groups. */
-const TITLE_ROOM = 26;
+const TITLE_ROOM = 12;
 /** In a single row, every second card is this much lower, so that links can pass. */
-const STAGGER = 52;
+const STAGGER = 62;
 const WIDEST_PITCH = 205;
 const WIDEST_COUNT = 236;
 /** The room between the two counts for a client. */
 const CLIENT_WIDTH = 190;
-const HANGER_LENGTH = 22;
+const HANGER_LENGTH = 16;
 const COUNTS_HEIGHT = 122;
 const MOST_OTHER_CLIENTS = 3;
 
@@ -56,13 +56,13 @@ export function groupsPlan({ width, ids, partition }, { old, voters }) {
   const across = isSideBySide ? { top: all.top, bottom: all.bottom } : { left: all.left, right: all.right };
   const oldBox = grown({ ...boxOf(isOld), ...across }, 4);
   const newBox = grown({ ...boxOf(isNew), ...across }, 14);
-  const outlines = { old: { ...oldBox, top: oldBox.top - 4 }, new: { ...newBox, top: newBox.top - 6 } };
+  const outlines = { old: { ...oldBox, top: oldBox.top + 2 }, new: { ...newBox, top: newBox.top + 2 } };
   const floor = unionOf([grown(all, 4), outlines.old, outlines.new]);
 
   const order = sections.flat();
   const groupOf = (/** @type {string} */ id) => partition.findIndex((group) => group.includes(id));
   const borderCount = order.slice(1).filter((id, index) => groupOf(id) !== groupOf(order[index])).length;
-  const height = floor.bottom + HANGER_LENGTH + COUNTS_HEIGHT + 10;
+  const height = floor.bottom + HANGER_LENGTH + COUNTS_HEIGHT + 6;
   return { kind: "groups", height, floor, card, seats, outlines, mixesPartition: borderCount >= partition.length };
 }
 
@@ -129,7 +129,8 @@ function seatsOneBelowAnother(sections, card, width) {
 export function groupGroundPart(outlines) {
   return markup`
     <path d=${pathOf(outlines.old)} fill="var(--rl-floor)" />
-    <path d=${pathOf(outlines.new)} fill="#56b4e9" fill-opacity="0.16" />`;
+    <path d=${pathOf(outlines.new)} fill="color-mix(in srgb, #56b4e9 15%, var(--rl-paper))" />
+    ${intersect(outlines.old, outlines.new) && markup`<path d=${pathOf(overlapOf(outlines))} fill=${PAPER} />`}`;
 }
 
 /**
@@ -230,7 +231,8 @@ function standBetweenCounts(visitor, x, top) {
   const room = CLIENT_WIDTH - 16;
   const box = { left: x - room / 2, right: x + room / 2, top: top - 12, bottom };
   const feet = { x: visitor.tickets.length ? x - 38 : x, y: bottom - 22 };
-  return { visitor, box, feet, scale: 0.8, facing: 1, nameAt: { x, y: bottom - 3, room, anchor: "middle" } };
+  const words = visitor.words === "waits" && visitor.copies?.why === "" ? "waits for both" : visitor.words;
+  return { visitor: { ...visitor, words }, box, feet, scale: 0.8, facing: 1, nameAt: { x, y: bottom - 3, room, anchor: "middle" } };
 }
 
 /**
@@ -252,6 +254,16 @@ function titlePart(group, outline, space) {
     shapePart(centredPath(size.width, size.height, 13), PAPER, style.colour, 2),
     textPart({ x: 0, y: 6 }, words, { ...style, anchor: "middle" }),
   ]);
+}
+
+/** @param {Outlines} outlines */
+function overlapOf({ old, new: recent }) {
+  return {
+    left: Math.max(old.left, recent.left),
+    top: Math.max(old.top, recent.top),
+    right: Math.min(old.right, recent.right),
+    bottom: Math.min(old.bottom, recent.bottom),
+  };
 }
 
 /** @param {Box} outline */

@@ -7,11 +7,12 @@
 
 import { isJoint } from "../run/cluster.js";
 import { cableBetween } from "./cable.js";
+import { unionOf } from "./geometry.js";
 import { groupsPlan } from "./groups.js";
 import { hallPlan } from "./hall.js";
-import { Routes } from "./routes.js";
-import { cardSizeFor, footprintOf, MOST_FULL_CARDS, seatingOrder, seatsOnFloor } from "./seating.js";
-import { STRIP_HEIGHT, WING_WIDTH } from "./stands.js";
+import { cardBoxes, Routes } from "./routes.js";
+import { cardSizeFor, seatingOrder, seatsOnFloor } from "./seating.js";
+import { TOP_STRIP_HEIGHT, WING_WIDTH } from "./stands.js";
 import { partitionOf, Tear } from "./tear.js";
 
 /** The room around the floor. Its front edge needs more below. */
@@ -50,9 +51,9 @@ export function layoutOf(situation) {
   const hasCable = ids.length === 2 && plan.kind !== "groups";
   if (hasCable) routes.lay(ids[0], ids[1], cableBetween([...seats.values()], card, floor));
 
-  const footprints = new Map([...seats].map(([id, seat]) => [id, footprintOf(seat, card)]));
+  const cards = new Map([...seats].map(([id, seat]) => [id, unionOf(cardBoxes(seat, card))]));
   const isTorn = partition.length > 1 && !hasCable && !plan.mixesPartition;
-  return { ...plan, width, routes, hasCable, tear: isTorn ? new Tear(partition, footprints, floor) : undefined };
+  return { ...plan, width, routes, hasCable, tear: isTorn ? new Tear(partition, cards, floor) : undefined };
 }
 
 /** @param {Situation} situation */
@@ -75,7 +76,7 @@ function floorPlan({ width, ids, partition, needsRoomForClients }) {
   const floorWidth = Math.min(widest, width - roomLeft - roomRight);
   const left = roomLeft + (width - roomLeft - roomRight - floorWidth) / 2;
   const hasStrip = needsRoomForClients && wingCount === 0;
-  const top = hasStrip ? STRIP_HEIGHT + MARGIN.top : MARGIN.top;
+  const top = hasStrip ? TOP_STRIP_HEIGHT + 8 : MARGIN.top;
 
   const { seats, height: floorHeight } = seatsOnFloor(ids.length, floorWidth);
   const floor = { left, top, right: left + floorWidth, bottom: top + floorHeight };
@@ -97,6 +98,7 @@ function floorPlan({ width, ids, partition, needsRoomForClients }) {
 function floorWidthsFor(serverCount) {
   if (serverCount <= 3) return { narrowest: 450, widest: 640 };
   if (serverCount <= 5) return { narrowest: 520, widest: 640 };
-  if (serverCount <= MOST_FULL_CARDS) return { narrowest: 620, widest: 860 };
-  return { narrowest: serverCount <= 12 ? 620 : 860, widest: 1200 };
+  if (serverCount === 6) return { narrowest: 660, widest: 760 };
+  if (serverCount <= 16) return { narrowest: 790, widest: 900 };
+  return { narrowest: 1000, widest: 1200 };
 }

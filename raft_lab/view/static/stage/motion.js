@@ -3,6 +3,7 @@
  * step that is cut short, or shown with reduced motion, ends in the same picture.
  */
 
+import { play } from "./animations.js";
 import { centreOf } from "./geometry.js";
 
 const ORDER_MS = 300;
@@ -13,7 +14,6 @@ const AWNING_MS = 300;
 const TEAR_MS = 400;
 /** How long nothing happens before a disaster arrives. */
 const STILLNESS_MS = 500;
-const EASING = "cubic-bezier(0.33, 1, 0.68, 1)";
 
 /** What the picture showed before a step, as far as the motion needs it. */
 export class Before {
@@ -57,17 +57,6 @@ export function animateStep(picture, was, moment, layout) {
 }
 
 /**
- * Lead an element from some keyframes to the state in which it is drawn.
- * @param {Element | null} element
- * @param {Keyframe[]} from
- * @param {number} duration
- * @param {number} [delay]
- */
-function play(element, [first, ...others], duration, delay = 0) {
-  return element?.animate([{ ...first, offset: 0 }, ...others], { duration, delay, easing: EASING, fill: "backwards" });
-}
-
-/**
  * @param {SVGSVGElement} picture
  * @returns {[string, Element][]}
  */
@@ -95,7 +84,7 @@ function slipStateIn(card) {
  */
 function shiftTo(element, target) {
   const toLocal = /** @type {SVGGraphicsElement} */ (element).getScreenCTM()?.inverse();
-  const { x, y } = new DOMPoint(...Object.values(centreOf(target.getBoundingClientRect()))).matrixTransform(toLocal);
+  const { x, y } = DOMPoint.fromPoint(centreOf(target.getBoundingClientRect())).matrixTransform(toLocal);
   return `translate(${x}px, ${y}px)`;
 }
 
@@ -155,8 +144,7 @@ function animateTicket(picture, name, was, { frame, before }) {
   if (!oldFace) return;
   oldFace.classList.add("rl-passing");
   figure?.querySelector("[data-face]")?.after(oldFace);
-  const stay = oldFace.animate([{ opacity: 1 }, { opacity: 1 }], COMMIT_MS + TICKET_MS);
-  stay.onfinish = stay.oncancel = () => oldFace.remove();
+  play(oldFace, [{ opacity: 1 }], COMMIT_MS + TICKET_MS)?.addEventListener("finish", () => oldFace.remove());
 }
 
 /**

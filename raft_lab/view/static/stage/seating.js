@@ -8,12 +8,12 @@ import { intersect, spread } from "./geometry.js";
 export const FULL_CARD = { width: 124, height: 78, hatHeight: AWNING_HAT_HEIGHT, scale: 1, isSmall: false };
 /** @type {CardSize} */
 export const SMALL_CARD = { width: 84, height: 50, hatHeight: HAT_HEIGHT, scale: 1, isSmall: true };
-export const MOST_FULL_CARDS = 7;
+const MOST_FULL_CARDS = 7;
 /** The room for a line of notes below a card. */
 export const NOTES_HEIGHT = 18;
 /** How far an awning or a hat may reach beyond each side of its card. */
 const EAVES = 8;
-export const USUAL_FLOOR_HEIGHT = 342;
+export const USUAL_FLOOR_HEIGHT = 350;
 /** The room between two rows or columns of cards, for a tear or a message. */
 const AISLE = 14;
 
@@ -26,7 +26,7 @@ const RINGS = {
   2: [[0.02, 0.62], [0.98, 0.62]],
   3: [[0.03, 0.52], [0.8, 0], [0.92, 1]],
   4: [[0, 0.52], [0.5, 0], [1, 0.52], [0.5, 1]],
-  5: [[0, 0.52], [0.39, 0], [1, 0.2], [0.95, 1], [0.44, 1]],
+  5: [[0, 0.46], [0.4, 0], [1, 0.2], [0.98, 1], [0.5, 1]],
   6: [[0, 0.52], [0.29, 0], [0.71, 0], [1, 0.52], [0.71, 1], [0.29, 1]],
   7: [[0, 0.52], [0.23, 0], [0.5, 0], [0.77, 0], [1, 0.52], [0.7, 1], [0.3, 1]],
 };
@@ -112,7 +112,8 @@ function areApart(seats, card) {
 }
 
 /**
- * Seat servers along the four edges of a floor that is as high as they need. The first is in the top left corner.
+ * Seat servers along the four edges of a floor that is as high as they need. The first is in the middle of the left edge or,
+ * on a narrow floor, in the top left corner.
  * @param {number} count
  * @param {CardSize} card
  * @param {number} width
@@ -141,5 +142,6 @@ function seatsAlongEdges(count, card, width) {
     ...spread(right, left, inBottomRow).map((x) => ({ x, y: bottom })),
     ...inBetween(bottom, top, onLeft).map((y) => ({ x: left, y })),
   ];
-  return { seats, height };
+  const first = width >= NARROWEST_RING && onLeft ? count - Math.ceil(onLeft / 2) : 0;
+  return { seats: [...seats.slice(first), ...seats.slice(0, first)], height };
 }

@@ -1,9 +1,11 @@
 /** Keep track of what is on the stage, so that nothing that is added covers it. */
 
-import { boxAround, distance, intersect } from "./geometry.js";
+import { remembered } from "../art/pen.js";
+import { integersBetween } from "../common/numbers.js";
+import { boxAround, intersect } from "./geometry.js";
 
 /** The distance between the places that `takeNearest` tries. */
-const SEARCH_STEP = 12;
+const SEARCH_STEP = 8;
 
 /** @typedef {{width: number, height: number}} Size */
 
@@ -41,16 +43,24 @@ export class Space {
    * @param {Size} size
    * @param {Point} wanted
    * @param {number} reach how far from it the centre may be
+   * @param {(centre: Point) => boolean} [accepts] a further condition
    */
-  takeNearest(size, wanted, reach) {
-    const places = [];
-    const steps = Math.floor(reach / SEARCH_STEP);
-    for (let row = -steps; row <= steps; row += 1) {
-      for (let column = -steps; column <= steps; column += 1) {
-        places.push({ x: wanted.x + column * SEARCH_STEP, y: wanted.y + row * SEARCH_STEP });
-      }
+  takeNearest({ width, height }, wanted, reach, accepts = () => true) {
+    for (const { x, y } of offsetsWithin(reach)) {
+      const place = { x: wanted.x + x, y: wanted.y + y };
+      if (this.isFree(boxAround(place, width, height)) && accepts(place)) return this.takeFirst({ width, height }, [place]);
     }
-    const freePlaces = places.filter((place) => this.isFree(boxAround(place, size.width, size.height)));
-    return this.takeFirst(size, freePlaces.sort((a, b) => distance(a, wanted) - distance(b, wanted)));
+    return undefined;
   }
 }
+
+/**
+ * Return the points of a grid around (0, 0), the nearest first.
+ * @type {(reach: number) => Point[]}
+ */
+const offsetsWithin = remembered((reach) => {
+  const steps = Math.floor(reach / SEARCH_STEP);
+  const lengths = integersBetween(-steps, steps).map((step) => step * SEARCH_STEP);
+  const offsets = lengths.flatMap((y) => lengths.map((x) => ({ x, y })));
+  return offsets.sort((a, b) => Math.hypot(a.x, a.y) - Math.hypot(b.x, b.y));
+});

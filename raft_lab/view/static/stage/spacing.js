@@ -14,9 +14,12 @@ const MAX_ROUNDS = 8;
 /** With more messages than this, there is no room to keep them apart from each other. */
 const CROWD = 120;
 /** How far a message is moved at most to get it out from between two cards. */
-const RESCUE_REACH = 96;
+const RESCUE_REACH = 128;
 
-/** @typedef {Point & {radius: number}} Disc */
+/**
+ * A message. `mayBeAt` keeps it on its own side of a tear.
+ * @typedef {Point & {radius: number, mayBeAt?: (point: Point) => boolean}} Disc
+ */
 
 /**
  * Spread the messages on one route: each is where its time puts it, unless it must queue behind another.
@@ -52,19 +55,36 @@ export function queueOnRoute(flown, route, reach) {
  * @param {Space} space
  */
 export function pushApart(discs, space) {
+  const wanted = discs.map(({ x, y }) => ({ x, y }));
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
     let hasMoved = discs.length <= CROWD && pushFromEachOther(discs);
     for (const disc of discs) {
       for (const box of space.taken) hasMoved = pushOutOf(grown(box, disc.radius + GAP), disc) || hasMoved;
       Object.assign(disc, nearestIn(grown(space.bounds, -disc.radius), disc));
     }
-    if (!hasMoved) return;
+    if (!hasMoved) break;
   }
-  for (const disc of discs) {
-    if (space.isFree(boxAround(disc, 2 * disc.radius))) continue;
-    const size = { width: 2 * disc.radius, height: 2 * disc.radius };
-    Object.assign(disc, new Space(space.bounds, space.taken).takeNearest(size, disc, RESCUE_REACH));
+  for (const [index, disc] of discs.entries()) {
+    const isWellPlaced = space.isFree(boxAround(disc, 2 * disc.radius)) && (disc.mayBeAt?.(disc) ?? true);
+    if (!isWellPlaced) rescue(disc, wanted[index], discs, space);
   }
+}
+
+/**
+ * Move a message that is stuck between cards, or that was pushed across a tear, to the nearest free place. If there is none,
+ * it may overlap other messages.
+ * @param {Disc} disc changed in place
+ * @param {Point} wanted
+ * @param {Disc[]} discs
+ * @param {Space} space
+ */
+function rescue(disc, wanted, discs, { bounds, taken }) {
+  const size = { width: 2 * disc.radius, height: 2 * disc.radius };
+  const others = discs.length > CROWD ? [] : discs.filter((one) => one !== disc).map((one) => boxAround(one, 2 * one.radius));
+  const nearestPlace = (/** @type {Box[]} */ boxes) => {
+    return new Space(bounds, boxes).takeNearest(size, wanted, RESCUE_REACH, disc.mayBeAt);
+  };
+  Object.assign(disc, nearestPlace([...taken, ...others]) ?? nearestPlace(taken) ?? wanted);
 }
 
 /**

@@ -8,6 +8,7 @@ import { consume, verticalDirection } from "../common/keyboard.js";
 import { clamp, interpolate, wrappingAt } from "../common/numbers.js";
 import { prefersReducedMotion } from "../common/theme.js";
 import { ballotsAt } from "../run/ballots.js";
+import { finishAnimations } from "./animations.js";
 import { Cards } from "./cards.js";
 import { Flight } from "./flight.js";
 import { layoutOf, situationOf } from "./layout.js";
@@ -172,9 +173,8 @@ export class Stage {
 
   /** End all motion: put everything in its final place. */
   finish() {
-    if (prefersReducedMotion()) return;
     for (const face of this.picture.querySelectorAll(".rl-passing")) face.remove();
-    for (const animation of this.picture.getAnimations({ subtree: true })) animation.finish();
+    finishAnimations(this.picture);
   }
 
   /** @param {number} timeUs */

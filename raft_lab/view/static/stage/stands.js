@@ -8,7 +8,9 @@ import { bubbleHeight } from "./counts.js";
 import { centreOf, spread } from "./geometry.js";
 
 export const WING_WIDTH = 228;
-export const STRIP_HEIGHT = 112;
+/** The strip above the floor has a fixed height, in which a count with its reason just fits. */
+export const TOP_STRIP_HEIGHT = 128;
+const STRIP_HEIGHT = 112;
 export const TERMINAL_HEIGHT = 86;
 export const NAME_HEIGHT = 24;
 const BUBBLE_WIDTH = 204;
@@ -64,7 +66,7 @@ export function standsAroundFloor(visitors, layout) {
     const shown = byRank(visitors.slice(0, MOST_IN_STRIPS));
     const above = shown.slice(0, Math.floor(width / NARROWEST_STRIP) || 1).filter((one) => !hasHighCount(one, width));
     const below = shown.filter((one) => !above.includes(one));
-    return [...standsInStrips(above, width, 6), ...standsInStrips(below, width, height - 6)];
+    return [...standsInStrips(above, width, 10), ...standsInStrips(below, width, height - 6)];
   }
   const shown = visitors.slice(0, MOST_IN_WING * wingCount);
   const [left, right] = wingCount === 1 ? [shown, []] : sidesOf(shown, layout);
@@ -228,7 +230,7 @@ function standInWing(visitor, pose, { x, y }, facing) {
  */
 function hasHighCount(visitor, width) {
   const [{ bubble }] = standsInStrips([visitor], width, 0);
-  return bubble !== undefined && bubbleHeight(bubble.copies, bubble.width, false) > STRIP_HEIGHT + 22;
+  return bubble !== undefined && bubbleHeight(bubble.copies, bubble.width, false) > TOP_STRIP_HEIGHT;
 }
 
 /**
@@ -242,12 +244,12 @@ function standInStrip(visitor, { left, right, top }) {
   const countHeight = copies ? bubbleHeight(copies, width, false) : 0;
   const feet = { x: left + 34, y: top + STRIP_HEIGHT - 8 };
   const figureRight = copies ? left + FIGURE_WIDTH - TAIL_LENGTH : Math.min(right, left + 240);
-  const box = { left, right: figureRight, top, bottom: top + Math.max(STRIP_HEIGHT, countHeight + GAP) };
+  const box = { left, right: figureRight, top, bottom: top + Math.max(STRIP_HEIGHT, countHeight - 2) };
   /** @type {Stand["nameAt"]} */
   const nameAt = { x: feet.x + 30, y: feet.y - 6, room: figureRight - feet.x - 22, anchor: "start", isStacked: true };
   const stand = { visitor, box, feet, scale: 0.7, facing: 1, nameAt };
   if (!copies) return stand;
-  const y = top + Math.max(0, (STRIP_HEIGHT - countHeight) / 2 - 4);
+  const y = top + Math.max(-8, (STRIP_HEIGHT - countHeight) / 2 - 4);
   const tail = { x: 0, y: 24, turn: 180 };
   return { ...stand, bubble: { x: right - width, y, copies, term: visitor.term, width, isLarge: false, tail } };
 }

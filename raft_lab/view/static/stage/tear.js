@@ -7,11 +7,13 @@ import { isCut } from "../run/cluster.js";
 import { between, centreOf, distance, grown, nearestIn, spread } from "./geometry.js";
 import { pointOn } from "./routes.js";
 
-export const TEAR_WIDTH = 24;
+export const TEAR_WIDTH = 22;
 const GRID_STEP = 58;
 /** The tear runs on beyond the floor by this much, so that its ends are not seen. */
 const OVERRUN = 30;
 const LARGEST_JAG = 9;
+/** How far from the edge a cut link ends. */
+const EDGE_DISTANCE = 11;
 const BISECTIONS = 6;
 
 /**
@@ -48,16 +50,23 @@ function connectedServers(frame, first, ids) {
 }
 
 export class Tear {
+  /** Points along its middle, a few pixels apart. */
+  #middlePoints;
+  /** @type {Map<Way, number>} */
+  #edges = new Map();
+
   /**
    * @param {string[][]} groups at least two
-   * @param {Map<string, Box>} footprints by server
+   * @param {Map<string, Box>} cards what each server's card covers
    * @param {Box} floor
    */
-  constructor(groups, footprints, floor) {
+  constructor(groups, cards, floor) {
     this.groups = groups;
-    this.footprints = [...footprints].map(([id, box]) => ({ group: this.#groupOf(id), box }));
+    this.cards = [...cards].map(([id, box]) => ({ group: this.#groupOf(id), box }));
+    const segments = this.#segments(grown(floor, OVERRUN));
     /** The lines along its middle. */
-    this.lines = joinedLines(this.#segments(grown(floor, OVERRUN)));
+    this.lines = joinedLines(segments);
+    this.#middlePoints = segments.flatMap(([from, to]) => spread(0, 1, 8).map((fraction) => between(from, to, fraction)));
   }
 
   /**
@@ -73,9 +82,21 @@ export class Tear {
    * @param {Way} route
    */
   edgeOn(route) {
-    const home = this.#groupAt(pointOn(route, 0));
-    const middle = spread(0, 1, 50).find((fraction) => this.#groupAt(pointOn(route, fraction)) !== home) ?? 0.5;
-    return Math.max(middle / 3, middle - (TEAR_WIDTH + LARGEST_JAG) / route.length);
+    const isAtEdge = (/** @type {number} */ fraction) => {
+      const point = pointOn(route, fraction);
+      return this.#middlePoints.some((middle) => distance(point, middle) < TEAR_WIDTH / 2 + EDGE_DISTANCE);
+    };
+    if (!this.#edges.has(route)) this.#edges.set(route, spread(0.04, 0.96, 47).find(isAtEdge) ?? 0.5);
+    return /** @type {number} */ (this.#edges.get(route));
+  }
+
+  /**
+   * Is a point on the same piece of the floor as a server?
+   * @param {string} id
+   * @param {Point} point
+   */
+  isOnSideOf(id, point) {
+    return this.#groupAt(point) === this.#groupOf(id);
   }
 
   /** @param {string} id */
@@ -89,7 +110,7 @@ export class Tear {
    */
   #groupAt(point) {
     let nearest = { group: 0, gap: Infinity };
-    for (const { group, box } of this.footprints) {
+    for (const { group, box } of this.cards) {
       const gap = distance(point, nearestIn(box, point));
       if (gap < nearest.gap) nearest = { group, gap };
     }
