@@ -2,6 +2,8 @@
 
 import { markup } from "../common/dom.js";
 import { hueOf } from "../common/theme.js";
+import { counted } from "../common/words.js";
+import { parseConfiguration } from "../run/cluster.js";
 import { CARD, centredPath, EDGE, HUE, placedPart, remembered, shapePart, SOFT, TINT } from "./pen.js";
 import { facePart } from "./people.js";
 import { HOURGLASS_PART, TICK_PART } from "./signs.js";
@@ -19,7 +21,7 @@ const RIGHT_HALF = "M55 -19H1.5L-3 -12 4 -4 -3 5 3 12 -.5 19H55q7 0 7 -7v-24q0 -
  */
 export function entryLines({ kind, text, lines }) {
   if (kind === "no-op") return ["empty", "(a no-op)"];
-  if (kind === "configuration") return ["members", text.replaceAll(/[{},]/g, "")];
+  if (kind === "configuration") return configurationLines(text);
   return [lines?.[0] ?? text, lines?.[1] ?? ""];
 }
 
@@ -73,6 +75,16 @@ export const tornSlipPart = remembered((entry) => {
       </g>
     </g>`;
 });
+
+/** @param {string} text a configuration as Python prints it */
+function configurationLines(text) {
+  const configuration = parseConfiguration(text);
+  if (!configuration) return ["members", text];
+  const { old, voters, learners } = configuration;
+  if (old.length) return ["old + new", `${old.length} + ${voters.length} voters`];
+  if (learners.length) return [counted(voters.length, "voter"), counted(learners.length, "learner")];
+  return ["members", voters.length <= 3 ? voters.join(" ") : counted(voters.length, "voter")];
+}
 
 /** @param {Entry} entry */
 function orderPart(entry) {

@@ -30,7 +30,7 @@ export function placeStamp({ stamp }, layout, space) {
     return { size, width: textWidth(stamp, stampStyle(size, width)) + size * 1.2, height: size * 1.58 };
   };
   if (layout?.kind === "hall") {
-    return { ...measuresOf(width < 740 ? 28 : 33), x: middle.x, y: hallSizeFor(width).stampY };
+    return { ...measuresOf(width < 500 ? 28 : 33), x: middle.x, y: hallSizeFor(width).stampY };
   }
   for (const reach of [72, 480]) {
     for (const measures of STAMP_SIZES.map(measuresOf)) {

@@ -28,7 +28,7 @@ import { byRank, standsInStrips } from "./stands.js";
  */
 const SIZES = [
   { from: 1020, height: 380, cardScale: 1.35, inset: 135, cardY: 146, scale: 1.42, apart: 208, stampY: 120 },
-  { from: 740, height: 380, cardScale: 1.1, inset: 92, cardY: 132, scale: 1.1, apart: 156, stampY: 150 },
+  { from: 810, height: 380, cardScale: 1.1, inset: 92, cardY: 132, scale: 1.1, apart: 156, stampY: 150 },
   { from: 0, height: 462, cardScale: 1, inset: 80, cardY: 124, scale: 0.96, apart: 128, stampY: 262 },
 ];
 const GROUND_HEIGHT = 32;

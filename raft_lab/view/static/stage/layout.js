@@ -11,7 +11,7 @@ import { unionOf } from "./geometry.js";
 import { groupsPlan } from "./groups.js";
 import { hallPlan } from "./hall.js";
 import { cardBoxes, Routes } from "./routes.js";
-import { cardSizeFor, seatingOrder, seatsOnFloor } from "./seating.js";
+import { cardSizeFor, NOTES_HEIGHT, seatingOrder, seatsOnFloor } from "./seating.js";
 import { TOP_STRIP_HEIGHT, WING_WIDTH } from "./stands.js";
 import { partitionOf, Tear } from "./tear.js";
 
@@ -51,9 +51,19 @@ export function layoutOf(situation) {
   const hasCable = ids.length === 2 && plan.kind !== "groups";
   if (hasCable) routes.lay(ids[0], ids[1], cableBetween([...seats.values()], card, floor));
 
-  const cards = new Map([...seats].map(([id, seat]) => [id, unionOf(cardBoxes(seat, card))]));
+  const cards = new Map([...seats].map(([id, seat]) => [id, boxWithNotes(seat, card)]));
   const isTorn = partition.length > 1 && !hasCable && !plan.mixesPartition;
   return { ...plan, width, routes, hasCable, tear: isTorn ? new Tear(partition, cards, floor) : undefined };
+}
+
+/**
+ * Return the box around a card with a plain hat and with notes.
+ * @param {Point} seat
+ * @param {CardSize} card
+ */
+function boxWithNotes(seat, card) {
+  const box = unionOf(cardBoxes(seat, card));
+  return { ...box, bottom: box.bottom + NOTES_HEIGHT };
 }
 
 /** @param {Situation} situation */

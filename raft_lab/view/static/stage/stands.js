@@ -41,9 +41,10 @@ const URGENCY = { "at risk": 1, waiting: 2, lost: 3, served: 4, refused: 4, idle
  * @param {Frame} frame
  * @returns {Visitor[]}
  */
-export function visitorsOf({ clients = {}, disaster }) {
+export function visitorsOf({ clients = {}, servers, disaster }) {
   const visitors = Object.entries(clients).map(([name, client]) => {
-    return { ...client, name, isVictim: disaster?.victims.includes(name) ?? false };
+    const term = client.term || servers[client.server]?.term || 0; // a read has no entry, and so no term of its own
+    return { ...client, term, name, isVictim: disaster?.victims.includes(name) ?? false };
   });
   const urgencyOf = (/** @type {Visitor} */ { isVictim, state }) => (isVictim ? 0 : URGENCY[state]);
   return visitors.sort((a, b) => urgencyOf(a) - urgencyOf(b) || b.rank - a.rank);

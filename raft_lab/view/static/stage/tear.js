@@ -13,7 +13,7 @@ const GRID_STEP = 58;
 const OVERRUN = 30;
 const LARGEST_JAG = 9;
 /** How far from the edge a cut link ends. */
-const EDGE_DISTANCE = 11;
+const EDGE_DISTANCE = 6;
 const BISECTIONS = 6;
 
 /**

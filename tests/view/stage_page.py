@@ -1,0 +1,35 @@
+"""A page with only the stage, which reports what it has drawn at each step of a run."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+from raft_lab import Cluster
+from raft_lab.view import assets
+from raft_lab.view.lab import frames
+from view.lab_page import LIGHT
+
+READERS = Path(__file__).with_name("stage_readers.js").read_text(encoding="utf-8")
+
+
+class StagePage:
+    """A page on which the functions of `stage_readers.js` look at a stage."""
+
+    def __init__(self, page: Any) -> None:
+        self.page = page
+        page.goto("about:blank")
+        page.set_content(f"<!doctype html><style>{assets.styles()}{LIGHT}</style><script>{READERS}</script>")
+        page.evaluate("load", [assets.bundle("stage/stage.js"), assets.bundle("run/tape.js")])
+
+    def read(self, reader: str, cluster: Cluster, width: int = 1100, every: int = 1) -> dict[int, Any]:
+        """Show the steps that lead to the present one, and return what the reader finds in each, by step number."""
+        numbers = [step.id for step in cluster.now.path()][::-every][::-1]
+        steps = json.dumps(frames.Recording(cluster).steps())
+        found = self.page.evaluate("(call) => JSON.stringify(readSteps(...call))", [reader, steps, numbers, width])
+        return dict(zip(numbers, json.loads(found), strict=True))
+
+    def read_last(self, reader: str, cluster: Cluster, width: int = 1100) -> Any:
+        """Return what the reader finds at the present step."""
+        return self.read(reader, cluster, width, every=len(cluster.tape))[cluster.now.id]
