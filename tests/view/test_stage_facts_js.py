@@ -121,7 +121,7 @@ def check_clients(drawn: dict[str, Any], world: World, answered: set[tuple[str, 
 
 def check_count(count: dict[str, Any]) -> None:
     have = len(count["filled"])
-    assert count["number"].endswith(f"{have} of {count['all']}")
+    assert count["number"].endswith(f"{have} of {count['all']}"), count
     assert count["need"] == count["all"] // 2 + 1
     assert (count["verdict"] == f"needs {count['need']}") == (have < count["need"])
 
@@ -140,8 +140,8 @@ def test_in_random_runs_every_label_can_be_read(stage: StagePage, runs: list[Clu
     for number, (cluster, width) in enumerate(zip(runs, itertools.cycle(WIDTHS[1:] + WIDTHS[:2]))):
         for step, flaws in stage.read("flaws", cluster, width, every=5).items():
             if flaws:
-                found[f"run {number} at {width} px, step {step}"] = flaws
-    assert found == {}
+                found.setdefault(flaws[0], f"run {number} at {width} px, step {step}")
+    assert not found, "\n".join(f"{place}: {flaw}" for flaw, place in found.items())
 
 
 def crowded_run(size: int) -> Cluster:

@@ -150,6 +150,8 @@ interface Server {
   thought?: string[];
   /** The latest command that it has applied, if its log does not have that. */
   latest?: Entry;
+  /** In a run that was read from logs, what they do not tell about it: "role", "votes" or "log". */
+  unknown?: string[];
   /** Where it runs, if the cluster has regions. */
   region?: string;
   crashed: boolean;
@@ -163,6 +165,8 @@ interface Server {
   first_index: number;
   last_index: number;
   commit_index: number;
+  /** While it is crashed, the commit index that it had before. */
+  commit_index_before_crash?: number;
   last_applied: number;
   /** The last entry that is on disk. If it is missing, all are. */
   durable_index?: number;
@@ -386,7 +390,7 @@ type Ballots = Record<string, Record<string, Ballot>>;
 /** The majorities that one decision needs: one, or two in a joint configuration. */
 interface Tally {
   about: string;
-  unit: "vote" | "pre-vote" | "answer" | "copy";
+  unit: "vote" | "pre-vote" | "copy";
   counts: Count[];
   /** Whether we know only how many members count, and not which. */
   anonymous?: boolean;

@@ -50,11 +50,13 @@ export function isCampaigning(server) {
 }
 
 /**
- * Return the id of the running leader with the highest term, or "" if there is none.
+ * Return the id of the running leader or primary with the highest term, or "" if there is none.
  * @param {Frame} frame
  */
 export function leaderOf({ servers }) {
-  const leaders = Object.keys(servers).filter((id) => servers[id].role === "leader" && !servers[id].crashed);
+  const leaders = Object.keys(servers).filter((id) =>
+    ["leader", "primary"].includes(servers[id].role) && !servers[id].crashed
+  );
   leaders.sort((a, b) => servers[b].term - servers[a].term);
   return leaders[0] ?? "";
 }
@@ -68,6 +70,7 @@ export function roleWords(frame, id) {
   const server = frame.servers[id];
   if (!server) return "";
   if (server.crashed) return "crashed";
+  if (server.unknown?.includes("role")) return "role unknown";
   const isPaused = server.can?.wake === ""; // only a paused server can wake up
   if (isPaused) return `paused ${server.role}`;
   return server.role === "precandidate" ? "pre-candidate" : server.role;
@@ -82,6 +85,15 @@ export function timerLeft(server, timeUs) {
   const { kind, from_us, due_us } = server.timer;
   if (!kind || server.crashed || due_us <= from_us) return 0;
   return clamp((due_us - timeUs) / (due_us - from_us), 0, 1);
+}
+
+/**
+ * Return the last index that a server knows to be committed. A crashed server is drawn as it was before, since its crash
+ * undoes no commit.
+ * @param {Server} server
+ */
+export function knownCommitIndex({ crashed, commit_index, commit_index_before_crash = 0 }) {
+  return crashed ? Math.max(commit_index, commit_index_before_crash) : commit_index;
 }
 
 /**

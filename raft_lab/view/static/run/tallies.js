@@ -1,13 +1,13 @@
 /**
- * Count how close each decision is to its majority: the votes of an election, the copies of an entry, and the answers
- * for a read.
+ * Count how close each decision is to its majority: the votes of an election, and the copies of a leader's newest
+ * entry. The counts of clients come from Python.
  */
 
 import { counted } from "../common/words.js";
 import { configurationOf, isCampaigning, isJoint } from "./cluster.js";
 
 /** @type {Record<Tally["unit"], string>} */
-const PLURALS = { vote: "votes", "pre-vote": "pre-votes", answer: "answers", copy: "copies" };
+const PLURALS = { vote: "votes", "pre-vote": "pre-votes", copy: "copies" };
 
 /**
  * Return what a server needs a majority for: a candidate for its votes, and a leader for its newest entry until every
@@ -19,24 +19,11 @@ const PLURALS = { vote: "votes", "pre-vote": "pre-votes", answer: "answers", cop
 export function tallyOf(frame, id) {
   const server = frame.servers[id];
   if (!server || server.crashed) return undefined;
-  if (isCampaigning(server)) return campaignTally(frame, id);
+  if (isCampaigning(server)) return server.unknown?.includes("votes") ? undefined : campaignTally(frame, id);
   if (server.role !== "leader" || !Object.keys(server.progress).length) return undefined;
   // Copies of an entry from an earlier term do not commit it (§5.4.2), so they are not worth counting.
   if (server.log[server.last_index]?.term !== server.term) return undefined;
   return victoryTally(frame, id) ?? copyTally(frame, id);
-}
-
-/**
- * Return the tallies that do not fit beside a server: those for reads, and all those of a joint configuration.
- * @param {Frame} frame
- * @returns {Tally[]}
- */
-export function largeTallies(frame) {
-  const tallies = [];
-  for (const [id, server] of Object.entries(frame.servers)) {
-    if (!server.crashed) tallies.push(readTally(frame, id), jointTally(frame, id));
-  }
-  return tallies.filter((tally) => tally !== undefined);
 }
 
 /**
@@ -122,37 +109,6 @@ function copyTally(frame, id) {
   });
   const isEverywhere = counts.every(({ have, members }) => have === members.length);
   return isEverywhere ? undefined : { about: `entry ${last_index}`, unit: "copy", counts };
-}
-
-/**
- * Count the answers to the round of heartbeats that a leader's oldest read waits for.
- * @param {Frame} frame
- * @param {string} id
- * @returns {Tally | undefined}
- */
-function readTally(frame, id) {
-  const { role, reads, progress } = frame.servers[id];
-  const rounds = Object.values(reads ?? {});
-  if (role !== "leader" || !rounds.length) return undefined;
-  const round = Math.min(...rounds);
-  const counts = countMajorities(configurationOf(frame, id), (voter) => {
-    return voter === id || (progress[voter]?.acked_round ?? 0) >= round;
-  });
-  return { about: `read at ${id}, round ${round}`, unit: "answer", counts };
-}
-
-/**
- * Return a server's tally with its name in the title, if its configuration is joint.
- * @param {Frame} frame
- * @param {string} id
- * @returns {Tally | undefined}
- */
-function jointTally(frame, id) {
-  if (!isJoint(configurationOf(frame, id))) return undefined;
-  const tally = tallyOf(frame, id);
-  if (!tally) return undefined;
-  const about = tally.unit === "copy" ? `${tally.about} at ${id}` : `${tally.about} for ${id}`;
-  return { ...tally, about };
 }
 
 /**

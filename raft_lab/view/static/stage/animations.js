@@ -18,7 +18,12 @@ const started = new WeakMap();
 export function play(element, [first, ...others], duration, delay = 0) {
   const picture = element?.closest("svg");
   if (!element || !picture) return undefined;
-  const animation = element.animate([{ ...first, offset: 0 }, ...others], { duration, delay, easing: EASING, fill: "backwards" });
+  const animation = element.animate([{ ...first, offset: 0 }, ...others], {
+    duration,
+    delay,
+    easing: EASING,
+    fill: "backwards",
+  });
   if (!started.has(picture)) started.set(picture, []);
   started.get(picture)?.push(animation);
   return animation;

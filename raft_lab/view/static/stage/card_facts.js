@@ -2,7 +2,7 @@
 
 import { shortName } from "../common/short_names.js";
 import { counted } from "../common/words.js";
-import { isCampaigning, isJoint, membershipWords, roleWords } from "../run/cluster.js";
+import { isCampaigning, isJoint, knownCommitIndex, membershipWords, roleWords } from "../run/cluster.js";
 import { tallyOf, tallyWords } from "../run/tallies.js";
 
 /**
@@ -38,7 +38,7 @@ export function cardFactsOf({ frame, before, ballots }, id) {
   const hasVote = membership !== "learner" && membership !== "not a member";
   const showsMembershipInHat = !hasVote && role === "follower";
   const tally = tallyOf(frame, id);
-  const hasJustWon = server.role === "leader" && before?.servers[id]?.role !== "leader";
+  const hasJustWon = server.role === "leader" && before !== undefined && before.servers[id]?.role !== "leader";
   const votes = tally?.unit !== "copy" && (isCampaigning(server) || hasJustWon) ? tally : undefined;
   return {
     name: shortName(frame.servers, id),
@@ -100,17 +100,19 @@ function hatOf(server, role) {
 }
 
 /**
- * Return the latest entry that says something: in the shop a command, and elsewhere anything but a no-op.
+ * Return the latest entry that says something: in the shop a command, and elsewhere a no-op only if there is
+ * nothing else.
  * @param {Frame} frame
  * @param {Server} server
  * @returns {CardWindow}
  */
 function windowOf({ shop }, server) {
-  const { log, first_index, last_index, commit_index, latest, snapshot } = server;
+  if (server.unknown?.includes("log")) return { words: "log not recorded" };
+  const { log, first_index, last_index, latest, snapshot } = server;
   for (let index = last_index; index >= first_index && log[index]; index -= 1) {
     const entry = log[index];
     const saysSomething = entry.kind === "command" || (entry.kind === "configuration" && !shop);
-    if (saysSomething) return { entry, isCommitted: index <= commit_index };
+    if (saysSomething) return { entry, isCommitted: index <= knownCommitIndex(server) };
   }
   if (latest) return { entry: latest, isCommitted: true };
   if (snapshot?.index) return { words: `snapshot to ${snapshot.index}` };
@@ -120,6 +122,8 @@ function windowOf({ shop }, server) {
     return { entry, isCommitted: true };
   }
   if (shop) return { words: "no order yet" };
+  const noOp = log[last_index];
+  if (noOp) return { entry: noOp, isCommitted: last_index <= knownCommitIndex(server) };
   return { words: server.role === "copy" ? "no data" : "no command yet" };
 }
 

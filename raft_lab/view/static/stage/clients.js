@@ -112,7 +112,7 @@ function customerPart({ visitor, feet, scale, facing }, seats) {
   const ticketScale = Math.max(SMALLEST_TICKET_SCALE, SMALLEST_TICKET_SCALE / scale);
   const tickets = seats.slice(0, scale > 1 ? 2 : 1).map((seat, index) => {
     const x = facing * (RAISED_HAND.x + 30 * ticketScale);
-    const y = RAISED_HAND.y - (scale > 0.8 ? 22 : 12) * ticketScale - index * (TICKET_SIZE.height - 2) * ticketScale;
+    const y = RAISED_HAND.y - (scale > 0.8 ? 22 : 12) * ticketScale - index * (TICKET_SIZE.height + 7) * ticketScale;
     return placedPart({ x, y, scale: ticketScale, turn: -facing * 6 }, ticketPart(seat, -facing));
   });
   const held = tickets.length ? markup`${tickets}` : undefined;

@@ -16,7 +16,7 @@ import {
 } from "../art/pen.js";
 import { HOURGLASS_PART, TICK_PART } from "../art/signs.js";
 import { socketsPart } from "../art/sockets.js";
-import { BOLD, linesOf, MEDIUM, textPart, textWidth } from "../art/text.js";
+import { BOLD, linesOf, MEDIUM, SMALLEST_SIZE, textPart, textWidth } from "../art/text.js";
 import { markup } from "../common/dom.js";
 import { shortName } from "../common/short_names.js";
 import { hueOf } from "../common/theme.js";
@@ -137,11 +137,13 @@ function countPart(count, row, width, names, isInVain) {
   const verdictStyle = { size: 13, weight: isEnough ? BOLD : MEDIUM, room: 58, className: "rl-count-verdict" };
   const number = `${row === ROWS.double ? `${name}: ` : ""}${have} of ${members.length}`;
   const numberRoom = width - textWidth(verdict, verdictStyle) - 30;
+  const fullWidth = textWidth(number, { size: numberSize, weight: BOLD });
+  const size = Math.min(numberSize, Math.max(SMALLEST_SIZE, Math.floor(numberSize * numberRoom / fullWidth)));
   const signY = baseline - numberSize / 3;
   const sockets = socketsPart(count, { width, height: socketsHeight, nameOf: (id) => names[id], namesLine });
   return markup`
     <g class="rl-count" data-group=${name || null}>
-      ${textPart({ x: 0, y: baseline }, number, { size: numberSize, weight: BOLD, room: numberRoom })}
+      ${textPart({ x: 0, y: baseline }, number, { size, weight: BOLD, room: numberRoom })}
       ${textPart({ x: width - 24, y: signY + 4.5 }, verdict, { ...verdictStyle, anchor: "end" })}
       ${placedPart({ x: width - 9, y: signY, scale: 1.15 }, isEnough ? TICK_PART : HOURGLASS_PART)}
       ${placedPart({ x: 0, y: socketsTop }, sockets)}

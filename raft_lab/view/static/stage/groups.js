@@ -232,7 +232,14 @@ function standBetweenCounts(visitor, x, top) {
   const box = { left: x - room / 2, right: x + room / 2, top: top - 12, bottom };
   const feet = { x: visitor.tickets.length ? x - 38 : x, y: bottom - 22 };
   const words = visitor.words === "waits" && visitor.copies?.why === "" ? "waits for both" : visitor.words;
-  return { visitor: { ...visitor, words }, box, feet, scale: 0.8, facing: 1, nameAt: { x, y: bottom - 3, room, anchor: "middle" } };
+  return {
+    visitor: { ...visitor, words },
+    box,
+    feet,
+    scale: 0.8,
+    facing: 1,
+    nameAt: { x, y: bottom - 3, room, anchor: "middle" },
+  };
 }
 
 /**

@@ -18,6 +18,7 @@ import { PERSON_HEIGHT } from "../art/people.js";
 import { seatPart } from "../art/props.js";
 import { BOLD, textPart } from "../art/text.js";
 import { markup } from "../common/dom.js";
+import { clamp } from "../common/numbers.js";
 import { boxAround } from "./geometry.js";
 import { FULL_CARD } from "./seating.js";
 import { byRank, standsInStrips } from "./stands.js";
@@ -74,9 +75,10 @@ export function standsInHall(visitors, { width, height, seats }) {
     const facing = (index === 0) !== isCrossed ? 1 : -1;
     const feet = { x: width / 2 - facing * apart, y: height - GROUND_HEIGHT + 6 };
     const box = boxAround({ x: feet.x, y: feet.y - PERSON_HEIGHT * scale / 2 }, 110 * scale, PERSON_HEIGHT * scale);
-    const room = Math.min(2 * apart - 12, width - 2 * apart - 8);
+    const room = Math.min(230, width / 2 - 12);
+    const nameX = clamp(feet.x, room / 2 + 6, width - room / 2 - 6);
     /** @type {Stand["nameAt"]} */
-    const nameAt = { x: feet.x, y: height - 6, room, anchor: "middle" };
+    const nameAt = { x: nameX, y: height - 6, room, anchor: "middle" };
     return { visitor, box, feet, scale, facing, nameAt, hasNoArrow: true };
   });
   const others = byRank(visitors.filter((one) => !pair.includes(one)).slice(0, MOST_OTHER_CLIENTS));

@@ -93,10 +93,10 @@ export function linksPart(links, frame, layout, space) {
  * @param {string} dst
  */
 function sendsTo({ servers }, src, dst) {
-  const { role, crashed, progress } = servers[src];
-  if (crashed) return false;
+  const { role, crashed, progress, unknown } = servers[src];
+  if (crashed || unknown) return false; // logs do not tell which links work
   if (role === "primary" || role === "copy") return true;
-  const knowsItsFollowers = Object.keys(progress).length > 0; // a program or a log does not tell us
+  const knowsItsFollowers = Object.keys(progress).length > 0; // a program does not tell us
   return role === "leader" && (!knowsItsFollowers || dst in progress);
 }
 

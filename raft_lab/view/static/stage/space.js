@@ -48,7 +48,9 @@ export class Space {
   takeNearest({ width, height }, wanted, reach, accepts = () => true) {
     for (const { x, y } of offsetsWithin(reach)) {
       const place = { x: wanted.x + x, y: wanted.y + y };
-      if (this.isFree(boxAround(place, width, height)) && accepts(place)) return this.takeFirst({ width, height }, [place]);
+      if (this.isFree(boxAround(place, width, height)) && accepts(place)) {
+        return this.takeFirst({ width, height }, [place]);
+      }
     }
     return undefined;
   }

@@ -80,7 +80,9 @@ export function pushApart(discs, space) {
  */
 function rescue(disc, wanted, discs, { bounds, taken }) {
   const size = { width: 2 * disc.radius, height: 2 * disc.radius };
-  const others = discs.length > CROWD ? [] : discs.filter((one) => one !== disc).map((one) => boxAround(one, 2 * one.radius));
+  const others = discs.length > CROWD
+    ? []
+    : discs.filter((one) => one !== disc).map((one) => boxAround(one, 2 * one.radius));
   const nearestPlace = (/** @type {Box[]} */ boxes) => {
     return new Space(bounds, boxes).takeNearest(size, wanted, RESCUE_REACH, disc.mayBeAt);
   };

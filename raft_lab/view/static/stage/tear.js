@@ -66,7 +66,9 @@ export class Tear {
     const segments = this.#segments(grown(floor, OVERRUN));
     /** The lines along its middle. */
     this.lines = joinedLines(segments);
-    this.#middlePoints = segments.flatMap(([from, to]) => spread(0, 1, 8).map((fraction) => between(from, to, fraction)));
+    this.#middlePoints = segments.flatMap(([from, to]) =>
+      spread(0, 1, 8).map((fraction) => between(from, to, fraction))
+    );
   }
 
   /**
