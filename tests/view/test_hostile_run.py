@@ -36,7 +36,7 @@ def hostile() -> Cluster:
 
 def test_the_still_pictures_are_well_formed_and_hold_no_element_of_the_run() -> None:
     cluster = hostile()
-    known = {"svg", "title", "rect", "text", "path", "circle", "polygon"}
+    known = {"svg", "title", "rect", "text", "path", "circle", "g", "defs", "use"}
     found = {element.tag.rpartition("}")[2] for element in ElementTree.fromstring(picture.svg(cluster)).iter()}
     assert found <= known
 

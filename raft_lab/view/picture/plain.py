@@ -1,0 +1,43 @@
+"""A cluster as plain text."""
+
+from collections.abc import Iterator
+
+from raft_lab.raft import State
+from raft_lab.sim import Cluster
+
+_ENTRIES_IN_TEXT = 6  # how many of the latest entries of a log the text shows
+
+
+def text(cluster: Cluster) -> str:
+    """Describe the current step in a few lines of text."""
+    now = cluster.now
+    lines = [f"Step {now.id}, {now.schedule.now_us / 1000:.1f} ms. {now.sentence}"]
+    if cluster.modified:
+        lines.append(f"  modified Raft: {cluster.modified}")
+    for state in cluster.world.servers.values():
+        role = cluster.world.role(state.id)
+        vote = f"vote {state.voted_for}" if state.voted_for else "no vote"
+        lines.append(f"  {state.id:<4}{role:<10} term {state.current_term:<3} {vote:<9} log {_log_text(state)}")
+    notes = [*_network_notes(cluster), *(str(violation) for _, violation in cluster.violations)]
+    lines.append("  " + "; ".join(notes))
+    return "\n".join(lines)
+
+
+def _log_text(state: State) -> str:
+    """Return a server's latest entries as `index:command(term)`, with a tick after each committed one."""
+    log = state.log
+    first_shown = max(log.first_index, log.last_index - _ENTRIES_IN_TEXT + 1)
+    words = ["…"] if first_shown > log.first_index else []
+    for index, entry in enumerate(log.after(first_shown - 1), first_shown):
+        tick = "✓" if index <= state.commit_index else ""
+        words.append(f"{index}:{entry.value}({entry.term}){tick}")
+    return "  ".join(words) or "empty"
+
+
+def _network_notes(cluster: Cluster) -> Iterator[str]:
+    count = len(cluster.schedule.flights)
+    yield "1 message in flight" if count == 1 else f"{count} messages in flight"
+    if cuts := sorted(cluster.world.cuts):
+        yield "links cut: " + ", ".join(f"{src}→{dst}" for src, dst in cuts)
+    if latencies := sorted(cluster.schedule.latencies.items()):
+        yield "latency: " + ", ".join(f"{src}→{dst} {us / 1000:g} ms" for (src, dst), us in latencies)
