@@ -1,65 +1,58 @@
 /**
- * A still picture of the current step for slides and papers: the explanation on top, and below it the ring as on screen
- * and the logs. It is one SVG that needs no style sheet and no special fonts.
+ * A still picture of the current step for slides and papers: the stage, the headline with its reason, and the logs. It
+ * is one SVG that needs no style sheet and no special fonts.
+ *
+ * A second stage and second logs are drawn for it, and removed before the browser shows them.
+ * So the picture is complete even if the lab is narrow, hides its logs, or is in the middle of a motion.
  */
 
-import { create, makeSvg, markup, setAttribute } from "../common/dom.js";
-import { integersBetween } from "../common/numbers.js";
-import { hueOf } from "../common/theme.js";
-import { clockText, shortened } from "../common/words.js";
-import { roleWords } from "../run/cluster.js";
+import { ALARM, INK, LINE, PAPER, placedPart, SOFT, WHITE } from "../art/pen.js";
+import { BOLD, linesOf, textPart } from "../art/text.js";
+import { create, make, makeSvg, markup, setAttribute } from "../common/dom.js";
+import { clamp } from "../common/numbers.js";
+import { momentOf, Stage } from "../stage/stage.js";
+import { Logs } from "../tabs/logs.js";
+import { Parts } from "./parts.js";
 import { standaloneCopy } from "./standalone_svg.js";
 
 // Lengths in pixels
-const SMALLEST_WIDTH = 760;
-const RING_WIDTH_HERE = 540;
-const LOGS_LEFT = RING_WIDTH_HERE + 40;
-const RIGHT_MARGIN = 24;
-const FIRST_LINE_Y = 32;
-const LINE_HEIGHT = 24;
-const LETTER_WIDTH = 9;
-const WARNING_HEIGHT = 18;
-const NAMES_WIDTH = 100;
-const INDICES_HEIGHT = 22;
-const COLUMN_WIDTH = 60;
-const ROW_HEIGHT = 44;
-
-const MAX_COLUMNS = 12;
-const MAX_COMMAND_LENGTH = 9;
+const WIDTH = { smallest: 900, largest: 1280 };
+const MARGIN = 20;
+const PADDING = 12;
+const SHELF_CORNER = 8;
+const LINE_SPACING = 1.35;
 /** A PNG has this many times the resolution of the screen. */
 const PNG_SCALE = 2;
-const FONTS = "system-ui, Helvetica, Arial, sans-serif";
-// Colours of the theme, which `standaloneCopy` replaces by their values
-const INK = "var(--rl-ink)";
-const SOFT_INK = "var(--rl-soft)";
+const ROLES_WITHOUT_LOG = ["primary", "backup"];
+/** The words of the logs that are HTML, and not part of a drawing. */
+const WORDS_OF_LOGS = ".rl-ledger-corner, .rl-slot-head, .rl-ledger-empty, .rl-quiet:not([hidden])";
+// deno-lint-ignore no-control-regex
+const NOT_XML = /[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]/g;
 
 /** @typedef {{svg: string, width: number, height: number}} StillPicture */
+/**
+ * A horizontal strip of the picture: what we draw for it, and the drawings on the page that are copied on top of that.
+ * @typedef {{content: Value, height: number, drawings: (Point & {svg: SVGSVGElement})[]}} Strip
+ */
 
 /**
  * @param {Session} session
- * @param {SVGSVGElement} ring
+ * @param {SVGSVGElement} stageOnScreen gives the picture its width
  * @param {Element} root the lab's outermost element
  * @returns {StillPicture}
  */
-export function stillPicture({ frame, step }, ring, root) {
-  const logs = describeLogs(frame);
-  const width = Math.max(LOGS_LEFT + logs.width + RIGHT_MARGIN, SMALLEST_WIDTH);
-  const heading = describeHeading(step, frame, width);
-  const ringCopy = placedCopy(ring, heading.height + 14);
-  const height = Math.ceil(heading.height + 30 + Math.max(ringCopy.height, logs.height + 40));
-  const draft = create`
-    <svg viewBox="0 0 ${width} ${height}" width=${width} height=${height} font-family=${FONTS} fill=${INK}>
-      <rect width=${width} height=${height} fill="var(--rl-paper)" />
-      ${heading.content}
-      <g transform="translate(${LOGS_LEFT} ${heading.height + 40})">${logs.content}</g>
-    </svg>`;
-
-  root.append(draft); // the theme's colours are known only inside the lab
-  const picture = /** @type {SVGElement} */ (standaloneCopy(draft));
-  draft.remove();
-  picture.prepend(makeSvg("title", {}, `Step ${step.id}: ${step.sentence}`));
-  picture.append(ringCopy.element);
-  return { svg: new XMLSerializer().serializeToString(picture), width, height };
+export function stillPicture(session, stageOnScreen, root) {
+  const width = clamp(stageOnScreen.viewBox.baseVal?.width ?? 0, WIDTH.smallest, WIDTH.largest);
+  const workbench = make("div", { style: `position:fixed;top:0;overflow:hidden;width:${width}px` });
+  root.append(workbench); // the theme's colours are known only inside the lab
+  try {
+    const strips = [stageStrip(session, workbench), captionStrip(root, width), logsStrip(session, workbench, width)];
+    const { picture, height } = assembled(strips, workbench, width);
+    picture.prepend(makeSvg("title", {}, `Step ${session.step.id}: ${session.step.sentence}`));
+    return { svg: new XMLSerializer().serializeToString(picture).replace(NOT_XML, "\ufffd"), width, height };
+  } finally {
+    workbench.remove();
+  }
 }
 
 /**
@@ -76,93 +69,121 @@ export async function asPng({ svg, width, height }) {
 }
 
 /**
- * Copy the ring, and give the copy its place and size in the picture.
- * @param {SVGSVGElement} ring
- * @param {number} y
- */
-function placedCopy(ring, y) {
-  const element = /** @type {SVGElement} */ (standaloneCopy(ring));
-  const viewBox = ring.viewBox.baseVal;
-  const height = (viewBox.height / viewBox.width) * RING_WIDTH_HERE;
-  const box = { x: 10, y, width: RING_WIDTH_HERE, height };
-  for (const [name, value] of Object.entries(box)) setAttribute(element, name, value);
-  return { element, height };
-}
-
-/**
- * Describe the explanation, the facts about the step, and a warning if Raft was modified.
- * @param {Step} step
- * @param {Frame} frame
+ * Put strips below each other in one standalone SVG.
+ * @param {Strip[]} strips
+ * @param {HTMLElement} workbench
  * @param {number} width
  */
-function describeHeading(step, { time_us, modified }, width) {
-  const lines = wrapped(step.sentence, Math.floor(width / LETTER_WIDTH));
-  const explanation = lines.map((line, row) =>
-    markup`<text x="20" y=${FIRST_LINE_Y + LINE_HEIGHT * row} font-size="18">${line}</text>`
+function assembled(strips, workbench, width) {
+  const contents = [];
+  const copies = [];
+  let height = 0;
+  for (const strip of strips) {
+    contents.push(placedPart({ x: 0, y: height }, strip.content));
+    for (const { svg, x, y } of strip.drawings) copies.push(placedCopy(svg, { x, y: y + height }));
+    height += Math.ceil(strip.height);
+  }
+  const draft = create`
+    <svg class="rl-art" viewBox="0 0 ${width} ${height}" width=${width} height=${height}>
+      <rect width=${width} height=${height} fill=${PAPER} />${contents}
+    </svg>`;
+  workbench.append(draft);
+  const picture = /** @type {SVGElement} */ (standaloneCopy(draft));
+  picture.append(...copies);
+  return { picture, height };
+}
+
+/**
+ * Copy a drawing, and give the copy its place in the picture.
+ * @param {SVGSVGElement} svg
+ * @param {Point} topLeft
+ */
+function placedCopy(svg, { x, y }) {
+  const copy = /** @type {SVGElement} */ (standaloneCopy(svg));
+  const { width, height } = svg.getBoundingClientRect();
+  const attributes = { x, y, width, height, overflow: getComputedStyle(svg).overflow };
+  for (const [name, value] of Object.entries(attributes)) setAttribute(copy, name, value);
+  return copy;
+}
+
+/**
+ * @param {Session} session
+ * @param {HTMLElement} workbench
+ * @returns {Strip}
+ */
+function stageStrip({ tape, cursor }, workbench) {
+  const stage = new Stage(() => {});
+  workbench.append(stage.element);
+  stage.show(momentOf(tape, cursor));
+  stage.close();
+  const { height } = stage.picture.viewBox.baseVal;
+  return { content: null, height, drawings: [{ svg: stage.picture, x: 0, y: 0 }] };
+}
+
+/**
+ * Draw the words that the lab's band shows. After a broken promise, they stand on vermilion.
+ * @param {Element} root
+ * @param {number} width
+ * @returns {Strip}
+ */
+function captionStrip(root, width) {
+  const isLoud = root.hasAttribute("data-disaster");
+  const [ink, soft] = isLoud ? [WHITE, WHITE] : [INK, SOFT];
+  const styles = {
+    ".rl-title": { size: 12, colour: soft },
+    ".rl-modified": { size: 12, weight: BOLD, colour: soft },
+    ".rl-headline": { size: 22, weight: BOLD, colour: ink },
+    ".rl-caption-reason": { size: 15, colour: soft },
+  };
+  const room = width - 2 * MARGIN;
+  const lines = [];
+  let y = PADDING;
+  for (const [selector, style] of Object.entries(styles)) {
+    const words = root.querySelector(`.rl-caption ${selector}`)?.textContent ?? "";
+    for (const line of linesOf(words, room, style)) {
+      lines.push(textPart({ x: MARGIN, y: y + style.size }, line, { ...style, room }));
+      y += Math.round(style.size * LINE_SPACING);
+    }
+  }
+  const height = y + PADDING;
+  const ground = markup`<rect width=${width} height=${isLoud ? height : 1} fill=${isLoud ? ALARM : LINE} />`;
+  return { content: [ground, lines], height, drawings: [] };
+}
+
+/**
+ * Draw the compact logs, if there are any. Their cards and slips are SVG already; the shelves and headings are not.
+ * @param {Session} session
+ * @param {HTMLElement} workbench
+ * @param {number} width
+ * @returns {Strip}
+ */
+function logsStrip(session, workbench, width) {
+  const { tape, cursor, frame } = session;
+  const servers = Object.values(frame.servers);
+  const hasEntries = servers.some(({ role, last_index }) => last_index > 0 && !ROLES_WITHOUT_LOG.includes(role));
+  if (!hasEntries) return { content: null, height: 0, drawings: [] };
+
+  const logs = new Logs(session, { parts: new Parts([], () => {}), onClick: () => {}, isLarge: false });
+  logs.width = width - 2 * MARGIN;
+  logs.element.style.padding = `${PADDING / 2}px ${MARGIN}px ${PADDING}px`;
+  workbench.append(logs.element);
+  logs.update(frame, tape.frameBefore(cursor), {});
+
+  const whole = logs.element.getBoundingClientRect();
+  /** @param {Element | Range} thing */
+  const placeOf = (thing) => {
+    const { x, y, width, height } = thing.getBoundingClientRect();
+    return { x: x - whole.x, y: y - whole.y, width, height };
+  };
+  const shelves = [...logs.element.querySelectorAll(".rl-ledger-row")].map(placeOf).map(({ x, y, width, height }) =>
+    markup`<rect x=${x} y=${y} width=${width} height=${height} rx=${SHELF_CORNER} fill="var(--rl-floor)" />`
   );
-  const belowLines = FIRST_LINE_Y + LINE_HEIGHT * lines.length;
-  const facts = [`Step ${step.id} · ${clockText(time_us)}`, step.rule, step.section].filter(Boolean);
-  const warning = markup`
-    <text x="20" y=${belowLines + 14} font-size="13" font-weight="600" fill="var(--rl-alarm-ink)">
-      modified Raft: ${modified}
-    </text>`;
-  const content = markup`
-    ${explanation}
-    <text x="20" y=${belowLines - 4} font-size="12" fill=${SOFT_INK}>${facts.join("   ")}</text>
-    ${modified && warning}`;
-  return { content, height: modified ? belowLines + WARNING_HEIGHT : belowLines };
-}
-
-/**
- * Break a text into lines between its words. A word that is too long gets a line of its own.
- * @param {string} text
- * @param {number} maxLength
- */
-function wrapped(text, maxLength) {
-  const asManyWordsAsFit = `\\S.{0,${maxLength - 1}}(?= |$)`;
-  const oneWord = "\\S+";
-  return text.match(new RegExp(`${asManyWordsAsFit}|${oneWord}`, "g")) ?? [""];
-}
-
-/**
- * Describe the last entries of all logs.
- * @param {Frame} frame
- */
-function describeLogs(frame) {
-  const servers = Object.entries(frame.servers);
-  const lastIndex = Math.max(1, ...servers.map(([, server]) => server.last_index));
-  const firstIndex = Math.max(1, lastIndex - MAX_COLUMNS + 1);
-  const indices = integersBetween(firstIndex, lastIndex);
-  /** @param {number} index */
-  const xOf = (index) => NAMES_WIDTH + (index - firstIndex) * COLUMN_WIDTH;
-
-  const headings = indices.map((index) => markup`<text x=${xOf(index) + COLUMN_WIDTH / 2 - 2} y="12">${index}</text>`);
-  const rows = servers.map(([id, server], row) =>
-    markup`
-      <g transform="translate(0 ${INDICES_HEIGHT + row * ROW_HEIGHT})">
-        <text y="16" font-weight="600" font-size="14">${id}</text>
-        <text y="31" font-size="11" fill=${SOFT_INK}>${roleWords(frame, id)}</text>
-        ${indices.map((index) => entryPart(server, index, xOf(index)))}
-      </g>`
-  );
-  const content = markup`<g text-anchor="middle" font-size="11" fill=${SOFT_INK}>${headings}</g>${rows}`;
-  return { content, width: xOf(lastIndex + 1), height: INDICES_HEIGHT + servers.length * ROW_HEIGHT };
-}
-
-/**
- * Describe an entry, if the server has one at this index. An entry that is not committed has a dashed border.
- * @param {Server} server
- * @param {number} index
- * @param {number} x
- */
-function entryPart(server, index, x) {
-  const entry = server.log[index];
-  if (!entry) return null;
-  const isCommitted = index <= server.commit_index;
-  return markup`
-    <rect x=${x} width=${COLUMN_WIDTH - 4} height=${ROW_HEIGHT - 8} rx="4" data-hue=${hueOf(entry.term)}
-      fill="var(--rl-tint)" stroke=${INK} stroke-width=${isCommitted ? 2.2 : 1.2}
-      stroke-dasharray=${isCommitted ? null : "4 3"} />
-    <text x=${x + 6} y="15" font-size="12" font-weight="600">${entry.term}</text>
-    <text x=${x + 6} y="29" font-size="10.5">${shortened(entry.text, MAX_COMMAND_LENGTH)}</text>`;
+  const words = [...logs.element.querySelectorAll(WORDS_OF_LOGS)].map((element) => {
+    const letters = document.createRange();
+    letters.selectNodeContents(element);
+    const { x, y, height } = placeOf(letters);
+    return textPart({ x, y: y + height / 2 + 4 }, element.textContent?.trim() ?? "", { colour: SOFT });
+  });
+  const drawings = [...logs.element.querySelectorAll("svg")].map((svg) => ({ svg, ...placeOf(svg) }));
+  return { content: [shelves, words], height: whole.height, drawings };
 }
