@@ -17,12 +17,15 @@ from pygments import formatters, highlight, lexers
 
 from raft_lab.view.assets import STATIC
 from raft_lab.view.payload import Json
+from raft_lab.view.picture.cards import AWNING, AWNING_STRIPES
+from raft_lab.view.picture.pen import CROWN
 from raft_lab.website import story
 
 _HERE = Path(__file__).parent
 _TEXTS = tomllib.loads((_HERE / "texts.toml").read_text(encoding="utf-8"))
 _TEMPLATES = jinja2.Environment(loader=jinja2.FileSystemLoader(_HERE / "templates"), autoescape=True)
 _MARKDOWN = mistune.create_markdown(escape=False, plugins=["table"])
+_DRAWINGS = {"awning": AWNING, "stripes": AWNING_STRIPES, "crown": CROWN}
 _RECORD_AHEAD = "from raft_lab.view.lab import Lab; Lab.recorded_ahead = 60; del Lab"
 """A cell that runs before each lesson, so that its labs contain steps that can be played without Python."""
 _LINK_TO_A_PAGE = re.compile(r'<a href="([\w-]+)\.(?:ipynb|md)[^"]*">(.*?)</a>')
@@ -64,7 +67,7 @@ def write_pages(site: Path, lessons: Path, repository: str) -> None:
         write(page, "lesson.html", title=titles[page], cells=lesson.cells, widgets=widgets, python=_python_to_html)
     for page, text in texts.items():
         write(page, "text.html", title=_first_heading(text) or page, text=text)
-    write("index", "front.html", titles=titles, frames=story.frames(_TEXTS["story"]))
+    write("index", "front.html", titles=titles, drawings=_DRAWINGS, frames=story.frames(_TEXTS["story"]))
     _keep_offline(site, [f"files/{page}.ipynb" for page in notebooks])
 
 

@@ -94,6 +94,7 @@ class _Round:
         words = {"leader": self.leader, "informed": self.informed, "behind": self.behind, "seat": self.seat}
         self.frames[self._full_name(name)] = {
             "servers": {server: [self.cluster.world.role(server), self._knows_sale(server)] for server in SERVERS},
+            "terms": {server: self.cluster[server].current_term for server in SERVERS},
             "caption": self.captions[name].format(**words),
             "seat": self.seat,
             "message": message,

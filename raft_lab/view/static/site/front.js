@@ -7,6 +7,7 @@
  * One picture of the story. Frames refer to each other by name.
  * @typedef {object} StoryFrame
  * @property {Record<string, [role: string, isSold: boolean]>} servers
+ * @property {Record<string, number>} terms by server
  * @property {string} caption
  * @property {number} seat the number of the seat that the servers are selling
  * @property {string[]} message its sender, receiver and text, or empty
@@ -17,6 +18,7 @@
  */
 
 const FIRST_FRAME = "sold 0";
+const HUE_COUNT = 5; // see site.css
 /** The time to read a caption: a fixed part, and a part for each letter. */
 const READING_MS = { caption: 1200, letter: 35 };
 /** How long a new leader is shown before it crashes. */
@@ -36,6 +38,14 @@ let timer = 0;
  */
 function byId(id) {
   return /** @type {HTMLButtonElement} */ (document.getElementById(id));
+}
+
+/**
+ * Return the hue of a server's term, as the style sheet names it.
+ * @param {string} id
+ */
+function hueOf(id) {
+  return String((frame.terms[id] - 1) % HUE_COUNT);
 }
 
 function readingTimeMs() {
@@ -58,11 +68,13 @@ function showFrame(name, { play }) {
 function paintServers() {
   for (const [id, [role, isSold]] of Object.entries(frame.servers)) {
     const server = byId(id);
-    const [label, seat] = server.querySelectorAll("small, span");
+    const [term, label, seat] = server.querySelectorAll(".term, .role, .slip");
     const canBeChosen = id in frame.picks;
     server.dataset.role = role;
+    server.dataset.hue = hueOf(id);
     server.dataset.sold = String(isSold);
     server.disabled = !canBeChosen;
+    term.textContent = `term ${frame.terms[id]}`;
     label.textContent = canBeChosen ? "choose me" : role;
     seat.textContent = `Seat ${frame.seat}: ${isSold ? "sold" : "free"}`;
   }
@@ -75,6 +87,7 @@ function animateMessage() {
   message.hidden = !from;
   message.textContent = text;
   if (!from) return;
+  message.dataset.hue = hueOf(from);
   const fractions = PREFERS_REDUCED_MOTION ? [0.5, 0.5] : [0.4, 0.6]; // where it starts and where it ends
   const keyframes = fractions.map((fraction) => positionBetween(byId(from), byId(to), fraction));
   message.animate(keyframes, { duration: readingTimeMs(), fill: "both" });
