@@ -40,8 +40,6 @@ def asked_in_labs() -> set[str]:
 
 def cluster_of(name: str) -> Cluster:
     """Return the cluster about which the lesson asks a question, by running the cell that asks it."""
-    if name == "01-ben":
-        return scenarios.healed_partition()
     names: dict[str, Any] = {**{word: getattr(raft_lab, word) for word in raft_lab.__all__}, "scenarios": scenarios}
     for cell in code_cells(next(LESSONS.glob(f"{name[:2]}-*.ipynb"))):
         if not ASKED_IN_A_LAB.search(cell):
