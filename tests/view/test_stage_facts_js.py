@@ -114,7 +114,7 @@ def check_clients(drawn: dict[str, Any], world: World, answered: set[tuple[str, 
             tickets = {ticket.seat for ticket in world.customers.tickets(name)}
             assert set(client["tickets"]) <= tickets
             assert bool(client["tickets"]) == bool(tickets)
-            check_copies(client["counts"], world, world.customers.latest(name))
+            check_copies(client["counts"], world, world.customers.visits.get(name, ()))
     for count in drawn["groupCounts"]:
         check_count(count)
 
@@ -126,13 +126,16 @@ def check_count(count: dict[str, Any]) -> None:
     assert (count["verdict"] == f"needs {count['need']}") == (have < count["need"])
 
 
-def check_copies(counts: list[dict[str, Any]], world: World, visit: Any) -> None:
-    """Check the sockets of a customer's order against the logs. Snapshots and disks are in test_frame_facts.py."""
-    if not counts or not visit.index:
+def check_copies(counts: list[dict[str, Any]], world: World, visits: Any) -> None:
+    """Check that a customer's sockets show the logs with one of his orders. For snapshots, see test_frame_facts.py."""
+    if not counts or not all(visit.index for visit in visits):  # a question has no entry
         return
-    for name, state in world.servers.items():
-        if visit.index >= state.log.first_index and state.disk is None:
-            assert (name in counts[0]["filled"]) == state.log.matches(visit.index, visit.term)
+
+    def fits(visit: Any, state: Any) -> bool:
+        is_in_plain_log = visit.index >= state.log.first_index and state.disk is None
+        return not is_in_plain_log or (state.id in counts[0]["filled"]) == state.log.matches(visit.index, visit.term)
+
+    assert any(all(fits(visit, state) for state in world.servers.values()) for visit in visits)
 
 
 def test_in_random_runs_every_label_can_be_read(stage: StagePage, runs: list[Cluster]) -> None:

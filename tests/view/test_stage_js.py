@@ -1,4 +1,4 @@
-"""The ring: positions and shapes of servers, messages and walls."""
+"""The stage: the five scenes of the shop, and what cards, links, messages and clients show."""
 
 from __future__ import annotations
 
@@ -6,176 +6,312 @@ from typing import Any
 
 import pytest
 
-from raft_lab import Cluster
+from raft_lab import Cluster, Shop
+from raft_lab.sim import scenarios
 from view import sample_tapes
 from view.lab_page import LabPage, Recorded
 
-CENTRES = """(selector) => [...document.querySelectorAll(selector)].map((one) => {
-  const box = one.getBoundingClientRect();
-  return [box.x + box.width / 2, box.y + box.height / 2]; })"""
+RING = {"show": ["ring"]}
 
 
-def centres(lab: LabPage, selector: str) -> list[list[float]]:
-    return lab.page.evaluate(CENTRES, selector)
+def words(lab: LabPage, selector: str = ".rl-stage") -> list[str]:
+    return [text for text in lab.page.locator(f"{selector} text").all_text_contents() if text]
 
 
-def to_wall(lab: LabPage, point: list[float]) -> float:
-    """Return the distance of a point from the wall, in pixels."""
-    return lab.page.evaluate(
-        """([x, y]) => { const wall = document.querySelector(".rl-partition"), toScreen = wall.getScreenCTM();
-        const length = wall.getTotalLength();
-        return Math.min(...Array.from({ length: 100 }, (_, i) => {
-          const p = wall.getPointAtLength((length * i) / 99).matrixTransform(toScreen);
-          return Math.hypot(p.x - x, p.y - y); })); }""",
-        point,
-    )
+def client(name: str) -> str:
+    return f'[data-client="{name}"]'
 
 
-def test_long_names_stand_inside_their_servers_without_what_all_have_in_common(lab: LabPage) -> None:
+def server(name: str) -> str:
+    return f'.rl-server[data-server="{name}"]'
+
+
+def mood(lab: LabPage, name: str) -> str:
+    return lab.page.locator(f"{client(name)} [data-face]").last.get_attribute("data-mood")
+
+
+def centre(lab: LabPage, selector: str) -> tuple[float, float]:
+    box = lab.page.locator(selector).first.bounding_box()
+    return box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
+
+
+def led_shop(size: int = 3) -> Cluster:
+    cluster = Cluster(size, server=Shop)
+    cluster.timeout("S1")
+    cluster.deliver_all()
+    return cluster
+
+
+# The scenes
+
+
+def test_a_seat_that_is_sold_twice_has_a_stamp_and_two_shocked_owners(lab: LabPage) -> None:
+    lab.show(Recorded(scenarios.sold_twice()), options=RING)
+    assert words(lab, ".rl-stamp") == ["SOLD TWICE"]
+    assert words(lab, ".rl-ticket") == ["SEAT", "14", "SEAT", "14"]
+    assert [mood(lab, "Ben"), mood(lab, "Cleo")] == ["shocked", "shocked"]
+    assert words(lab, server("S2")) == ["S2", "was backup", "Cleo", "seat 14", "primary"]
+    assert words(lab, ".rl-scissors") == ["cable cut"]
+
+    lab.button("Back").click()
+    assert words(lab, ".rl-stamp") == []
+    assert words(lab, ".rl-ticket") == ["SEAT", "14"]
+
+
+def test_of_two_leaders_only_the_one_with_a_majority_hands_out_a_ticket(lab: LabPage) -> None:
+    lab.show(Recorded(scenarios.two_leaders_one_ticket()), options=RING)
+    assert lab.page.locator(".rl-server .rl-awning").count() == 2
+    assert words(lab, client("Ben")) == [
+        "Ben’s order is on",
+        "2 of 5",
+        "needs 3",
+        "S1",
+        "S2",
+        "majority",
+        "Ben",
+        "waits",
+    ]
+    assert words(lab, f"{client('Cleo')} .rl-count")[:2] == ["3 of 5", "enough"]
+    assert words(lab, ".rl-ticket") == words(lab, f"{client('Cleo')} .rl-ticket") == ["SEAT", "14"]
+    assert "partition" in words(lab)
+    assert lab.page.locator(".rl-stage[data-loud]").count() == 0
+
+
+def test_in_figure_8_a_majority_says_why_it_is_not_enough(lab: LabPage) -> None:
+    lab.show(Recorded(scenarios.figure_8_with_orders()), options={"show": ["large-logs"]})
+    assert words(lab, ".rl-count")[:2] == ["3 of 5", "but…"]
+    assert " ".join(words(lab, ".rl-why")) == "A leader counts only its own term’s entries."
+    assert mood(lab, "Ben") == "worried"
+
+
+def test_an_erased_order_is_torn_until_the_next_step(lab: LabPage) -> None:
+    cluster = scenarios.healed_partition()
+    healed = cluster.now
+    cluster.run_until(lambda now: "Cleo" in str(now["S1"].log.entry(now["S1"].log.last_index)))
+    erased = cluster.now
+    cluster.step()
+    lab.show(Recorded(cluster), cursor=erased.id, options=RING)
+    assert words(lab, ".rl-stage .rl-torn") == ["Ben", "seat 14"]
+    assert words(lab, f"{server('S1')} .rl-slip") == ["Cleo", "seat 14"]
+    lab.button("Step").click()
+    assert words(lab, ".rl-stage .rl-torn") == []
+    while lab.step > healed.id:
+        lab.button("Back").click()
+    assert "partition healed" in words(lab)
+
+
+def test_during_a_move_each_group_has_its_outline_and_its_count(lab: LabPage) -> None:
+    lab.show(Recorded(scenarios.moving_house()), options=RING)
+    assert words(lab, '.rl-group-count[data-group="old"] .rl-count')[:2] == ["3 of 3", "enough"]
+    assert words(lab, '.rl-group-count[data-group="new"] .rl-count')[:2] == ["1 of 3", "needs 2"]
+    assert members_of(lab, "old") == ["S1", "S2", "S3"]
+    assert members_of(lab, "new") == ["S3", "S4", "S5"]
+
+
+def members_of(lab: LabPage, group: str) -> list[str]:
+    """Return the servers whose cards are inside the outline of a group."""
+    box = lab.page.locator(f'.rl-outline[data-group="{group}"]').bounding_box()
+    names = lab.page.locator(".rl-server").evaluate_all("cards => cards.map((card) => card.dataset.server)")
+    places = {name: centre(lab, f"{server(name)} .rl-card") for name in names}
+    return [
+        name for name, (x, y) in places.items() if 0 < x - box["x"] < box["width"] and 0 < y - box["y"] < box["height"]
+    ]
+
+
+@pytest.mark.parametrize("width", [1100, 700, 390])
+@pytest.mark.parametrize(("old", "new"), [("123", "12345"), ("12345", "135"), ("12", "45"), ("135", "234")])
+def test_the_outlines_contain_exactly_their_members(lab: LabPage, old: str, new: str, width: int) -> None:
+    old_voters, new_voters = [f"S{number}" for number in old], [f"S{number}" for number in new]
+    cluster = Cluster(old_voters)
+    cluster.timeout("S1")
+    cluster.deliver_all()
+    if joiners := set(new_voters) - set(old_voters):
+        cluster.reconfigure(learners=joiners)
+        cluster.run(200)
+    cluster.reconfigure(new_voters)
+    lab.show(Recorded(cluster), width=width, options=RING)
+    assert sorted(members_of(lab, "old")) == old_voters
+    assert sorted(members_of(lab, "new")) == new_voters
+
+
+def test_without_the_shop_a_client_is_a_terminal(lab: LabPage) -> None:
+    cluster = Cluster(3)
+    cluster.timeout("S1")
+    cluster.deliver_all()
+    cluster.propose("set /lock pod-a")
+    lab.show(Recorded(cluster), options=RING)
+    assert words(lab, ".rl-figure")[1:] == ["$ set /lock pod-a", "no answer yet"]
+    assert words(lab, f"{server('S1')} .rl-slip") == ["/lock", "= pod-a"]
+    assert lab.page.locator(".rl-stage :is(.rl-awning, [data-face], .rl-ticket)").count() == 0
+
+
+# Cards
+
+
+def test_long_names_stand_inside_their_cards_without_what_all_have_in_common(lab: LabPage) -> None:
     names = ["eu-west-1a-etcd-0", "eu-west-1a-etcd-1", "eu-west-1a-etcd-2"]
     lab.show(Recorded(Cluster(names)))
-    assert lab.page.locator(".rl-node-name").all_text_contents() == ["…etcd-0", "…etcd-1", "…etcd-2"]
-    widths = """() => [...document.querySelectorAll(".rl-node")].map((node) =>
-      node.querySelector(".rl-node-name").getBBox().width / node.querySelector(".rl-shape").getBBox().width)"""
-    assert max(lab.page.evaluate(widths)) < 1
-    assert [one.split(",")[0] for one in labels(lab)] == names  # said, and shown to the mouse, as a whole
+    assert lab.page.locator(".rl-server-name").all_text_contents() == ["…etcd-0", "…etcd-1", "…etcd-2"]
+    labels = lab.page.locator(".rl-server").evaluate_all("cards => cards.map((card) => card.ariaLabel)")
+    assert [label.split(",")[0] for label in labels] == names  # said, and shown to the mouse, as a whole
 
 
-def labels(lab: LabPage) -> list[str]:
-    return lab.page.locator(".rl-node").evaluate_all("nodes => nodes.map((node) => node.ariaLabel)")
-
-
-def test_a_ballot_says_by_its_shape_what_has_become_of_the_question(lab: LabPage) -> None:
-    lab.show(sample_tapes.ballots())
-    ballots = lab.server("S3").locator(".rl-ballot")
-    states = {one.get_attribute("data-peer"): one.get_attribute("class").split()[-1] for one in ballots.all()}
-    assert states == {"S1": "rl-granted", "S2": "rl-refused", "S4": "rl-reply", "S5": "rl-asked"}
-    looks = ballots.evaluate_all("""all => all.map((one) => [one.children[1].getAttribute("r"),
-      getComputedStyle(one.children[1]).fill, getComputedStyle(one.children[1]).stroke,
-      one.children[2].getAttribute("d")].join())""")
-    assert len(set(looks)) == 4
-
-
-def test_a_refusal_is_forgotten_with_the_election(lab: LabPage) -> None:
-    toy = sample_tapes.ballots()
-    toy.timeout("S3")
-    lab.show(toy)
-    assert lab.server("S3").locator(".rl-refused").count() == 0
-
-
-def test_messages_wait_in_front_of_the_wall_and_burst_on_it(lab: LabPage) -> None:
-    toy = sample_tapes.at_the_wall()
-    lab.show(toy, cursor=toy.cursor - 1)
-    lab.page.wait_for_timeout(300)
-    lab.button("Forward").click()
-    assert to_wall(lab, centres(lab, ".rl-burst")[0]) < 12
-    lab.page.wait_for_timeout(300)
-    sender, *others = (
-        centres(lab, '[data-server="S3"] .rl-shape'),
-        *centres(lab, '[data-from="S3"][data-to="S5"] .rl-outline'),
-    )
-    [waiting] = others
-    assert lab.page.locator(".rl-burst").is_visible()
-    assert 4 < to_wall(lab, waiting) < to_wall(lab, sender[0])
-    lab.button("Back").click()
-    assert not lab.page.locator(".rl-burst").is_visible()
-
-
-def test_the_direction_of_a_message_is_seen_while_it_stands_still(lab: LabPage) -> None:
-    lab.show(sample_tapes.election())
-    lab.page.wait_for_timeout(300)
-    wrong = lab.page.evaluate("""() => [...document.querySelectorAll(".rl-message")].filter((one) => {
-      const centre = (element) => { const box = element.getBoundingClientRect();
-        return [box.x + box.width / 2, box.y + box.height / 2]; };
-      const [x, y] = centre(one.querySelector(".rl-outline")), [hx, hy] = centre(one.querySelector(".rl-heading"));
-      const [tx, ty] = centre(document.querySelector(`[data-server="${one.dataset.to}"] .rl-shape`));
-      const [sx, sy] = centre(document.querySelector(`[data-server="${one.dataset.from}"] .rl-shape`));
-      return (hx - x) * (tx - sx) + (hy - y) * (ty - sy) <= 0; }).length""")
-    assert wrong == 0
-
-
-def test_the_word_partition_stands_within_the_picture(lab: LabPage) -> None:
-    toy = sample_tapes.elected(3)
-    toy.partition(["S2"], ["S1", "S3"])  # its wall goes down between S2 and S3
-    lab.show(toy)
-    below = """() => document.querySelector(".rl-partition-text").getBoundingClientRect().bottom
-      - document.querySelector(".rl-ring").getBoundingClientRect().bottom"""
-    assert lab.page.evaluate(below) <= 0
-
-
-def test_no_label_covers_the_word_partition(lab: LabPage) -> None:
-    toy = sample_tapes.elected()
-    toy.partition(["S3", "S4"], ["S1", "S2", "S5"])
-    for n in range(4):
-        toy.propose("S3", f"set x {n}")
-    lab.show(toy)
-    lab.page.wait_for_timeout(300)
-    covered = lab.page.evaluate("""() => {
-      const word = document.querySelector(".rl-partition-text").getBoundingClientRect();
-      return [...document.querySelectorAll(".rl-message-label")].filter((one) => {
-        const { width, left, right, top, bottom } = one.getBoundingClientRect();
-        const beside = word.left >= right || left >= word.right || word.top >= bottom || top >= word.bottom;
-        return width && !beside; }).length; }""")
-    assert covered == 0
-
-
-def test_a_read_fills_its_majority_as_heartbeats_are_answered(lab: LabPage) -> None:
-    toy = sample_tapes.elected()
-    leader: dict[str, Any] = toy.frame["servers"]["S3"]
-    leader |= {"round": 1, "reads": {"r1": 1}}
-    leader["progress"]["S1"]["acked_round"] = 1
-    toy.record("read", "S3", "", "A client reads at S3.")
-    lab.show(toy)
-    read = lab.page.locator(".rl-tally")
-    assert read.get_attribute("aria-label") == "read at S3, round 1: 2 answers of 5, 3 needed: S1, S3"
-    assert read.locator('.rl-majority-member[data-counts="true"]').all_text_contents() == ["S1", "S3"]
-
-
-def majority(lab: LabPage, server: str) -> str:
-    """Return the majority at a server as text: ● counts, | is the line to reach, and ✓ says that it is reached."""
+def sockets(lab: LabPage, selector: str) -> str:
+    """Return a majority as text: ● counts, ✗ has refused, and | is the line to reach."""
     signs = """parts => parts.map((part) => [part.getBoundingClientRect().x,
-      part.matches(".rl-majority-line") ? "|" : part.matches(".rl-majority-check") ? "✓"
-        : part.dataset.counts === "true" ? "●" : "○"])"""
-    found = lab.server(server).locator(".rl-majority > *").evaluate_all(signs)
+      part.matches(".rl-finish") ? "|" : part.dataset.counts === "true" ? "●" : part.children.length > 1 ? "✗" : "○"])"""
+    found = lab.page.locator(f"{selector} :is(.rl-socket, .rl-finish)").evaluate_all(signs)
     return "".join(sign for _, sign in sorted(found))
 
 
-def test_votes_fill_dots_up_to_a_line_and_then_entries_do(lab: LabPage) -> None:
+def test_votes_fill_sockets_up_to_the_line(lab: LabPage) -> None:
     cluster = Cluster(5, seed=1)
     cluster.timeout("S2")
     for follower in ("S1", "S3"):
         cluster.deliver("S2", follower)
         cluster.deliver(follower, "S2")
-    for follower in ("S1", "S3", "S4", "S5"):
-        cluster.deliver("S2", follower, "AppendEntries")
-        cluster.deliver(follower, "S2", "AppendEntriesReply")
-    lab.show(Recorded(cluster), cursor=1)
-    seen = [majority(lab, "S2")]
+    cluster.step()
+    lab.show(Recorded(cluster), cursor=1, options=RING)
+    seen = [sockets(lab, server("S2"))]
     while lab.step < cluster.now.id:
-        lab.button("Forward").click()
-        if seen[-1] != majority(lab, "S2"):
-            seen.append(majority(lab, "S2"))
-    assert seen == ["●○○|○○", "●●○|○○", "●●●|○○✓", "●●○|○○", "●●●|○○✓", "●●●|●○✓", ""]
+        lab.button("Step").click()
+        seen.append(sockets(lab, server("S2")))
+    assert list(dict.fromkeys(seen)) == ["●○○|○○", "●●○|○○", "●●●|○○", ""]
+    assert words(lab, server("S2"))[-1] == "entry 1: 1 of 5"
 
 
-@pytest.mark.parametrize("servers", [3, 4, 5, 6, 7])
-def test_no_words_in_the_ring_cover_each_other(lab: LabPage, servers: int) -> None:
-    cluster = Cluster(servers, seed=1)
-    for server in cluster.servers:
-        cluster.timeout(server)
-    for width in (1200, 900, 600):
-        lab.show(Recorded(cluster), width=width)
-        covered = lab.page.evaluate("""() => {
-          const words = ".rl-node-role, .rl-node-votes, .rl-majority, .rl-shape";
-          const boxes = [...window.views.at(-1).el.querySelectorAll(words)].map((one) => one.getBoundingClientRect());
-          const besides = (a, b) => a.right <= b.left || b.right <= a.left;
-          const above = (a, b) => a.bottom - 3 <= b.top; // below most letters, a line of text is empty
-          const apart = (a, b) => besides(a, b) || above(a, b) || above(b, a);
-          return boxes.flatMap((a, i) => boxes.slice(i + 1).filter((b) => !apart(a, b)));
-        }""")
-        assert covered == [], width
+def test_a_refused_vote_is_crossed_out_until_the_next_election(lab: LabPage) -> None:
+    toy = sample_tapes.ballots()
+    toy.timeout("S3")
+    lab.show(toy, options=RING)
+    assert sockets(lab, server("S3")) == "●○○|○○"
+    lab.button("Back").click()
+    assert sockets(lab, server("S3")) == "●●○|○✗"
 
 
-def test_a_server_that_waits_for_its_disk_says_so(lab: LabPage) -> None:
-    lab.show(sample_tapes.compacted())
-    assert lab.page.locator(".rl-disk:visible").all_text_contents() == ["disk: 2"]
+def test_a_read_fills_its_majority_as_heartbeats_are_answered(lab: LabPage) -> None:
+    cluster = led_shop(5)
+    cluster.ask("Mia", 14)
+    cluster.deliver("S1", "S4")
+    cluster.deliver("S4", "S1")
+    lab.show(Recorded(cluster), options=RING)
+    assert words(lab, f"{client('Mia')} .rl-socket") == ["S1", "S4"]
+
+
+def test_a_crash_does_not_take_the_tick_from_a_sale(lab: LabPage) -> None:
+    cluster = led_shop()
+    cluster.order("Ben")
+    cluster.deliver_all()
+    cluster.crash("S1")
+    lab.show(Recorded(cluster), options=RING)
+    assert words(lab, server("S1")) == ["S1", "✕ crashed", "Ben", "seat 14"]
+    assert lab.page.locator(f"{server('S1')} .rl-slip[data-committed]").count() == 1
+
+
+def test_learners_paused_servers_and_slow_disks_say_so(lab: LabPage) -> None:
+    cluster = led_shop()
+    cluster.reconfigure(learners={"S4"})
+    cluster.deliver_all()
+    cluster.boot("S5")
+    cluster.pause("S2")
+    cluster.switch("slow disk", on=True)
+    cluster.order("Ben")
+    lab.show(Recorded(cluster), options=RING)
+    hats = lab.page.locator(".rl-server .rl-role").all_text_contents()
+    assert hats == ["leader", "paused follower", "follower", "learner", "not a member"]
+    assert "writes to disk" in words(lab, server("S1"))
+
+
+# Links and messages
+
+
+def shown_links(lab: LabPage) -> list[str]:
+    return lab.page.locator(".rl-link[data-shown]").evaluate_all("links => links.map((link) => link.ariaLabel)")
+
+
+def test_only_a_leaders_links_are_drawn_and_those_that_are_cut_or_slow(lab: LabPage) -> None:
+    cluster = led_shop(4)
+    cluster.cut("S3", "S2")
+    cluster.set_latency("S3", "S4", 100)
+    lab.show(Recorded(cluster))
+    assert shown_links(lab) == [
+        *("link S1–S2", "link S1–S3", "link S1–S4"),
+        *("link S2–S3, cut from S3 to S2", "link S3–S4, latency 100 ms"),
+    ]
+    assert words(lab, ".rl-links") == ["100 ms"]
+
+
+def test_a_message_stays_on_its_side_of_the_tear_and_ends_in_a_cross(lab: LabPage) -> None:
+    cluster = led_shop()
+    cluster.partition(["S1"], ["S2", "S3"])
+    cluster.order("Ben")
+    cluster.drop("S1", "S2")
+    lab.show(Recorded(cluster))
+    gap = lab.page.locator(".rl-gap").bounding_box()
+    sender_x, _ = centre(lab, f"{server('S1')} .rl-card")
+    for selector in ('[data-to="S3"] .rl-token', ".rl-loss path"):
+        assert sender_x < centre(lab, selector)[0] < gap["x"] + gap["width"]
+    assert lab.page.locator('[data-to="S3"] [data-face="Ben"]').count() == 1
+    lab.button("Back").click()
+    assert lab.page.locator(".rl-loss").count() == 0
+
+
+def test_the_tail_of_a_message_points_to_its_sender(lab: LabPage) -> None:
+    lab.show(sample_tapes.election())
+    messages = lab.page.locator("[data-message].rl-message").evaluate_all(
+        "all => all.map((one) => ({ ...one.dataset }))"
+    )
+    assert messages
+    for message in messages:
+        selector = f'.rl-message[data-message="{message["message"]}"]'
+        (x, y), (tail_x, tail_y) = centre(lab, f"{selector} .rl-token"), centre(lab, f"{selector} .rl-tail")
+        from_x, from_y = centre(lab, f"{server(message['from'])} .rl-card")
+        to_x, to_y = centre(lab, f"{server(message['to'])} .rl-card")
+        assert (tail_x - x) * (to_x - from_x) + (tail_y - y) * (to_y - from_y) < 0
+
+
+def test_a_screen_reader_hears_what_a_client_waits_for(lab: LabPage) -> None:
+    lab.show(Recorded(scenarios.two_leaders_one_ticket()), options=RING)
+    assert lab.page.locator(client("Ben")).get_attribute("aria-label") == (
+        "Ben waits. Request to S1: buy 14 Ben. Ben’s order is on 2 of 5, 3 needed: S1, S2."
+    )
+
+
+# Motion
+
+ANIMATIONS = """() => Object.fromEntries(document.querySelector(".rl-stage").getAnimations({ subtree: true })
+  .map(({ effect }) => [effect.target.classList[0], [effect.getTiming().delay, effect.getTiming().duration]]))"""
+
+
+def animations_of_last_step(lab: LabPage, cluster: Cluster) -> dict[str, Any]:
+    """Step to the present, and return the delay and the duration of each animation, by the class of what moves."""
+    lab.show(Recorded(cluster), cursor=cluster.now.parent.id, options=RING)
+    lab.page.evaluate(f"""() => new MutationObserver(() => {{ window.started ??= ({ANIMATIONS})(); }})
+      .observe(document.querySelector(".rl-servers"), {{ subtree: true, attributeFilter: ["aria-label"] }})""")
+    lab.button("Step").click()
+    return lab.page.wait_for_function("window.started").json_value()
+
+
+def sale() -> Cluster:
+    cluster = led_shop()
+    cluster.order("Ben")
+    cluster.deliver("S1", "S2")
+    cluster.deliver("S2", "S1")
+    return cluster
+
+
+def test_the_ticket_flies_only_after_the_tick_has_appeared(lab_apart: LabPage) -> None:
+    started = animations_of_last_step(lab_apart, sale())
+    assert started["rl-ticket"][0] >= sum(started["rl-slip-sign"])
+    lab_apart.page.locator(".rl-passing").wait_for(state="detached")
+    assert mood(lab_apart, "Ben") == "happy"
+
+
+def test_a_disaster_arrives_after_half_a_second_of_stillness(lab_apart: LabPage) -> None:
+    started = animations_of_last_step(lab_apart, scenarios.sold_twice())
+    assert [started[part][0] for part in ("rl-wash", "rl-burst", "rl-stamp")] == [500, 500, 500]
+
+
+def test_with_reduced_motion_nothing_moves(lab: LabPage) -> None:
+    assert animations_of_last_step(lab, sale()) == {}
+    assert words(lab, ".rl-ticket") == ["SEAT", "14"]

@@ -548,6 +548,8 @@ interface Stand {
   /** Its count, by the top left corner. */
   bubble?: Point & import("./stage/counts.js").Bubble;
   hasNoArrow?: boolean;
+  /** Whether there is room above the first ticket. */
+  showsTwoTickets?: boolean;
 }
 
 /** The one thing that a blue frame says to look at: a server, a column of the logs, or both. */

@@ -7,7 +7,7 @@ import { INK, remembered } from "./pen.js";
 const FONT = "Inter, system-ui, sans-serif";
 const CODE_FONT = 'ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace';
 export const SMALLEST_SIZE = 12;
-export const MEDIUM = 550;
+export const MEDIUM = 500;
 export const BOLD = 700;
 /** A text that is too wide is condensed down to this fraction of its width. Beyond that, it loses its end. */
 const NARROWEST = 0.8;

@@ -171,8 +171,8 @@ export function membershipWords(frame, id) {
   const own = configurationOf(frame, id);
   const configuration = isJoint(own) ? own : frame.quorum;
   const { voters, old, learners } = configuration;
+  if (old.includes(id)) return voters.includes(id) ? "old + new" : "old"; // it votes, even if it will be a learner
   if (learners.includes(id)) return "learner";
-  if (old.includes(id)) return voters.includes(id) ? "old + new" : "old";
   if (voters.includes(id)) return isJoint(configuration) ? "new" : "";
   const areMembersKnown = voters.length > 0 || old.length > 0;
   return areMembersKnown ? "not a member" : "";

@@ -9,7 +9,7 @@ import { markup } from "../common/dom.js";
 import { shortName } from "../common/short_names.js";
 import { bubbleHeight, bubblePart, spokenCounts } from "./counts.js";
 import { centreOf, contains, distance, grown, headingOf, onCurve, pathThrough, spread } from "./geometry.js";
-import { TERMINAL_HEIGHT } from "./stands.js";
+import { isWaiting, TERMINAL_HEIGHT } from "./stands.js";
 
 /** @type {Record<ClientState, import("../art/people.js").Mood>} */
 const MOODS = { idle: "calm", waiting: "waiting", "at risk": "worried", served: "happy", refused: "sad", lost: "sad" };
@@ -101,7 +101,7 @@ function ticketsToShow({ tickets }, { disaster }) {
  * @param {Stand} stand
  * @param {string[]} seats of the tickets
  */
-function customerPart({ visitor, feet, scale, facing }, seats) {
+function customerPart({ visitor, feet, scale, facing, showsTwoTickets }, seats) {
   const mood = visitor.isVictim ? "shocked" : MOODS[visitor.state];
   if (!scale) {
     const ticket = { x: feet.x + facing * 132, y: feet.y - 22, scale: SMALLEST_TICKET_SCALE };
@@ -110,7 +110,7 @@ function customerPart({ visitor, feet, scale, facing }, seats) {
       ${seats.length > 0 && placedPart(ticket, ticketPart(seats[0], -facing))}`;
   }
   const ticketScale = Math.max(SMALLEST_TICKET_SCALE, SMALLEST_TICKET_SCALE / scale);
-  const tickets = seats.slice(0, scale > 1 ? 2 : 1).map((seat, index) => {
+  const tickets = seats.slice(0, showsTwoTickets ? 2 : 1).map((seat, index) => {
     const x = facing * (RAISED_HAND.x + 30 * ticketScale);
     const y = RAISED_HAND.y - (scale > 0.8 ? 22 : 12) * ticketScale - index * (TICKET_SIZE.height + 7) * ticketScale;
     return placedPart({ x, y, scale: ticketScale, turn: -facing * 6 }, ticketPart(seat, -facing));
@@ -151,17 +151,22 @@ function namePart({ visitor, nameAt, scale }, words) {
  */
 function terminalOnStandPart(stand, server) {
   const { left, top, right, bottom } = figureBox(stand);
-  const { name, request, answer, words, state } = stand.visitor;
-  const isWaiting = state === "waiting" || state === "at risk";
-  const screen = { title: server ? `${name} → ${server}` : name, request, isWaiting, answer, words };
+  const { name, request, answer, words } = stand.visitor;
+  const screen = {
+    title: server ? `${name} → ${server}` : name,
+    request,
+    waits: isWaiting(stand.visitor),
+    answer,
+    words,
+  };
   return placedPart({ x: left, y: top }, terminalPart(screen, right - left, bottom - top));
 }
 
 /**
- * @typedef {{title: string, request: string, isWaiting: boolean, answer: string, words: string}} Screen
+ * @typedef {{title: string, request: string, waits: boolean, answer: string, words: string}} Screen
  * @type {(screen: Screen, width: number, height: number) => Content[]}
  */
-const terminalPart = remembered(({ title, request, isWaiting, answer, words }, width, height) => {
+const terminalPart = remembered(({ title, request, waits, answer, words }, width, height) => {
   const { screen, line, quiet } = TERMINAL_COLOURS;
   const room = width - 22;
   const lineHeight = height / 3.5;
@@ -178,7 +183,7 @@ const terminalPart = remembered(({ title, request, isWaiting, answer, words }, w
     ${strokePart(`M1 ${lineHeight + 1}H${width - 1}`, line, 1.2)}
     ${textPart({ x: 11, y: lineHeight / 2 + 5.5 }, title, { size: 13, weight: BOLD, colour: WHITE, room })}
     ${textPart({ x: 11, y: lineHeight * 1.95 }, `$ ${request}`, { isCode: true, colour: WHITE, room })}
-    <g>${isWaiting ? waiting : result}</g>`;
+    <g>${waits ? waiting : result}</g>`;
 });
 
 /**

@@ -34,7 +34,7 @@ export function placeStamp({ stamp }, layout, space) {
   }
   for (const reach of [72, 480]) {
     for (const measures of STAMP_SIZES.map(measuresOf)) {
-      const room = { width: measures.width + 8, height: measures.height + measures.width / 18 + 4 };
+      const room = { width: measures.width + 24, height: measures.height + measures.width / 18 + 10 };
       const place = space.takeNearest(room, middle, reach);
       if (place) return { ...measures, ...place };
     }

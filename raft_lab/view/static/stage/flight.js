@@ -253,7 +253,7 @@ export class Flight {
     const tokenBoxes = messages.map(([id, message]) => {
       return boxAround(this.#positions.get(id) ?? ORIGIN, 2 * tokenRadius(message));
     });
-    const roomForLabels = new Space(space.bounds, [...space.taken, ...tokenBoxes]);
+    const roomForLabels = new Space(space.bounds, [...space.taken, ...space.painted, ...tokenBoxes]);
     const labelled = new Set();
     const parts = messages.map(([id, message]) => {
       const position = this.#positions.get(id) ?? ORIGIN;

@@ -167,7 +167,7 @@ export function groupCounts(frame, visitors, layout) {
     return hungCount(frame, layout, /** @type {Decision} */ (decision), count, { left, top, width: countWidth });
   });
   const boxes = hung.map(({ box }) => box);
-  const bottom = Math.max(top - HANGER_LENGTH / 2, ...boxes.map((box) => box.bottom + 8));
+  const bottom = Math.max(top - HANGER_LENGTH / 2, ...boxes.map((box) => box.bottom + 12));
   const others = visitors.filter((one) => one !== waiting || !hasRoomForClient).slice(0, MOST_OTHER_CLIENTS)
     .map((one) => (one === waiting ? { ...one, copies: undefined } : one));
   const stands = standsInStrips(byRank(others), width, bottom).map((stand) => ({ ...stand, hasNoArrow: true }));

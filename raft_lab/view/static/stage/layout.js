@@ -16,7 +16,7 @@ import { TOP_STRIP_HEIGHT, WING_WIDTH } from "./stands.js";
 import { partitionOf, Tear } from "./tear.js";
 
 /** The room around the floor. Its front edge needs more below. */
-const MARGIN = { top: 12, bottom: 18, side: 8 };
+const MARGIN = { top: 10, bottom: 14, side: 8 };
 const ROLES_WITHOUT_RAFT = ["primary", "backup", "copy"];
 
 /**
@@ -106,8 +106,8 @@ function floorPlan({ width, ids, partition, needsRoomForClients }) {
  * @param {number} serverCount
  */
 function floorWidthsFor(serverCount) {
-  if (serverCount <= 3) return { narrowest: 450, widest: 640 };
-  if (serverCount <= 5) return { narrowest: 520, widest: 640 };
+  if (serverCount <= 3) return { narrowest: 440, widest: 640 };
+  if (serverCount <= 5) return { narrowest: 484, widest: 640 };
   if (serverCount === 6) return { narrowest: 660, widest: 760 };
   if (serverCount <= 16) return { narrowest: 790, widest: 900 };
   return { narrowest: 1000, widest: 1200 };

@@ -14,7 +14,7 @@ import { groupCounts, groupGroundPart, outlinesPart } from "./groups.js";
 import { hallPart, standsInHall, thoughtsPart } from "./hall.js";
 import { crossBoxes, linksOf, linksPart } from "./links.js";
 import { Space } from "./space.js";
-import { standsAlone, standsAroundFloor, visitorsOf } from "./stands.js";
+import { isWaiting, standsAlone, standsAroundFloor, visitorsOf } from "./stands.js";
 import { tracesOf } from "./traces.js";
 
 /** The height of a stage without servers. */
@@ -41,7 +41,7 @@ const MORE_CLIENTS_HEIGHT = 20;
 export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
   const { frame } = moment;
   const { kind, width, outlines } = layout;
-  const visitors = visitorsOf(frame);
+  const visitors = visitorsOf(moment);
   const underGroups = kind === "groups" ? groupCounts(frame, visitors, layout) : undefined;
   const stands = underGroups?.stands ?? (kind === "hall" ? standsInHall : standsAroundFloor)(visitors, layout);
   const outside = [...stands.flatMap(boxesOfStand), ...(underGroups?.boxes ?? [])];
@@ -80,12 +80,13 @@ export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
 
 /**
  * Return the scenery of a stage that has only clients, because the logs take the place of the floor.
- * @param {Frame} frame
+ * @param {Moment} moment
  * @param {number} width
  * @returns {Scenery}
  */
-export function sceneryOfClients(frame, width) {
-  const stands = standsAlone(visitorsOf(frame), width, HEIGHT_OF_CLIENTS);
+export function sceneryOfClients(moment, width) {
+  const { frame } = moment;
+  const stands = standsAlone(visitorsOf(moment), width, HEIGHT_OF_CLIENTS);
   const space = new Space({ left: 0, top: 0, right: width, bottom: HEIGHT_OF_CLIENTS }, stands.flatMap(boxesOfStand));
   const stamp = frame.disaster && placeStamp(frame.disaster, undefined, space);
   const bottom = Math.max(stands.length ? HEIGHT_OF_CLIENTS : 0, stamp ? stamp.y + stamp.height : 0);
@@ -112,8 +113,8 @@ export function sceneryOfClients(frame, width) {
  */
 function moreClientsPart(frame, stands, width, top) {
   const drawn = new Set(stands.map(({ visitor }) => visitor.name));
-  const waiting = visitorsOf(frame).filter(({ state }) => state === "waiting" || state === "at risk");
-  const count = (frame.more_clients ?? 0) + waiting.filter(({ name }) => !drawn.has(name)).length;
+  const leftOut = Object.entries(frame.clients ?? {}).filter(([name, client]) => isWaiting(client) && !drawn.has(name));
+  const count = (frame.more_clients ?? 0) + leftOut.length;
   if (!count) return { part: null, bottom: top };
   const words = count === 1 ? "1 more client waits" : `${count} more clients wait`;
   const part = textPart({ x: width / 2, y: top + 12 }, words, {

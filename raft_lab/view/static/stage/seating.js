@@ -13,7 +13,7 @@ const MOST_FULL_CARDS = 7;
 export const NOTES_HEIGHT = 18;
 /** How far an awning or a hat may reach beyond each side of its card. */
 const EAVES = 8;
-export const USUAL_FLOOR_HEIGHT = 350;
+export const USUAL_FLOOR_HEIGHT = 342;
 /** The room between two rows or columns of cards, for a tear or a message. */
 const AISLE = 14;
 
@@ -26,7 +26,7 @@ const RINGS = {
   2: [[0.02, 0.62], [0.98, 0.62]],
   3: [[0.03, 0.52], [0.8, 0], [0.92, 1]],
   4: [[0, 0.52], [0.5, 0], [1, 0.52], [0.5, 1]],
-  5: [[0, 0.46], [0.4, 0], [1, 0.14], [0.98, 1], [0.5, 1]],
+  5: [[0, 0.48], [0.43, 0], [1, 0.14], [1, 1], [0.52, 1]],
   6: [[0, 0.52], [0.29, 0], [0.71, 0], [1, 0.52], [0.71, 1], [0.29, 1]],
   7: [[0, 0.52], [0.23, 0], [0.5, 0], [0.77, 0], [1, 0.52], [0.7, 1], [0.3, 1]],
 };
@@ -98,7 +98,7 @@ export function seatingOrder(ids, groups) {
  */
 function rangeOfSeats(card, width, height) {
   const { right, top, bottom } = footprintOf({ x: 0, y: 0 }, card);
-  const side = right + (width < NARROWEST_RING ? 8 : AISLE);
+  const side = right + (width < 560 ? 8 : AISLE);
   return { left: side, right: width - side, top: -top + (card.isSmall ? 10 : -8), bottom: height - bottom - 2 };
 }
 

@@ -11,6 +11,12 @@ const SEARCH_STEP = 8;
 
 export class Space {
   /**
+   * What the labels of messages avoid, too, although messages may lie on it.
+   * @type {Box[]}
+   */
+  painted = [];
+
+  /**
    * @param {Box} bounds everything must be inside
    * @param {Box[]} taken
    */

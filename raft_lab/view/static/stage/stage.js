@@ -101,7 +101,7 @@ export class Stage {
       const lost = step.verb === "drop" ? before?.messages[step.message] : undefined;
       this.#flight.update({ frame, layout, space: scenery.space }, animate ? step : null, lost, replyDelayMs);
     } else {
-      this.#paint(sceneryOfClients(frame, this.#width));
+      this.#paint(sceneryOfClients(moment, this.#width));
     }
     setData(this.picture, { layout: layout?.kind ?? "clients", loud: frame.disaster !== undefined });
     if (was) animateStep(this.picture, was, moment, layout);

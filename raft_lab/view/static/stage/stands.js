@@ -7,14 +7,17 @@ import { PERSON_HEIGHT } from "../art/people.js";
 import { bubbleHeight } from "./counts.js";
 import { centreOf, spread } from "./geometry.js";
 
-export const WING_WIDTH = 228;
+export const WING_WIDTH = 224;
 /** The strip above the floor has a fixed height, in which a count with its reason just fits. */
 export const TOP_STRIP_HEIGHT = 128;
 const STRIP_HEIGHT = 112;
 export const TERMINAL_HEIGHT = 86;
 export const NAME_HEIGHT = 24;
 const BUBBLE_WIDTH = 204;
-const NARROWEST_STRIP = 340;
+const NARROWEST_STRIP = 400;
+/** Beyond a few clients, only those are drawn who wait or were harmed. */
+const FEW_IN_WING = 2;
+const FEW_IN_STRIPS = 2;
 const MOST_IN_WING = 3;
 const MOST_IN_STRIPS = 4;
 const GAP = 10;
@@ -34,20 +37,32 @@ const POSES = [
   { scale: 0, isLarge: false, countsAll: false },
 ];
 /** Whom to draw first if there is no room for all. */
-const URGENCY = { "at risk": 1, waiting: 2, lost: 3, served: 4, refused: 4, idle: 5 };
+const URGENCY = { "at risk": 2, waiting: 3, lost: 4, served: 5, refused: 6, idle: 7 };
 
 /**
- * List the clients of a frame: victims first, then those who wait, and the latest first among equals.
- * @param {Frame} frame
+ * List the clients of a step, the most important first: victims, those who have news, those who wait, and the latest.
+ * @param {Moment} moment
  * @returns {Visitor[]}
  */
-export function visitorsOf({ clients = {}, servers, disaster }) {
+export function visitorsOf({ frame, before }) {
+  const { clients = {}, servers, disaster } = frame;
   const visitors = Object.entries(clients).map(([name, client]) => {
     const term = client.term || servers[client.server]?.term || 0; // a read has no entry, and so no term of its own
     return { ...client, term, name, isVictim: disaster?.victims.includes(name) ?? false };
   });
-  const urgencyOf = (/** @type {Visitor} */ { isVictim, state }) => (isVictim ? 0 : URGENCY[state]);
-  return visitors.sort((a, b) => urgencyOf(a) - urgencyOf(b) || b.rank - a.rank);
+  /** @param {Visitor} visitor */
+  const urgencyOf = ({ name, isVictim, state, words, request }) => {
+    if (isVictim) return 0;
+    const earlier = before?.clients?.[name];
+    const hasNews = before && (earlier?.words !== words || earlier.request !== request);
+    return hasNews ? 1 : URGENCY[state];
+  };
+  return visitors.sort((a, b) => urgencyOf(a) - urgencyOf(b) || b.index - a.index || b.rank - a.rank);
+}
+
+/** @param {Client} client */
+export function isWaiting({ state }) {
+  return state === "waiting" || state === "at risk";
 }
 
 /** @param {Visitor[]} visitors */
@@ -64,12 +79,12 @@ export function byRank(visitors) {
 export function standsAroundFloor(visitors, layout) {
   const { floor, width, height, wingCount = 0 } = layout;
   if (wingCount === 0) {
-    const shown = byRank(visitors.slice(0, MOST_IN_STRIPS));
+    const shown = byRank(worthShowing(visitors, FEW_IN_STRIPS, MOST_IN_STRIPS));
     const above = shown.slice(0, Math.floor(width / NARROWEST_STRIP) || 1).filter((one) => !hasHighCount(one, width));
     const below = shown.filter((one) => !above.includes(one));
-    return [...standsInStrips(above, width, 10), ...standsInStrips(below, width, height - 6)];
+    return [...standsInStrips(above, width, 6), ...standsInStrips(below, width, height - 6)];
   }
-  const shown = visitors.slice(0, MOST_IN_WING * wingCount);
+  const shown = worthShowing(visitors, FEW_IN_WING * wingCount, MOST_IN_WING * wingCount);
   const [left, right] = wingCount === 1 ? [shown, []] : sidesOf(shown, layout);
   return [
     ...standsInWing(byRank(left), floor.left - WING_WIDTH / 2, 1, height),
@@ -86,7 +101,7 @@ export function standsAroundFloor(visitors, layout) {
  */
 export function standsInStrips(visitors, width, top) {
   const columns = Math.floor(width / NARROWEST_STRIP) || 1;
-  const columnWidth = Math.min(width / columns, 400);
+  const columnWidth = Math.min(width / columns, 440);
   const stands = [];
   let rowTop = top;
   for (let first = 0; first < visitors.length; first += columns) {
@@ -138,6 +153,15 @@ function countOf({ copies, isVictim }) {
   return isVictim ? undefined : copies;
 }
 
+/**
+ * @param {Visitor[]} visitors the most important first
+ * @param {number} few
+ * @param {number} most
+ */
+function worthShowing(visitors, few, most) {
+  return visitors.filter((visitor, index) => index < few || isWaiting(visitor) || visitor.isVictim).slice(0, most);
+}
+
 /** @param {number[]} numbers */
 function sum(numbers) {
   return numbers.reduce((total, number) => total + number, 0);
@@ -185,8 +209,7 @@ function standsInWing(visitors, x, facing, height) {
  * @param {Pose} pose
  */
 function heightsOf(visitor, { scale, isLarge, countsAll }) {
-  const isWaiting = visitor.state === "waiting" || visitor.state === "at risk";
-  const copies = countsAll || isWaiting ? countOf(visitor) : undefined;
+  const copies = countsAll || isWaiting(visitor) ? countOf(visitor) : undefined;
   const bubble = copies ? bubbleHeight(copies, BUBBLE_WIDTH, isLarge) : 0;
   const person = isLarge ? PERSON_HEIGHT * scale + NAME_HEIGHT + 6 : Math.max(48, PERSON_HEIGHT * scale);
   const figure = visitor.is_customer ? person : TERMINAL_HEIGHT - (scale ? 0 : 22);
@@ -218,7 +241,7 @@ function standInWing(visitor, pose, { x, y }, facing) {
     feet = { x: visitor.tickets.length ? x - facing * 46 : x, y: bottom - NAME_HEIGHT - 2 };
     nameAt = { x, y: bottom - 5, room: BUBBLE_WIDTH + 10, anchor: "middle" };
   }
-  if (!copies) return { visitor, box, feet, scale, facing, nameAt };
+  if (!copies) return { visitor, box, feet, scale, facing, nameAt, showsTwoTickets: isLarge };
   const tail = { x: (visitor.is_customer ? feet.x : x) - box.left, y: bubble, turn: 90 };
   const placed = { x: box.left, y, copies, term: visitor.term, width: BUBBLE_WIDTH, isLarge, tail };
   return { visitor, box, feet, scale, facing, nameAt, bubble: placed };
@@ -245,12 +268,12 @@ function standInStrip(visitor, { left, right, top }) {
   const countHeight = copies ? bubbleHeight(copies, width, false) : 0;
   const feet = { x: left + 34, y: top + STRIP_HEIGHT - 8 };
   const figureRight = copies ? left + FIGURE_WIDTH - TAIL_LENGTH : Math.min(right, left + 240);
-  const box = { left, right: figureRight, top, bottom: top + Math.max(STRIP_HEIGHT, countHeight - 2) };
+  const box = { left, right: figureRight, top, bottom: top + Math.max(STRIP_HEIGHT, countHeight + GAP) };
   /** @type {Stand["nameAt"]} */
   const nameAt = { x: feet.x + 30, y: feet.y - 6, room: figureRight - feet.x - 22, anchor: "start", isStacked: true };
   const stand = { visitor, box, feet, scale: 0.7, facing: 1, nameAt };
   if (!copies) return stand;
-  const y = top + Math.max(-8, (STRIP_HEIGHT - countHeight) / 2 - 4);
+  const y = top + Math.max(0, (STRIP_HEIGHT - countHeight) / 2 - 4);
   const tail = { x: 0, y: 24, turn: 180 };
   return { ...stand, bubble: { x: right - width, y, copies, term: visitor.term, width, isLarge: false, tail } };
 }

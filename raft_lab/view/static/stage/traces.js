@@ -8,10 +8,11 @@ import { ARROW_TIP, CROWN } from "../art/signs.js";
 import { tornSlipPart } from "../art/slips.js";
 import { MEDIUM, textPart, textWidth } from "../art/text.js";
 import { markup } from "../common/dom.js";
-import { boxAround, grown, headingOf, pathThrough, rectangleOf, unionOf } from "./geometry.js";
+import { boxAround, grown, headingOf, pathThrough, rectangleOf, spread, unionOf } from "./geometry.js";
 import { pointOn, stretchOf } from "./routes.js";
 
 const TORN_SLIP = { width: 138, height: 62 };
+const FRAME_MARGIN = 9;
 const CROWN_SIZE = { width: 34, height: 30 };
 const FALLEN_CROWN = markup`
   ${placedPart({ x: -3, y: 3, scale: 1.1, turn: -34 }, shapePart(CROWN, "none", EDGE))}
@@ -45,6 +46,7 @@ export function tracesOf(moment, layout, cardBoxes, space) {
     }
     if (crownAt) framed.push(boxAround(crownAt, CROWN_SIZE.width, CROWN_SIZE.height));
   }
+  if (framed.length) space.painted.push(grown(unionOf(framed), FRAME_MARGIN + 2));
   const message = step.verb === "deliver" ? before?.messages[step.message] : undefined;
   const needsArrow = message && (erased || hasSteppedDown || focus?.server === step.actor);
   return {
@@ -74,7 +76,9 @@ function erasedEntry(was, is) {
 
 /** @param {Box} box what is inside */
 function framePart(box) {
-  return markup`<g class="rl-focus">${shapePart(roundedPath(rectangleOf(grown(box, 9)), 18), PAPER, ACCENT, 2.5)}</g>`;
+  return markup`<g class="rl-focus">${
+    shapePart(roundedPath(rectangleOf(grown(box, FRAME_MARGIN)), 18), PAPER, ACCENT, 2.5)
+  }</g>`;
 }
 
 /**
@@ -94,6 +98,7 @@ function arrivalPart({ src, dst }, { routes }, space, words) {
     const isSteep = Math.abs(tip.y - points[0].y) > Math.abs(tip.x - points[0].x) / 2;
     return [1, -1].map((side) => (isSteep ? { x: x + side * (size.width / 2 + 20), y } : { x, y: y + side * 22 }));
   });
+  space.painted.push(...spread(0, 1, 20).map((fraction) => boxAround(pointOn(route, fraction), 10)));
   const place = words && space.takeFirst(size, places);
   return markup`
     <g class="rl-arrival">
