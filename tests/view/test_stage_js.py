@@ -89,7 +89,7 @@ def test_an_erased_order_is_torn_until_the_next_step(lab: LabPage) -> None:
     healed = cluster.now
     cluster.run_until(lambda now: "Cleo" in str(now["S1"].log.entry(now["S1"].log.last_index)))
     erased = cluster.now
-    cluster.step()
+    cluster.heartbeat("S3")
     lab.show(Recorded(cluster), cursor=erased.id, options=RING)
     assert words(lab, ".rl-stage .rl-torn") == ["Ben", "seat 14"]
     assert words(lab, f"{server('S1')} .rl-slip") == ["Cleo", "seat 14"]
@@ -159,7 +159,8 @@ def test_long_names_stand_inside_their_cards_without_what_all_have_in_common(lab
 def sockets(lab: LabPage, selector: str) -> str:
     """Return a majority as text: ● counts, ✗ has refused, and | is the line to reach."""
     signs = """parts => parts.map((part) => [part.getBoundingClientRect().x,
-      part.matches(".rl-finish") ? "|" : part.dataset.counts === "true" ? "●" : part.children.length > 1 ? "✗" : "○"])"""
+      part.matches(".rl-finish") ? "|" : part.dataset.counts === "true" ? "●"
+        : part.children.length > 1 ? "✗" : "○"])"""
     found = lab.page.locator(f"{selector} :is(.rl-socket, .rl-finish)").evaluate_all(signs)
     return "".join(sign for _, sign in sorted(found))
 
@@ -177,7 +178,7 @@ def test_votes_fill_sockets_up_to_the_line(lab: LabPage) -> None:
         lab.button("Step").click()
         seen.append(sockets(lab, server("S2")))
     assert list(dict.fromkeys(seen)) == ["●○○|○○", "●●○|○○", "●●●|○○", ""]
-    assert words(lab, server("S2"))[-1] == "entry 1: 1 of 5"
+    assert words(lab, f"{server('S2')} .rl-slip") == ["empty", "(a no-op)"]
 
 
 def test_a_refused_vote_is_crossed_out_until_the_next_election(lab: LabPage) -> None:

@@ -79,7 +79,7 @@ export function scissorsPart(frame, { seats, routes }, space) {
   const button = markup`
     <circle class="rl-halo" r="26" fill="transparent" />
     ${!isSevered && [discPart(ORIGIN, 21, CARD, ACCENT), SCISSORS]}
-    ${textPart({ x: 0, y: textY }, words, { ...style, anchor: "middle" })}`;
+    ${(isSevered || !frame.disaster) && textPart({ x: 0, y: textY }, words, { ...style, anchor: "middle" })}`;
   const label = isSevered ? "The cable is cut. Mend it" : words;
   return markup`
     <g class="rl-scissors" tabindex="0" role="button" aria-label=${label} data-scissors data-a=${a} data-b=${b}>

@@ -86,7 +86,7 @@ function floorPlan({ width, ids, partition, needsRoomForClients }) {
   const floorWidth = Math.min(widest, width - roomLeft - roomRight);
   const left = roomLeft + (width - roomLeft - roomRight - floorWidth) / 2;
   const hasStrip = needsRoomForClients && wingCount === 0;
-  const top = hasStrip ? TOP_STRIP_HEIGHT + 8 : MARGIN.top;
+  const top = hasStrip ? TOP_STRIP_HEIGHT + MARGIN.bottom : MARGIN.top;
 
   const { seats, height: floorHeight } = seatsOnFloor(ids.length, floorWidth);
   const floor = { left, top, right: left + floorWidth, bottom: top + floorHeight };
