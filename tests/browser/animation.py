@@ -1,4 +1,4 @@
-"""Record the README's animation: an election, a write and the end of a leader, in a lab.
+"""Record the README's animation: a lab in which a seat is sold twice.
 
 python -m browser.animation                    # needs pillow
 
@@ -15,28 +15,19 @@ from playwright.sync_api import sync_playwright
 from browser.chromium import ARGUMENTS, find_chromium
 from browser.moments import PICTURES, show
 from raft_lab import Cluster
+from raft_lab.sim import scenarios
 
-SEED = 10  # a run in which no heartbeat interrupts the story
 FRAME_MS = 100
-STEP_MS = 1_200
+STEP_MS = 1_400
 END_MS = 3_000
-WIDTH = 980
+WIDTH = 1100
 COLOURS = 96
 
 
 def story() -> Cluster:
-    """S1 is elected and commits a write. Then it crashes, and another server takes over with the write in its log."""
-    cluster = Cluster(3, seed=SEED)
-    begin = cluster.now
-    cluster.run_until(leader=True)
-    while cluster.messages:
-        cluster.step()
-    cluster.propose("set x 1")
-    while cluster.messages:
-        cluster.step()
-    cluster.crash(cluster.leader)
-    cluster.run_until(leader=True)
-    cluster.goto(begin)
+    """The cable between a primary and its backup is cut, and seat 14 is sold twice."""
+    cluster = scenarios.sold_twice()
+    cluster.goto(0)
     return cluster
 
 
@@ -46,7 +37,7 @@ def record(cluster: Cluster) -> list[Image.Image]:
         browser = playwright.chromium.launch(executable_path=find_chromium(), args=ARGUMENTS)
         page = browser.new_page()
         page.clock.install()
-        show(page, cluster, WIDTH, "light", ("ring", "logs"))
+        show(page, cluster, WIDTH, "light", ())
         lab, pictures = page.locator(".raft-lab"), []
 
         def film(milliseconds: int) -> None:
@@ -70,7 +61,7 @@ def record(cluster: Cluster) -> list[Image.Image]:
 
 
 def palette_of(pictures: list[Image.Image]) -> Image.Image:
-    """Return the colours of the whole story, because each term brings a new one."""
+    """Return the colours of the whole story, because the disaster brings new ones."""
     width, height = pictures[0].size
     sheet = Image.new("RGB", (width, height * len(pictures)))
     for number, picture in enumerate(pictures):

@@ -1,6 +1,6 @@
-"""Take pictures of the lab at ten typical moments of Raft, and the pictures of the README.
+"""Take pictures of the lab in the shop's scenes and at typical moments of Raft, and the pictures of the README.
 
-python -m browser.moments pictures/            # all moments, light and dark, at 1280 and 700 pixels
+python -m browser.moments pictures/            # all moments, light and dark, at three widths
 python -m browser.moments pictures/ figure_8   # one of them
 python -m browser.moments --readme             # the pictures in the README
 """
@@ -20,14 +20,13 @@ from raft_lab.raft.server import Server
 from raft_lab.raft.switching import with_rules, without
 from raft_lab.sim import scenarios
 from raft_lab.view.lab import frames
-from raft_lab.view.lab.parts import USUAL
 
 THEMES = {
     "light": ":root{--jp-layout-color1:white;--jp-ui-font-color1:rgba(0,0,0,.87)}",
     "dark": ":root{--jp-layout-color1:#212121;--jp-ui-font-color1:rgba(255,255,255,.87);color-scheme:dark}"
     "body{background:#111}",
 }
-WIDTHS = (700, 1280)
+WIDTHS = (430, 740, 1140)  # of the window, which is 40 pixels wider than the lab
 PICTURES = Path(__file__).parents[2] / "lessons" / "images"
 
 
@@ -151,6 +150,8 @@ def seven_servers() -> Cluster:
 MOMENTS: dict[str, Callable[[], Cluster]] = {
     make.__name__: make
     for make in (
+        *(scenarios.cable_start, scenarios.sold_twice, scenarios.two_leaders_one_ticket),
+        *(scenarios.figure_8_with_orders, scenarios.healed_partition, scenarios.moving_house),
         *(split_vote, figure_8, joint_consensus, snapshot_install, partition),
         *(stale_leader, violation, slow_disk, reads_in_flight, seven_servers),
     )
@@ -188,7 +189,7 @@ def show(page: Any, cluster: Cluster, width: int, theme: str, parts: Sequence[st
     page.mouse.move(1, 1)
 
 
-README = {"joint.png": (joint_consensus, "dark", USUAL), "space-time.png": (figure_8, "light", ("space-time",))}
+README = {"joint.png": (scenarios.moving_house, "dark", ()), "space-time.png": (figure_8, "light", ("space-time",))}
 """The README's pictures: which moment, in which theme, with which parts of the lab."""
 
 

@@ -181,7 +181,7 @@ interface Server {
   reads?: Record<string, number>;
   /** The latest round that a read asked for. */
   round?: number;
-  /** The timer that the ring shows. Its kind is "" if none runs. */
+  /** The timer that its stopwatch shows. Its kind is "" if none runs. */
   timer: { kind: string; from_us: number; due_us: number };
   /** When each of its timers runs out, in microseconds, by the verb of the action that follows. */
   due: Record<string, number>;
@@ -449,7 +449,7 @@ interface ServerForm {
   className: string;
   /** Take a click on a server. */
   choose(id: string, frame: Frame): void;
-  /** Return the servers to mark on the ring. */
+  /** Return the servers to mark on the stage. */
   markedServers(frame: Frame): Set<string>;
   describe(frame: Frame, host: FormHost): Content[];
 }

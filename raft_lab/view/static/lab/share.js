@@ -12,13 +12,13 @@ const TIMED_STEP = "";
 
 /**
  * @param {Session} session
- * @param {SVGSVGElement} ring
+ * @param {SVGSVGElement} stage
  * @param {Element} root the lab's outermost element
  */
-export function shareDrawer(session, ring, root) {
+export function shareDrawer(session, stage, root) {
   /** @param {"svg" | "png"} format */
   const savePicture = async (format) => {
-    const picture = stillPicture(session, ring, root);
+    const picture = stillPicture(session, stage, root);
     const file = format === "png" ? await asPng(picture) : new Blob([picture.svg], { type: "image/svg+xml" });
     download(file, `raft-step-${session.cursor}.${format}`);
   };

@@ -162,14 +162,15 @@ export function isJoint(configuration) {
 }
 
 /**
- * Return a server's membership in words, or "" for a normal voter. If the server's own configuration is joint, use that
- * one; otherwise use the cluster's.
+ * Return a server's membership in words, or "" for a normal voter. A server that is a voter in its own configuration acts
+ * as one, so that configuration counts. For the others, the cluster's does.
  * @param {Frame} frame
  * @param {string} id
  */
 export function membershipWords(frame, id) {
   const own = configurationOf(frame, id);
-  const configuration = isJoint(own) ? own : frame.quorum;
+  const actsAsVoter = own.voters.includes(id) && !isJoint(frame.quorum);
+  const configuration = isJoint(own) || actsAsVoter ? own : frame.quorum;
   const { voters, old, learners } = configuration;
   if (old.includes(id)) return voters.includes(id) ? "old + new" : "old"; // it votes, even if it will be a learner
   if (learners.includes(id)) return "learner";

@@ -75,6 +75,7 @@ export function scissorsPart(frame, { seats, routes }, space) {
   const style = { size: 14, weight: BOLD, colour: isSevered ? undefined : ACCENT };
   const textY = wordsBaseline(isSevered, routes.between(a, b).length < NARROWEST_WIDE_CABLE);
   const textBox = boxAround({ x: middle.x, y: middle.y + textY - 5 }, textWidth(words, style) + 4, 18);
+  space.painted.push(...routes.between(a, b).points.map((point) => boxAround(point, 14)));
   space.taken.push(textBox, boxAround(middle, isSevered ? 0 : 44));
   const button = markup`
     <circle class="rl-halo" r="26" fill="transparent" />

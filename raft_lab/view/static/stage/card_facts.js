@@ -2,7 +2,15 @@
 
 import { shortName } from "../common/short_names.js";
 import { counted } from "../common/words.js";
-import { isCampaigning, isJoint, knownCommitIndex, membershipWords, roleWords } from "../run/cluster.js";
+import {
+  configurationOf,
+  isCampaigning,
+  isJoint,
+  knownCommitIndex,
+  leaderOf,
+  membershipWords,
+  roleWords,
+} from "../run/cluster.js";
 import { tallyOf, tallyWords } from "../run/tallies.js";
 
 /**
@@ -54,7 +62,8 @@ export function cardFactsOf({ frame, before, ballots }, id) {
     notes: [
       diskNote(server),
       !hasVote && !showsMembershipInHat ? membership : "",
-      voteNote(server, id),
+      hasVote ? outsiderNote(frame, id) : "",
+      voteNote(frame, id),
       tally?.unit === "copy" ? confirmationNote(frame, server, tally) : "",
       membership === "old + new" && isJoint(frame.quorum) ? "counts in both" : "",
       readsNote(server),
@@ -100,8 +109,8 @@ function hatOf(server, role) {
 }
 
 /**
- * Return the latest entry that says something: in the shop a command, and elsewhere a no-op only if there is
- * nothing else.
+ * Return the latest entry that says something: in the shop a command, and elsewhere anything but a committed no-op,
+ * unless there is nothing else.
  * @param {Frame} frame
  * @param {Server} server
  * @returns {CardWindow}
@@ -111,8 +120,9 @@ function windowOf({ shop }, server) {
   const { log, first_index, last_index, latest, snapshot } = server;
   for (let index = last_index; index >= first_index && log[index]; index -= 1) {
     const entry = log[index];
-    const saysSomething = entry.kind === "command" || (entry.kind === "configuration" && !shop);
-    if (saysSomething) return { entry, isCommitted: index <= knownCommitIndex(server) };
+    const isCommitted = index <= knownCommitIndex(server);
+    const saysSomething = entry.kind === "command" || (!shop && (entry.kind !== "no-op" || !isCommitted));
+    if (saysSomething) return { entry, isCommitted };
   }
   if (latest) return { entry: latest, isCommitted: true };
   if (snapshot?.index) return { words: `snapshot to ${snapshot.index}` };
@@ -134,14 +144,28 @@ function diskNote({ crashed, waiting, durable_index, last_index }) {
 }
 
 /**
- * Say whom a follower has voted for, as long as it knows no leader.
- * @param {Server} server
+ * Say that the leader does not count a server's vote, although the server believes that it has one.
+ * @param {Frame} frame
  * @param {string} id
  */
-function voteNote(server, id) {
+function outsiderNote(frame, id) {
+  const leader = leaderOf(frame);
+  if (!leader || frame.servers[id].role === "leader" || frame.servers[id].unknown) return "";
+  const { voters, old } = configurationOf(frame, leader);
+  const isLeftOut = voters.length > 0 && !voters.includes(id) && !old.includes(id);
+  return isLeftOut ? `no voter for ${shortName(frame.servers, leader)}` : "";
+}
+
+/**
+ * Say whom a follower has voted for, as long as it knows no leader.
+ * @param {Frame} frame
+ * @param {string} id
+ */
+function voteNote({ servers }, id) {
+  const server = servers[id];
   const { crashed, voted_for, leader_id, role } = server;
   const isUndecided = !crashed && !leader_id && role !== "leader" && !isCampaigning(server);
-  return isUndecided && voted_for && voted_for !== id ? `voted for ${voted_for}` : "";
+  return isUndecided && voted_for && voted_for !== id ? `voted for ${shortName(servers, voted_for)}` : "";
 }
 
 /**

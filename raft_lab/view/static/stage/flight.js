@@ -336,7 +336,11 @@ function lossPart(wanted, space) {
   const size = { width: textWidth("lost") + 4, height: LABEL_HEIGHT };
   const across = (size.width + LOSS_SIZE) / 2;
   const offsets = [{ x: 0, y: -20 }, { x: 0, y: 20 }, { x: across, y: 0 }, { x: -across, y: 0 }];
-  const label = space.takeFirst(size, offsets.map(({ x, y }) => ({ x: place.x + x, y: place.y + y })));
+  const places = offsets.map(({ x, y }) => ({ x: place.x + x, y: place.y + y }));
+  const label = space.takeFirst(
+    size,
+    places.filter((centre) => !space.isPainted(boxAround(centre, size.width, size.height))),
+  );
   return markup`
     <g class="rl-loss">
       ${placedPart({ ...place, scale: 2.2 }, strokePart(CROSS, INK, 1.5))}

@@ -32,6 +32,11 @@ export class Space {
     return isInside && !this.taken.some((other) => intersect(box, other));
   }
 
+  /** @param {Box} box */
+  isPainted(box) {
+    return this.painted.some((other) => intersect(box, other));
+  }
+
   /**
    * Take room around the first of these places that has enough.
    * @param {Size} size

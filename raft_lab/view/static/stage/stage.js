@@ -51,7 +51,7 @@ export class Stage {
   /** @type {Moment | undefined} */
   #moment;
   #width = 0;
-  /** The stage does not get lower again, and keeps its room for clients, so that the buttons below it stay in place. */
+  /** Within one kind of layout, the stage does not get lower again, so that the buttons below it stay in place. */
   #height = 0;
   #hasHadClients = false;
   #showsOnlyClients = false;
@@ -92,6 +92,7 @@ export class Stage {
     this.#hasHadClients ||= Object.keys(frame.clients ?? {}).length > 0;
 
     const layout = this.#showsOnlyClients ? undefined : this.#layoutOf(frame);
+    if (layout?.kind !== this.#layout?.kind) this.#height = 0;
     this.#layout = layout;
     if (layout) {
       this.#cards.update(moment, layout);
