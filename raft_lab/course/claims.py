@@ -45,7 +45,7 @@ class Claim(Value):
 
 
 def review(name: str) -> "Lab":
-    """Return a lab in which you can try to break a claim of lesson 09. It turns red if your run breaks the claim.
+    """Return a lab in which you can try to break a claim of lesson 09. It says "Refuted" if your run breaks the claim.
 
     Args:
         name: the name of the question that asks about the claim, such as "09-backup".

@@ -13,6 +13,8 @@ SITUATIONS = "small situations"
 EXPLORATION = "exploration"
 WALKS = "random walks"
 
+_PARTS_OF_THE_LAB = ("logs", "commands", "network", "clock")  # verdicts name steps by the numbers that the clock shows
+
 
 class Verdict(Value):
     """The result of a check. A notebook displays it together with the run that breaks the answer, ready to play.
@@ -76,7 +78,7 @@ class Verdict(Value):
 
         display({"text/html": self._html(), "text/plain": str(self)}, raw=True)  # type: ignore[no-untyped-call]
         if self.counterexample is not None:
-            lab = self.counterexample.lab(title=str(self.counterexample.violation))
+            lab = self.counterexample.lab(title=str(self.counterexample.violation), show=_PARTS_OF_THE_LAB)
             display(lab)  # type: ignore[no-untyped-call]
 
 
