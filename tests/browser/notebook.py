@@ -246,5 +246,14 @@ class LabOnScreen:
         return found
 
     def server(self, name: str) -> Locator:
-        """A server on the ring."""
+        """Return a server's card on the stage."""
         return self.root.locator(f'[data-server="{name}"]')
+
+    def choose(self, server: str, action: str) -> None:
+        """Choose an action in a server's menu. Open the rest of the menu before, if the action is there."""
+        self.server(server).click()
+        item = self.root.get_by_role("menuitem", name=action, exact=True)
+        expect(self.root.get_by_role("menuitem").first).to_be_visible()
+        if not item.is_visible():
+            self.root.get_by_role("menuitem", name="More…").click()
+        item.click()

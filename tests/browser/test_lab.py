@@ -73,8 +73,7 @@ def test_acting_in_the_past_opens_a_branch_and_loses_nothing(open_notebook: Open
 
     lab.press("Back")
     lab.expect_step(9)
-    lab.server("S2").click()
-    lab.root.get_by_role("menuitem", name="Crash").click()
+    lab.choose("S2", "Crash")
     lab.expect_step(11)
 
     expect(lab.server("S2")).to_have_attribute("data-crashed", "true")
@@ -140,8 +139,7 @@ def test_a_lab_asks_again_if_an_answer_was_lost(open_notebook: OpenNotebook) -> 
     lab.press_step()
     notebook.kernel(LOSE_AN_ANSWER)
 
-    lab.server("S2").click()
-    lab.root.get_by_role("menuitem", name="Crash").click()
+    lab.choose("S2", "Crash")
     lab.expect_step(2)
     assert lab.press_step() == 3
     assert notebook.value("[len(cluster.tape), sorted(cluster.world.crashed)]") == [4, ["S2"]]
@@ -216,8 +214,7 @@ def test_the_code_so_far_becomes_a_cell_that_leads_here_again(open_notebook: Ope
     notebook = open_notebook(CLUSTER, LAB)
     lab = notebook.lab()
     lab.press_step()
-    lab.server("S2").click()
-    lab.root.get_by_role("menuitem", name="Crash").click()
+    lab.choose("S2", "Crash")
     lab.expect_step(2)
 
     lab.press("More")
@@ -243,8 +240,9 @@ def test_a_handler_written_in_a_cell_takes_over_in_the_running_cluster(open_note
     )
 
     lab.expect_step(before + 1)
-    expect(lab.root.locator(".rl-sentence")).to_have_text("From now on, every server runs Mine.")
     expect(lab.root.locator(".rl-modified")).to_have_text("modified Raft: handlers of Mine")
+    lab.press("More")
+    expect(lab.root.locator(".rl-sentence")).to_have_text("From now on, every server runs Mine.")
     assert lab.press_step() == before + 2
 
 
@@ -256,6 +254,8 @@ def test_quick_steps_are_shown_ahead_and_the_kernel_arrives_at_the_same(open_not
         lab.press("Step")
     lab.expect_step(7)
     notebook.await_in_kernel("(cluster.now.id, len(cluster.tape)) == (7, 8)")
+    assert lab.root.locator(".rl-headline").inner_text() == notebook.value("cluster.now.sentence.headline")
+    lab.press("More")
     assert lab.root.locator(".rl-sentence").inner_text() == notebook.value("cluster.now.sentence.text")
 
 

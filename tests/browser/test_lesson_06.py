@@ -34,7 +34,8 @@ def test_a_student_paints_a_page_kills_the_leader_and_counts_without_loss(page: 
 
     lab = lesson.lab_in("l6-way-lab")
     lab.press_step()
-    expect(lab.root).to_contain_text('S1 appends the command "put seat14 Ben"')
+    expect(lab.server("S1")).to_contain_text("seat14")
+    expect(lab.server("S2")).not_to_contain_text("seat14")
 
     expect(lesson.cell("l6-first-page").locator(".raft-site")).to_have_attribute("data-colour", "lightgreen")
     expect(lesson.cell("l6-kill-run")).to_contain_text("The client hears: nothing.")

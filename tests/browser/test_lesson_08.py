@@ -26,6 +26,8 @@ def test_a_student_breaks_a_rule_finds_the_step_and_hides_a_bug(page: Page, jupy
     lab = lesson.lab_in("l8-first-lab")
     for _ in range(6):
         lab.press_step()
+    assert lab.leaders() == ["S1", "S2"]
+    lab.press("More")
     expect(lab.root).to_contain_text("Election Safety: S1 and S2 both became leader of term 1.")
 
     lesson.expect_wrong_and_right("l8-first-ask", "More than 20", "6")
@@ -39,6 +41,7 @@ def test_a_student_breaks_a_rule_finds_the_step_and_hides_a_bug(page: Page, jupy
     lab = lesson.lab_in("l8-find-lab")
     for _ in range(3):
         lab.press_step()
+    expect(lab.root.locator(".rl-when")).to_contain_text("Step 3")
     lesson.run_cell("l8-find-check")
     expect(lesson.cell("l8-find-check")).to_contain_text("Yes, step 3: here Suspect1 breaks a rule of Raft.")
 

@@ -17,10 +17,9 @@ def test_a_student_refutes_one_claim_by_clicks_and_signs_another(page: Page, jup
     lab = lesson.lab_in("l9-again-lab")
     for action in ("Crash", "Restart"):
         expect(lab.root.locator(".rl-goal-summary")).to_have_text("The claim still stands.")
-        lab.server("S2").click()
-        lab.root.get_by_role("menuitem", name=action, exact=True).click()
+        lab.choose("S2", action)
     expect(lab.root.locator('[data-solved="refuted"]')).to_contain_text("Refuted at step 2.")
-    lesson.expect_wrong_and_right("l9-power-lab", "Strike it", "Sign it")
-    lesson.lab_in("l9-power-lab").press("See it happen")
+    lesson.expect_wrong_guess("l9-power-lab", "Strike it", "Sign it")
+    assert lesson.lab_in("l9-power-lab").leaders() == ["S2"]  # "Find out" has played the attack
     expect(lesson.cell("l9-power-lab").locator(".rl-goal-summary")).to_have_text("The claim still stands.")
     assert lesson.errors() == []

@@ -14,7 +14,11 @@ pytestmark = pytest.mark.xdist_group("jupyterlab")
 def test_a_student_reads_the_logs_and_restores_the_cluster(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "10-read-an-incident")
 
-    expect(lesson.lab_in("l10-two-run").root).to_contain_text("933abbb2d27e407e moves to term 3.")
+    lab = lesson.lab_in("l10-two-run")
+    expect(lab.root.locator(".rl-headline")).to_contain_text("is no longer the leader.")
+    expect(lab.server("933abbb2d27e407e")).to_have_attribute("data-term", "3")
+    lab.press("Back")
+    expect(lab.server("933abbb2d27e407e")).to_have_attribute("data-role", "leader")
     lesson.expect_wrong_and_right("l10-full-ask", "Restart the members", "Drop old revisions")
     lesson.expect_wrong_and_right("l10-wiped-ask", "Copy last night's backup", "Remove it from the cluster")
 
