@@ -310,7 +310,7 @@ def test_the_ticket_flies_only_after_the_tick_has_appeared(lab_apart: LabPage) -
 
 def test_a_disaster_arrives_after_half_a_second_of_stillness(lab_apart: LabPage) -> None:
     started = animations_of_last_step(lab_apart, scenarios.sold_twice())
-    assert [started[part][0] for part in ("rl-wash", "rl-burst", "rl-stamp")] == [500, 500, 500]
+    assert [started[part][0] for part in ("rl-art", "rl-burst", "rl-stamp")] == [500, 500, 500]
 
 
 def test_with_reduced_motion_nothing_moves(lab: LabPage) -> None:

@@ -1,19 +1,6 @@
 /** The hall of a shop with two servers and without Raft: a server on each side, and the customers around their seat. */
 
-import {
-  ALARM,
-  CARD,
-  INK,
-  LINE,
-  PEN,
-  placedPart,
-  roundedPath,
-  shapePart,
-  SOFT,
-  strokePart,
-  WHITE,
-  WIRE,
-} from "../art/pen.js";
+import { ALARM, CARD, INK, LINE, PEN, placedPart, roundedPath, shapePart, SOFT, strokePart, WIRE } from "../art/pen.js";
 import { PERSON_HEIGHT } from "../art/people.js";
 import { seatPart } from "../art/props.js";
 import { BOLD, textPart } from "../art/text.js";
@@ -96,7 +83,7 @@ export function hallPart({ shop, disaster }, { width, height }) {
   const groundY = height - GROUND_HEIGHT;
   const ground = disaster ? "var(--rl-alarm-ground)" : "var(--rl-floor)";
   const colours = disaster?.seat
-    ? { cloth: ALARM, outline: PEN, ink: WHITE }
+    ? { cloth: ALARM, outline: PEN, ink: "var(--rl-on-alarm)" }
     : { cloth: ground, outline: "var(--rl-edge)", ink: INK };
   const neighbours = from >= SIZES[0].from ? neighboursOf(wanted, width) : [];
   return markup`

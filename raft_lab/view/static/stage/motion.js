@@ -15,6 +15,14 @@ const TEAR_MS = 400;
 /** How long nothing happens before a disaster arrives. */
 const STILLNESS_MS = 500;
 
+/** What takes the place of a disaster's colours until it arrives. */
+const CALM_COLOURS = {
+  "--rl-ground": "var(--rl-paper)",
+  "--rl-alarm": "var(--rl-floor)",
+  "--rl-alarm-ground": "var(--rl-floor)",
+  "--rl-on-alarm": "var(--rl-ink)",
+};
+
 /** What the picture showed before a step, as far as the motion needs it. */
 export class Before {
   /**
@@ -53,7 +61,9 @@ export function animateStep(picture, was, moment, layout) {
   play(picture.querySelector(".rl-fallen-crown"), [{ transform: "translate(56px, 0) rotate(40deg)" }], AWNING_MS);
   play(picture.querySelector(".rl-torn-left"), [{ transform: "translate(12px, -40px) rotate(14deg)" }], TEAR_MS);
   play(picture.querySelector(".rl-torn-right"), [{ transform: "translate(-6px, -40px) rotate(-11deg)" }], TEAR_MS);
-  if (frame.disaster && frame.disaster.stamp !== before.disaster?.stamp) animateDisaster(picture);
+  if (frame.disaster && frame.disaster.stamp !== before.disaster?.stamp) {
+    animateDisaster(picture, was, frame.disaster, before.disaster === undefined);
+  }
 }
 
 /**
@@ -140,11 +150,22 @@ function animateTicket(picture, name, was, { frame, before }) {
   const start = card ? `${shiftTo(ticket, card)} scale(0.4)` : "scale(0.4)";
   play(ticket, [{ transform: start, opacity: 0 }, { opacity: 1, offset: 0.2 }], TICKET_MS, COMMIT_MS);
 
+  holdFace(picture, name, was, COMMIT_MS + TICKET_MS);
+}
+
+/**
+ * Let a customer keep the face from before the step for a while.
+ * @param {SVGSVGElement} picture
+ * @param {string} name
+ * @param {Before} was
+ * @param {number} durationMs
+ */
+function holdFace(picture, name, was, durationMs) {
   const oldFace = /** @type {Element | undefined} */ (was.faces.get(name));
-  if (!oldFace) return;
+  if (!oldFace || oldFace.isConnected) return;
   oldFace.classList.add("rl-passing");
-  figure?.querySelector("[data-face]")?.after(oldFace);
-  play(oldFace, [{ opacity: 1 }], COMMIT_MS + TICKET_MS)?.addEventListener("finish", () => oldFace.remove());
+  figureOf(picture, name)?.querySelector("[data-face]")?.after(oldFace);
+  play(oldFace, [{ opacity: 1 }], durationMs)?.addEventListener("finish", () => oldFace.remove());
 }
 
 /**
@@ -169,9 +190,17 @@ function animateFloor(picture, old, layout) {
   play(picture.querySelector(".rl-seam path"), [closing], TEAR_MS);
 }
 
-/** @param {SVGSVGElement} picture */
-function animateDisaster(picture) {
-  for (const element of picture.querySelectorAll(".rl-wash, .rl-burst")) {
+/**
+ * Keep the stage calm for a moment, and then let the disaster arrive.
+ * @param {SVGSVGElement} picture
+ * @param {Before} was
+ * @param {Disaster} disaster
+ * @param {boolean} wasCalm false if this disaster replaces another
+ */
+function animateDisaster(picture, was, { victims }, wasCalm) {
+  if (wasCalm) play(picture, [CALM_COLOURS], 1, STILLNESS_MS);
+  for (const name of victims) holdFace(picture, name, was, STILLNESS_MS);
+  for (const element of picture.querySelectorAll(".rl-burst")) {
     play(element, [{ opacity: 0 }], 250, STILLNESS_MS);
   }
   play(picture.querySelector(".rl-stamp"), [{ opacity: 0, transform: "scale(2.4)" }], 250, STILLNESS_MS);

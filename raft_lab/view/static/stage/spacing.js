@@ -9,6 +9,8 @@ import { Space } from "./space.js";
 const QUEUE_DISTANCE = 30;
 /** How far messages stay from the ends of their routes, if these are long enough. */
 const END_DISTANCE = 32;
+/** On a long route, they stay this fraction away, where the routes from one card have fanned out. */
+const END_FRACTION = 0.22;
 const GAP = 2;
 const MAX_ROUNDS = 8;
 /** With more messages than this, there is no room to keep them apart from each other. */
@@ -30,7 +32,7 @@ const RESCUE_REACH = 128;
  */
 export function queueOnRoute(flown, route, reach) {
   const length = Math.max(1, route.length);
-  const margin = Math.min(reach * 0.4, END_DISTANCE / length);
+  const margin = Math.min(reach * 0.4, Math.max(END_DISTANCE / length, END_FRACTION));
   const [first, last] = [margin, reach - (reach < 1 ? margin * 0.7 : margin)];
   const gap = Math.min(QUEUE_DISTANCE / length, (last - first) / Math.max(1, flown.length - 1));
   const frontToBack = flown
