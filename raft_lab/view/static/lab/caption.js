@@ -19,7 +19,7 @@ const TYPE_SIZES = [
 ];
 // As in band.css
 const LINE_HEIGHTS = { headline: 1.2, reason: 1.35 };
-const QUIET_LINE_HEIGHT = 17;
+const QUIET_LINE_HEIGHT = 19;
 const GAP = 3;
 /** Added to "term" when a reason is measured, because a chip is wider than its words. */
 const CHIP_PADDING = "n";
@@ -58,11 +58,13 @@ export class Caption {
   /**
    * @param {number} stepId
    * @param {import("./alarm.js").Alarm} alarm
+   * @param {boolean} hasGoal a reader with a goal tries it first, and so is not asked to guess first
    */
-  update(stepId, { disaster, isAnnouncing }) {
+  update(stepId, { disaster, isAnnouncing }, hasGoal) {
     const { tape, title, guide } = this.session;
     const { headline, reason } = disaster && isAnnouncing ? disaster : wordsOf(tape.step(stepId));
-    const remark = guide.remark?.step === stepId && !isAnnouncing ? guide.remark.words : "";
+    const takesRemarks = !isAnnouncing && !(hasGoal && guide.isOpen);
+    const remark = guide.remark?.step === stepId && takesRemarks ? guide.remark.words : "";
     const note = disaster && !isAnnouncing ? withNames(disaster.headline) : title;
     this.#texts = {
       note,

@@ -28,6 +28,11 @@ export class ClusterControls {
   #typedCommand;
   /** The value that the default command writes. It grows with each proposal, so that the entries differ. */
   #nextValue = 1;
+  /**
+   * The steps at which the user has acted.
+   * @type {Set<number>}
+   */
+  #actedAt = new Set();
 
   /**
    * @param {Session} session
@@ -52,11 +57,24 @@ export class ClusterControls {
    * @param {...Call} calls
    */
   perform(...calls) {
+    this.#actedAt.add(this.session.cursor);
     for (const { verb, args } of calls) this.session.request({ do: "act", verb, args });
     if (calls.some(({ verb }) => verb === "propose")) {
       this.#nextValue += 1;
       this.update();
     }
+  }
+
+  /**
+   * Has the user made a step in this lab? One click can make several steps in a row.
+   * @param {Step} step
+   */
+  hasMade(step) {
+    const { tape } = this.session;
+    for (let made = step; made.chosen && tape.has(made.parent); made = tape.step(made.parent)) {
+      if (this.#actedAt.has(made.parent)) return true;
+    }
+    return false;
   }
 
   /**

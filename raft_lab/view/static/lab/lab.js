@@ -83,9 +83,9 @@ export class Lab {
     const onClick = (target, anchor) => this.#onClicked(target, anchor);
     this.stage = new Stage(onClick);
     this.caption = new Caption(session);
-    this.sentence = new Sentence(parts);
     this.tabs = new Tabs(session, parts, onClick);
     this.controls = new ClusterControls(session, parts, (servers) => this.stage.mark(servers));
+    this.sentence = new Sentence(parts, this.controls);
     this.events = new EventList(session, this.controls, onClick);
     this.transport = new Transport(session, parts, () => this.#finishAnimation());
     this.invariants = new Invariants(session);
@@ -326,7 +326,7 @@ export class Lab {
   #paintBand() {
     const { disaster, isAnnouncing } = this.#alarm;
     setData(this.root, { disaster: disaster !== undefined });
-    this.caption.update(this.#shownStep, this.#alarm);
+    this.caption.update(this.#shownStep, this.#alarm, !this.layout.goal.hidden);
     this.transport.showDisaster(isAnnouncing);
   }
 

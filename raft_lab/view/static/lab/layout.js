@@ -24,7 +24,8 @@ export class Layout {
       <div class="rl-sheet">
         <div class="rl-scene"><div class="rl-tasks">${this.goal}${prediction.element}</div>${this.picture}</div>
         <div class="rl-band">${caption.element}${transport.element}</div>
-        ${sentence.notice}${transport.toolbar.element}${sentence.element}${this.#desk}${events.element}${this.#foot}
+        <div class="rl-below-band">${sentence.notice}${transport.toolbar.element}</div>
+        ${sentence.element}${this.#desk}${events.element}${this.#foot}
       </div>
       ${lab.menu.element}`;
   }

@@ -16,6 +16,8 @@ const TERM = /\b(term \d+)\b/;
 /** A question with more letters or more answers than this gets smaller type. */
 const LONG_QUESTION = 70;
 const MANY_CHOICES = 4;
+/** The pixels that stay visible below the answer. */
+const ANSWER_MARGIN = 8;
 const NOTES = {
   elsewhere: "The run has changed, so the answer may no longer hold. “Find out” goes back to the question.",
   otherRun: "“Find out” goes back to the question. Your own run stays as a branch.",
@@ -85,7 +87,9 @@ export class Prediction {
     const role = question.kind === "overwritten" ? "group" : "radiogroup";
     const isSeenInCards = question.kind === "answers";
     const long = question.text.length > LONG_QUESTION || choices.length > MANY_CHOICES;
-    setData(this.element, { kind: question.kind, playing: guess.isFindingOut, long: long && isSeenInCards });
+    const marked = guess.result !== undefined;
+    const isMarkNew = marked && !this.element.hasAttribute("data-marked");
+    setData(this.element, { kind: question.kind, playing: guess.isFindingOut, long: long && isSeenInCards, marked });
     fill(this.element)`
       <span class="rl-ask-tag">Your prediction</span>
       <p class="rl-ask-text" id=${titleId}>${emphasised(question.text)}</p>
@@ -97,6 +101,16 @@ export class Prediction {
       ${this.#hasLookedAhead(guess) && this.#backButton(guess)}
       ${hintsPart(guess)}`;
     for (const [position, input] of this.#inputs().entries()) input.checked = keys.includes(choices[position].key);
+    if (isMarkNew) requestAnimationFrame(() => this.#revealAnswer());
+  }
+
+  /** If the aside has to scroll, scroll it to the answer. The page itself stays where it is. */
+  #revealAnswer() {
+    const aside = this.element.parentElement;
+    const answer = this.element.querySelector(".rl-ask-verdict:not(.rq-unseen), .rq-choice[data-look=right]");
+    if (!aside || !answer) return;
+    const hidden = answer.getBoundingClientRect().bottom + ANSWER_MARGIN - aside.getBoundingClientRect().bottom;
+    aside.scrollTop += Math.max(0, hidden);
   }
 
   /**

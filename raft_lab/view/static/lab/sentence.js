@@ -1,6 +1,6 @@
 /**
  * What the band leaves out: the whole explanation of a step, its rule with the section of the paper, its Python code,
- * and what changed. The desk has a quiet line with the code or else the rule, and "More" shows everything.
+ * and what changed. The desk has a quiet note with the code of the user's own step, or else the rule. "More" shows all.
  */
 
 import { fill, make, markup, setVisible } from "../common/dom.js";
@@ -9,13 +9,17 @@ import { changesLine } from "../run/changes.js";
 
 export class Sentence {
   element = make("section", { class: "rl-explanation", tabindex: "0", "aria-label": "The step in full" });
-  /** The quiet line on the desk. */
+  /** The quiet note on the desk. */
   footnote = make("div", { class: "rl-footnote" });
   /** What the lab has to say about its kernel. */
   notice = make("div", { class: "rl-notice" });
 
-  /** @param {Parts} parts */
-  constructor(parts) {
+  /**
+   * @param {Parts} parts
+   * @param {import("./cluster_controls.js").ClusterControls} controls
+   */
+  constructor(parts, controls) {
+    this.controls = controls;
     this.parts = parts;
   }
 
@@ -26,9 +30,10 @@ export class Sentence {
   update(step, changes) {
     const isInFull = this.parts.has("explanation");
     const rule = [step.rule, step.section].filter(Boolean).join(" ");
+    const showsCode = isInFull ? step.chosen : this.controls.hasMade(step);
     const ruleAndCode = markup`
       <p class="rl-rule" title=${rule}>${rule}</p>
-      ${step.chosen && codeLinePart(step.code)}`;
+      ${showsCode && codeLinePart(step.code)}`;
     setVisible(this.element, isInFull);
     fill(this.footnote)`${!isInFull && ruleAndCode}`;
     if (!isInFull) return fill(this.element)``;

@@ -17,7 +17,7 @@ import { copyButton } from "./drawer.js";
 
 /** How the two kinds of goals look: their tag, and their sign and `data-solved` once they are reached. */
 const GOAL_STYLES = {
-  claim: { tag: "Break it", sign: "✗ ", solvedAs: "refuted" },
+  claim: { tag: "Break it", sign: "", solvedAs: "refuted" },
   puzzle: { tag: "Make it happen", sign: "✓ ", solvedAs: "true" },
 };
 
@@ -38,6 +38,7 @@ export function showGoal(container, progress) {
       </li>`
   );
   setAttribute(container, "data-solved", solved ? style.solvedAs : null);
+  setAttribute(container, "data-goal", is_claim ? "claim" : "puzzle");
   fill(container)`
     <span class="rl-ask-tag">${style.tag}</span>
     <p class="rl-goal-task">${emphasised(task)}</p>

@@ -17,7 +17,7 @@ import { marksPart, SIGNS, signsLegend } from "./timeline_marks.js";
 // Lengths in pixels
 const HEIGHT = 40;
 const MARGIN = 6;
-const BAND = { y: 21, height: 16, gap: 1.5, padding: 6, baseline: 33.2 };
+const BAND = { y: 21, height: 16, gap: 1.5, padding: 6, baseline: 33.2, narrowestLatest: 24 };
 const HEAD = { y: 18, width: 6, height: 22, gap: 5 };
 
 /** While a run can go on, the timeline has room for at least this many steps. */
@@ -86,10 +86,15 @@ export class Scrubber {
    * @param {number} endX
    */
   #termBands(past, endX) {
-    return stretchesOf(highestTerms(this.session.tape, past)).map(({ value: term, from, to }) => {
-      const x = from === 0 ? 0 : this.#x(from);
-      const width = Math.min(this.#x(to) - BAND.gap, endX) - x;
-      if (width <= 0) return null;
+    const stretches = stretchesOf(highestTerms(this.session.tape, past));
+    const starts = stretches.map(({ from }) => (from === 0 ? 0 : this.#x(from)));
+    // The present term has room for its number from its first step on.
+    const latestX = clamp(endX - BAND.narrowestLatest, 0, starts[starts.length - 1]);
+    return stretches.map(({ value: term, to }, position) => {
+      const isLatest = position === stretches.length - 1;
+      const x = isLatest ? latestX : starts[position];
+      const width = (isLatest ? endX : Math.min(this.#x(to), latestX) - BAND.gap) - x;
+      if (width < BAND.gap) return null;
       return markup`
         <g class="rl-track-term" data-hue=${hueOf(term)}>
           <rect x=${x} y=${BAND.y} width=${width} height=${BAND.height} rx="4" />

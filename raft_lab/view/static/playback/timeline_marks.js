@@ -8,7 +8,10 @@ import { BOLD, MEDIUM, textPart, textWidth } from "../art/text.js";
 import { markup } from "../common/dom.js";
 
 // Lengths in pixels
-const SIGN_WIDTH = 20;
+const SIGN_WIDTH = 22;
+/** With less room than this for each sign, the timeline is crowded. */
+const AMPLE_ROOM = 42;
+const RIGHT_MARGIN = 3;
 const CENTRE_Y = 10;
 const BASELINE_Y = 14;
 const POINTER_WIDTH = 12;
@@ -19,6 +22,8 @@ const POINTER = "M-3 8h6l-3 5z";
 const EXCLAMATION_MARK = "M0 -3.5V.5M0 3.6v.1";
 const TWO_ARROWS = "M-6 -4 -2 0 -6 4M1 -4 5 0 1 4";
 const MOVE_WORDS = "move begins";
+/** What a crowded story about customers can do without, the least telling first. Its bands already show each term. */
+const DISPENSABLE = ["answer", "leader", "partition"];
 
 /**
  * The marks of steps that have a sign, the most important first. Each sign is drawn around (0, 0).
@@ -63,14 +68,14 @@ export const SIGNS = {
  * @param {number} width
  */
 export function marksPart(happenings, flags, width) {
-  const row = new Row(width);
+  const row = new Row(width - RIGHT_MARGIN);
   const decisiveFirst = flags.toSorted((one, other) => Number(other.isDecisive) - Number(one.isDecisive));
   for (const flag of decisiveFirst) {
     const claims = flagClaims("flag", flag);
     const coversEarlierFlag = flags.some(({ x }) => x < flag.x && x > claims[0].left - POINTER_WIDTH);
     row.addOneOf(coversEarlierFlag ? claims.toReversed() : claims);
   }
-  for (const happening of mostImportantFirst(happenings)) row.addOneOf([signClaim(happening)]);
+  for (const happening of mostImportantFirst(thinnedOut(happenings, width))) row.addOneOf([signClaim(happening)]);
   for (const move of row.claims.filter(({ kind }) => kind === "move")) {
     row.addOneOf(flagClaims("move", { words: MOVE_WORDS, x: move.x, isDecisive: false }), move);
   }
@@ -148,6 +153,19 @@ class Row {
 }
 
 /**
+ * Leave out the oldest side issues of a crowded story about customers. The latest of each kind stays.
+ * @param {Happening[]} happenings
+ * @param {number} width
+ */
+function thinnedOut(happenings, width) {
+  const excess = happenings.length - Math.floor(width / AMPLE_ROOM);
+  if (excess <= 0 || !happenings.some(({ kind }) => kind === "order")) return happenings;
+  const dispensable = DISPENSABLE.flatMap((wanted) => happenings.filter(({ kind }) => kind === wanted).slice(0, -1));
+  const leftOut = new Set(dispensable.slice(0, excess));
+  return happenings.filter((happening) => !leftOut.has(happening));
+}
+
+/**
  * Sort happenings by the importance of their kinds, and leave out those that closely follow one of the same look.
  * @param {Happening[]} happenings
  */
@@ -191,7 +209,7 @@ function flagClaims(kind, { words, x, isDecisive }) {
     const drawing = markup`
       ${textPart({ x: wordsX, y: BASELINE_Y }, words, style)}
       ${placedPart({ x: pointerX, y: 0 }, shapePart(POINTER, style.colour, "none"))}`;
-    return { kind, x, left: x - pointerX, width: wordsWidth + POINTER_WIDTH, longestShift: 1, drawing };
+    return { kind, x, left: x - pointerX, width: wordsWidth + POINTER_WIDTH, longestShift: RIGHT_MARGIN + 1, drawing };
   };
   return [claim(0, wordsWidth + POINTER_WIDTH / 2), claim(POINTER_WIDTH, POINTER_WIDTH / 2)];
 }

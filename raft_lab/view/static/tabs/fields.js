@@ -92,6 +92,17 @@ const FIELDS = {
   ],
 };
 
+/**
+ * The labels of the fields that a recorded run leaves open, by what its logs do not tell.
+ * @type {Record<string, string[]>}
+ */
+const UNKNOWN_FIELDS = {
+  role: ["role", "leader_id"],
+  votes: ["voted_for", "votes"],
+  log: ["log", "written", "snapshot", "commit_index", "last_applied", "next_index", "match_index", "content"],
+};
+const NOT_RECORDED = "not recorded";
+
 /** @implements {View} */
 export class Fields {
   #table = make("table", { class: "rl-fields" });
@@ -128,7 +139,7 @@ export class Fields {
 export function serverFields(frame, id) {
   if (!frame.servers[id]) return [];
   const facts = Object.values(FIELDS).flat().map((field) => ({ label: field.label, text: textOf(field, frame, id) }));
-  return facts.filter(({ text }) => text !== "");
+  return facts.filter(({ text }) => text !== "" && text !== NOT_RECORDED);
 }
 
 /**
@@ -137,7 +148,12 @@ export function serverFields(frame, id) {
  * @param {string} id
  */
 function textOf(field, frame, id) {
-  return String(field.read(frame.servers[id], frame, id));
+  const server = frame.servers[id];
+  const { unknown = [], crashed, term } = server;
+  if (field.label === "role" && crashed) return roleText(frame, id);
+  const isTermUnknown = field.label === "current_term" && term === 0 && unknown.includes("role");
+  const isUnknown = isTermUnknown || unknown.some((topic) => UNKNOWN_FIELDS[topic]?.includes(field.label));
+  return isUnknown ? NOT_RECORDED : String(field.read(server, frame, id));
 }
 
 /**
@@ -150,7 +166,7 @@ function fieldRow(field, frame, before) {
   const cells = Object.keys(frame.servers).map((id) => {
     const text = textOf(field, frame, id);
     const oldText = before?.servers[id] ? textOf(field, before, id) : text;
-    const hasChanged = oldText !== text;
+    const hasChanged = oldText !== text && oldText !== NOT_RECORDED;
     return markup`
       <td data-about=${id} data-changed=${hasChanged}>
         <span class="rl-field-text">${text || "–"}</span>

@@ -3,7 +3,7 @@
 import { markup } from "../common/dom.js";
 import { shortName } from "../common/short_names.js";
 import { hueOf } from "../common/theme.js";
-import { candidateHatPart, leaderHatPart, plainHatPart } from "../art/hats.js";
+import { leaderHatPart } from "../art/hats.js";
 import {
   CARD,
   EDGE,
@@ -17,7 +17,6 @@ import {
   shapePart,
   SOFT,
 } from "../art/pen.js";
-import { awningPart } from "../art/props.js";
 import { CROWN } from "../art/signs.js";
 import { BOLD, MEDIUM, textPart, textWidth } from "../art/text.js";
 import { membershipWords, roleWords } from "../run/cluster.js";
@@ -29,15 +28,15 @@ import { membershipWords, roleWords } from "../run/cluster.js";
  * @property {string} term in words, or "" for a server without terms
  * @property {string} role in words
  * @property {"leader" | "candidate" | "precandidate" | "crashed" | "plain"} look
- * @property {boolean} isInShop
+ * @property {boolean} hasAwning
  */
 
 /** @type {Record<string, CardFacts["look"]>} */
 const LOOKS = { leader: "leader", primary: "leader", candidate: "candidate", precandidate: "precandidate" };
 const OFF = "var(--rl-off)";
 const DIAMOND = "M0 -5 5 0 0 5 -5 0z";
-/** The height of a card that wears a hat. */
-const HEAD_HEIGHT = 28;
+/** The height of the stripe at the top of a large card. A follower's has no words. */
+const STRIPE = { plain: 12, withRole: 20 };
 /** A card that is narrower has no room for its role in words. */
 const NARROWEST_WITH_ROLE = 100;
 
@@ -49,17 +48,17 @@ const NARROWEST_WITH_ROLE = 100;
  * @param {(event: any) => void} onClick
  */
 export function cardPart(frame, id, size, onClick) {
-  const { term, role, crashed, voted_for } = frame.servers[id];
+  const { term, role, crashed, voted_for, unknown } = frame.servers[id];
   const membership = membershipWords(frame, id);
   const fullRole = roleWords(frame, id);
   const isSpecialFollower = fullRole === "follower" && ["learner", "not a member"].includes(membership);
   /** @type {CardFacts} */
   const facts = {
     name: shortName(frame.servers, id),
-    term: term > 0 || role === "follower" ? `term ${term}` : "",
+    term: term > 0 || (role === "follower" && !unknown?.includes("role")) ? `term ${term}` : "",
     role: isSpecialFollower ? membership : fullRole.replace("paused follower", "paused"),
     look: crashed ? "crashed" : LOOKS[role] ?? "plain",
-    isInShop: frame.shop !== undefined,
+    hasAwning: wearsAwning(frame, id),
   };
   const words = [id, fullRole, facts.term, voted_for && `voted for ${voted_for}`, membership].filter(Boolean).join(
     ", ",
@@ -71,44 +70,62 @@ export function cardPart(frame, id, size, onClick) {
     </div>`;
 }
 
+/**
+ * Does a server lead a shop? Then its large card has an awning, which needs room above it.
+ * @param {Frame} frame
+ * @param {string} id
+ */
+export function wearsAwning({ shop, servers }, id) {
+  return shop !== undefined && !servers[id].crashed && LOOKS[servers[id].role] === "leader";
+}
+
 /** @type {(facts: CardFacts, size: CardSize) => Content[]} */
 const picturePart = remembered((facts, size) => {
-  const drawing = size.hasHat ? cardWithHatPart(facts, size) : flatCardPart(facts, size);
+  const drawing = size.hasHat ? largeCardPart(facts, size) : flatCardPart(facts, size);
   return markup`<svg class="rl-art" width=${size.width} height=${size.height} aria-hidden="true">${drawing}</svg>`;
 });
 
 /**
- * Describe the head of the stage's card, with its hat.
+ * Describe a card with a stripe in the colour of its term, or with the shop's awning.
  * @param {CardFacts} facts
  * @param {CardSize} size
  */
-function cardWithHatPart(facts, { width, height }) {
-  const isCrashed = facts.look === "crashed";
-  const colour = isCrashed ? SOFT : ON_HUE;
-  const inner = width / 2 - 8;
-  const nameStyle = { size: 14, weight: BOLD, colour, room: inner * 2 - 50 };
-  const termRoom = 2 * inner - textWidth(facts.name, nameStyle) - 4;
-  const outline = roundedPath({ x: -width / 2, y: 0, width, height: HEAD_HEIGHT }, 8);
+function largeCardPart({ name, term, role, look, hasAwning }, { width, height }) {
+  const isCrashed = look === "crashed";
+  const colour = isCrashed ? SOFT : INK;
+  const hasRoleWords = role !== "follower" && !hasAwning;
+  const stripe = hasRoleWords ? STRIPE.withRole : STRIPE.plain;
+  const inner = width / 2 - 10;
+  const baseline = (stripe + height) / 2 + 5;
+  const nameStyle = { size: 14, weight: BOLD, colour, room: inner * 2 - 44 };
+  const termRoom = 2 * inner - textWidth(name, nameStyle) - 4;
+  const outline = roundedPath({ x: -width / 2, y: 0, width, height }, 9);
+  const stripePath = `M${-width / 2} ${stripe}V9a9 9 0 0 1 9 -9H${width / 2 - 9}a9 9 0 0 1 9 9V${stripe}z`;
   const card = markup`
-    <g class="rl-ledger-outline">${shapePart(outline, isCrashed ? OFF : HUE, isCrashed ? SOFT : EDGE)}</g>
-    ${textPart({ x: -inner, y: 19.5 }, facts.name, nameStyle)}
-    ${textPart({ x: inner, y: 19 }, facts.term, { weight: MEDIUM, colour, anchor: "end", room: termRoom })}
-    ${hatPart(facts, width)}`;
-  return placedPart({ x: width / 2, y: height - HEAD_HEIGHT, turn: isCrashed ? -4 : 0 }, card);
+    ${shapePart(outline, isCrashed ? OFF : CARD, "none")}
+    ${!isCrashed && shapePart(stripePath, HUE, "none")}
+    <g class="rl-ledger-outline">${shapePart(outline, "none", isCrashed ? SOFT : EDGE)}</g>
+    ${hasRoleWords && rolePart(role, look, inner)}
+    ${textPart({ x: -inner, y: baseline }, name, nameStyle)}
+    ${textPart({ x: inner, y: baseline }, term, { colour, anchor: "end", room: termRoom })}
+    ${hasAwning && placedPart({ x: 0, y: 12 }, leaderHatPart(role, width - 8, true))}`;
+  return placedPart({ x: width / 2, y: 0, turn: isCrashed ? -4 : 0 }, card);
 }
 
 /**
- * @param {CardFacts} facts
- * @param {number} width
+ * Describe a role in the stripe of a large card.
+ * @param {string} role
+ * @param {CardFacts["look"]} look
+ * @param {number} inner from the card's middle to where its texts begin
  */
-function hatPart({ look, role, isInShop }, width) {
-  if (look === "crashed") return plainHatPart(`✕ ${role}`, width, "");
-  if (look === "plain") return plainHatPart(role, width, "");
-  if (look !== "leader") return candidateHatPart(role, width, look === "precandidate");
-  const sign = leaderHatPart(role, width, false);
-  if (!isInShop) return sign;
-  // The sign hangs in front of the awning, since there is no room above it.
-  return markup`${awningPart(width - 6)}${placedPart({ x: 0, y: -8 }, sign)}`;
+function rolePart(role, look, inner) {
+  const colour = look === "crashed" ? SOFT : ON_HUE;
+  const sign = roleSignPart(look, colour);
+  const left = sign ? 17 - inner : -inner;
+  const words = look === "crashed" ? `✕ ${role}` : role;
+  return markup`
+    ${sign && placedPart({ x: 6 - inner, y: 11 }, sign)}
+    ${textPart({ x: left, y: 15 }, words, { weight: sign ? BOLD : MEDIUM, colour, room: inner - left + 4 })}`;
 }
 
 /**

@@ -2,7 +2,8 @@
 
 import { markup } from "../common/dom.js";
 import { hueOf } from "../common/theme.js";
-import { rangeText } from "./log_columns.js";
+import { knownCommitIndex } from "../run/cluster.js";
+import { isWritten, rangeText } from "./log_columns.js";
 import { entrySlipPart, runSlipPart, slipSize, snapshotSlipPart } from "./log_slips.js";
 
 /** @typedef {import("./log_columns.js").Column} Column */
@@ -55,7 +56,7 @@ export function cellAround(target) {
 export function entryWords(server, index) {
   if (index < server.first_index) return snapshotWords(server);
   const entry = server.log[index];
-  if (!entry) return `no entry ${index}`;
+  if (!entry) return server.unknown?.includes("log") ? `entry ${index} is not recorded` : `no entry ${index}`;
   const term = entry.term > 0 ? `, term ${entry.term}` : "";
   const what = entry.kind === "configuration" ? `members ${entry.text}` : entry.text;
   const state = [stateWords(server, index), index <= server.last_applied && "applied", entry.outcome];
@@ -78,7 +79,7 @@ function entryCell({ first: index, left, width, form }, shelf) {
   if (cached?.cacheKey === cacheKey) return cached.part;
 
   const state = stateOf(server, index);
-  const shape = { width, isFull: form === "full", isLarge };
+  const shape = { width, form, isLarge };
   const part = markup`
     <div key="${index} ${entry.term}" class="rl-cell" role="cell" style="left:${left}px" title=${words}
       aria-label=${words} aria-current=${isChosen} data-index=${index} data-term=${entry.term}
@@ -100,7 +101,7 @@ function runCell({ first, last, left, width }, { server, isLarge }) {
   const terms = lastTerm > 0 ? `, ${hasOneTerm ? "term" : "terms"} ${rangeText(firstTerm, lastTerm)}` : "";
   const words = `entries ${rangeText(first, last)}${terms} (${stateWords(server, last)})`;
   const state = stateOf(server, last);
-  const shape = { width, isFull: false, isLarge };
+  const shape = { width, isLarge };
   return markup`
     <div key="run ${first}" class="rl-run" role="cell" style="left:${left}px" title="${words}. Click to read them."
       aria-label=${words} data-first=${first} data-index=${last} data-hue=${hueOf(hasOneTerm ? lastTerm : 0)}
@@ -118,7 +119,7 @@ function snapshotCell(columns, { server, isLarge, chosen }) {
   const lastColumn = columns[columns.length - 1];
   const replaced = server.first_index - 1;
   const snapshot = server.snapshot ?? { index: replaced, term: 0, configuration: "" };
-  const shape = { width: lastColumn.left + lastColumn.width - left, isFull: true, isLarge };
+  const shape = { width: lastColumn.left + lastColumn.width - left, isLarge };
   const words = snapshotWords(server);
   return markup`
     <div key="snapshot" class="rl-compacted" role="cell" style="left:${left}px" title=${words} aria-label=${words}
@@ -149,7 +150,7 @@ function snapshotWords({ first_index, snapshot }) {
  * @param {number} index
  */
 function stateOf(server, index) {
-  return { isCommitted: index <= server.commit_index, isOnDisk: index <= (server.durable_index ?? index) };
+  return { isCommitted: index <= knownCommitIndex(server), isOnDisk: isWritten(server, index) };
 }
 
 /**
@@ -171,5 +172,5 @@ function stateWords(server, index) {
 function changeOf(index, { server, before }) {
   if (!before) return null;
   if (before.log[index]?.term !== server.log[index].term) return "new";
-  return before.commit_index < index && index <= server.commit_index ? "committed" : null;
+  return knownCommitIndex(before) < index && index <= knownCommitIndex(server) ? "committed" : null;
 }

@@ -4,13 +4,14 @@
  */
 
 import { integersBetween } from "../common/numbers.js";
+import { knownCommitIndex } from "../run/cluster.js";
 
 /**
  * One index, or a run of several. In a run, each server has all entries or none, and all are in the same state.
  * @typedef {object} Column
  * @property {number} first
  * @property {number} last
- * @property {"full" | "small" | "tiny"} form
+ * @property {"full" | "small" | "slim" | "tiny"} form "slim" is for no-ops that step back in large logs
  * @property {number} interest one of `INTEREST`
  * @property {number} fullWidth what it needs in the form "full"
  * @property {number} left
@@ -23,6 +24,7 @@ import { integersBetween } from "../common/numbers.js";
  * @property {number} gap between two columns
  * @property {number[]} pinned the indices that users are looking at
  * @property {Map<number, number>} lanes the room to leave free after some of the pinned indices
+ * @property {boolean} isLarge
  * @property {(index: number) => number} fullWidthOf
  */
 
@@ -33,8 +35,10 @@ const MOST_FULL = 10;
 const LONG_LOG = 12;
 
 // Widths in pixels
-const WIDTH = { tiny: 23, tinyRun: 32, small: 58, run: 92, roomy: 124, narrowestFull: 168 };
-const SNAPSHOT_WIDTH = { full: 200, small: 92, tiny: 66 };
+const WIDTH = { tiny: 23, tinyRun: 32, slim: 46, small: 58, run: 92, roomy: 112, narrowestFull: 168 };
+/** Full columns of large logs grow by at most this much to fill their shelves. */
+const LONGEST_STRETCH = 24;
+const SNAPSHOT_WIDTH = { full: 200, small: 92, slim: 92, tiny: 66 };
 const DIGIT_WIDTH = 7.7;
 
 /**
@@ -45,6 +49,7 @@ const DIGIT_WIDTH = 7.7;
 export function columnsFor(servers, wishes) {
   const fitting = new Fitting(servers, wishes);
   const { settled, pendingNoOp, differing, pinned } = INTEREST;
+  if (wishes.isLarge) fitting.slimOldNoOps();
   fitting.shrink("small", settled);
   fitting.shrink("small", pendingNoOp);
   fitting.merge(settled, { acrossTerms: true });
@@ -112,7 +117,20 @@ class Fitting {
     if (this.#excess <= 0) return;
     for (const column of this.#leastInterestingFirst()) {
       if (this.#excess <= 0 || column.interest > highestInterest) return;
-      if (column.form !== "tiny") column.form = form;
+      if (form === "tiny" || column.form === "full") column.form = form;
+      this.#resize(column);
+    }
+  }
+
+  /** Let the columns of no-ops step back, all at once. The latest one stays, since its leader is waiting for it. */
+  slimOldNoOps() {
+    if (this.#excess <= 0) return;
+    for (const column of this.#columns.slice(0, -1)) {
+      const entries = this.servers.map(({ log }) => log[column.first]).filter(Boolean);
+      const hasOnlyNoOps = entries.length > 0 && entries.every(({ kind }) => kind === "no-op");
+      const isOnDisk = this.servers.every((server) => !server.log[column.first] || isWritten(server, column.first));
+      if (!hasOnlyNoOps || !isOnDisk || column.interest === INTEREST.pinned) continue;
+      column.form = "slim";
       this.#resize(column);
     }
   }
@@ -140,6 +158,7 @@ class Fitting {
         !this.borders.has(run.last) && (acrossTerms || !this.#beginsTerm(column.first));
       if (mayMerge) {
         run.last = column.last;
+        if (run.form === "slim") run.form = "small";
         this.#excess -= column.width + this.wishes.gap;
         this.#resize(run);
       } else {
@@ -149,19 +168,32 @@ class Fitting {
     this.#columns = merged;
   }
 
-  /** Share what room is left among the narrowest columns, and return all with their places. */
+  /** Share what room is left, first among the columns that lost the most, and return all with their places. */
   placedColumns() {
-    const { gap, lanes } = this.wishes;
-    const tiny = this.#columns.filter(({ form }) => form === "tiny");
-    const shrunk = tiny.length ? tiny : this.#columns.filter(({ form }) => form === "small");
-    const share = Math.max(0, Math.floor(-this.#excess / shrunk.length));
-    for (const column of shrunk) column.width = Math.max(column.width, Math.min(WIDTH.roomy, column.width + share));
+    const { gap, lanes, isLarge } = this.wishes;
+    const [tiny, small, full] = ["tiny", "small", "full"].map((form) => this.#columns.filter((one) => one.form === form));
+    this.#widen(small.filter(({ interest }) => interest === INTEREST.pinned), () => WIDTH.roomy);
+    this.#widen(tiny.length ? tiny : small, () => WIDTH.roomy);
+    if (isLarge) this.#widen(full, ({ fullWidth }) => fullWidth + LONGEST_STRETCH);
     let { left } = this.wishes;
     for (const column of this.#columns) {
       column.left = left;
       left += column.width + gap + (lanes.get(column.last) ?? 0);
     }
     return this.#columns;
+  }
+
+  /**
+   * @param {Column[]} columns get equal shares of the room that is left
+   * @param {(column: Column) => number} widestOf
+   */
+  #widen(columns, widestOf) {
+    const share = Math.floor(-this.#excess / columns.length);
+    for (const column of columns) {
+      const growth = Math.max(0, Math.min(share, widestOf(column) - column.width));
+      column.width += growth;
+      this.#excess += growth;
+    }
   }
 
   /** Sorting is stable, so older columns come before newer ones that are as interesting. */
@@ -185,6 +217,7 @@ class Fitting {
   #widthOf({ first, last, form, fullWidth }) {
     const forSnapshot = first === 1 && this.hasSnapshots ? SNAPSHOT_WIDTH[form] : 0;
     if (form === "full") return Math.max(forSnapshot, fullWidth);
+    if (form === "slim") return Math.max(forSnapshot, WIDTH.slim);
     if (form === "small") return Math.max(forSnapshot, first === last ? WIDTH.small : WIDTH.run);
     const forHeading = Math.ceil(rangeText(first, last).length * DIGIT_WIDTH);
     return Math.max(forSnapshot, forHeading, first === last ? WIDTH.tiny : WIDTH.tinyRun);
@@ -200,7 +233,7 @@ function bordersOf(servers, pinned) {
   const ofServers = servers.flatMap((server) => [
     server.first_index - 1,
     server.last_index,
-    Math.min(server.commit_index, server.last_index),
+    Math.min(knownCommitIndex(server), server.last_index),
     Math.min(server.durable_index ?? 0, server.last_index),
   ]);
   return new Set([...ofServers, ...pinned.flatMap((index) => [index - 1, index])].filter((index) => index > 0));
@@ -215,13 +248,13 @@ function bordersOf(servers, pinned) {
 function separateColumns(servers, borders, pinned) {
   const ends = borders.size ? [...borders].sort((a, b) => a - b) : [1];
   const latest = Math.max(0, ...servers.map((server) => server.last_index));
-  const committed = Math.max(0, ...servers.map((server) => server.commit_index));
+  const committed = Math.max(0, ...servers.map(knownCommitIndex));
 
   /** @type {(index: number, holders: Server[]) => number} */
   const interestOf = (index, holders) => {
     if (pinned.includes(index) || (index === latest && latest > LONG_LOG)) return INTEREST.pinned;
     const differs = holders.some(({ log }) => log[index]?.term !== holders[0].log[index]?.term);
-    const isOnlyInMemory = holders.some((server) => index > (server.durable_index ?? index));
+    const isOnlyInMemory = holders.some((server) => !isWritten(server, index));
     if (!differs && !isOnlyInMemory && index <= committed && index !== latest) return INTEREST.settled;
     if (holders.every(({ log }) => log[index]?.kind === "no-op")) return INTEREST.pendingNoOp;
     return differs ? INTEREST.differing : INTEREST.pending;
@@ -243,6 +276,15 @@ function separateColumns(servers, borders, pinned) {
  */
 function smallColumn(first, last, interest) {
   return { first, last, form: "small", interest, fullWidth: 0, left: 0, width: 0 };
+}
+
+/**
+ * Has a server written its entry at an index to its disk?
+ * @param {Server} server
+ * @param {number} index
+ */
+export function isWritten(server, index) {
+  return index <= (server.durable_index ?? index);
 }
 
 /** @param {number[]} numbers */

@@ -1,5 +1,6 @@
 /** Decide where the rows and columns of the logs go, and where room stays free for a copy or for a torn slip. */
 
+import { wearsAwning } from "./log_cards.js";
 import { columnAt, columnsFor } from "./log_columns.js";
 import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "./log_slips.js";
 
@@ -18,11 +19,13 @@ import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "./log_slips.js";
  * @property {import("./log_columns.js").Column[]} columns
  * @property {Map<number, number>} lanes the free room after some indices
  * @property {import("./log_cards.js").CardSize} card
- * @property {number} copyWidth
+ * @property {import("./log_slips.js").SlipShape} copy the shape of a copy on its way
+ * @property {number} copyOverlap how far a copy reaches over the slip that it pushes
  * @property {boolean} hasBareTerms whether some slips are too narrow for the word "term"
  * @property {number} headingHeight
  * @property {number} shelfHeight
- * @property {number} rowHeight from one shelf to the next
+ * @property {(id: string) => number} gapAbove the room between a server's shelf and the one above it
+ * @property {number} gapBelow the room below each shelf
  * @property {number} width
  * @property {number} height
  * @property {(id: string) => number} middleOf the y of the middle of a server's shelf
@@ -31,12 +34,17 @@ import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "./log_slips.js";
 // Lengths in pixels
 const SIZES = {
   compact: { heading: 20, shelf: 35, row: 37, gap: 4, margin: 1 },
-  large: { heading: 28, shelf: 62, row: 68, gap: 10, margin: 8 },
+  large: { heading: 26, shelf: 56, row: 60, gap: 9, margin: 6 },
 };
 const CARD_WIDTH = { usual: 116, narrow: 68 };
-const COPY_WIDTH = { usual: 172, narrow: 136 };
+const CARD_HEIGHT = 46;
+/** The room for an awning with its sign. While nobody leads, the shelves share it, so that the logs keep their height. */
+const HEADROOM = 25;
+const COPY_WIDTH = { usual: 172, narrow: 104 };
+/** Only a face may lie over another slip, since words there would be hard to tell apart. */
+const COPY_OVERLAP = { withFace: 13, withoutFace: 1 };
 const TORN_LANE = 144;
-const ROOM_PER_ATTEMPT = 30;
+const SMALLEST_CONCESSION = 6;
 const PROGRESS_HEIGHT = 15;
 const NARROW_BELOW = 560;
 const NARROW_GAP = 3;
@@ -62,10 +70,15 @@ export function layOutLogs(frame, scene, width, wantsLarge) {
   const hasHat = isLarge && !isNarrow;
   const card = {
     width: isNarrow ? CARD_WIDTH.narrow : CARD_WIDTH.usual,
-    height: hasHat ? size.shelf - 6 : slipSize(isLarge).height,
+    height: hasHat ? CARD_HEIGHT : slipSize(isLarge).height,
     hasHat,
   };
-  const copyWidth = isNarrow ? COPY_WIDTH.narrow : COPY_WIDTH.usual;
+  /** @type {import("./log_slips.js").SlipShape} */
+  const copy = isNarrow
+    ? { width: COPY_WIDTH.narrow, form: "small", isLarge }
+    : { width: COPY_WIDTH.usual, form: "full", isLarge };
+  const copyOverlap = hasHat && arrival?.entry.customer ? COPY_OVERLAP.withFace : COPY_OVERLAP.withoutFace;
+  const copyRoom = copy.width - copyOverlap;
 
   /** @type {Map<number, number>} */
   const lanes = new Map();
@@ -76,29 +89,48 @@ export function layOutLogs(frame, scene, width, wantsLarge) {
     gap,
     pinned: [scene.framed, scene.chosen, arrival?.index ?? 0, deletion?.index ?? 0].filter(Boolean),
     lanes,
+    isLarge,
     fullWidthOf: (/** @type {number} */ index) => widestSlip(servers, index, isLarge),
   };
-  const mayLieOnShelf = arrival && hasHat && !deletion && isWayFree(frame, arrival);
-  const withoutLane = mayLieOnShelf && columnsWithRoomAfter(arrival.index, copyWidth, servers, wishes);
-  if (arrival && !withoutLane) lanes.set(arrival.index, Math.max(copyWidth, lanes.get(arrival.index) ?? 0));
+  const mayLieOnShelf = arrival && isLarge && !deletion && isWayFree(frame, arrival);
+  const withoutLane = mayLieOnShelf && columnsWithRoomAfter(arrival.index, copyRoom, servers, wishes);
+  if (arrival && !withoutLane) lanes.set(arrival.index, Math.max(copyRoom, lanes.get(arrival.index) ?? 0));
   const columns = withoutLane || columnsFor(servers, wishes);
 
-  const rowHeight = size.row + (scene.showsProgress ? PROGRESS_HEIGHT : 0);
+  const gapBelow = size.row - size.shelf + (scene.showsProgress ? PROGRESS_HEIGHT : 0);
+  const gapsAbove = hasHat ? headroomsOf(frame) : ids.map(() => 0);
+  let bottom = size.heading;
+  const middles = gapsAbove.map((gapAbove) => {
+    bottom += gapAbove + size.shelf + gapBelow;
+    return bottom - gapBelow - size.shelf / 2;
+  });
   const lastColumn = columns[columns.length - 1];
   return {
     isLarge,
     columns,
     lanes,
     card,
-    copyWidth,
-    hasBareTerms: columns.some((column) => column.width < NARROWEST_WITH_WORDS),
+    copy,
+    copyOverlap,
+    hasBareTerms: columns.some(({ form, width }) => form !== "slim" && width < NARROWEST_WITH_WORDS),
     headingHeight: size.heading,
     shelfHeight: size.shelf,
-    rowHeight,
+    gapAbove: (id) => gapsAbove[ids.indexOf(id)],
+    gapBelow,
     width: Math.max(width, lastColumn.left + lastColumn.width + (lanes.get(lastColumn.last) ?? 0)),
-    height: size.heading + ids.length * rowHeight + 2,
-    middleOf: (id) => size.heading + ids.indexOf(id) * rowHeight + size.shelf / 2,
+    height: bottom + 2,
+    middleOf: (id) => middles[ids.indexOf(id)],
   };
+}
+
+/**
+ * Return the room above each shelf of large logs.
+ * @param {Frame} frame
+ */
+function headroomsOf(frame) {
+  const awnings = Object.keys(frame.servers).map((id) => wearsAwning(frame, id));
+  const shared = frame.shop === undefined || awnings.includes(true) ? 0 : Math.floor(HEADROOM / awnings.length);
+  return awnings.map((hasAwning) => (hasAwning ? HEADROOM : shared));
 }
 
 /**
@@ -109,10 +141,13 @@ export function layOutLogs(frame, scene, width, wantsLarge) {
  * @param {import("./log_columns.js").ColumnWishes} wishes
  */
 function columnsWithRoomAfter(index, room, servers, wishes) {
-  for (let reserved = 0; reserved < room; reserved += ROOM_PER_ATTEMPT) {
+  let reserved = 0;
+  while (reserved < room) {
     const columns = columnsFor(servers, { ...wishes, right: wishes.right - reserved });
     const column = columnAt(columns, index);
-    if (column && column.left + column.width + room <= wishes.right) return columns;
+    const lacking = column ? column.left + column.width + room - wishes.right : room;
+    if (lacking <= 0) return columns;
+    reserved += Math.max(SMALLEST_CONCESSION, lacking);
   }
   return undefined;
 }

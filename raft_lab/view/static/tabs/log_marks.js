@@ -15,7 +15,8 @@ import { copySlipPart, slipSize } from "./log_slips.js";
 
 // Lengths in pixels
 const TORN_HALF = { width: 70, height: 29 };
-const ARROW_BEND = 26;
+const ARROW_BEND = { tight: 26, wide: 64 };
+const ARROW_CLEARANCE = 4;
 const PROGRESS_GAP = 10;
 
 /**
@@ -43,7 +44,7 @@ export function headingParts({ columns }, framed) {
 export function framePart({ columns, card }, index) {
   const column = columnAt(columns, index);
   if (!column) return null;
-  const margin = card.hasHat ? 7 : 3;
+  const margin = card.hasHat ? 6 : 3;
   const style = `left:${column.left - margin}px;width:${column.width + 2 * margin}px`;
   return markup`<div class="rl-ledger-frame" data-index=${index} style=${style} />`;
 }
@@ -55,29 +56,33 @@ export function framePart({ columns, card }, index) {
  * @param {Frame} frame
  */
 export function arrivalPart(layout, { sender, receiver, index, entry }, frame) {
-  const { copyWidth, rowHeight, middleOf } = layout;
-  const isLarge = layout.card.hasHat; // on a phone, only a compact slip has room for its words
+  const { copy, copyOverlap, middleOf } = layout;
   const edge = rightEdgeOf(layout, index);
-  const halfHeight = slipSize(isLarge).height / 2;
-  const copy = { x: edge + copyWidth / 2 - 1, y: middleOf(receiver) - 2, turn: isLarge ? -5 : -2 };
+  const right = edge + copy.width - copyOverlap;
+  const halfHeight = slipSize(copy.isLarge).height / 2;
+  const isFull = copy.form === "full";
+  const hasLane = layout.lanes.has(index);
+  const place = { x: right - copy.width / 2, y: middleOf(receiver) - 2, turn: layout.card.hasHat ? -6 : -2 };
   const towards = Math.sign(middleOf(receiver) - middleOf(sender));
   // In a free lane, the arrow leaves the side of the sender's slip. Otherwise it runs between two shelves.
-  const hasLane = layout.lanes.has(index);
-  const y = middleOf(sender) + towards * (hasLane ? 6 : rowHeight / 2);
-  const outOfCorner = `M${edge - 36} ${middleOf(sender) + towards * halfHeight}Q${edge - 36} ${y} ${edge - 20} ${y}`;
-  const start = hasLane ? `M${edge + 3} ${y}` : outOfCorner;
-  const tip = { x: edge + copyWidth - 14, y: copy.y - 5 - towards * (halfHeight + 5), turn: 90 * towards };
-  const bend = Math.min(ARROW_BEND, Math.abs(tip.y - y));
+  const gap = layout.gapBelow + (towards < 0 ? layout.gapAbove(sender) : 0);
+  const y = middleOf(sender) + towards * (hasLane ? 6 : (layout.shelfHeight + gap) / 2);
+  const besideSlip = middleOf(sender) + towards * (halfHeight + ARROW_CLEARANCE);
+  const start = hasLane ? `M${edge + 3} ${y}` : `M${edge - 44} ${besideSlip}Q${edge - 42} ${y} ${edge - 14} ${y}`;
+  const tip = { x: right - 16, y: place.y - (isFull ? 7 : 1) - towards * (halfHeight + 6), turn: 90 * towards };
+  const bend = Math.min(hasLane || !isFull ? ARROW_BEND.tight : ARROW_BEND.wide, Math.abs(tip.y - y));
   const arrow = `${start}H${tip.x - bend}Q${tip.x} ${y} ${tip.x} ${y + towards * bend}V${tip.y}`;
-  const wordsPlace = { x: edge + 14, y: y + 4.5 + towards * (hasLane ? -12 : 22) };
+  const besideArrow = hasLane ? -12 : (layout.shelfHeight + gap) / 2;
+  const wordsPlace = { x: edge + 14, y: y + 4.5 + towards * besideArrow };
   const words = `${shortName(frame.servers, sender)} sends a copy`;
+  const wordsStyle = { size: 13, weight: MEDIUM, room: tip.x - wordsPlace.x - 10 };
   return markup`
     <g key="copy ${receiver} ${index}" class="rl-ledger-arrival" role="img" data-receiver=${receiver} data-index=${index}
       data-hue=${hueOf(entry.term)}
       aria-label="${words} of entry ${index} (${entry.text}, term ${entry.term}), which conflicts with ${receiver}’s.">
       ${strokePart(arrow, INK, 1.8)}${placedPart(tip, strokePart(ARROW_TIP, INK, 1.8))}
-      ${textPart(wordsPlace, words, { size: 13, weight: MEDIUM, room: copyWidth - 36 })}
-      ${placedPart(copy, copySlipPart(entry, { width: copyWidth, isFull: true, isLarge }))}
+      ${textPart(wordsPlace, isFull ? words : "a copy", wordsStyle)}
+      ${placedPart(place, copySlipPart(entry, copy))}
     </g>`;
 }
 

@@ -30,7 +30,7 @@ import { membersText, shortConfiguration } from "./short_configuration.js";
 
 /** @typedef {import("../art/text.js").TextStyle} TextStyle */
 /** @typedef {{isCommitted: boolean, isOnDisk: boolean}} SlipState */
-/** @typedef {{width: number, isFull: boolean, isLarge: boolean}} SlipShape */
+/** @typedef {{width: number, isLarge: boolean, form?: import("./log_columns.js").Column["form"]}} SlipShape */
 
 /** `upper` and `lower` are the middles of the two lines. `face` is the width of a face. */
 const SLIP_SIZES = {
@@ -77,11 +77,12 @@ export const entrySlipPart = remembered((entry, state, shape, isWorried) => {
   const paper = paperPart(shape, state.isCommitted);
   const calmMood = entry.outcome === "sold out" ? "sad" : "calm";
   const mood = isWorried ? "worried" : calmMood;
+  if (shape.form === "slim") return [...paper, ...slimPart(entry, shape)];
   if (shape.width < NARROWEST_WITH_WORDS) {
     const face = entry.customer && placedPart({ x: 0, y: 1, scale: TINY_FACE_SCALE }, facePart(entry.customer, mood));
     return [...paper, ...tinyPart(face || signOf(state), String(entry.term || ""), shape)];
   }
-  return [...paper, ...(shape.isFull ? fullPart(entry, shape, mood, state) : smallPart(entry, shape, mood, state))];
+  return [...paper, ...contentPart(entry, shape, mood, state)];
 });
 
 /**
@@ -93,7 +94,7 @@ export const copySlipPart = remembered((entry, shape) => {
   return markup`
     ${placedPart({ x: 2, y: 4 }, shapePart(outline, SHADE, "none"))}
     ${shapePart(outline, CARD, EDGE)}
-    ${fullPart(entry, shape, "calm")}`;
+    ${contentPart(entry, shape, "calm")}`;
 });
 
 /**
@@ -146,7 +147,12 @@ export const snapshotSlipPart = remembered((replaced, { term, configuration }, s
     ${lowerLine}`;
 });
 
-// The three forms of an entry
+// The forms of an entry
+
+/** @type {typeof fullPart} */
+function contentPart(entry, shape, mood, state) {
+  return shape.form === "full" ? fullPart(entry, shape, mood, state) : smallPart(entry, shape, mood, state);
+}
 
 /**
  * @param {Entry} entry
@@ -179,10 +185,10 @@ function fullPart(entry, shape, mood, state) {
  * @param {Entry} entry
  * @param {SlipShape} shape
  * @param {import("../art/people.js").Mood} mood
- * @param {SlipState} state
+ * @param {SlipState} [state]
  */
 function smallPart(entry, shape, mood, state) {
-  const { upper, lower, face } = slipSize(shape.isLarge);
+  const { upper, lower, face, textSize } = slipSize(shape.isLarge);
   const { customer, term } = entry;
   const edge = SPACE - shape.width / 2;
   const right = -edge;
@@ -193,15 +199,30 @@ function smallPart(entry, shape, mood, state) {
   const left = hasWholeFace ? edge + face + SPACE : edge;
   const signY = left + chip + SIGN_WIDTH <= right ? lower : upper;
   const wordLeft = customer ? edge + faceWidth + SPACE : edge;
-  const room = right - wordLeft - (signY === upper ? SIGN_WIDTH - 1 : 0);
-  const style = { isCode: !customer && entry.kind === "command", colour: entry.kind === "no-op" ? SOFT : INK };
+  const room = right - wordLeft - (state && signY === upper ? SIGN_WIDTH - 1 : 0);
+  const ofText = { isCode: entry.kind === "command", colour: entry.kind === "no-op" ? SOFT : INK };
+  const style = customer ? { size: hasWholeFace ? textSize : undefined, weight: BOLD } : ofText;
   const word = firstThatFits(shortTitlesOf(entry), room, style);
   const hasWord = !customer || textWidth(word) <= room;
   return markup`
     ${customer && placedPart(facePlace, facePart(customer, mood))}
     ${hasWord && textPart({ x: wordLeft, y: upper + TO_BASELINE }, word, { ...style, room })}
-    ${placedPart({ x: right - 6, y: signY }, signOf(state))}
+    ${state && placedPart({ x: right - 6, y: signY }, signOf(state))}
     ${term > 0 && chipPart({ x: left, y: lower }, `term ${term}`, right - left, shape)}`;
+}
+
+/**
+ * Describe a no-op in quiet words, with only a thin line in the colour of its term.
+ * @param {Entry} entry
+ * @param {SlipShape} shape
+ */
+function slimPart({ term }, { width }) {
+  /** @type {TextStyle} */
+  const style = { colour: SOFT, anchor: "middle", room: width - 2 * SPACE };
+  return markup`
+    ${textPart({ x: 0, y: -6 }, "empty", style)}
+    ${textPart({ x: 0, y: 10 }, `term ${term}`, { ...style, className: "rl-cell-chip" })}
+    ${strokePart(`M${9 - width / 2} 17H${width / 2 - 9}`, HUE, 3)}`;
 }
 
 /**

@@ -1,7 +1,7 @@
 /** The logs of all servers: a shelf for each, with its entries as slips, aligned by index. They are compact or large. */
 
 import { create, fill, make, markup, setData } from "../common/dom.js";
-import { EMPTY_FRAME, leaderOf } from "../run/cluster.js";
+import { EMPTY_FRAME, knownCommitIndex, leaderOf } from "../run/cluster.js";
 import { cardPart } from "./log_cards.js";
 import { cellAround, cellParts } from "./log_cells.js";
 import { layOutLogs } from "./log_layout.js";
@@ -29,7 +29,7 @@ const DRAWN_FIELDS = [
   "snapshot",
   "first_index",
   "last_index",
-  "commit_index",
+  "unknown",
   "last_applied",
   "durable_index",
 ];
@@ -96,7 +96,8 @@ export class Logs {
     const ofServers = Object.entries(servers).flatMap(([id, server]) => {
       const old = this.#before?.servers[id];
       const fields = DRAWN_FIELDS.map((field) => server[field]);
-      return [id, ...fields, server.can?.wake, showsProgress && server.progress, old?.log, old?.commit_index];
+      const commits = [knownCommitIndex(server), old && knownCommitIndex(old)];
+      return [id, ...fields, ...commits, server.can?.wake, showsProgress && server.progress, old?.log];
     });
     const ofArrival = [arrival?.entry, arrival?.sender, arrival?.receiver];
     return [this.width, quorum, shop !== undefined, framed, showsProgress, ...ofArrival, ...ofServers];
@@ -107,15 +108,17 @@ export class Logs {
     this.#reader.update(frame);
     const scene = this.#scene();
     const layout = layOutLogs(frame, scene, Math.floor(this.width), this.host.isLarge);
-    const { width, height, headingHeight, shelfHeight, rowHeight, card } = layout;
-    const heights = `--rl-heading:${headingHeight}px;--rl-shelf:${shelfHeight}px;--rl-row:${rowHeight}px`;
+    const { width, height, headingHeight, shelfHeight, gapBelow, card } = layout;
+    const heights = `--rl-heading:${headingHeight}px;--rl-shelf:${shelfHeight}px;--rl-gap:${gapBelow}px`;
     setData(this.element, { large: layout.isLarge, hats: card.hasHat, overflows: width > this.width });
     fill(this.#table)`
       <div class="rl-ledger-head" role="row">
         <div class="rl-ledger-corner" role="columnheader">The logs</div>
         ${headingParts(layout, scene.framed)}
       </div>
-      <div role="rowgroup">${Object.keys(frame.servers).map((id) => this.#rowPart(id, layout, scene))}</div>`;
+      <div class="rl-ledger-rows" role="rowgroup">
+        ${Object.keys(frame.servers).map((id) => this.#rowPart(id, layout, scene))}
+      </div>`;
     fill(this.#sheet)`
       <div class="rl-ledger-sheet" style="width:${width}px;height:${height}px;${heights}">
         ${this.#table}
@@ -165,10 +168,11 @@ export class Logs {
     const onCardClicked = (event) => this.host.onClick({ kind: "server", id }, event.currentTarget);
     const emptyShelf = markup`
       <div key="empty" class="rl-ledger-empty" role="cell" style="left:${layout.columns[0].left}px">
-        ${ROLES_WITHOUT_LOG.includes(server.role) ? "keeps no log" : "no entries"}
+        ${emptyShelfWords(server)}
       </div>`;
     return markup`
-      <div key=${id} class="rl-ledger-row" role="row" data-about=${id} data-crashed=${server.crashed}>
+      <div key=${id} class="rl-ledger-row" role="row" data-about=${id} data-crashed=${server.crashed}
+        style="margin-top:${layout.gapAbove(id)}px">
         ${cardPart(frame, id, layout.card, onCardClicked)}
         ${server.last_index === 0 ? emptyShelf : cellParts(layout.columns, shelf)}
         ${progress && progressPart(layout, progress)}
@@ -191,6 +195,12 @@ export class Logs {
     const cell = cellAround(target);
     if (cell?.server) this.#reader.requestWholeText(cell.server, cell.index);
   }
+}
+
+/** @param {Server} server */
+function emptyShelfWords({ role, unknown }) {
+  if (unknown?.includes("log")) return "log not recorded";
+  return ROLES_WITHOUT_LOG.includes(role) ? "keeps no log" : "no entries";
 }
 
 /**

@@ -13,7 +13,10 @@ import { arrowPart, AXIS_HEIGHT, BAR_ROW_HEIGHT, barPart, spotPart, STEP_WIDTH }
 
 // Lengths in pixels
 const ROUTINE_STEP_WIDTH = 5; // while heartbeats are hidden, their steps are squeezed
+/** A short run gets wider steps. There are only a few widths, so that the diagram seldom changes its scale. */
+const STEP_WIDTHS = [6, 4, 2, 1].map((factor) => factor * STEP_WIDTH);
 const LANE_HEIGHT = { usual: 43, smallest: 28 };
+const TIMES_HEIGHT = 16;
 const NAMES_WIDTH = 60;
 const ROOM_FOR_LAST_LABEL = 100;
 const SMALLEST_GAP_BETWEEN_TIMES = 80;
@@ -73,6 +76,7 @@ export class SpaceTime {
    * @type {Map<string, number>}
    */
   #laneYs = new Map();
+  #stepWidth = STEP_WIDTH;
   #lanesTop = AXIS_HEIGHT;
   #laneHeight = LANE_HEIGHT.usual;
 
@@ -104,10 +108,14 @@ export class SpaceTime {
   }
 
   #placeSteps() {
+    const { events } = this.#causality;
+    const shownCount = events.filter((event) => this.#isShown(event)).length;
+    const room = this.width - NAMES_WIDTH - ROOM_FOR_LAST_LABEL - (events.length - shownCount) * ROUTINE_STEP_WIDTH;
+    this.#stepWidth = STEP_WIDTHS.find((width) => STEP_WIDTH / 2 + shownCount * width <= room) ?? STEP_WIDTH;
     let x = STEP_WIDTH / 2;
     this.#stepXs = [x];
-    for (const event of this.#causality.events) {
-      x += this.#isShown(event) ? STEP_WIDTH : ROUTINE_STEP_WIDTH;
+    for (const event of events) {
+      x += this.#isShown(event) ? this.#stepWidth : ROUTINE_STEP_WIDTH;
       this.#stepXs.push(x);
     }
   }
@@ -189,8 +197,8 @@ export class SpaceTime {
       <div class="rl-st-names" aria-hidden="true">${this.#laneNames()}</div>
       <svg class="rl-st rl-art" role="img" aria-label="${events.length} steps on ${this.#laneYs.size} lanes" width=${width}
         height=${layout.bottom} click=${(event) => this.#onClick(event)}>
-        <rect class="rl-st-now" x=${this.#x(this.#cursorDepth) - STEP_WIDTH / 2} y="0" width=${STEP_WIDTH}
-          height=${layout.bottom} />
+        <rect class="rl-st-now" x=${this.#x(this.#cursorDepth) - STEP_WIDTH / 2} y=${TIMES_HEIGHT}
+          width=${STEP_WIDTH} height=${layout.bottom - TIMES_HEIGHT - 1} />
         <g>${this.#timeLabels(range)}</g>
         <g>${[...this.#laneYs].map(([id, y]) => this.#lanePart(id, y, range))}</g>
         <g>${shownOperations.map((operation) => barPart(operation, layout))}</g>
@@ -244,7 +252,7 @@ export class SpaceTime {
     const labels = [];
     let previous = { x: -Infinity, timeUs: -1 };
     for (let depth = low; depth <= high; depth += 1) {
-      if (depth % STEPS_PER_TIME_LABEL !== 0) continue;
+      if (this.#stepWidth === STEP_WIDTH && depth % STEPS_PER_TIME_LABEL !== 0) continue;
       const x = this.#x(depth);
       const hasRoom = x - previous.x >= SMALLEST_GAP_BETWEEN_TIMES;
       if (!hasRoom) continue;
@@ -308,7 +316,7 @@ export class SpaceTime {
     const arrow = this.#causality.arrows.get(messageId);
     if (arrow) return arrow.to === NOT_YET ? arrow.from : arrow.to;
     const x = event.clientX - event.currentTarget.getBoundingClientRect().x;
-    return this.#depthAt(x - STEP_WIDTH / 2);
+    return this.#depthAt(x - this.#stepWidth / 2);
   }
 }
 
