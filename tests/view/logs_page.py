@@ -79,6 +79,9 @@ _SLIPS = """() => Object.fromEntries([...document.querySelectorAll(".rl-ledger-r
   })),
 ]))"""
 
+# One text crosses from the browser to Python much faster than thousands of objects.
+_SURVEY = f"""steps => JSON.stringify(steps.map((step) => (goTo(step), [({_SLIPS})(), ({_FLAWS})()])))"""
+
 
 class LogsPage:
     """The logs of one run."""
@@ -110,9 +113,9 @@ class LogsPage:
         """Return the labels that are too small, cut off or covered."""
         return self.page.evaluate(_FLAWS)
 
-    def slips(self) -> dict[str, list[dict[str, Any]]]:
-        """Return what is drawn on each server's shelf."""
-        return self.page.evaluate(_SLIPS)
+    def survey(self, steps: list[int]) -> list[tuple[dict[str, list[dict[str, Any]]], list[str]]]:
+        """Visit the steps. For each, return what is drawn on each server's shelf, and the flaws."""
+        return json.loads(self.page.evaluate(_SURVEY, steps))
 
     def words(self, selector: str) -> list[str]:
         """Return the drawn texts inside the elements."""

@@ -70,7 +70,7 @@ def test_in_an_exported_page_nothing_of_it_runs(visited: Any, tmp_path: Path) ->
         tab.click()
     visited.get_by_role("button", name="More about the timeline").click()
     assert MARKUP in lab.inner_text()
-    assert len({slots.bounding_box()["x"] for slots in lab.locator(".rl-slots").all()}) == 1  # columns stay columns
+    assert len({slip.bounding_box()["x"] for slip in lab.locator('.rl-cell[data-index="1"]').all()}) == 1  # columns stay columns
     assert lab.locator("script, img, b[onmouseover]").count() == 0
     assert visited.evaluate("window.ran") is None
 

@@ -218,15 +218,14 @@ def test_in_random_runs_every_slip_is_true_and_can_be_read(lab: LabPage) -> None
     for number, cluster in enumerate(random_runs(steps=120)):
         width, large = looks[number % len(looks)]
         logs = logs_of(lab, cluster, width, large=large, parts=("progress",) if number % 3 == 0 else ())
-        for step in cluster.now.path()[::11]:
-            logs.go_to(step.id)
-            shelves = logs.slips()
+        steps = cluster.now.path()[::11]
+        for step, (shelves, flaws) in zip(steps, logs.survey([step.id for step in steps]), strict=True):
             for name, slips in shelves.items():
                 check_shelf(slips, step.world.servers[name])
             entries = [one for slips in shelves.values() for one in slips if one["kind"] != "rl-compacted"]
             places = {(one["first"], one["left"]) for one in entries}
             assert len(places) == len(dict(places)), "an index has one place"
-            assert logs.flaws() == [], f"run {number}, step {step.id}"
+            assert flaws == [], f"run {number}, step {step.id}"
 
 
 _STALE_STEPS = """steps => steps.filter((step) => {

@@ -10,6 +10,7 @@ import { Members } from "./members.js";
 import { OrderForm } from "./orders.js";
 import { Partition } from "./partition.js";
 
+const DEFAULT_IN_SHOP = "buy any Ben";
 const NO_LEADER = "There is no leader now. To send a command to another server, open its menu.";
 
 export class ClusterControls {
@@ -131,7 +132,9 @@ export class ClusterControls {
   }
 
   #defaultCommand() {
-    const verb = this.session.frame.store ? "put" : "set";
+    const { shop, store } = this.session.frame;
+    if (shop) return DEFAULT_IN_SHOP;
+    const verb = store ? "put" : "set";
     return `${verb} x ${this.#nextValue}`;
   }
 

@@ -17,7 +17,8 @@ export class Layout {
     const { stage, prediction, caption, transport, sentence, tabs, controls, events, invariants, drawers } = lab;
     this.lab = lab;
     this.picture.append(tabs.largeLogs, stage.element);
-    this.#desk.append(sentence.footnote, controls.element, controls.formElement, tabs.element);
+    const side = make("div", { class: "rl-desk-side" }, sentence.footnote, controls.element);
+    this.#desk.append(side, controls.formElement, tabs.element);
     this.#foot.append(invariants.element, ...drawers.map(({ element }) => element));
     fill(lab.root)`
       <p class="rl-quiet rl-waiting">Waiting for the cluster…</p>

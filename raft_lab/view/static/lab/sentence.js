@@ -63,5 +63,8 @@ export class Sentence {
  */
 function codeLinePart(code) {
   const [firstLine, ...otherLines] = code.split("\n");
-  return markup`<code class="rl-line" title=${code}>${firstLine}${otherLines.length > 0 && " …"}</code>`;
+  const argumentsStart = firstLine.indexOf("(") + 1;
+  const call = firstLine.slice(0, argumentsStart);
+  const rest = firstLine.slice(argumentsStart) + (otherLines.length > 0 ? " …" : "");
+  return markup`<code class="rl-line" title=${code}>${call}<span class="rl-line-arguments">${rest}</span></code>`;
 }
