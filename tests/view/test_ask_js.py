@@ -104,6 +104,17 @@ def test_a_click_pins_a_guess_that_can_be_changed_and_marks_nothing(lab: LabPage
     assert (asking.tags, asking.verdict) == (["Your guess"], "")
 
 
+def test_a_usual_lab_fits_one_screen_before_and_after_the_mark(lab: LabPage) -> None:
+    usual = {"speed": 8, "show": ["logs", "commands", "network"]}
+    asking = Asking(lab, scenarios.healed_partition(), question("01-ben"), width=1100, options=usual)
+    heights = [lab.page.locator(".raft-lab").bounding_box()["height"]]
+    asking.choose(WRONG)
+    asking.find_out()
+    lab.button("Why not?").click()
+    heights.append(lab.page.locator(".raft-lab").bounding_box()["height"])
+    assert heights[0] == heights[1] <= 680
+
+
 @pytest.mark.parametrize("has_kernel", [True, False])
 def test_find_out_stops_at_the_decisive_step_and_only_then_marks(lab: LabPage, has_kernel: bool) -> None:
     asking = about_ben(lab, has_kernel=has_kernel)

@@ -9,6 +9,7 @@ import pytest
 
 from raft_lab import Cluster
 from raft_lab.sim import scenarios
+from raft_lab.view.lab import frames
 from raft_lab.view.lab.ask import asked
 from view import sample_tapes
 from view.lab_page import LabPage, Recorded
@@ -44,14 +45,25 @@ def test_an_older_tape_gives_its_first_sentence_as_the_headline(lab: LabPage) ->
     assert (lab.text(".rl-headline"), lab.text(".rl-caption-reason")) == ("S1 crashes.", "It keeps its log.")
 
 
-def test_the_python_line_of_a_click_is_on_the_desk_and_its_rule_one_click_away(lab: LabPage) -> None:
+def test_the_python_line_of_a_step_that_the_reader_has_not_made_is_one_click_away(lab: LabPage) -> None:
     cluster = Cluster(3)
     sentence = cluster.timeout("S1").sentence
     lab.show(Recorded(cluster), options={"show": ["logs"]})
-    assert lab.text(".rl-line") == "cluster.timeout('S1')"
+    assert lab.page.locator(".rl-line").count() == 0
     lab.button("More").click()
+    assert lab.text(".rl-line") == "cluster.timeout('S1')"
     assert lab.text(".rl-sentence") == sentence.text
     assert lab.text(".rl-rule").endswith(sentence.section)
+
+
+def test_the_python_line_of_the_readers_own_click_is_on_the_desk(lab: LabPage) -> None:
+    cluster = scenarios.two_leaders_one_ticket()
+    lab.show(Recorded(cluster), options={"show": ["network"]})
+    assert lab.page.locator(".rl-desk").bounding_box()["height"] <= 32
+    lab.button("Heal all").click()
+    healed = frames.encode_step(cluster.heal())
+    lab.kernel_says(type="steps", steps=[healed], cursor=cluster.now.id, total=len(cluster.tape), names={})
+    assert lab.text(".rl-line") == "cluster.heal()"
 
 
 @pytest.mark.parametrize("width", [1100, 850, 700, 390])
@@ -80,6 +92,18 @@ def test_the_timeline_tells_the_story_up_to_the_step_on_screen(lab: LabPage) -> 
     assert lab.page.locator(".rl-track-term text").all_text_contents() == ["term 1", "term 2"]
     lab.page.get_by_label("Step on this branch").fill("0")
     assert (marks_on_timeline(lab), lab.page.locator(".rl-track-term text").count()) == ([], 0)
+
+
+def test_a_crowded_story_keeps_its_orders_and_crashes_and_only_its_latest_leader(lab: LabPage) -> None:
+    lab.show(Recorded(scenarios.figure_8_with_orders()), options=STAGE_ONLY)
+    assert [marks_on_timeline(lab).count(kind) for kind in ("order", "crash", "leader")] == [3, 2, 1]
+
+
+def test_a_term_is_on_the_timeline_from_its_first_step_on(lab: LabPage) -> None:
+    cluster = scenarios.led(3)
+    cluster.timeout("S2")
+    lab.show(Recorded(cluster), options=STAGE_ONLY)
+    assert lab.page.locator(".rl-track-term text").all_text_contents() == ["term 1", "2"]
 
 
 @pytest.mark.parametrize("width", [1100, 390])

@@ -66,6 +66,26 @@ def test_a_snapshot_says_what_it_replaces(lab: LabPage) -> None:
     assert logs.words(".rl-compacted") == ["snapshot of entries 1–3", "term 2", "members S1–S3"]
 
 
+def test_a_crash_does_not_turn_a_sold_order_back_into_a_pending_one(lab: LabPage) -> None:
+    logs = logs_of(lab, scenarios.figure_8_with_orders())
+    assert lab.page.get_attribute(slip("S1", 2), "data-committed") is not None
+    assert logs.words(slip("S1", BENS_ENTRY))[-1] == "pending"
+
+
+def test_what_a_recording_does_not_tell_is_not_claimed(lab: LabPage) -> None:
+    toy = sample_tapes.elected()
+    toy.frame["servers"]["S1"] |= {"unknown": ["role", "votes", "log"], "log": {}, "last_index": 0, "term": 0}
+    toy.record("deliver", "S1", "", "The logs have not mentioned S1 yet.")
+    lab.show(toy)
+    lab.page.get_by_role("tab", name="Logs").click()
+    assert lab.text('[data-about="S1"] .rl-ledger-empty').strip() == "log not recorded"
+    assert lab.page.locator('[data-about="S1"] .rl-ledger-card text').all_text_contents() == ["S1", "", "role unknown"]
+    lab.page.get_by_role("tab", name="All fields").click()
+    for field in ("current_term", "voted_for", "role", "log", "commit_index"):
+        row = lab.page.locator(".rl-fields tr").filter(has=lab.page.get_by_role("rowheader", name=field, exact=True))
+        assert row.locator('[data-about="S1"] .rl-field-text').inner_text() == "not recorded"
+
+
 def test_what_the_leader_knows_about_a_log_appears_only_on_request(lab: LabPage) -> None:
     cluster = moments.snapshot_install()
     logs_of(lab, cluster)
@@ -151,6 +171,18 @@ def test_cleos_order_is_seen_on_its_way_to_overwrite_bens(lab: LabPage) -> None:
     assert lab.page.get_attribute(f"{slip('S3', BENS_ENTRY)} [data-face]", "data-mood") == "worried"
     assert lab.page.get_attribute(".rl-ledger-frame", "data-index") == str(BENS_ENTRY)
     assert logs.flaws() == []
+
+
+def test_old_no_ops_step_back_in_large_logs_so_that_an_old_order_keeps_its_name(lab: LabPage) -> None:
+    logs = logs_of(lab, scenarios.figure_8_with_orders(), BESIDE_THE_CLIENTS, large=True)
+    assert [logs.words(slip("S2", index))[0] for index in (1, 2, 3)] == ["empty", "Mia", "empty"]
+    assert lab.page.locator('[data-about="S2"] [data-form="slim"]').count() == 2
+
+
+def test_large_logs_show_figure_7_as_an_even_grid_of_terms(lab: LabPage) -> None:
+    logs_of(lab, scenarios.figure_7_start(), BESIDE_THE_CLIENTS, large=True)
+    widths = [cell.bounding_box()["width"] for cell in lab.page.locator('[data-about="d"] .rl-cell').all()]
+    assert (len(widths), len(set(widths))) == (12, 1)
 
 
 def test_a_copy_that_will_be_refused_for_its_term_is_not_drawn(lab: LabPage) -> None:

@@ -33,9 +33,11 @@ const INTEREST = { settled: 0, pendingNoOp: 1, pending: 2, differing: 3, pinned:
 const MOST_FULL = 10;
 /** In logs longer than those of Figure 7, the latest entry stays large, whatever has to merge for it. */
 const LONG_LOG = 12;
+/** From this many columns on, an even grid of terms is easier to compare than a mixture of forms. */
+const FEWEST_IN_GRID = 8;
 
 // Widths in pixels
-const WIDTH = { tiny: 23, tinyRun: 32, slim: 46, small: 58, run: 92, roomy: 112, narrowestFull: 168 };
+const WIDTH = { tiny: 23, tinyRun: 32, inGrid: 28, slim: 46, small: 58, run: 92, roomy: 112, narrowestFull: 168 };
 /** Full columns of large logs grow by at most this much to fill their shelves. */
 const LONGEST_STRETCH = 24;
 const SNAPSHOT_WIDTH = { full: 200, small: 92, slim: 92, tiny: 66 };
@@ -55,6 +57,7 @@ export function columnsFor(servers, wishes) {
   fitting.merge(settled, { acrossTerms: true });
   fitting.trimLongTexts();
   fitting.shrink("small", differing);
+  if (wishes.isLarge) fitting.showOnlyTerms();
   fitting.merge(differing, { acrossTerms: false });
   fitting.shrink("tiny", differing);
   fitting.shrink("small", pinned);
@@ -131,6 +134,17 @@ class Fitting {
       const isOnDisk = this.servers.every((server) => !server.log[column.first] || isWritten(server, column.first));
       if (!hasOnlyNoOps || !isOnDisk || column.interest === INTEREST.pinned) continue;
       column.form = "slim";
+      this.#resize(column);
+    }
+  }
+
+  /** Make all columns tiny, as in the paper's Figure 7, if then none has to merge. The pinned ones stay as they are. */
+  showOnlyTerms() {
+    const others = this.#columns.filter(({ interest }) => interest !== INTEREST.pinned);
+    const saving = sum(others.map(({ width }) => width - WIDTH.inGrid));
+    if (this.#excess <= 0 || others.length < FEWEST_IN_GRID || saving < this.#excess) return;
+    for (const column of others) {
+      column.form = "tiny";
       this.#resize(column);
     }
   }
