@@ -54,7 +54,7 @@ def test_a_role_is_told_by_a_hat_and_in_words(lab: LabPage) -> None:
 def test_a_crashed_server_says_so(lab: LabPage) -> None:
     lab.show(sample_tapes.split_vote())
     assert lab.server("S3").locator(".rl-server-term").text_content() == "✕ crashed"
-    assert lab.server("S3").get_attribute("aria-label") == "S3, crashed, term 1"
+    assert lab.server("S3").get_attribute("aria-label") == "S3, crashed, term 1, latest: no-op, pending"
 
 
 def test_a_candidate_counts_its_votes(lab: LabPage) -> None:
@@ -510,7 +510,7 @@ def test_without_a_joint_configuration_there_are_no_two_majorities(lab: LabPage)
 
 def test_who_is_a_learner_and_who_no_member_is_said(lab: LabPage) -> None:
     lab.show(sample_tapes.learner())
-    assert lab.server("S4").get_attribute("aria-label") == "S4, follower, term 1, learner"
+    assert lab.server("S4").get_attribute("aria-label") == "S4, follower, term 1, learner, latest: no-op, pending"
     roles = [lab.server(name).locator(".rl-role").text_content() for name in ("S1", "S4", "S5")]
     assert roles == ["follower", "learner", "not a member"]
 

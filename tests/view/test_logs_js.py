@@ -53,7 +53,7 @@ def test_an_order_names_its_customer_its_term_and_what_its_server_knows(lab: Lab
 
 def test_a_joint_configuration_names_the_old_and_the_new_members(lab: LabPage) -> None:
     logs = logs_of(lab, scenarios.moving_house())
-    assert logs.words(slip("S1", 3))[:2] == ["members", "S1–S3 → S3–S5"]
+    assert logs.words(slip("S1", 3))[:2] == ["old + new", "S1–S3 → S3–S5"]
 
 
 def test_an_entry_that_is_not_on_disk_says_so(lab: LabPage) -> None:
@@ -66,10 +66,11 @@ def test_a_snapshot_says_what_it_replaces(lab: LabPage) -> None:
     assert logs.words(".rl-compacted") == ["snapshot of entries 1–3", "term 2", "members S1–S3"]
 
 
-def test_a_crash_does_not_turn_a_sold_order_back_into_a_pending_one(lab: LabPage) -> None:
-    logs = logs_of(lab, scenarios.figure_8_with_orders())
-    assert lab.page.get_attribute(slip("S1", 2), "data-committed") is not None
-    assert logs.words(slip("S1", BENS_ENTRY))[-1] == "pending"
+def test_a_crash_does_not_turn_a_committed_entry_back_into_a_pending_one(lab: LabPage) -> None:
+    toy = sample_tapes.elected()
+    toy.frame["servers"]["S3"] |= {"crashed": True, "commit_index": 0, "commit_index_before_crash": 1}
+    toy.record("crash", "S3", "", "S3 crashes.")
+    assert LogsPage(lab.page, toy.tape()).words(slip("S3", 1))[-1] == "committed"
 
 
 def test_what_a_recording_does_not_tell_is_not_claimed(lab: LabPage) -> None:
@@ -117,11 +118,11 @@ def test_any_number_of_servers_fits_on_a_phone(lab: LabPage, size: int, large: b
     assert logs_of(lab, cluster, PHONE, large=large).flaws() == []
 
 
-@pytest.mark.parametrize(("width", "latest"), [(1076, "set x 3000"), (PHONE, "…3000")])
-def test_thousands_of_entries_fit_and_the_latest_can_be_read(lab: LabPage, width: int, latest: str) -> None:
+@pytest.mark.parametrize("width", [1076, PHONE])
+def test_thousands_of_entries_fit_and_the_latest_can_be_read(lab: LabPage, width: int) -> None:
     logs = LogsPage(lab.page, long_log(3000), width)
     assert logs.flaws() == []
-    assert logs.words(slip("S3", 3000))[0] == latest
+    assert logs.words(slip("S3", 3000))[0] == "set x 3000"
 
 
 def test_five_compact_logs_are_at_most_210_pixels_high(lab: LabPage) -> None:
