@@ -32,12 +32,20 @@ def role_words(frame: Json, name: str) -> str:
     role: str = server["role"].replace("precandidate", "pre-candidate")
     if server["crashed"]:
         return "crashed"
+    if "role" in server.get("unknown", ()):
+        return "role unknown"
     if server["can"].get("wake") == "":  # only a paused server can wake up
         return f"paused {role}"
     voters = (*quorum["voters"], *quorum["old"])  # a recorded run may not name any
     if role == "follower" and voters and name not in voters:
         return "learner" if name in quorum["learners"] else "not a member"
     return role
+
+
+def known_commit_index(server: Json) -> int:
+    """Return the last index that a server knows to be committed. A crash undoes no commit."""
+    before_crash = server.get("commit_index_before_crash", 0) if server["crashed"] else 0
+    return int(max(server["commit_index"], before_crash))
 
 
 def term_words(term: int) -> str:
@@ -88,19 +96,30 @@ def card(frame: Json, name: str) -> str:
 
 
 def _window(frame: Json, server: Json) -> str:
-    if server["role"] in ("candidate", "precandidate") and not server["crashed"]:
+    unknown = server.get("unknown", ())
+    if server["role"] in ("candidate", "precandidate") and not server["crashed"] and "votes" not in unknown:
         count = len(server["votes"])
         noun = "vote" if server["role"] == "candidate" else "pre-vote"
         return label(0, 56, f"1 {noun}" if count == 1 else f"{count} {noun}s", 112, BOLD, "middle")
+    if "log" in unknown:
+        return _remark("log not recorded")
     kinds = ("command",) if "shop" in frame else ("command", "configuration")
     for index, entry in reversed(server["log"].items()):
         if entry["kind"] in kinds:
-            return _slip(entry, int(index) <= server["commit_index"])
+            return _slip(entry, int(index) <= known_commit_index(server))
     if "latest" in server:
         return _slip(server["latest"], is_committed=True)
     if server["snapshot"]["index"]:
-        return label(0, 56, f"snapshot to {server['snapshot']['index']}", 112, QUIET, "middle")
-    return label(0, 56, "no order yet" if "shop" in frame else "no command yet", 112, QUIET, "middle")
+        return _remark(f"snapshot to {server['snapshot']['index']}")
+    if "shop" in frame:
+        return _remark("no order yet")
+    if no_op := server["log"].get(str(server["last_index"])):
+        return _slip(no_op, server["last_index"] <= known_commit_index(server))
+    return _remark("no command yet")
+
+
+def _remark(words: str) -> str:
+    return label(0, 56, words, 112, QUIET, "middle")
 
 
 def _slip(entry: Json, is_committed: bool) -> str:
@@ -109,7 +128,7 @@ def _slip(entry: Json, is_committed: bool) -> str:
         -56,
         33,
         slip_paper(112, 38, entry["term"], is_committed),
-        label(8, 16 if second else 23, first, 84, BOLD),
+        label(8, 16 if second else 23, first, 84, QUIET if entry["kind"] == "no-op" else BOLD),
         label(8, 31, second, 98),
         placed(101, 11, TICK if is_committed else HOURGLASS),
     )

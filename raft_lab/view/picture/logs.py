@@ -4,7 +4,15 @@ import zlib
 
 from raft_lab.view.palette import FLOOR, INK, OFF, PAPER, SOFT, hue_of
 from raft_lab.view.payload import Json
-from raft_lab.view.picture.cards import LEADING_ROLES, entry_lines, role_words, short_name, slip_paper, term_words
+from raft_lab.view.picture.cards import (
+    LEADING_ROLES,
+    entry_lines,
+    known_commit_index,
+    role_words,
+    short_name,
+    slip_paper,
+    term_words,
+)
 from raft_lab.view.picture.pen import (
     HOURGLASS,
     INNER_WIDTH,
@@ -50,7 +58,7 @@ def logs(frame: Json) -> Block:
         shelf.append(_earlier_entries(server, indexes, pitch))
         for index, x in lefts.items():
             if entry := server["log"].get(str(index)):
-                slip = _slip(entry, index <= server["commit_index"], width)
+                slip = _slip(entry, index <= known_commit_index(server), width)
                 slip_id = f"s{zlib.crc32(slip.encode()):x}"  # several pictures on one page share their ids
                 slips[slip_id] = slip
                 shelf.append(f'<use x="{x}" xlink:href="#{slip_id}"/>')
