@@ -17,6 +17,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+import nbformat
+from nbformat.sign import NotebookNotary
+
 from raft_lab.cli.lessons import jupyterlab_environment
 
 LESSONS = Path(__file__).parents[2] / "lessons"
@@ -41,6 +44,12 @@ class Jupyter:
         with urllib.request.urlopen(urllib.request.Request(f"{self.url}{path}", method=method), timeout=30) as answer:
             body = answer.read()
         return json.loads(body) if body else None
+
+    def trust(self, notebook: Path) -> None:
+        """Do what `jupyter trust` does, for a server from `running_jupyter`."""
+        notary = NotebookNotary(data_dir=own_env(self.root.parent)["JUPYTER_DATA_DIR"])
+        notary.sign(nbformat.read(notebook, as_version=4))
+        notary.store.close()
 
     def stop_kernels(self) -> None:
         """End every kernel, as between two tests."""

@@ -1,0 +1,113 @@
+"""A notebook that an earlier version saved, whose labs draw the servers in a ring.
+
+A saved lab contains its script and its style sheet, so it looks as it did until its cell runs again. The file was saved
+in JupyterLab with the commit in its name. Never save it again with newer code.
+"""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from browser.jupyter import Jupyter
+from browser.notebook import LabOnScreen, Notebook
+from raft_lab.view.lab import Lab
+
+pytestmark = [
+    pytest.mark.xdist_group("jupyterlab"),
+    pytest.mark.usefixtures("own_page"),  # the old style sheet stays on the page
+]
+
+SAVED = Path(__file__).parent / "saved" / "4ae26ec0.ipynb"
+LAST_STEP = 17
+"""The first lab is at this step: S1 leads, S2 has crashed, and S3 is cut off. The second lab asks a question."""
+CHANGED_BY_THE_OLD_STYLE_SHEET = """(lab) => {
+  const elements = [lab, ...lab.querySelectorAll("*")];
+  const lookOf = (element) => {
+    const style = getComputedStyle(element);
+    const properties = [...style].filter((name) => !name.startsWith("--"));
+    return properties.map((name) => style.getPropertyValue(name)).join();
+  };
+  const before = elements.map(lookOf);
+  [...document.querySelectorAll("style")].find((sheet) => sheet.textContent.includes(".rl-ring")).remove();
+  const changed = elements.filter((element, position) => lookOf(element) !== before[position]);
+  return [...new Set(changed.map((element) => element.getAttribute("class") ?? element.localName))];
+}"""
+"""Remove the old style sheet, and return the classes of the elements in a lab that look different without it."""
+
+
+def old_notebook() -> dict[str, Any]:
+    """Return the content of the saved file."""
+    content: dict[str, Any] = json.loads(SAVED.read_text(encoding="utf-8"))
+    return content
+
+
+def opened(page: Page, jupyter: Jupyter, content: dict[str, Any]) -> Notebook:
+    """Open a notebook without running it. It is trusted, as on its author's machine: otherwise, labs are previews."""
+    path = jupyter.root / "old.ipynb"
+    path.write_text(json.dumps(content), encoding="utf-8")
+    jupyter.trust(path)
+    return Notebook(page, jupyter, path)
+
+
+def run_the_first_lab_again(notebook: Notebook) -> LabOnScreen:
+    """Run the imports and the cell of the first lab, and return the new lab. The second lab stays as it was saved."""
+    notebook.lab(1)
+    notebook.run_cell("cell-0")
+    notebook.run_cell("cell-1")
+    expect(notebook.cell("cell-1").locator(".rl-stage")).to_be_visible()
+    return notebook.lab(0)
+
+
+def test_an_old_lab_still_plays_and_is_replaced_when_its_cell_runs(page: Page, jupyter: Jupyter) -> None:
+    notebook = opened(page, jupyter, old_notebook())
+    old = notebook.lab(0)
+    old.expect_step(LAST_STEP)
+    old.press("Back")
+    old.expect_step(LAST_STEP - 1)
+    expect(page.locator(".rl-stage")).to_have_count(0)
+
+    new = run_the_first_lab_again(notebook)
+
+    assert new.leaders() == ["S1"]
+    assert new.press_step() == notebook.value("cluster.now.id")
+    expect(notebook.lab(1).server("S3")).to_be_visible()
+    expect(page.locator(".rl-stage")).to_have_count(1)
+    assert notebook.errors() == []
+
+
+@pytest.mark.xfail(strict=True, reason="both sheets apply to the whole page, and use some of the same classes")
+def test_the_style_sheet_of_an_old_lab_does_not_change_a_new_one(page: Page, jupyter: Jupyter) -> None:
+    new = run_the_first_lab_again(opened(page, jupyter, old_notebook()))
+    new.press("More")
+
+    assert new.root.evaluate(CHANGED_BY_THE_OLD_STYLE_SHEET) == []
+
+
+def test_the_new_script_draws_every_step_of_an_old_tape(page: Page, jupyter: Jupyter) -> None:
+    content = old_notebook()
+    for model in content["metadata"]["widgets"]["application/vnd.jupyter.widget-state+json"]["state"].values():
+        model["state"]["_esm"] = str(Lab._esm)
+    notebook = opened(page, jupyter, content)
+
+    lab = notebook.lab(0)
+    expect(lab.root.locator(".rl-stage")).to_be_visible()
+    expect(lab.server("S2")).to_have_attribute("data-crashed", "true")
+    expect(lab.root.locator('.rl-cell[data-index="2"]').first).to_contain_text("Ben")
+    assert lab.leaders() == ["S1"]
+    for step in reversed(range(LAST_STEP)):
+        lab.press("Back")
+        lab.expect_step(step)
+        expect(lab.root.locator(".rl-server")).to_have_count(3)
+        expect(lab.root.locator(".rl-headline")).not_to_be_empty()
+        expect(lab.root).not_to_contain_text("undefined")
+
+    asking = notebook.lab(1)
+    assert sorted(asking.leaders()) == ["S1", "S3"]
+    asking.root.get_by_role("radio", name="Nothing, until").check()
+    asking.press("Check")
+    expect(asking.root.locator(".rl-ask-verdict")).to_contain_text("Right.")
