@@ -30,6 +30,8 @@ const RINGS = {
   6: [[0, 0.52], [0.29, 0], [0.71, 0], [1, 0.52], [0.71, 1], [0.29, 1]],
   7: [[0, 0.52], [0.23, 0], [0.5, 0], [0.77, 0], [1, 0.52], [0.7, 1], [0.3, 1]],
 };
+/** The room above two cards for their cable. */
+const CABLE_ROOM = 40;
 const NARROWEST_RING = 440;
 
 /** @param {number} serverCount */
@@ -120,7 +122,8 @@ function areApart(seats, card) {
  */
 function seatsAlongEdges(count, card, width) {
   const pitch = pitchOf(card);
-  const { left, right, top, bottom: overhang } = rangeOfSeats(card, width, 0);
+  const { left, right, top: highest, bottom: overhang } = rangeOfSeats(card, width, 0);
+  const top = count === 2 ? highest + CABLE_ROOM : highest;
   const mostInRow = Math.max(2, Math.floor((right - left) / pitch.x) + 1);
   const wantedInRow = Math.max(2, Math.ceil(count / 2) - 1); // leave some for the sides, which makes it a ring
   const inTopRow = Math.min(count, mostInRow, wantedInRow);

@@ -32,7 +32,8 @@ const FIGURE_WIDTH = 160;
  */
 const POSES = [
   { scale: 1.12, isLarge: true, countsAll: true },
-  { scale: 0.66, isLarge: false, countsAll: true },
+  { scale: 0.84, isLarge: false, countsAll: true },
+  { scale: 0.84, isLarge: false, countsAll: false },
   { scale: 0.66, isLarge: false, countsAll: false },
   { scale: 0, isLarge: false, countsAll: false },
 ];
@@ -228,12 +229,13 @@ function standInWing(visitor, pose, { x, y }, facing) {
   const { copies, bubble, figure, whole } = heightsOf(visitor, pose);
   const bottom = y + whole;
   const box = { left: x - BUBBLE_WIDTH / 2, right: x + BUBBLE_WIDTH / 2, top: bottom - figure, bottom };
-  let feet = { x: x - facing * 70, y: bottom - 2 };
+  let feet = { x: x - facing * 66, y: bottom - 2 };
+  const nameDistance = Math.max(34, 50 * scale);
   /** @type {Stand["nameAt"]} */
   let nameAt = {
-    x: feet.x + facing * 36,
+    x: feet.x + facing * nameDistance,
     y: bottom - 8,
-    room: 138,
+    room: 170 - nameDistance,
     anchor: facing > 0 ? "start" : "end",
     isStacked: true,
   };
