@@ -16,7 +16,7 @@ from raft_lab.sim.actions import Action, Crash, Cut, Heal, Mend, Partition, Prop
 EARLIER = "earlier"
 """The client of the commands that are already in the logs when the run begins."""
 
-_NO_INDEX = 0  # in the answers of servers that are external programs, whose logs the lab cannot see
+_NO_INDEX = 0  # in the answers of external programs, and of servers that keep no log
 
 
 def history_of(cluster: Cluster) -> History:
@@ -141,7 +141,7 @@ class Recorder:
         self.moment += 1
         match action:
             case Propose() if not _opens_session(action.client, action.seq):
-                self._record_proposal(action, done.reply, before)
+                self._record_proposal(action, done, before)
             case Read():
                 self._record_read(action, done.reply)
             case Crash(server):
@@ -182,16 +182,20 @@ class Recorder:
         self.requests.append(request)
         return request
 
-    def _record_proposal(self, proposal: Propose, reply: Accepted | Rejected | None, before: World) -> None:
+    def _record_proposal(self, proposal: Propose, done: Transition, before: World) -> None:
         request = self._request_for(proposal.op, proposal.client, proposal.seq)
         client_has_moved_on = proposal.seq < self._latest_seq.get(proposal.client, 0)
         was_answered = request.returned is not None and not request.failed
         is_late_copy = client_has_moved_on and was_answered  # no client waits for the answer to such a copy
         if not is_late_copy:
-            self._record_attempt(request, proposal.server, reply)
+            self._record_attempt(request, proposal.server, done.reply)
         # Only servers that are external programs have `client_of`. They answer to that name, from any server.
         if client_of := getattr(before.behaviour, "client_of", None):
             self._waiting_for_programs[client_of(before.servers[proposal.server])] = request
+        elif not is_late_copy:
+            for answer in done.answers:
+                if isinstance(answer, Applied) and answer.index == _NO_INDEX:  # a server without a log answers at once
+                    self._record_reply_to_command(request, answer.reply)
 
     def _record_attempt(self, request: _Request, server: str, reply: Accepted | Rejected | None) -> None:
         """Record that the client sends a command, for the first time or again."""

@@ -2,12 +2,14 @@
 
 from collections import deque
 from collections.abc import Iterable
+from dataclasses import replace
 from itertools import groupby
 
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Configuration, Log, Snapshot, State
 from raft_lab.recordings.checkable import behaviour_of, in_natural_order
 from raft_lab.recordings.judging import Doubt, Judge
+from raft_lab.recordings.knowledge import Knowledge
 from raft_lab.recordings.seen import MessageId, ReplayError, Seen
 from raft_lab.recordings.states import check_log, next_state, words_for
 from raft_lab.sim import Cluster
@@ -54,6 +56,7 @@ class _RunBuilder:
 
         self._begin_us = lines[0].sort_time_us
         self._with_own_lines = {line.server for line in lines if not line.is_hearsay}
+        self._knowledge = Knowledge(servers, self._with_own_lines)
         self._in_flight: dict[MessageId, RecordedMessage] = {}
         self._not_yet_sent: set[MessageId] = set()
         self._receivers: dict[MessageId, str] = {}
@@ -101,8 +104,11 @@ class _RunBuilder:
         now_us = max(cluster.schedule.now_us, line.sort_time_us - self._begin_us)
         self._not_yet_sent.difference_update(line.sent)
         self._deliver_messages(line, now_us)
+        if not self._is_poor_hearsay(line):
+            self._knowledge.note(line)
         if record:
-            self._add_step(line, record, now_us)
+            unknown = self._knowledge.unknown(cluster.world.servers.with_item(line.server, record.state))
+            self._add_step(line, replace(record, unknown=unknown), now_us)
         self.judge.note(line, old_state)
 
     def _deliver_messages(self, line: Seen, now_us: int) -> None:
@@ -125,14 +131,17 @@ class _RunBuilder:
         received = [message for message in line.sent if message in self._receivers]
         return [message for message in received if self._receivers[message] != line.server]
 
+    def _is_poor_hearsay(self, line: Seen) -> bool:
+        """Return whether a line is from another server's log, and the server's own log or later news is better."""
+        is_out_of_date = line.says.term_or(0) < self.cluster.world.servers[line.server].current_term
+        return line.is_hearsay and (line.server in self._with_own_lines or is_out_of_date)
+
     def _record_of(self, line: Seen) -> Record | None:
         """Return the action that a line adds to the run, or None if it adds nothing."""
         world = self.cluster.world
         old = world.servers[line.server]
-        if line.is_hearsay and line.server in self._with_own_lines:
-            return None  # the server's own log is more reliable
-        if line.is_hearsay and line.says.term_or(0) < old.current_term:
-            return None  # the news is out of date
+        if self._is_poor_hearsay(line):
+            return None
         if self.judge.expects_sound_log(line.server):
             check_log(old, line)
 

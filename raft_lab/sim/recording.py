@@ -1,9 +1,11 @@
 """Runs that happened elsewhere: each step is a recorded state of one server."""
 
 import functools
+from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, ClassVar
 
+from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Server, State
 from raft_lab.raft.messages import Envelope
 from raft_lab.sim.actions.action import Action
@@ -28,6 +30,9 @@ class Recorded(Server):
     def timers(cls, _: State) -> tuple[str, ...]:
         return ()
 
+
+UNKNOWABLE = ("role", "votes", "log")
+"""The parts of a recorded state that can be mere placeholders."""
 
 MAJORITY = "Elected by a Majority"
 COMMIT_RULE = "Commit Rule"
@@ -102,6 +107,7 @@ class Record(Action):
         sent: the messages that the server sent then.
         restarts: whether the server has forgotten what is not on its disk.
         is_down: whether the server is crashed now.
+        unknown: for each server, which of `UNKNOWABLE` the recording does not tell at this step.
     """
 
     state: State
@@ -110,6 +116,7 @@ class Record(Action):
     sent: tuple[Any, ...] = ()
     restarts: bool = False
     is_down: bool = False
+    unknown: Mapping[str, tuple[str, ...]] = FrozenMap()
 
     @property
     def actor(self) -> str:

@@ -6,6 +6,7 @@ The checks read the finished words, and share no code with the narrator.
 import re
 
 from raft_lab.raft import Applied, Candidate, Command
+from raft_lab.sim.actions import Deliver
 from sim.explanation_facts import Step, votes_of
 
 NUMBERS = ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"]
@@ -209,6 +210,14 @@ def sends_rival(s, name, sent, peer, _, kept):
     return same_place and any(m.dst == peer and any(is_called(e.value, sent) for e in m.entries) for m in s.done.sent)
 
 
+@claim(r"If <SERVER>’s message arrives, <SERVER> erases <COMMAND> from term <N>, and stores <COMMAND> from term <N>")
+def would_overwrite(s, name, peer, kept, kept_term, sent, sent_term):
+    [message] = [m for m in s.done.sent if (m.src, m.dst) == (name, peer)]
+    old, new = s.done.world.servers[peer].log, Deliver(message).perform(s.done.world).world.servers[peer].log
+    erased = {index for index, term in places(old, kept) - places(new, kept) if term == int(kept_term)}
+    return any((index, int(sent_term)) in places(new, sent) for index in erased)
+
+
 # Customers
 
 
@@ -251,6 +260,11 @@ def two_leaders(s, winner, loser):
     world = s.done.world
     are_two = {state.id for state in leaders(world)} == {winner, loser}
     return are_two and reaches_majority(world, winner) and not reaches_majority(world, loser)
+
+
+@claim(r"^Two leaders, but ")
+def only_one_leader_has_a_majority(s):
+    return sorted(reaches_majority(s.done.world, state.id) for state in leaders(s.done.world)) == [False, True]
 
 
 @claim(r"only one ticket\. \| \w+ reached a majority and sold seat <N> to <NAME>\. <SERVER> cannot, so <NAME> keeps")

@@ -76,6 +76,15 @@ def with_questions(seed):
     return cluster
 
 
+def figure_8_with_a_paused_follower():
+    cluster = scenarios.figure_8_with_orders()
+    refusal_arrives = cluster.now.action
+    cluster.goto(cluster.now.parent)
+    cluster.pause("S3")
+    cluster.perform(refusal_arrives)
+    return cluster
+
+
 def test_every_claim_is_made_somewhere_and_is_true():
     checked = set()
     for scene in SCENES:
@@ -83,6 +92,7 @@ def test_every_claim_is_made_somewhere_and_is_true():
             cluster = getattr(scenarios, scene)(**options)
             cluster.run(100)
             check_steps(moves(cluster), checked)
+    check_steps(moves(figure_8_with_a_paused_follower()), checked)
     for seed in range(RUNS):
         check_steps(moves(with_questions(seed)), checked)
     assert checked == {check.__name__ for _, check in CLAIMS}
@@ -133,13 +143,39 @@ def test_every_condition_is_a_fact_or_a_detail_and_the_last_text_has_none():
         ("cable_start", "Ben and Cleo both want seat 14."),
         ("sold_twice", "Cleo gets her ticket for seat 14."),
         ("two_leaders_one_ticket", "Two leaders, but only one ticket."),
-        ("figure_8_with_orders", "S5 sends Cleo’s order to S3."),
+        ("figure_8_with_orders", "Cleo’s order is on its way to overwrite Ben’s."),
         ("healed_partition", "The network is whole again."),
         ("moving_house", "Three of five have Ben’s order. It is not enough."),
     ],
 )
 def test_a_scene_ends_with_its_headline(scene, headline):
     assert getattr(scenarios, scene)().now.sentence.headline == headline
+
+
+@pytest.mark.parametrize("scene", ["two_leaders_one_ticket", "moving_house"])
+def test_routine_steps_in_a_lasting_situation_tell_what_they_did(scene):
+    cluster = getattr(scenarios, scene)()
+    headline, reason = caption(cluster.now)
+    step = cluster.heartbeat("S3")
+    assert step.sentence.headline == headline
+    assert step.sentence.reason.startswith("S3 sends heartbeats.")
+    assert "majority" in reason
+
+
+def test_two_leaders_are_explained_when_their_headline_first_appears():
+    captions = map(caption, scenarios.healed_partition().history)
+    reasons = [reason for headline, reason in captions if headline.startswith("Two leaders")]
+    assert [reason.startswith("S3 reached a majority") for reason in reasons] == [True] + [False] * (len(reasons) - 1)
+
+
+def test_captions_neither_call_two_entries_the_same_nor_report_an_empty_answer():
+    for step in (*scenarios.figure_8().history, *scenarios.log_conflict().history):
+        assert not step.sentence.reason.endswith("client: nothing.")
+        assert not (step.sentence.headline.endswith("erases an empty entry.") and "empty" in step.sentence.reason)
+
+
+def test_a_message_that_cannot_arrive_is_not_said_to_overwrite():
+    assert figure_8_with_a_paused_follower().now.sentence.headline == "S5 sends Cleo’s order to S3."
 
 
 def step_that_erases(server):

@@ -194,7 +194,9 @@ def test_each_server_says_what_came_of_the_orders_that_it_has_applied():
     cluster.crash("S3")
     logs = {name: server["log"] for name, server in shown(cluster)["servers"].items()}
     assert [entry.get("outcome") for entry in logs["S2"].values()] == [None, "sold", "sold out"]
-    assert [entry.get("outcome") for entry in logs["S3"].values()] == [None, None, None]
+    assert [entry.get("outcome") for entry in logs["S3"].values()] == [None, "sold", "sold out"]
+    cluster.restart("S3")
+    assert [entry.get("outcome") for entry in shown(cluster)["servers"]["S3"]["log"].values()] == [None, None, None]
 
 
 def test_showing_a_run_does_not_call_a_users_handlers_again():

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from raft_lab.raft import Command, Entry, Leader, Log
+from raft_lab.raft import Command, Entry, Leader, Log, State
 from raft_lab.raft.state import Accepted, Applied, ReadDone, Rejected
 from raft_lab.sim import Step, World, actions
 from raft_lab.view.lab import frames
@@ -200,7 +200,14 @@ def test_roles_crashes_cuts_and_logs_are_those_of_the_world():
                 shown = {int(index): (entry["term"], entry["text"]) for index, entry in server["log"].items()}
                 assert shown == {index: (entry.term, str(entry.value)) for index, entry in state.log}
                 outcomes = [int(index) for index, entry in server["log"].items() if "outcome" in entry]
-                assert max(outcomes, default=0) <= state.last_applied
+                assert max(outcomes, default=0) <= server.get("commit_index_before_crash", state.last_applied)
+
+
+def last_running(name: str, step: Step) -> State:
+    """Return a server's state at a step or, if it is crashed, right before the crash."""
+    while name in step.world.crashed:
+        step = step.parent
+    return step.world.servers[name]
 
 
 def test_an_order_that_a_server_calls_sold_is_in_its_state_machine():
@@ -209,7 +216,7 @@ def test_an_order_that_a_server_calls_sold_is_in_its_state_machine():
             for name, server in frame["servers"].items():
                 buyers = {entry["customer"] for entry in server["log"].values() if entry.get("outcome") == "sold"}
                 if step.world.is_shop and "disaster" not in frame:
-                    assert buyers <= set(step.world.servers[name].machine.data.values()), step
+                    assert buyers <= set(last_running(name, step).machine.data.values()), step
 
 
 def test_a_ticket_appears_at_the_very_step_of_its_answer():
@@ -335,22 +342,47 @@ def test_reasons_for_waiting_are_true():
     for moment in moments():
         world = moment.step.world
         for client in moment.clients.values():
-            why = client.get("copies", {}).get("why")
+            copies = client.get("copies", {})
+            why = copies.get("why")
             if not why:
+                has_majority = copies and all(count["have"] >= count["need"] for count in copies["counts"])
+                assert not has_majority or client["state"] not in ("waiting", "at risk"), moment.step
                 continue
+            assert why.startswith("Committed") == copies["is_committed"]
             server = world.servers[client["server"]]
             assert len(why) <= 60
             assert client["state"] in ("waiting", "at risk")
             assert all(count["have"] >= count["need"] for count in client["copies"]["counts"])
             if "crashed" in why:
-                assert server.id in world.crashed
+                assert any(step.action == actions.Crash(server.id) for step in moment.step.path())
+            elif "paused" in why:
+                assert server.id in world.paused
             elif "heard back" in why:
                 assert server.is_leader
                 assert server.commit_index < client["index"]
-            elif "no longer leads" in why:
-                assert not server.is_leader
+            elif "stopped leading" in why:
+                assert not server.is_leader or server.current_term > client["term"]
             elif "own term’s" in why:
                 assert any(state.is_leader and state.current_term > client["term"] for state in world.servers.values())
+
+
+def test_a_crashed_server_shows_what_it_knew_to_be_committed():
+    for moment in moments():
+        for name, server in moment.frame["servers"].items():
+            if server["role"] in ("primary", "backup"):  # they keep no log
+                continue
+            assert ("commit_index_before_crash" in server) == server["crashed"]
+            if moment.step.action == actions.Crash(name):
+                known = moment.before["servers"][name]["commit_index"]
+                assert server["commit_index_before_crash"] == min(known, server["last_index"]), moment.step
+
+
+def test_a_broken_promise_of_figure_3_is_never_hidden_by_a_lesser_one():
+    five = {"Election Safety", "Leader Append-Only", "Log Matching", "Leader Completeness", "State Machine Safety"}
+    for moment in moments():
+        if any(moment.frame["invariants"].get(name) for name in five):
+            disaster = moment.frame["disaster"]
+            assert disaster["invariant"] in five or disaster["seat"], moment.step
 
 
 def test_cargo_is_what_a_message_carries():

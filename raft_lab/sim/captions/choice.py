@@ -70,6 +70,12 @@ def caption_of(lead: Fact, facts: Sequence[Fact] = (), details: object = None) -
     )
 
 
+def during(situation: Caption, step: Caption) -> Caption:
+    """Return the caption for a step in a lasting situation. Its reason tells the step, so that each one looks new."""
+    whole = f"{step.headline} {step.reason}"
+    return Caption(situation.headline, whole if len(whole) <= LONGEST_REASON else step.headline)
+
+
 def _first_that_fits(
     texts: Sequence[Text], longest: int, lead: Fact, facts: Mapping[str, Fact], details: object
 ) -> str:

@@ -342,7 +342,8 @@ class ServerDetails(Details):
     @property
     def stored(self) -> str:
         """What the server has stored: one entry, or two commands."""
-        return self._name_in(self._step.new.log, ("stores_from",))
+        stored = self._name_in(self._step.new.log, ("stores_from",))
+        return "" if stored == self.erased else stored  # the same words would hide that the entries differ
 
     def _name_in(self, log: Log, kinds: tuple[str, ...]) -> str:
         entries = next((fact.data["entries"] for fact in self._facts if fact.kind in kinds), None)
@@ -367,6 +368,15 @@ class ServerDetails(Details):
         return isinstance(action, Propose) and bool(action.client) and action.seq == 0
 
     @property
+    def may_be_forwarded(self) -> bool:
+        """Whether another member of etcd may have passed the request on. Such requests have no session."""
+        return self._is_etcd and not getattr(self._step.action, "client", "")
+
+    @property
+    def _is_etcd(self) -> bool:
+        return hasattr(self._step.new.machine.data, "revision")
+
+    @property
     def command(self) -> str:
         """The command that a client sends, or gets an answer to."""
         return command_name(self._lead.data["operation"], self._words)
@@ -377,7 +387,8 @@ class ServerDetails(Details):
         if self._after.is_shop:  # its customers' answers are facts of their own
             return ""
         answers = (one for one in answers_to_waiting_clients(self._step) if one.index == self._index)
-        return next((self._words.answer(one.command.op, one.reply) for one in answers), "")
+        direct = (one for one in answers if one.command.client or not self._is_etcd)  # see `may_be_forwarded`
+        return next((self._words.answer(one.command.op, one.reply) for one in direct if one.reply is not None), "")
 
     @property
     def seat_owner(self) -> str:

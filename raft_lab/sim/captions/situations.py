@@ -3,8 +3,12 @@
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from raft_lab.raft import AppendEntries, State
+from raft_lab.base.authorship import is_all_ours
+from raft_lab.base.errors import RaftLabError
+from raft_lab.raft import AppendEntries, Entry, State
+from raft_lab.sim.actions import Deliver
 from raft_lab.sim.captions.details import command_name, share_of
+from raft_lab.sim.external import is_program
 from raft_lab.sim.facts.commands import operation_of
 from raft_lab.sim.facts.server_step import holders_of
 from raft_lab.sim.machine_words import MachineWords, has_own_words
@@ -41,6 +45,11 @@ def situation(world: World, lead: Fact | None, words: MachineWords) -> Fact | No
     if lead.kind == "client_asks":
         return _same_seat(world, lead)
     return None
+
+
+def only_goes_on(found: Fact, lead: Fact, before: World, words: MachineWords) -> bool:
+    """Return whether a routine step has left the situation `found` as it was. Mere waiting has nothing else to tell."""
+    return lead.kind in ROUTINE and lead.kind != "wait" and situation(before, lead, words) == found
 
 
 def running_leaders(world: World) -> list[State]:
@@ -163,8 +172,28 @@ def _rival_on_its_way(world: World, retry: Fact, words: MachineWords) -> Fact | 
             if sent.term != kept.term and sent_op is not None and kept_op is not None:
                 named = {"sent": command_name(sent_op, words), "kept": command_name(kept_op, words)}
                 terms = {"sent_term": sent.term, "kept_term": kept.term}
-                return Fact("rival_on_its_way", retry.server, {"peer": peer.id, **named, **terms})
+                kind = "overwrite_on_its_way" if _would_store(world, m, index, sent) else "rival_on_its_way"
+                return Fact(kind, retry.server, {"peer": peer.id, **named, **terms, "kept_briefly": _briefly(**named)})
     return None
+
+
+def _would_store(world: World, m: AppendEntries, index: int, entry: Entry) -> bool:
+    """Try out whether a message, if it arrived now, would put an entry into its receiver's log."""
+    behaviour, delivery = world.behaviour, Deliver(m)
+    is_safe_to_try = isinstance(behaviour, type) and is_all_ours(behaviour) and not is_program(behaviour)
+    if not is_safe_to_try or delivery.refusal(world) is not None:
+        return False
+    try:
+        log = delivery.perform(world).world.servers[m.dst].log
+    except RaftLabError:  # a handler can fail once a promise of Raft is broken
+        return False
+    return log.first_index <= index <= log.last_index and log.entry(index) == entry
+
+
+def _briefly(sent: str, kept: str) -> str:
+    """Return the name `kept` without the noun that it shares with `sent`: "Ben's" after "Cleo's order"."""
+    shared_noun = " order"
+    return kept.removesuffix(shared_noun) if sent.endswith(shared_noun) else kept
 
 
 def _not_in_both_groups(world: World, words: MachineWords) -> Fact | None:

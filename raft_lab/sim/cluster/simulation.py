@@ -12,6 +12,7 @@ from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.recording import Arrive, Record
 from raft_lab.sim.saved.our_classes import attach_clients
 from raft_lab.sim.schedule import Schedule
+from raft_lab.sim.shop.harms import TOLD_FREE
 from raft_lab.sim.tape import Step, Tape, Violation
 from raft_lab.sim.timing import Timing
 from raft_lab.sim.violations import broken_by
@@ -343,8 +344,15 @@ def broken_after(before: Step, action: Action, done: Transition) -> tuple[Violat
     """Return the invariants that `action` broke."""
     violations = broken_by(before.world, action, done)
     if violations and _is_lease_read(action) and any(map(_was_early, before.path())):
-        return ()  # a lease is safe only as long as no timer runs out early
+        return _only_harms(violations)  # Raft promises nothing then, but the customer has got a wrong answer
     return tuple(violations)
+
+
+def _only_harms(violations: list[Violation]) -> tuple[Violation, ...]:
+    """Return the harms to customers, with a note on why the lease has not protected them."""
+    note = "A lease is not safe if a timer runs out early."
+    harms = (violation for violation in violations if violation.invariant == TOLD_FREE)
+    return tuple(Violation(harm.invariant, f"{harm.reason} {note}") for harm in harms)
 
 
 def _is_lease_read(action: Action) -> bool:

@@ -46,9 +46,9 @@ def two_leaders_one_ticket(server: type[Server] = Shop) -> Cluster:
     director = _cleo_was_faster(server)
     # Both leaders send heartbeats. Those of S1 repeat Ben's order, and cannot cross the partition.
     director.attempt("heartbeat", "S1").ask("S1", "S2").attempt("heartbeat", "S3")
-    director.lose_to("S1").lose_to("S2")
+    director.lose_to("S1").lose_to("S2").lose_all(lambda m: m.src == "S1" and m.dst != "S3")
     _let_messages_get_halfway(director.cluster)
-    return director.lose_all(lambda m: m.src == "S1" and m.dst != "S3").cluster
+    return director.cluster
 
 
 def healed_partition(server: type[Server] = Shop) -> Cluster:

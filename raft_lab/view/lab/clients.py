@@ -105,7 +105,7 @@ def _encode_client(request: Request, story: Story, world: World) -> Json:
     state = _state(request, tickets)
     client = {
         "rank": story.ranks[request.client],
-        "server": request.server,
+        "server": request.server if request.member is None else request.member,
         "is_customer": request.is_customer,
         "request": request.text,
         "state": state,
@@ -138,9 +138,9 @@ def _has_lost_the_seat(request: Request, tickets: Collection[str]) -> bool:
 def _words(request: Request, state: str, tickets: Collection[str]) -> str:
     """Return a few words that follow the client's name."""
     if request.is_open:
-        return "waits"
+        return "has given up" if request.has_left else "waits"
     if request.status is Status.LOST:
-        return "gets nothing" if request.is_customer else "gets no answer"
+        return "gets nothing" if request.wants_seat else "gets no answer"
     if request.status is Status.REJECTED:
         return "is turned away"
     if request.order is None:

@@ -4,6 +4,7 @@ from collections.abc import Collection
 
 from raft_lab.raft import Configuration, Leader, Server, State
 from raft_lab.sim import World
+from raft_lab.sim.external import is_program
 from raft_lab.view.lab.story.requests import Request, Status
 from raft_lab.view.payload import Json
 
@@ -25,12 +26,13 @@ def encode_copies(request: Request, world: World) -> Json | None:
         return None
     counts = _counts(configuration, supporters, world)
     needs_reason = request.is_open and all(count["have"] >= count["need"] for count in counts)
-    return {"about": about, "counts": counts, "why": _why_waiting(request, world) if needs_reason else ""}
+    why = _why_waiting(request, world) if needs_reason else ""
+    return {"about": about, "counts": counts, "why": why, "is_committed": request.is_committed}
 
 
 def _noun(request: Request) -> str:
     if request.is_customer:
-        return "order"
+        return "order" if request.wants_seat else "ticket check"
     return "write" if request.text.startswith(("put ", "set ", "add ", "del ")) else "command"
 
 
@@ -62,23 +64,50 @@ def _count(name: str, voters: frozenset[str], supporters: Collection[str], world
 
 
 def _why_waiting(request: Request, world: World) -> str:
-    """Say why a client waits although a majority supports its request. Return '' if no reason is proven."""
+    """Say why a client has no answer, although a majority supports its request."""
+    if request.command is None:
+        return _why_read_waits(request, world)
+    if request.is_committed:
+        return f"Committed, but {_why_not_told(request, world)}."
+    return _why_not_committed(request, world)
+
+
+def _why_not_told(request: Request, world: World) -> str:
+    """Say why the client of a committed entry has no answer, for the end of a sentence."""
     name = request.server
-    server = world.servers[name]
-    is_connected = not request.is_cut_off and name not in world.paused
-    if is_connected and _lacks_acknowledgements(server, request, world):
+    if request.has_left:
+        return "no answer came in time"
+    if request.member and world.servers[request.member].last_applied < request.index:
+        return f"{request.member} has not applied it yet"
+    if request.is_cut_off:
+        return f"{name} crashed before it answered"
+    if not _leads_term_of_entry(request, world):
+        return f"{name} stopped leading before it answered"
+    if name in world.paused:
+        return f"{name} is paused and cannot answer"
+    if world.servers[name].commit_index < request.index:
+        return f"{name} does not know that yet"
+    return f"{name} has not answered yet"
+
+
+def _why_not_committed(request: Request, world: World) -> str:
+    name = request.server
+    if name not in world.paused and _lacks_acknowledgements(world.servers[name], request, world):
         return f"{name} has not heard back from enough servers yet."
     if _is_of_earlier_term(request, world):
         return _OWN_TERM
-    if request.is_cut_off:
-        return f"{name} has crashed, so nobody answers." if name in world.crashed else f"{name} lost the connection."
+    if name in world.crashed or (request.is_cut_off and not request.has_left):
+        return f"{name} crashed before it could commit it."
+    if not _leads_term_of_entry(request, world):
+        return f"{name} stopped leading before it could commit it."
     if name in world.paused:
-        return f"{name} is paused, so nobody answers."
-    if request.command is None:
-        return _why_read_waits(request, server)
-    if not server.is_leader:
-        return f"{name} no longer leads, so nobody answers."
-    return ""
+        return f"{name} is paused, so it cannot commit it."
+    return f"{name} has not committed it yet."
+
+
+def _leads_term_of_entry(request: Request, world: World) -> bool:
+    server = world.servers[request.server]
+    return server.is_leader and request.entry is not None and request.entry.term == server.current_term
 
 
 def _lacks_acknowledgements(server: State, request: Request, world: World) -> bool:
@@ -86,26 +115,31 @@ def _lacks_acknowledgements(server: State, request: Request, world: World) -> bo
     role = server.role
     if not isinstance(role, Leader) or request.entry is None or request.entry.term != server.current_term:
         return False
-    if _is_program(world) and not role.progress:  # a program need not report what it knows
+    if is_program(world.behaviour) and not role.progress:  # a program need not report what it knows
         return False
     known = {peer for peer, progress in role.progress.items() if progress.match_index >= request.index}
     return not server.configuration.has_quorum(known | {server.id})
 
 
 def _is_of_earlier_term(request: Request, world: World) -> bool:
-    """Return whether the entry is not committed, and a leader of a later term must not count its copies."""
-    keeps_rule = not _is_program(world) and getattr(world.behaviour, "may_commit", None) is Server.may_commit
-    if request.entry is None or request.is_committed or not keeps_rule:
+    """Return whether there is a leader of a later term, which must not count the entry's copies."""
+    behaviour = world.behaviour
+    keeps_rule = not is_program(behaviour) and getattr(behaviour, "may_commit", None) is Server.may_commit
+    if request.entry is None or not keeps_rule:
         return False
     return any(state.is_leader and state.current_term > request.entry.term for state in world.servers.values())
 
 
-def _why_read_waits(request: Request, server: State) -> str:
-    reads = server.role.reads if isinstance(server.role, Leader) else ()
+def _why_read_waits(request: Request, world: World) -> str:
+    name = request.server
+    if request.has_left:
+        return "No answer came in time."
+    if request.is_cut_off:
+        return f"{name} crashed before it answered."
+    if name in world.paused:
+        return f"{name} is paused and cannot answer."
+    role = world.servers[name].role
+    reads = role.reads if isinstance(role, Leader) else ()
     if any(read.id == request.address and read.index == 0 for read in reads):
-        return f"{server.id} must first commit an entry of its own term."
-    return ""
-
-
-def _is_program(world: World) -> bool:
-    return hasattr(world.behaviour, "client_of")
+        return f"{name} must first commit an entry of its own term."
+    return f"{name} has not answered yet."

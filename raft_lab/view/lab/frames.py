@@ -314,7 +314,8 @@ def _servers_patch(parent: Step, step: Step, encoded: dict[str, Json]) -> Json:
     world, schedule = step.world, step.schedule
     # What a server can do, and what it concludes from silence, also depends on the rules, the links and the others.
     same_network = _same_servers_run(parent.world, world) and world.cuts == parent.world.cuts
-    same_surroundings = same_network and world.behaviour is parent.world.behaviour
+    same_knowledge = story_of(step).unknown == story_of(parent).unknown
+    same_surroundings = same_network and same_knowledge and world.behaviour is parent.world.behaviour
     changes = {}
     for name, state in world.servers.items():
         old = parent.world.servers.get(name)

@@ -73,7 +73,13 @@ def _encode_optional_fields(state: raft.State, step: Step) -> Json:
         encoded["region"] = region
     if has_backup(step.world.behaviour):
         return encoded | encode_backup_fields(state, step.world)
-    latest = story_of(step).work_of(state.id).latest
+    story = story_of(step)
+    work = story.work_of(state.id)
+    if state.id in story.unknown:
+        encoded["unknown"] = list(story.unknown[state.id])
+    if work.commit_before_crash is not None:
+        encoded["commit_index_before_crash"] = work.commit_before_crash
+    latest = work.latest
     if latest is not None and not _has_applied_command_in_log(state):
         encoded["latest"] = encode_entry(latest, step.world.behaviour)
     return encoded

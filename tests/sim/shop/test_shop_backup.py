@@ -5,8 +5,9 @@ import random
 
 import pytest
 
-from raft_lab import ActionRefused, Cluster, PrimaryAndBackup, Server, Shop
+from raft_lab import ActionRefused, Cluster, PrimaryAndBackup, Server, Shop, history_of
 from raft_lab.sim import scenarios
+from raft_lab.sim.copies import Copy
 from raft_lab.sim.shop.backup import latest_sale, was_backup
 from raft_lab.sim.violations import promised_by
 
@@ -114,3 +115,12 @@ def test_whatever_happens_one_primary_is_left_after_healing(seed):
     cluster.run(1500)
     assert len(primaries(cluster)) == 1
     assert all(step.sentence for step in cluster.history)
+
+
+@pytest.mark.parametrize(("server", "op"), [(PrimaryAndBackup, "buy 14 Ben"), (Copy, "set x 1")])
+def test_the_history_has_the_answers_of_servers_without_a_log(server, op):
+    cluster = Cluster(2, server=server)
+    cluster.propose(op, "S1")
+    [operation] = history_of(cluster).operations
+    [answer] = cluster.now.transition.answers
+    assert (operation.unknown, operation.result) == (False, answer.reply)

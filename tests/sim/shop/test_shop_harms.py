@@ -9,6 +9,7 @@ import pytest
 from raft_lab import ActionRefused, Cluster, Server, Shop, Timing, with_rules, without
 from raft_lab.raft.state import Applied, ReadDone
 from raft_lab.sim import scenarios
+from raft_lab.sim.actions import Silence
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.customers import Status
 from raft_lab.sim.shop.harms import PAID_TWICE, TOLD_FREE, TWO_TICKETS, UNKNOWN_AT_THE_DOOR, Harm, harms
@@ -154,6 +155,26 @@ def test_seats_from_before_the_diary_were_not_paid_twice():
         cluster.order("Ben", "any")
         assert cluster.world.customers.latest("Ben").ticket.payments == 2
         assert harms(cluster.world) == []
+
+
+def test_a_lease_read_after_a_timer_ran_out_early_reports_its_harm_and_blames_the_timer():
+    cluster = Cluster(3, server=Shop, rules=["leader stickiness"])
+    cluster.run_until(leader=True)
+    cluster.run(100)
+    old_leader = cluster.leader
+    others = [name for name in cluster if name != old_leader]
+    cluster.partition({old_leader})
+    for name in others:
+        cluster.perform(Silence(name))
+    cluster.timeout(others[0])
+    cluster.deliver_all()
+    cluster.order("Ben", server=others[0])
+    cluster.deliver_all()
+    cluster.ask("Cleo", server=old_leader, how="lease")
+    [harm] = harms(cluster.world)
+    [violation] = cluster.now.violations
+    assert violation.invariant == harm.invariant
+    assert violation.reason == f"{harm.reason} A lease is not safe if a timer runs out early."
 
 
 # Random runs with careless customers: they reuse numbers, share sessions, let them expire, and wander between servers.

@@ -4,7 +4,7 @@ import pytest
 
 from raft_lab import Cluster, Command, Server, Shop
 from raft_lab.sim import scenarios
-from raft_lab.sim.actions import Deliver, Heal
+from raft_lab.sim.actions import Deliver, Heal, Wait
 from raft_lab.sim.saved.values import encode
 from raft_lab.sim.shop.harms import TWO_TICKETS
 
@@ -37,6 +37,7 @@ def holders(cluster: Cluster) -> list[str]:
 def test_the_last_step_of_sold_twice_breaks_the_promise():
     cluster = scenarios.sold_twice()
     assert [(step, violation.invariant) for step, violation in cluster.violations] == [(cluster.now, TWO_TICKETS)]
+    assert in_flight(cluster) == [("S2", "S1", ["buy 14 Cleo"])]
 
 
 def test_two_leaders_hand_out_one_ticket():
@@ -45,6 +46,7 @@ def test_two_leaders_hand_out_one_ticket():
     assert servers_with(cluster, "buy 14 Ben") == ["S1", "S2"]
     assert [cluster[name].machine.data for name in ("S3", "S4", "S5")] == [{"seat14": "Cleo"}] * 3
     assert in_flight(cluster) == [("S1", "S3", ["buy 14 Ben"]), ("S3", "S4", []), ("S3", "S5", [])]
+    assert isinstance(cluster.now.action, Wait)
     assert holders(cluster) == ["Cleo"]
 
 

@@ -1,6 +1,7 @@
 """What each server has applied, as far as its state no longer says so."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any
 
 from raft_lab.base.authorship import is_all_ours
@@ -23,10 +24,12 @@ class Work(Value):
     Attributes:
         outcomes: what came of the latest orders in its log, by index.
         latest: the last command in its snapshot or, if it keeps no log, the last one that it has applied; or None.
+        commit_before_crash: while it is crashed, up to which index it knew its log to be committed; otherwise None.
     """
 
     outcomes: Mapping[int, str] = FrozenMap()
     latest: Entry | None = None
+    commit_before_crash: int | None = None
 
 
 NO_WORK = Work()
@@ -34,11 +37,25 @@ NO_WORK = Work()
 
 def work_at_start(state: State, world: World) -> Work:
     """Return what a server has applied before the first step."""
-    return Work(_new_outcomes(None, state, world), _last_compacted_command(state.log, world.ghosts.committed))
+    latest = _last_compacted_command(state.log, world.ghosts.committed)
+    if state.id not in world.crashed:
+        return Work(_new_outcomes(None, state, world), latest)
+    # The run does not show what the server knew before its crash, but it does show which entries are committed.
+    last_committed = state.log.common_with(world.ghosts.committed)
+    outcomes = {}
+    if last_committed >= world.ghosts.committed.snapshot.last_included_index:
+        as_before = replace(state, last_applied=last_committed, machine=world.ghosts.machine(last_committed))
+        outcomes = _new_outcomes(None, as_before, world)
+    return Work(outcomes, latest, max(last_committed, state.commit_index))
 
 
 def work_after(work: Work, old: State, new: State, step: Step) -> Work:
     """Return what a server has applied after a step that took it from `old` to `new`."""
+    if new.id in step.world.crashed:
+        return work if work.commit_before_crash is not None else _work_after_crash(work, old, new, step)
+    if work.commit_before_crash is not None:  # it restarts, and must apply its log again
+        still_applied = {index: outcome for index, outcome in work.outcomes.items() if index <= old.last_applied}
+        work = Work(still_applied, work.latest)
     if new.log is old.log and new.machine is old.machine and new.last_applied == old.last_applied:
         return work
     outcomes = work.outcomes
@@ -49,6 +66,14 @@ def work_after(work: Work, old: State, new: State, step: Step) -> Work:
         outcomes = dict([*outcomes.items(), *added.items()][-MOST_OUTCOMES:])
     after = Work(outcomes, _latest_after(work.latest, old, new, step))
     return work if after == work else after
+
+
+def _work_after_crash(work: Work, old: State, new: State, step: Step) -> Work:
+    """Keep what the server knew about the entries that are still on its disk, because a crash undoes no commit."""
+    last_kept = new.log.common_with(old.log)
+    outcomes = {index: outcome for index, outcome in work.outcomes.items() if index <= last_kept}
+    commit_index = max(min(old.commit_index, last_kept), new.commit_index)
+    return Work(outcomes, _latest_after(work.latest, old, new, step), commit_index)
 
 
 def _new_outcomes(old: State | None, new: State, world: World) -> dict[int, str]:

@@ -10,21 +10,25 @@ from raft_lab.sim import Step, World, actions
 from raft_lab.sim.machine_words import words_of
 from raft_lab.sim.shop.orders import question_of
 from raft_lab.view.lab.slips import OPEN_SESSION, client_name, opens_session, order_in, shortened
+from raft_lab.view.lab.story.callers import Callers, announced_request, with_caller
 from raft_lab.view.lab.story.requests import Request, Status
 from raft_lab.view.lab.story.visits import with_latest_visit
 
 _UPKEEP = ("LeaseExpire", "LeaseExtend")  # the requests that a leader of etcd proposes without any client
 
 
-def new_request(before: World, step: Step, number: int, earlier: Sequence[Request]) -> Request | None:
+def new_request(before: World, step: Step, number: int, earlier: Sequence[Request], callers: Callers) -> Request | None:
     """Return the request that a client sends at this step, or None."""
     action = step.action
+    if isinstance(action, actions.Instruct):
+        return announced_request(action, step, number)
     if isinstance(action, actions.Read):
         request = _new_read(action, before, number)
     elif isinstance(action, actions.Propose) and type(action.op).__name__ not in _UPKEEP:
         request = _new_command(action, before, number)
     else:
         return None
+    request = with_caller(request, step, callers)
     if not request.client:
         request = replace(request, client=_free_name(earlier), is_nameless=True)
     return with_latest_visit(_with_reply(request, step), step.world)

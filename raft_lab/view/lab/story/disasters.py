@@ -3,11 +3,12 @@
 import re
 import tomllib
 from collections.abc import Sequence
-from enum import IntEnum
+from enum import IntEnum, auto
 from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.sim import Step, World
+from raft_lab.sim.invariants.registry import INVARIANTS, Scope
 from raft_lab.sim.shop.harms import TWO_TICKETS, Harm, harms
 from raft_lab.sim.tape import Violation
 from raft_lab.view.lab.slips import shortened
@@ -21,10 +22,17 @@ _TEXTS = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="u
 class Gravity(IntEnum):
     """How bad a disaster is. A worse one takes the place of an earlier one."""
 
-    NO_VICTIM = 0
-    OUTDATED = 1  # what a client was told is not what the logs say
-    CHEATED = 2  # one of the shop's other promises is broken
-    SOLD_TWICE = 3
+    HELPER = auto()  # an invariant on which Raft's promises rest
+    USERS_OWN = auto()
+    WRONG_ANSWER = auto()
+    FIGURE_3 = auto()  # one of the five promises in the paper
+    SALE_ERASED = auto()
+    CHEATED = auto()  # one of the shop's other promises is broken
+    SOLD_TWICE = auto()
+
+
+_FIGURE_3 = ("Election Safety", "Leader Append-Only", "Log Matching", "Leader Completeness", "State Machine Safety")
+_ABOUT_ANSWERS = ("Fresh Reads", "Stored Reply")
 
 
 class Disaster(NamedTuple):
@@ -54,30 +62,49 @@ def disaster_after(
     """
     found = [earlier] if earlier else []
     found += [_of_violation(violation, step.world, answered) for violation in _most_telling_first(step.violations)]
-    if found and found[0].gravity is Gravity.NO_VICTIM:
-        found += [_erased(sale, found[0]) for sale in sales if _is_erased(sale, step.world)]
+    if found and (cause := _first_of_the_worst(found)).gravity < Gravity.SALE_ERASED:
+        found += [_erased(sale, cause) for sale in sales if _is_erased(sale, step.world)]
     if answered:
         found += [_sold_twice(first, second, has_crashed) for first, second in _double_sales(sales)]
     if step.violations or step.parent is None:
-        found += [_of_harm(harm, step.world) for harm in harms(step.world)]
-    return max(found, key=lambda disaster: disaster.gravity, default=None)  # the first of the worst
+        found += [_of_harm(harm, step) for harm in harms(step.world)]
+    return _first_of_the_worst(found) if found else None
+
+
+def _first_of_the_worst(disasters: Sequence[Disaster]) -> Disaster:
+    return max(disasters, key=lambda disaster: disaster.gravity)
 
 
 def _most_telling_first(violations: Sequence[Violation]) -> list[Violation]:
-    return sorted(violations, key=lambda violation: violation.invariant not in _TEXTS["invariants"])
+    """Sort the violations of one step in the order of their texts."""
+    positions = {name: position for position, name in enumerate(_TEXTS["invariants"])}
+    return sorted(violations, key=lambda violation: positions.get(violation.invariant, len(positions)))
+
+
+def _gravity_of(name: str) -> Gravity:
+    if name in _FIGURE_3:
+        return Gravity.FIGURE_3
+    if name in _ABOUT_ANSWERS:
+        return Gravity.WRONG_ANSWER
+    is_users_own = any(known.name == name and known.scope == Scope.WORLD for known in INVARIANTS)
+    return Gravity.USERS_OWN if is_users_own else Gravity.HELPER
 
 
 def _of_violation(violation: Violation, world: World, answered: Sequence[Request]) -> Disaster:
     name, reason = violation.invariant, violation.reason
-    texts = _TEXTS["invariants"].get(name, _TEXTS["other"])
+    gravity = _gravity_of(name)
+    texts = _TEXTS["other"] | _TEXTS["invariants"].get(name, {})
+    if name == "Fresh Reads" and "already committed" not in reason:
+        texts = _TEXTS["wrong_read"]
     reads = [request for request in answered if request.command is None]
     victims = (reads[0].client,) if name == "Fresh Reads" and len(reads) == 1 else ()
+    stake = "" if victims or gravity is Gravity.USERS_OWN else _TEXTS["stakes"][texts.get("stake", "any")]
     return Disaster(
-        Gravity.OUTDATED if victims else Gravity.NO_VICTIM,
+        gravity,
         name,
         texts["stamp"],
         headline=cut(texts["headline"].format(invariant=name)),
-        reason=_as_sentence(reason),
+        reason=f"{_as_sentence(reason)} {stake}".strip(),
         victims=victims,
         servers=_servers_named_in(reason, world),
     )
@@ -88,7 +115,9 @@ def _as_sentence(reason: str) -> str:
     return f"It {reason.removeprefix('it ')}" if reason.startswith("it ") else reason
 
 
-def _of_harm(harm: Harm, world: World) -> Disaster:
+def _of_harm(harm: Harm, step: Step) -> Disaster:
+    # The step's violation may add why the shop could not keep its promise, as after a lost disk.
+    reasons = (violation.reason for violation in step.violations if violation.reason.startswith(harm.reason))
     texts = _TEXTS["invariants"][harm.invariant]
     victims = tuple(shortened(victim) for victim in harm.victims)
     return Disaster(
@@ -96,9 +125,9 @@ def _of_harm(harm: Harm, world: World) -> Disaster:
         harm.invariant,
         texts["stamp"],
         texts["headline"],
-        cut(harm.reason),
+        cut(next(reasons, harm.reason)),
         victims,
-        servers=_servers_named_in(harm.reason, world),
+        servers=_servers_named_in(harm.reason, step.world),
         seat=shortened(harm.seat),
     )
 
@@ -114,7 +143,7 @@ def _is_erased(sale: Sale, world: World) -> bool:
 def _erased(sale: Sale, cause: Disaster) -> Disaster:
     texts, server = _TEXTS["erased"], sale.request.server
     return Disaster(
-        Gravity.OUTDATED,
+        Gravity.SALE_ERASED,
         cause.invariant,
         texts["stamp"],
         headline=texts["headline"].format(customer=sale.customer),

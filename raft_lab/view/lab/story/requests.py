@@ -5,7 +5,7 @@ from dataclasses import replace
 from enum import Enum, auto
 
 from raft_lab.base.values import Value
-from raft_lab.raft import Command, Configuration, Entry, Log
+from raft_lab.raft import Applied, Command, Configuration, Entry, Log
 from raft_lab.sim import World
 from raft_lab.sim.shop.orders import Order
 
@@ -27,7 +27,7 @@ class Request(Value):
         client: the client's name.
         is_nameless: whether the lab has made up that name.
         is_customer: whether the client is a customer of the shop.
-        server: the server that was asked.
+        server: the server that has got it, or '' if the client has not sent it yet.
         text: the request as it would be typed.
         command: the command, or None for a read.
         order: the customer's order, if it is one.
@@ -42,11 +42,15 @@ class Request(Value):
         is_committed: whether a server has committed its entry.
         is_overwritten: whether a server has deleted its entry, which is not committed.
         foreign_snapshots: the last index and term of each snapshot that has another entry in place of its own.
-        is_cut_off: whether the connection to its server is gone, because that has crashed or the customer has left.
+        is_cut_off: whether the connection to its server is gone, because that has crashed or the client has left.
+        has_left: whether the client has stopped waiting for the answer.
         replaced_by: for a `set` of a seat, the value that a later command of the same history gave the seat, or None.
         configuration: the configuration that has decided it, or in which a read waits; otherwise None.
         confirmed_by: for a read, the servers that have confirmed the leader.
         ended_at: the number of steps after which it was answered, or after which no answer could come; or None.
+        member: the member of etcd that has forwarded it; '' if it is unknown which one has, and None if none has.
+        held_answer: the leader's answer, which that member passes on once it has applied the entry; or None.
+        gives_up_us: when the client stops waiting, or None if that is unknown.
     """
 
     number: int
@@ -69,10 +73,14 @@ class Request(Value):
     is_overwritten: bool = False
     foreign_snapshots: frozenset[tuple[int, int]] = frozenset()
     is_cut_off: bool = False
+    has_left: bool = False
     replaced_by: str | None = None
     configuration: Configuration | None = None
     confirmed_by: frozenset[str] = frozenset()
     ended_at: int | None = None
+    member: str | None = None
+    held_answer: Applied | None = None
+    gives_up_us: int | None = None
 
     @property
     def is_open(self) -> bool:

@@ -11,10 +11,12 @@ from raft_lab.sim.shop.orders import ANY, REGULARS, WANTED_SEAT, Order
 from raft_lab.view.lab.slips import is_recorded, order_in, shortened
 from raft_lab.view.lab.story.applied import NO_WORK, Work, work_after, work_at_start
 from raft_lab.view.lab.story.asking import new_request
+from raft_lab.view.lab.story.callers import Callers, callers_after
 from raft_lab.view.lab.story.disasters import Disaster, disaster_after
 from raft_lab.view.lab.story.leaving import has_lingered, remembered
 from raft_lab.view.lab.story.requests import Request, Status
 from raft_lab.view.lab.story.tickets import Sale, still_valid, with_new_sales, with_replacement
+from raft_lab.view.lab.story.unknown import Unknown, unknown_after, unknown_at_start
 from raft_lab.view.lab.story.visits import requests_in_diary
 from raft_lab.view.lab.story.waiting import followed
 
@@ -32,6 +34,8 @@ class Story:
         sales: the valid tickets, from the oldest to the newest.
         seat: the seat that the latest order was about, or '' if the run has nothing to do with the shop.
         work: what each server has applied.
+        unknown: what is not known about each server of a recording or a program.
+        callers: the clients of etcd that users have instructed.
         has_crashed: whether a server has ever crashed.
         broken: why each invariant was first broken, by its name.
         disaster: the broken promise to show, or None.
@@ -47,6 +51,8 @@ class Story:
     sales: tuple[Sale, ...] = ()
     seat: str = ""
     work: Mapping[str, Work] = field(default_factory=dict)
+    unknown: Unknown = field(default_factory=dict)
+    callers: Callers = field(default_factory=dict)
     has_crashed: bool = False
     broken: Mapping[str, str] = field(default_factory=dict)
     disaster: Disaster | None = None
@@ -96,6 +102,7 @@ def _beginning(step: Step) -> Story:
         sales=sales,
         seat=shortened(seats[-1]) if seats else _seat_after("", world, None, in_diary),
         work={name: work_at_start(state, world) for name, state in world.servers.items()},
+        unknown=unknown_at_start(step),
         has_crashed=bool(world.crashed) or step.id > 0,  # the deleted steps may have had a crash
         broken=_broken_after({}, step),
         disaster=disaster,
@@ -111,8 +118,8 @@ def _still_idle(idle: tuple[str, ...], orders: Sequence[Order], world: World) ->
 
 def _continued(story: Story, before: World, step: Step) -> Story:
     world, number = step.world, story.length + 1
-    asked = None if is_recorded(world.behaviour) else new_request(before, step, number, story.requests)
-    earlier = (*story.requests, asked) if asked else story.requests
+    asked = None if is_recorded(world.behaviour) else new_request(before, step, number, story.requests, story.callers)
+    earlier = _with_new_request(story.requests, asked) if asked else story.requests
     requests = followed(earlier, before, step, number)
     sales, work = story.sales, story.work
     actor = step.action.actor if step.action else ""
@@ -145,12 +152,19 @@ def _continued(story: Story, before: World, step: Step) -> Story:
         sales=sales,
         seat=_seat_after(story.seat, world, asked, answered),
         work=work,
+        unknown=unknown_after(story.unknown, before, step),
+        callers=callers_after(story.callers, step, asked),
         has_crashed=has_crashed,
         broken=_broken_after(story.broken, step),
         disaster=disaster,
         asked=asked,
         answered=answered,
     )
+
+
+def _with_new_request(requests: Sequence[Request], asked: Request) -> tuple[Request, ...]:
+    """Add a request. It takes the place of one that the same client was only about to send."""
+    return (*(request for request in requests if request.server or request.client != asked.client), asked)
 
 
 def _after_compaction(

@@ -44,7 +44,7 @@ def as_told(request: Request, visit: diary.Visit, world: World, number: int) -> 
         case diary.Status.REFUSED:
             return replace(request, status=Status.REJECTED, answer=shortened(str(visit.answer)), ended_at=number)
         case diary.Status.CUT_OFF | diary.Status.LEFT if not request.is_cut_off:
-            return replace(request, is_cut_off=True, ended_at=number)
+            return replace(request, is_cut_off=True, has_left=visit.status is diary.Status.LEFT, ended_at=number)
     return request
 
 

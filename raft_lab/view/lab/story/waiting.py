@@ -26,6 +26,10 @@ def followed(requests: Sequence[Request], before: World, step: Step, number: int
 def _followed(request: Request, before: World, step: Step, number: int, unclaimed: list[Answer]) -> Request:
     """Return an open request after a step. If one of the `unclaimed` answers is for it, remove that from the list."""
     world = step.world
+    if request.gives_up_us is not None and step.schedule.now_us >= request.gives_up_us and not request.has_left:
+        request = replace(request, is_cut_off=True, has_left=True, ended_at=number)
+    if not request.server:
+        return request
     actor = step.action.actor if step.action else ""
     if actor in before.servers:
         old, new = before.servers[actor], world.servers[actor]
@@ -37,19 +41,20 @@ def _followed(request: Request, before: World, step: Step, number: int, unclaime
             request = _with_fate_of_entry(request, old, new, step)
     if visit := visit_of(request, world):
         request = as_told(request, visit, world, number)
-    elif answer := _claim_answer(request, actor, unclaimed):
-        request = _answered(request, answer, world, number)
+    elif answer := request.held_answer or _claim_answer(request, actor, unclaimed):
+        request = _passed_on(request, answer, step, number)
     if not request.is_open:
         return request
     if _is_lost(request, world):
         return replace(request, status=Status.LOST, ended_at=number)
-    if request.ended_at is None and _was_applied_in_silence(request, world):
+    if request.ended_at is None and request.held_answer is None and _was_applied_in_silence(request, world):
         return replace(request, ended_at=number)
     return request
 
 
 def _after_crash(request: Request, server: str, number: int) -> Request:
-    if request.server != server or request.is_cut_off:
+    is_forwarded_write = request.member is not None and request.command is not None  # any leader may commit it
+    if request.server != server or request.is_cut_off or is_forwarded_write:
         return request
     return replace(request, is_cut_off=True, ended_at=number)
 
@@ -94,7 +99,7 @@ def _is_answer_to(request: Request, answer: Applied | ReadDone, sender: str) -> 
     command = request.command
     if command and request.address:  # a program names only the client, and any server may answer
         return isinstance(answer, Applied) and answer.command.client == request.address
-    if request.is_cut_off or sender != request.server:
+    if request.is_cut_off or (sender != request.server and request.member is None):
         return False
     if isinstance(answer, ReadDone):
         return command is None and answer.id == request.address
@@ -103,6 +108,19 @@ def _is_answer_to(request: Request, answer: Applied | ReadDone, sender: str) -> 
     if request.entry is None:
         return bool(answer.command.op == command.op)
     return answer.command == request.entry.value
+
+
+def _passed_on(request: Request, answer: Applied | ReadDone, step: Step, number: int) -> Request:
+    """Return a request after a leader has answered. If the client talks to another member, it may not hear that yet."""
+    world, member = step.world, request.member
+    if not member or member not in world.servers:
+        return _answered(request, answer, world, number)
+    if isinstance(answer, ReadDone):
+        is_lost = member != request.server and ((request.server, member) in world.cuts or world.standstill(member))
+        return request if is_lost else _answered(request, answer, world, number)
+    if request.has_left or world.servers[member].last_applied < request.index:
+        return replace(request, held_answer=answer)
+    return _answered(request, answer, world, number)
 
 
 def _answered(request: Request, answer: Applied | ReadDone, world: World, number: int) -> Request:

@@ -1,0 +1,180 @@
+"""Frames name the disaster that matters, say why a client waits, and draw no more than is known."""
+
+from __future__ import annotations
+
+import json
+import sys
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from raft_lab import INVARIANTS, Cluster, Server, Shop, replay
+from raft_lab.kv import KV, KVServer, Unknown
+from raft_lab.programs import program
+from raft_lab.sim import scenarios
+from raft_lab.sim.tape import Violation
+from raft_lab.view.lab import frames
+from raft_lab.view.lab.story.disasters import _of_violation
+from view.test_frame_clients import RAFT_PROGRAM, led, shown
+from view.test_lab import merged
+
+
+def unfolded(cluster: Cluster) -> list[dict[str, Any]]:
+    """Return the frames that the browser makes of the patches, after comparing them with the whole frames."""
+    all_frames: list[dict[str, Any]] = []
+    for step in cluster.now.path():
+        sent = frames.encode_step(step)
+        all_frames.append(sent.get("frame") or merged(all_frames[-1], sent["patch"]))
+        assert all_frames[-1] == frames.frame(step)
+    return all_frames
+
+
+# disasters
+
+
+class VotesForEveryone(Server):
+    def on_request_vote(self, m):
+        self.voted_for = None
+        super().on_request_vote(m)
+
+
+def test_two_leaders_take_the_place_of_the_broken_vote_that_led_to_them():
+    cluster = Cluster(3, server=VotesForEveryone)
+    for candidate in ("S1", "S2"):
+        cluster.timeout(candidate)
+    for candidate in ("S1", "S2"):
+        cluster.deliver(candidate, "S3")
+    assert shown(cluster)["disaster"]["reason"].endswith("That can lead to two leaders in one term.")
+    for candidate in ("S1", "S2"):
+        cluster.deliver("S3", candidate)
+    disaster = shown(cluster)["disaster"]
+    assert (disaster["stamp"], disaster["servers"]) == ("TWO LEADERS", ["S1", "S2"])
+    assert disaster["reason"].startswith("S1 and S2 both became leader of term 1.")
+
+
+def test_every_invariant_of_raft_says_what_is_at_stake():
+    world = Cluster(1).world
+    for known in INVARIANTS:
+        disaster = _of_violation(Violation(known.name, "It happened."), world, answered=())
+        assert disaster.reason.removeprefix("It happened.").strip(), known.name
+
+
+# crashed servers
+
+
+def test_a_run_that_begins_after_a_crash_shows_the_entries_that_are_committed():
+    cluster = led(server=Shop)
+    cluster.order("Ben")
+    cluster.deliver_all()
+    cluster.order("Cleo")
+    cluster.crash("S1")
+    resumed = Cluster.at(cluster.world)
+    server = shown(resumed)["servers"]["S1"]
+    assert server["commit_index_before_crash"] == 2
+    assert [entry.get("outcome") for entry in server["log"].values()] == [None, "sold", None]
+    resumed.restart("S1")
+    assert "commit_index_before_crash" not in unfolded(resumed)[-1]["servers"]["S1"]
+
+
+# clients that wait
+
+
+def test_a_client_whose_entry_is_committed_after_a_crash_has_not_been_told():
+    cluster = led()
+    cluster.propose("set x 1")
+    cluster.deliver("S1", "S2")
+    cluster.crash("S1")
+    assert shown(cluster)["clients"]["client 1"]["copies"]["why"] == "S1 crashed before it could commit it."
+    cluster.timeout("S2")
+    cluster.deliver_all()
+    cluster.restart("S1")
+    assert shown(cluster)["clients"]["client 1"]["copies"]["why"] == "Committed, but S1 crashed before it answered."
+
+
+def test_a_majority_is_not_enough_before_a_program_has_committed():
+    cluster = led(server=program([sys.executable, str(RAFT_PROGRAM)]))
+    cluster.propose("set x 1")
+    cluster.deliver("S1", "S2")
+    frame = shown(cluster)
+    assert frame["clients"]["client 1"]["copies"]["why"].startswith("S1 has not")
+    assert not any("unknown" in server for server in frame["servers"].values())
+
+
+def test_a_ticket_check_is_not_called_an_order():
+    cluster = scenarios.led(3, Shop)
+    cluster.propose("show 14 Ben")
+    assert shown(cluster)["clients"]["Ben"]["copies"]["about"] == "Ben’s ticket check is on"
+
+
+# clients of etcd
+
+
+def test_a_client_of_one_member_keeps_its_name_and_stays_at_that_member():
+    cluster = led(server=KVServer)
+    first = len(cluster.history)
+    store = KV(cluster, member="S2")
+    store.put("x", "1")
+    store.get("x")
+    for frame in unfolded(cluster)[first:]:
+        assert {name: client["server"] for name, client in frame["clients"].items()} == {"kv": "S2"}
+        if frame["clients"]["kv"]["answer"] == "OK":
+            assert frame["servers"]["S2"]["last_applied"] == 2
+    assert shown(cluster)["clients"]["kv"]["state"] == "served"
+    captions = [f"{step.sentence.headline} {step.sentence.reason}" for step in cluster.history[first:]]
+    assert not any("A client" in words or "answers the client" in words for words in captions)
+
+
+def test_a_client_of_etcd_does_not_wait_after_its_deadline():
+    cluster = led(server=KVServer)
+    cluster.partition({"S2"})
+    with pytest.raises(Unknown):
+        KV(cluster, member="S2").put("x", "1")
+    assert shown(cluster)["clients"]["kv"]["words"] == "has given up"
+
+
+# recorded logs
+
+
+def unknown_in(folder: Path, *lines: str) -> list[dict[str, list[str]]]:
+    """Return what is unknown about each server at each step of the run in these lines."""
+    path = folder / "run.log"
+    path.write_text("\n".join(lines), encoding="utf-8")
+    return [
+        {name: server["unknown"] for name, server in frame["servers"].items()}
+        for frame in unfolded(replay(path).cluster)
+    ]
+
+
+def test_our_own_format_tells_everything_about_a_server_from_its_first_line_on(tmp_path):
+    line = {"term": 1, "vote": "S1", "log": [], "commit": 0}
+    lines = [
+        {**line, "time": 1, "server": "S1", "role": "candidate"},
+        {**line, "time": 2, "server": "S2", "role": "follower"},
+        {**line, "time": 3, "server": "S1", "role": "leader"},
+    ]
+    nothing_told = ["role", "votes", "log"]
+    assert unknown_in(tmp_path, *map(json.dumps, lines)) == [
+        {"S1": nothing_told, "S2": nothing_told},
+        {"S1": ["votes"], "S2": nothing_told},
+        {"S1": ["votes"], "S2": []},
+        {"S1": [], "S2": []},
+    ]
+
+
+def test_the_role_of_a_member_of_etcd_without_lines_is_unknown_once_a_later_term_begins(tmp_path):
+    own, other = "8e9e05c52164694d", "91bc3c398fb3c146"
+    texts = [
+        f"{own} became follower at term 2",
+        f"raft.node: {own} elected leader {other} at term 2",
+        f"{own} became candidate at term 3",
+    ]
+    steps = unknown_in(tmp_path, *(f"raft2024/03/02 10:00:0{n} INFO: {text}" for n, text in enumerate(texts)))
+    assert [unknown[other] for unknown in steps[-2:]] == [["votes", "log"], ["role", "votes", "log"]]
+    assert steps[-1][own] == ["votes", "log"]
+
+
+def test_hashicorps_logs_tell_only_roles(tmp_path):
+    text = 'agent.server.raft: entering candidate state: node="Node at 10.9.0.1:8300 [Candidate]" term=2'
+    steps = unknown_in(tmp_path, f"2024-03-02T10:00:00.102Z [INFO]  {text}")
+    assert list(steps[-1].values()) == [["votes", "log"]]
