@@ -162,7 +162,7 @@ def test_the_lab_says_why_nothing_happens():
 def test_if_nothing_is_due_any_more_the_last_steps_are_shown():
     lab = Heard(Cluster(2, server=Copy))
     lab.cluster.propose("set x 1", "S1")
-    assert "Every message has arrived" in lab.ask(do="run", at=1, until="event")["text"]
+    assert "No message is on its way" in lab.ask(do="run", at=1, until="event")["text"]
     assert len(lab.cluster.tape) == 3
 
 
@@ -219,6 +219,7 @@ def test_a_page_holds_everything_and_asks_for_nothing(tmp_path):
     cluster = eventful()
     path = cluster.lab(title="</script><b>").save_html(tmp_path / "run.html")
     page = path.read_text(encoding="utf-8")
+    page = page.replace("url(#", "")  # a reference to an element of the page itself
     for address in ("http://", "https://", "src=", "@import", "url("):
         assert address not in page.replace("http://www.w3.org/2000/svg", ""), address
     assert page.count("</script>") == 2

@@ -51,7 +51,8 @@ def callers_after(callers: Callers, step: Step, asked: Request | None) -> Caller
 def _instructed(action: actions.Instruct, step: Step) -> Caller:
     from raft_lab.kv.clients.call import USUAL  # most clusters never need `raft_lab.kv`
 
-    start, member, *_ = (*action.how.by_place, None, None)
+    arguments = iter(action.how.by_place)
+    start, member = next(arguments, None), next(arguments, None)
     if start is None or callable(start):
         return Caller(member)
     return Caller(member, start, step.schedule.now_us + USUAL.deadline_us)
