@@ -86,6 +86,7 @@ def test_a_client_whose_entry_is_committed_after_a_crash_has_not_been_told():
     cluster.deliver("S1", "S2")
     cluster.crash("S1")
     assert shown(cluster)["clients"]["client 1"]["copies"]["why"] == "S1 crashed before it could commit it."
+    assert shown(cluster)["clients"]["client 1"]["words"] == "has no answer"
     cluster.timeout("S2")
     cluster.deliver_all()
     cluster.restart("S1")
@@ -99,6 +100,13 @@ def test_a_majority_is_not_enough_before_a_program_has_committed():
     frame = shown(cluster)
     assert frame["clients"]["client 1"]["copies"]["why"].startswith("S1 has not")
     assert not any("unknown" in server for server in frame["servers"].values())
+
+
+def test_a_customer_whom_the_course_does_not_know_has_a_ticket():
+    cluster = led(1, Shop)
+    cluster.order("Hana")
+    assert shown(cluster)["clients"]["Hana"]["words"] == "has a ticket"
+    assert cluster.now.sentence.headline == "Hana gets a ticket for seat 14."
 
 
 def test_a_ticket_check_is_not_called_an_order():

@@ -99,6 +99,11 @@ def pronoun(name: str) -> str:
     return _PRONOUNS.get(name, "their")
 
 
+def whose_ticket(name: str) -> str:
+    """Return "his ticket" or "her ticket" for the people of the course, and "a ticket" for everyone else."""
+    return f"{_PRONOUNS.get(name, 'a')} ticket"
+
+
 def key_of(seat: str) -> str:
     """Return the key under which a state machine stores the owner of a seat."""
     return f"{_KEY_PREFIX}{seat}"

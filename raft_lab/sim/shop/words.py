@@ -12,8 +12,8 @@ from raft_lab.sim.shop.orders import (
     Order,
     Ticket,
     order_of,
-    pronoun,
     shop_order_of,
+    whose_ticket,
 )
 
 
@@ -89,8 +89,7 @@ class SeatVocabulary(ShopVocabulary):
 
 
 def _gets_ticket(customer: str, seat: str) -> str:
-    whose = pronoun(customer)
-    return f"{customer} gets {'a' if whose == 'their' else whose} ticket for seat {seat}"
+    return f"{customer} gets {whose_ticket(customer)} for seat {seat}"
 
 
 def question_asked(question: Order) -> str:

@@ -4,7 +4,7 @@ from collections.abc import Collection
 from weakref import WeakKeyDictionary
 
 from raft_lab.sim import Step, World
-from raft_lab.sim.shop.orders import WANTED_SEAT, Order, pronoun
+from raft_lab.sim.shop.orders import WANTED_SEAT, Order, whose_ticket
 from raft_lab.view.lab.copies import encode_copies
 from raft_lab.view.lab.story.disasters import Disaster
 from raft_lab.view.lab.story.requests import Request, Status
@@ -137,8 +137,10 @@ def _has_lost_the_seat(request: Request, tickets: Collection[str]) -> bool:
 
 def _words(request: Request, state: str, tickets: Collection[str]) -> str:
     """Return a few words that follow the client's name."""
+    if request.is_open and request.is_cut_off:
+        return "has given up" if request.has_left else "has no answer"
     if request.is_open:
-        return "has given up" if request.has_left else "waits"
+        return "waits"
     if request.status is Status.LOST:
         return "gets nothing" if request.wants_seat else "gets no answer"
     if request.status is Status.REJECTED:
@@ -148,5 +150,5 @@ def _words(request: Request, state: str, tickets: Collection[str]) -> str:
     if not request.wants_seat:
         return f"is told “{request.answer}”"
     if state == "served":
-        return f"has {pronoun(request.client)} ticket" if len(tickets) <= 1 else f"has {len(tickets)} tickets"
+        return f"has {whose_ticket(request.client)}" if len(tickets) <= 1 else f"has {len(tickets)} tickets"
     return f"lost the seat to {request.replaced_by}" if request.is_granted else "gets no ticket"

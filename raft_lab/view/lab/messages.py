@@ -19,7 +19,7 @@ class Description(NamedTuple):
     """A message in words.
 
     Attributes:
-        label: the one or two words beside the message on the ring.
+        label: the one or two words beside the message on the stage.
         text: the text after `S1 → S2` in a list of messages.
     """
 
@@ -100,7 +100,7 @@ def _field_text(value: Any) -> str:
 
 
 def describe(message: rpc.Message) -> Description:
-    """Describe a message for the ring and for lists."""
+    """Describe a message for the stage and for lists."""
     term = message.term
     match message:
         case rpc.RequestVote(last_log_index=0):
