@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Locator, Page, expect
 
 from browser.jupyter import Jupyter
 from browser.notebook import LabOnScreen
@@ -12,13 +12,14 @@ from browser.walking import Lesson
 pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 
-def expect_data(lab: LabOnScreen, **data: str) -> None:
-    """Wait until the ring shows this beside the servers, and nothing beside the others."""
-    for server in ("S1", "S2", "S3"):
-        if server in data:
-            expect(lab.server(server).locator(".rl-data:visible")).to_have_text(data[server])
-        else:
-            expect(lab.server(server).locator(".rl-data:visible")).to_have_count(0)
+def customer(lab: LabOnScreen, name: str) -> Locator:
+    return lab.root.locator(f'[data-client="{name}"]')
+
+
+def choose(lab: LabOnScreen, subject: Locator, action: str) -> None:
+    """Open the menu of a server or a customer with the keyboard, and choose an action."""
+    subject.press("Enter")
+    lab.root.get_by_role("menuitem", name=action, exact=True).click()
 
 
 def test_two_servers_sell_a_seat_twice_or_not_at_all_and_three_survive_a_crash(page: Page, jupyter: Jupyter) -> None:
@@ -26,16 +27,34 @@ def test_two_servers_sell_a_seat_twice_or_not_at_all_and_three_survive_a_crash(p
 
     lab = lesson.lab_in("start-backup-lab")
     assert lab.root.get_by_role("button").count() <= 10
-    expect_data(lab, S1="seat14 = Ben", S2="seat14 = Cleo")  # nobody has pressed anything
+    expect(lab.server("S2")).to_have_attribute("data-role", "backup")
+    lab.root.locator("[data-scissors]").click()
+    expect(lab.root).to_contain_text("The cable is cut.")
+    lab.press("Play")
+    expect(lab.server("S2")).to_have_attribute("data-role", "primary", timeout=60_000)
+    choose(lab, customer(lab, "Ben"), "Order seat 14 at S1")
+    expect(customer(lab, "Ben")).to_have_attribute("data-state", "served")
+    expect(lab.root).not_to_contain_text("SOLD TWICE")
+    choose(lab, customer(lab, "Cleo"), "Order seat 14 at S2")
+    expect(lab.root).to_contain_text("SOLD TWICE")
+
+    lab = lesson.lab_in("start-twice-lab")
+    expect(lab.root).to_contain_text("SOLD TWICE")  # nobody has pressed anything
+    lab.press("Watch again")
+    expect(lab.root).not_to_contain_text("SOLD TWICE")
+    expect(lab.root).to_contain_text("SOLD TWICE", timeout=60_000)
 
     lab = lesson.lab_in("start-two-lab")
     expect(lab.server("S2")).to_have_attribute("data-role", "candidate")
     assert lab.leaders() == []
-    lab.server("S1").press("Enter")
-    page.get_by_role("menuitem", name="Restart", exact=True).click()
+    choose(lab, lab.server("S1"), "Restart")
     assert lab.press_step_until_a_leader_shows()
 
     lab = lesson.lab_in("start-crash-lab")
     expect(lab.server("S2")).to_have_attribute("data-role", "leader", timeout=60_000)
-    expect_data(lab, S1="set seat14 Ben", S2="seat14 = Ben", S3="seat14 = Ben")
+    choose(lab, lab.server("S2"), "Order seat 14 for Cleo")
+    lab.press("Play")
+    expect(lab.root).to_contain_text("sold out", ignore_case=True, timeout=60_000)
+    lab.press("Pause")
+    expect(customer(lab, "Ben")).to_contain_text("has his ticket")
     assert lesson.errors() == []

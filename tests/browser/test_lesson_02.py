@@ -33,17 +33,14 @@ COMMIT_DRAFT = "        committed = n > self.commit_index\n"
 def test_a_student_replicates_predicts_and_writes_the_handler(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "02-log-replication")
 
-    lesson.expect_wrong_and_right("l2-first-lab", "because S2 will not vote", "S2 will have to delete it")
-    lab = lesson.lab_in("l2-first-lab")
-    for _ in range(10):
-        lab.press_step()
-    expect(lab.root).to_contain_text("S2 deletes its old entry 2")
+    lesson.expect_wrong_guess("l2-first-lab", "because S2 will not vote", "S2 will have to delete it")
+    expect(lesson.lab_in("l2-first-lab").root).to_contain_text("S2 erases Ben’s order.")
 
-    said = lesson.answer("l2-conflict-lab", "Store it in place")
-    said.get_by_role("button", name="See it happen").click()
+    lesson.expect_wrong_guess("l2-conflict-lab", "Store it in place", "Refuse it")
+    lesson.see_it_happen("l2-conflict-lab", "Store it in place")
     lab = lesson.lab_in("l2-conflict-lab")
-    expect(lab.root).to_contain_text("Log Matching")
-    lab.press("Start")
+    expect(lab.root).to_contain_text("LOGS DIFFER")
+    lab.root.get_by_role("button", name="Back", exact=True).press("Home")
     lab.expect_step(0)
 
     lab = lesson.lab_in("l2-down-puzzle")
@@ -52,7 +49,18 @@ def test_a_student_replicates_predicts_and_writes_the_handler(page: Page, jupyte
         lab.server(name).click()
         lab.root.get_by_role("menuitem", name="Crash").click()
         expect(lab.server(name)).to_have_attribute("data-crashed", "true")
-    expect(lesson.cell("l2-down-puzzle")).to_contain_text("✓ Two servers are down.")
+    milestone = lab.root.get_by_role("listitem").filter(has_text="Two servers are down.")
+    expect(milestone.locator(".rq-sign")).to_have_attribute("data-look", "right")
+    lab.server("S1").click()
+    lab.root.get_by_role("menuitem", name="Propose").click()
+    lab.press("Play")
+    expect(lab.root).to_contain_text("Solved")
+    lab.press("Pause")
+
+    lab = lesson.lab_in("l2-orders-lab")
+    expect(lab.root.locator(".rl-stage")).to_contain_text("3 of 5")
+    lab.press_step()
+    expect(lab.root).to_contain_text("S3 erases Ben’s order.")
 
     expect(lesson.cell("l2-build-answer").locator(".jp-OutputArea-output").first).to_contain_text(
         "Log Matching is broken"

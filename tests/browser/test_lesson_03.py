@@ -27,17 +27,19 @@ SOLUTION = """\
 def test_a_student_compacts_predicts_and_writes_the_handler(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "03-log-compaction")
 
-    lesson.expect_wrong_and_right("l3-first-lab", "All three commands", "The result of the commands")
-
     lab = lesson.lab_in("l3-first-lab")
-    lab.expect_step(0)
-    lab.server("S3").click()
+    expect(lab.root).not_to_contain_text("snapshot of entries")
+    lesson.expect_wrong_guess("l3-first-lab", "All three commands", "The result of the commands")
+    expect(lab.root).to_contain_text("snapshot of entries 1–3")
+
+    lab = lesson.lab_in("l3-behind-puzzle")
+    lab.server("S1").click()
     lab.root.get_by_role("menuitem", name="More…").click()
     lab.root.get_by_role("menuitem", name="Compact").click()
-    expect(lab.root.locator(".rl-ledger")).to_contain_text("snapshot 3, term 2")
+    expect(lab.root).to_contain_text("S1 takes a snapshot.")
 
-    said = lesson.answer("l3-tail-lab", "They stay")
-    said.get_by_role("button", name="See it happen").click()
+    lesson.expect_wrong_guess("l3-tail-lab", "They stay", "S3 deletes them")
+    lesson.see_it_happen("l3-tail-lab", "They stay")
     expect(lesson.lab_in("l3-tail-lab").root).to_contain_text("Log Terms")
 
     first = lesson.cell("l3-build-answer").locator(".jp-OutputArea-output").first
@@ -47,11 +49,12 @@ def test_a_student_compacts_predicts_and_writes_the_handler(page: Page, jupyter:
     lesson.run_cell("l3-build-lab")
     assert lesson.lab_in("l3-build-lab").press_step() == 1
 
-    lesson.expect_wrong_and_right("l3-wipe-lab", "the order comes back", "lost for good")
     lab = lesson.lab_in("l3-wipe-lab")
     lab.server("S2").click()
     lab.root.get_by_role("menuitem", name="Restart with an empty disk").click()
-    expect(lab.root).to_contain_text("S2 has lost its disk")
+    expect(lab.server("S2")).not_to_contain_text("Ben")
+    lesson.expect_wrong_guess("l3-wipe-lab", "the order comes back", "lost for good")
+    expect(lab.root).to_contain_text("Ben has a ticket, but the sale is gone.")
     expect(lesson.cell("l3-wipe-run")).to_contain_text("seat 14 belongs to nobody")
     expect(lesson.cell("l3-wait-run")).to_contain_text("set seat14 Ben (term 1) ✓")
     assert lesson.errors() == []
