@@ -17,6 +17,7 @@ from raft_lab.sim import Step, World, scenarios
 from raft_lab.sim.shop.orders import order_of
 from view.random_runs import random_runs
 from view.stage_page import StagePage
+from view.test_frame_facts import last_running
 
 WIDTHS = (1100, 390, 758, 850, 700, 980, 560, 358)
 
@@ -40,7 +41,7 @@ def test_every_drawn_fact_is_a_fact_of_the_run(stage: StagePage, runs: list[Clus
         for step in cluster.now.path():
             drawn = drawings[step.id]
             answered |= tickets_sent(step)
-            check_servers(drawn, step.world)
+            check_servers(drawn, step)
             check_network(drawn, step)
             check_clients(drawn, step.world, answered)
             seen.update(steps=1, stamps=bool(drawn["stamp"]), tears=len(drawn["pieces"]) > 1)
@@ -61,7 +62,8 @@ def tickets_sent(step: Step) -> set[tuple[str, str]]:
     return sales
 
 
-def check_servers(drawn: dict[str, Any], world: World) -> None:
+def check_servers(drawn: dict[str, Any], step: Step) -> None:
+    world = step.world
     assert set(drawn["servers"]) == set(world.servers)
     for name, card in drawn["servers"].items():
         state = world.servers[name]
@@ -75,10 +77,10 @@ def check_servers(drawn: dict[str, Any], world: World) -> None:
         if card["hat"] == "candidate":
             assert {voter for row in card["votes"] for voter in row["filled"]} <= state.role.votes
             assert card["votes"][-1]["filled"] == sorted(state.role.votes & state.configuration.voters)
-        check_slip(card, state)
+        check_slip(card, state, last_running(name, step).commit_index)
 
 
-def check_slip(card: dict[str, Any], state: Any) -> None:
+def check_slip(card: dict[str, Any], state: Any, commit_index: int) -> None:
     log = state.log
     texts = {index: str(log.entry(index).value) for index in range(log.first_index, log.last_index + 1)}
     commands = [index for index in texts if isinstance(log.entry(index).value, Command)]
@@ -86,7 +88,7 @@ def check_slip(card: dict[str, Any], state: Any) -> None:
         return
     shown = max(index for index, text in texts.items() if text == card["slip"])
     assert shown >= commands[-1]
-    assert card["ticked"] == (shown <= state.commit_index)
+    assert card["ticked"] == (shown <= commit_index)
 
 
 def check_network(drawn: dict[str, Any], step: Step) -> None:

@@ -123,6 +123,8 @@ interface Copies {
   counts: Count[];
   /** If every count has its majority and the client still waits, one sentence that says why. Otherwise "". */
   why: string;
+  /** Whether the entry is committed, although the client has not been told. */
+  is_committed?: boolean;
 }
 
 /** A broken promise. */

@@ -93,7 +93,7 @@ const namedBubblePart = remembered((bubble, names) => {
   const row = rowOf(copies, isLarge);
   const headHeight = headHeightOf(isLarge);
   const rows = copies.counts.map((count, index) => {
-    const isInVain = copies.why !== "";
+    const isInVain = copies.why !== "" && !copies.is_committed;
     return placedPart({ x: PADDING, y: headHeight + index * row.height }, countPart(count, row, room, names, isInVain));
   });
   const aboutStyle = { size: 13, weight: MEDIUM, colour: SOFT, room };

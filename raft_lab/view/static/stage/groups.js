@@ -206,7 +206,7 @@ function hungCount(frame, { outlines, floor }, decision, count, { left, top, wid
   const about = `${title}${
     width >= WIDEST_COUNT && decision.copies.about.length < 20 ? " group" : ""
   }: ${decision.copies.about}`;
-  const copies = { about, counts: [count], why: decision.copies.why };
+  const copies = { ...decision.copies, about, counts: [count] };
   const outline = /** @type {Outlines} */ (outlines)[border];
   const x = clamp(left + width / 2, outline.left + 50, outline.right - 50);
   const canHang = floor.bottom - outline.bottom < 20 && left + 14 < x && x < left + width - 14;
