@@ -30,7 +30,7 @@ def test_a_student_reads_predicts_and_writes_the_rule(page: Page, jupyter: Jupyt
     stage = lab.root.locator(".rl-stage")
     expect(stage).to_contain_text("no answer yet")
     lab.choose("S1", "Read locally")
-    expect(stage.locator(".rl-client[data-victim]")).to_contain_text("x = old")
+    expect(stage.locator(".rl-client", has_text="local read")).to_contain_text("x = old")
     lab.press("More")
     lesson.see_it_happen("l5-first-lab", "old: it is the leader")
     expect(lab.root).to_contain_text("S1 answers a read from its own copy")
