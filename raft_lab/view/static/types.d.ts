@@ -533,8 +533,8 @@ interface Layout extends Plan {
 /** The way from one card to another. */
 type Way = { points: Point[]; length: number };
 
-/** A client of a frame, with its name. */
-type Visitor = Client & { name: string; isVictim: boolean };
+/** A client of a frame, with its name. `hasNews` says whether it has asked, or was told something, at this step. */
+type Visitor = Client & { name: string; isVictim: boolean; hasNews: boolean };
 
 /** A client's place on the stage. */
 interface Stand {

@@ -43,14 +43,22 @@ export function tokenPart({ kind, reply, ok, heartbeat, cargo }) {
 }
 
 /**
- * Describe the tail of a token that moves to the right.
+ * Describe the motion of a token that flies to the right: streaks behind it, and the tip of an arrow before it. A solid
+ * tail would look like an arrow in the wrong direction.
  * @param {MessageLook} message
  */
 export function tailPart(message) {
-  const halfWidth = message.heartbeat ? 5.5 : 8;
-  const length = tokenRadius(message) + 19;
-  return markup`<path class="rl-tail" d="M0 ${-halfWidth}L${-length} 0 0 ${halfWidth}z" fill=${HUE} opacity="0.65" />`;
+  return tail(tokenRadius(message));
 }
+
+/** @type {(radius: number) => Content[]} */
+const tail = remembered((radius) => {
+  const apart = radius * 0.45;
+  const streaks = `M0 0H${-radius - 17}M0 ${-apart}H${-radius - 9}M0 ${apart}H${-radius - 9}`;
+  return markup`
+    <g class="rl-tail">${strokePart(streaks, HUE, radius < 10 ? 2 : 2.6)}</g>
+    ${shapePart(`M${radius + 3} -4l6 4 -6 4z`, INK, "none")}`;
+});
 
 /**
  * Describe a token as a small picture of its own, for lists and legends.

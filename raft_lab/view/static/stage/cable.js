@@ -83,7 +83,9 @@ export function scissorsPart(frame, { seats, routes }, space) {
     ${(isSevered || !frame.disaster) && textPart({ x: 0, y: textY }, words, { ...style, anchor: "middle" })}`;
   const label = isSevered ? "The cable is cut. Mend it" : words;
   return markup`
-    <g class="rl-scissors" tabindex="0" role="button" aria-label=${label} data-scissors=${isSevered ? "mend" : "cut"} data-a=${a} data-b=${b}>
+    <g class="rl-scissors" tabindex="0" role="button" aria-label=${label} data-scissors=${
+    isSevered ? "mend" : "cut"
+  } data-a=${a} data-b=${b}>
       <title>${label}</title>${placedPart(middle, button)}
     </g>`;
 }

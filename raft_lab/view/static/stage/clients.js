@@ -15,6 +15,8 @@ import { isWaiting, TERMINAL_HEIGHT } from "./stands.js";
 const MOODS = { idle: "calm", waiting: "waiting", "at risk": "worried", served: "happy", refused: "sad", lost: "sad" };
 /** A ticket is never smaller than this, so that its words can be read. */
 const SMALLEST_TICKET_SCALE = 0.94;
+const STUB_IN_HAND = 12;
+const SHORTEST_ARROW = 40;
 const WIDEST_TERMINAL = 196;
 const TERMINAL_COLOURS = { screen: "#2b3038", line: "#565d69", quiet: "#c9cdd5" };
 const LONGEST_ARROW = 330;
@@ -28,7 +30,8 @@ const LONGEST_ARROW = 330;
 export function clientPart(stand, frame, cardBoxes) {
   const { visitor, bubble } = stand;
   const { name, state, server, copies, isVictim } = visitor;
-  const arrow = stand.hasNoArrow ? null : arrowPart(stand, cardBoxes);
+  const isOver = frame.servers[server]?.crashed || (state === "refused" && !visitor.hasNews);
+  const arrow = stand.hasNoArrow || isOver ? null : arrowPart(stand, cardBoxes);
   const namesServer = !arrow && visitor.words === "waits" && cardBoxes.size > 0;
   const words = namesServer ? `waits at ${shortName(frame.servers, server)}` : visitor.words;
   const label = [
@@ -111,7 +114,7 @@ function customerPart({ visitor, feet, scale, facing, showsTwoTickets }, seats) 
   }
   const ticketScale = Math.max(SMALLEST_TICKET_SCALE, SMALLEST_TICKET_SCALE / scale);
   const tickets = seats.slice(0, showsTwoTickets ? 2 : 1).map((seat, index) => {
-    const x = facing * (RAISED_HAND.x + 30 * ticketScale);
+    const x = facing * (RAISED_HAND.x + TICKET_SIZE.width / 2 * ticketScale - STUB_IN_HAND);
     const y = RAISED_HAND.y - (scale > 0.8 ? 22 : 12) * ticketScale - index * (TICKET_SIZE.height + 7) * ticketScale;
     return placedPart({ x, y, scale: ticketScale, turn: -facing * 6 }, ticketPart(seat, -facing));
   });
@@ -198,12 +201,17 @@ function arrowPart(stand, cardBoxes) {
   if (!card || visitor.state === "lost" || !scale && visitor.is_customer) return null;
   const figure = figureBox(stand);
   const holdsTicket = visitor.is_customer && visitor.tickets.length > 0;
+  const isBesideName = visitor.is_customer && stand.nameAt.isStacked;
   const atClient = holdsTicket
-    ? { x: feet.x + facing * (RAISED_HAND.x * scale + 72 * Math.max(1, scale)), y: feet.y - 108 * scale }
-    : { x: (facing > 0 ? figure.right : figure.left) + facing * 7, y: centreOf(figure).y };
+    ? { x: feet.x + facing * (RAISED_HAND.x * scale + 80 * Math.max(1, scale) - 8 * scale), y: feet.y - 108 * scale }
+    : {
+      x: (facing > 0 ? figure.right : figure.left) + facing * 7,
+      y: isBesideName ? figure.top + 30 : centreOf(figure).y,
+    };
   const atCard = { x: (facing > 0 ? card.left : card.right) - facing * 7, y: centreOf(card).y + 12 };
   const span = (atCard.x - atClient.x) * facing;
-  if (span < 18 || distance(atClient, atCard) > LONGEST_ARROW) return null;
+  const length = distance(atClient, atCard);
+  if (span < 18 || length < SHORTEST_ARROW || length > LONGEST_ARROW) return null;
 
   const pull = facing * Math.max(span * 0.55, 26);
   const curve = [atClient, { x: atClient.x + pull, y: atClient.y }, { x: atCard.x - pull, y: atCard.y }, atCard];

@@ -8,7 +8,7 @@ import { fill, makeSvg, markup, setAttribute } from "../common/dom.js";
 import { hueOf, prefersReducedMotion } from "../common/theme.js";
 import { EMPTY_FRAME, linkKey } from "../run/cluster.js";
 import { play } from "./animations.js";
-import { boxAround, headingOf } from "./geometry.js";
+import { boxAround, grown, headingOf } from "./geometry.js";
 import { reachOf } from "./links.js";
 import { pointOn } from "./routes.js";
 import { Space } from "./space.js";
@@ -16,6 +16,8 @@ import { pushApart, queueOnRoute } from "./spacing.js";
 
 const LONGEST_FLIGHT_MS = 260;
 const LABEL_HEIGHT = 15;
+/** A label that is closer to a card would seem to belong to it. */
+const LABEL_CLEARANCE = 6;
 const LOSS_SIZE = 24;
 const HELD_SIGN = placedPart({ x: 11, y: -11 }, [discPart(ORIGIN, 7.5, CARD, INK), strokePart(PAUSE, INK, 1.8)]);
 
@@ -253,7 +255,11 @@ export class Flight {
     const tokenBoxes = messages.map(([id, message]) => {
       return boxAround(this.#positions.get(id) ?? ORIGIN, 2 * tokenRadius(message));
     });
-    const roomForLabels = new Space(space.bounds, [...space.taken, ...space.painted, ...tokenBoxes]);
+    const roomForLabels = new Space(space.bounds, [
+      ...space.taken.map((box) => grown(box, LABEL_CLEARANCE)),
+      ...space.painted,
+      ...tokenBoxes,
+    ]);
     const labelled = new Set();
     const parts = messages.map(([id, message]) => {
       const position = this.#positions.get(id) ?? ORIGIN;

@@ -1,6 +1,6 @@
 /** The network is the floor under the servers. A partition tears it, and healing leaves a seam for one step. */
 
-import { centredPath, placedPart, roundedPath, shapePart, SOFT } from "../art/pen.js";
+import { centredPath, placedPart, roundedPath, shapePart } from "../art/pen.js";
 import { MEDIUM, textPart, textWidth } from "../art/text.js";
 import { markup } from "../common/dom.js";
 import { between, boxAround, centreOf, distance, headingOf, pathThrough, rectangleOf } from "./geometry.js";
@@ -65,7 +65,7 @@ export function seamPart({ tear, floor }, clipId) {
  * @param {Space} space
  */
 export function tearLabelPart(words, { tear, floor }, space) {
-  const style = { weight: MEDIUM, colour: SOFT, className: "rl-tear-label" };
+  const style = { size: 13, weight: MEDIUM, className: "rl-tear-label" };
   const width = textWidth(words, style) + 12;
   const places = (tear?.lines ?? []).flatMap(placesAlong);
   const centre = centreOf(floor);

@@ -104,7 +104,11 @@ export class Stage {
     } else {
       this.#paint(sceneryOfClients(moment, this.#width));
     }
-    setData(this.picture, { layout: layout?.kind ?? "clients", loud: frame.disaster !== undefined });
+    setData(this.picture, {
+      layout: layout?.kind ?? "clients",
+      loud: frame.disaster !== undefined,
+      focused: Boolean(moment.focus?.server),
+    });
     if (was) animateStep(this.picture, was, moment, layout);
   }
 

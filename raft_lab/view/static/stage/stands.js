@@ -49,13 +49,13 @@ export function visitorsOf({ frame, before }) {
   const { clients = {}, servers, disaster } = frame;
   const visitors = Object.entries(clients).map(([name, client]) => {
     const term = client.term || servers[client.server]?.term || 0; // a read has no entry, and so no term of its own
-    return { ...client, term, name, isVictim: disaster?.victims.includes(name) ?? false };
+    const earlier = before?.clients?.[name];
+    const hasNews = before !== undefined && (earlier?.words !== client.words || earlier.request !== client.request);
+    return { ...client, term, name, hasNews, isVictim: disaster?.victims.includes(name) ?? false };
   });
   /** @param {Visitor} visitor */
-  const urgencyOf = ({ name, isVictim, state, words, request }) => {
+  const urgencyOf = ({ isVictim, hasNews, state }) => {
     if (isVictim) return 0;
-    const earlier = before?.clients?.[name];
-    const hasNews = before && (earlier?.words !== words || earlier.request !== request);
     return hasNews ? 1 : URGENCY[state];
   };
   return visitors.sort((a, b) => urgencyOf(a) - urgencyOf(b) || b.index - a.index || b.rank - a.rank);
@@ -177,6 +177,11 @@ function sidesOf(visitors, { seats, floor }) {
   const middle = centreOf(floor).x;
   const xOf = (/** @type {Visitor} */ { server, rank }) =>
     seats.get(server)?.x ?? (rank % 2 ? floor.right : floor.left);
+  const waiting = visitors.filter(isWaiting);
+  const others = visitors.filter((visitor) => !isWaiting(visitor));
+  if (waiting.length === 1 && others.length === 2) { // the one who waits gets a wing, and so is drawn largest
+    return xOf(waiting[0]) <= middle ? [waiting, others] : [others, waiting];
+  }
   const leftToRight = byRank(visitors).sort((a, b) => xOf(a) - xOf(b));
   const wantLeft = visitors.filter((visitor) => xOf(visitor) <= middle).length;
   const half = visitors.length / 2;

@@ -185,7 +185,9 @@ class Fitting {
   /** Share what room is left, first among the columns that lost the most, and return all with their places. */
   placedColumns() {
     const { gap, lanes, isLarge } = this.wishes;
-    const [tiny, small, full] = ["tiny", "small", "full"].map((form) => this.#columns.filter((one) => one.form === form));
+    const [tiny, small, full] = ["tiny", "small", "full"].map((form) =>
+      this.#columns.filter((one) => one.form === form)
+    );
     this.#widen(small.filter(({ interest }) => interest === INTEREST.pinned), () => WIDTH.roomy);
     this.#widen(tiny.length ? tiny : small, () => WIDTH.roomy);
     if (isLarge) this.#widen(full, ({ fullWidth }) => fullWidth + LONGEST_STRETCH);
