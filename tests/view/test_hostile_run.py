@@ -70,7 +70,8 @@ def test_in_an_exported_page_nothing_of_it_runs(visited: Any, tmp_path: Path) ->
         tab.click()
     visited.get_by_role("button", name="More about the timeline").click()
     assert MARKUP in lab.inner_text()
-    assert len({slip.bounding_box()["x"] for slip in lab.locator('.rl-cell[data-index="1"]').all()}) == 1  # columns stay columns
+    first_slips = lab.locator('.rl-ledger-row [role="cell"]:nth-child(2)').all()
+    assert len({slip.bounding_box()["x"] for slip in first_slips}) == 1  # columns stay columns
     assert lab.locator("script, img, b[onmouseover]").count() == 0
     assert visited.evaluate("window.ran") is None
 
