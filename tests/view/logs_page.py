@@ -39,14 +39,16 @@ _FLAWS = """() => {
     return range.getBoundingClientRect();
   };
   const selector = "text, .rl-slot-head, .rl-ledger-corner, .rl-ledger-empty, .rl-ledger-progress span";
+  const slips = ".rl-cell, .rl-run, .rl-compacted, .rl-ledger-card, .rl-torn";
+  // Boxes are compared in pairs, and plain objects are read faster than the browser's rectangles.
   const labels = [...ledger.querySelectorAll(selector)].filter((text) => text.textContent).map((text) => (
-    { text, box: boxOf(text), owner: text.closest(".rl-cell, .rl-run, .rl-compacted, .rl-ledger-card, .rl-torn") }
+    { text, box: boxOf(text).toJSON(), owner: text.closest(slips) }
   ));
   // The box of a text includes some room above and below its letters.
   const overlap = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1.5 &&
     Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 4;
-  const covers = [...ledger.querySelectorAll(".rl-cell, .rl-run, .rl-compacted, .rl-ledger-card, .rl-torn")]
-    .map((element) => ({ element, box: element.getBoundingClientRect() }));
+  const covers = [...ledger.querySelectorAll(slips)]
+    .map((element) => ({ element, box: element.getBoundingClientRect().toJSON() }));
   for (const [position, { text, box, owner }] of labels.entries()) {
     const words = text.textContent;
     if (parseFloat(getComputedStyle(text).fontSize) < 12) flaws.push(`too small: ${words}`);

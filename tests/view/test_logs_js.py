@@ -181,7 +181,8 @@ def test_old_no_ops_step_back_in_large_logs_so_that_an_old_order_keeps_its_name(
 
 
 def test_large_logs_show_figure_7_as_an_even_grid_of_terms(lab: LabPage) -> None:
-    logs_of(lab, scenarios.figure_7_start(), BESIDE_THE_CLIENTS, large=True)
+    logs = logs_of(lab, scenarios.figure_7_start(), BESIDE_THE_CLIENTS, large=True)
+    logs.guide(isOpen=True)  # so that no copy takes room
     widths = [cell.bounding_box()["width"] for cell in lab.page.locator('[data-about="d"] .rl-cell').all()]
     assert (len(widths), len(set(widths))) == (12, 1)
 
