@@ -227,7 +227,13 @@ def test_slips_move_at_a_step_forward_but_not_at_a_step_back(lab_apart: LabPage)
 # Random runs
 
 
-def check_shelf(slips: list[dict[str, Any]], state: State) -> None:
+def commit_index_when_last_up(name: str, step: Any) -> int:
+    """Return a server's commit index or, if it is down, the one that it had before its crash."""
+    worlds = [earlier.world for earlier in step.path() if name in earlier.world.servers]
+    return [world.servers[name].commit_index for world in worlds if name not in world.crashed][-1]
+
+
+def check_shelf(slips: list[dict[str, Any]], state: State, commit_index: int) -> None:
     """Check that the slips show each entry of a log once, with its term and with what the server knows."""
     log = state.log
     snapshots = [one["last"] for one in slips if one["kind"] == "rl-compacted"]
@@ -237,7 +243,7 @@ def check_shelf(slips: list[dict[str, Any]], state: State) -> None:
     assert shown == list(range(log.first_index, log.last_index + 1))
     for one in entries:
         first, last = one["first"], one["last"]
-        assert one["is_dashed"] == (first > state.commit_index) == (last > state.commit_index)
+        assert one["is_dashed"] == (first > commit_index) == (last > commit_index)
         terms = "–".join(str(term) for term in sorted({log.term(first), log.term(last)}) if term)
         assert one["chip"].removeprefix("terms ").removeprefix("term ") == terms
         if one["face"]:
@@ -255,7 +261,7 @@ def test_in_random_runs_every_slip_is_true_and_can_be_read(lab: LabPage) -> None
         steps = cluster.now.path()[::11]
         for step, (shelves, flaws) in zip(steps, logs.survey([step.id for step in steps]), strict=True):
             for name, slips in shelves.items():
-                check_shelf(slips, step.world.servers[name])
+                check_shelf(slips, step.world.servers[name], commit_index_when_last_up(name, step))
             entries = [one for slips in shelves.values() for one in slips if one["kind"] != "rl-compacted"]
             places = {(one["first"], one["left"]) for one in entries}
             assert len(places) == len(dict(places)), "an index has one place"
