@@ -46,7 +46,7 @@ def test_two_labs_still_play_after_saving_and_reopening_twice(
             lab.expect_step(last - 1)
             lab.press("End")
             lab.expect_step(last)
-        notebook.save()
+        notebook.await_in_file(holds_step_1)  # a lab stores its position after a delay
 
     page, _ = HTMLExporter().from_filename(str(notebook.path))
     assert page.count('src="data:image/svg+xml;base64,') == 2  # nbconvert shows a picture of each
