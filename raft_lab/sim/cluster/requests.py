@@ -10,7 +10,7 @@ from raft_lab.sim.arguments import check_command, check_order, rule_names, serve
 from raft_lab.sim.cluster.handles import Proposal, ReadHandle, Transfer
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused, UnknownName
-from raft_lab.sim.shop.arguments import checked_order
+from raft_lab.sim.shop.arguments import check_numbered, checked_order
 from raft_lab.sim.start import check_handlers
 from raft_lab.sim.tape import Step
 
@@ -108,8 +108,8 @@ class Requests(Simulation):
             A `Proposal` for the order. What the customer was told is in `cluster.world.customers`.
 
         Raises:
-            ActionRefused: the cluster is not a shop, the name or the seat is invalid, there is no leader and no server
-                was named, or the server is not running.
+            ActionRefused: the cluster is not a shop, the name, the seat or `seq` is invalid, there is no leader and no
+                server was named, or the server is not running.
             UnknownName: there is no such server.
 
         Example:
@@ -125,6 +125,7 @@ class Requests(Simulation):
         """
         with self.lock:
             order = checked_order(self.world, "buy", customer, seat)
+            check_numbered(order, client, seq)
             return self.propose(str(order), server or self._the_leader("order"), client=client, seq=seq)
 
     def ask(

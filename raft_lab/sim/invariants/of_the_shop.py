@@ -13,8 +13,9 @@ def _promise(name: str, find: Callable[[Customers], Iterator[harms.Harm]]) -> In
     def ask(change: Change) -> str | None:
         if not change.answers or change.ghosts.customers is change.customers_before:
             return None
-        known = set(find(change.customers_before))
-        return next((harm.reason for harm in find(change.ghosts.customers) if harm not in known), None)
+        found = list(find(change.ghosts.customers))
+        known = set(find(change.customers_before)) if found else set()
+        return next((harm.reason for harm in found if harm not in known), None)
 
     return Invariant(name, Scope.STEP, section="the shop", statement=find.__doc__ or name, ask=ask)
 

@@ -8,6 +8,7 @@ from raft_lab.sim.shop.orders import ANY, Order
 from raft_lab.sim.world import World
 
 _LONGEST_NAME = 40  # characters, of a customer or a seat
+_JOINERS = "\u200c\u200d"  # invisible, but part of many Persian and Indian names, and of some emoji
 
 
 def checked_order(world: World, kind: str, customer: object, seat: object) -> Order:
@@ -19,19 +20,64 @@ def checked_order(world: World, kind: str, customer: object, seat: object) -> Or
             f"{method} needs a shop, as in Cluster(3, server=Shop). These servers sell no seats: use {instead}"
         )
     example = f"cluster.{method}('Ben', seat=14)"
-    if not (_is_name(customer) and isinstance(customer, str)) or customer[0].isdigit() or "(" in customer:
+    if not isinstance(customer, str) or not customer or customer.isdigit():
         raise ActionRefused(f"first give the customer's name, as in {example}, not {shown(customer)}")
-    seat = plain_number(seat)
-    if type(seat) is int and seat >= 0:
-        seat = str(seat)
-    if not (_is_name(seat) and isinstance(seat, str)) or re.search(r"\s", seat):
-        raise ActionRefused(f"a seat is a number or one word, as in {example}, not {shown(seat)}")
-    if seat in world.servers:
-        raise ActionRefused(f"{seat} is a server, not a seat: cluster.{method}({customer!r}, server={seat!r})")
-    if kind == "ask" and seat == ANY:
+    check_customer(customer)
+    word = checked_seat(seat, example)
+    if word in world.servers and isinstance(seat, str):
+        raise ActionRefused(f"{word} is a server, not a seat: cluster.{method}({customer!r}, server={word!r})")
+    if kind == "ask" and word == ANY:
         raise ActionRefused(f"a customer asks about one seat, as in {example}")
-    return Order(kind, seat, customer)
+    return Order(kind, word, customer)
 
 
-def _is_name(text: object) -> bool:
-    return isinstance(text, str) and 0 < len(text) <= _LONGEST_NAME and text.isprintable() and text == text.strip()
+def check_customer(name: str) -> None:
+    """Raise `ActionRefused` if a customer cannot have this name."""
+    if not name:
+        raise ActionRefused("a customer needs a name, such as Ben")
+    if flaw := _flaw_of(name):
+        raise ActionRefused(f"a customer's name {flaw}, so it cannot be {shown(name)}")
+
+
+def checked_seat(seat: object, example: str) -> str:
+    """Return a seat as commands spell it. If it is none, raise `ActionRefused` with the `example` as advice."""
+    word = _seat_as_word(seat)
+    if word is None:
+        raise ActionRefused(f"a seat is a number or one word, as in {example}, not {shown(seat)}")
+    if flaw := _flaw_of(word):
+        raise ActionRefused(f"a seat's name {flaw}, so it cannot be {shown(seat)}")
+    return word
+
+
+def check_numbered(order: Order, client: str, seq: int) -> None:
+    """Raise `ActionRefused` if an order would only open its session, and buy nothing."""
+    if client and seq == 0:
+        raise ActionRefused(
+            f"the orders of a session are numbered from 1. Open it with cluster.propose('', client={shown(client)}), "
+            f"and then use cluster.order({order.customer!r}, client={shown(client)}, seq=1)"
+        )
+
+
+def _seat_as_word(seat: object) -> str | None:
+    """Return the one spelling of a seat, so that "014" is seat 14 and "Any" is any seat. Return None for no seat."""
+    seat = plain_number(seat)
+    if type(seat) is int:
+        return str(seat) if 0 <= seat < 10**_LONGEST_NAME else None
+    if not isinstance(seat, str) or not re.fullmatch(r"\S+", seat) or re.fullmatch(r"-[0-9]+", seat):
+        return None
+    if re.fullmatch(r"[0-9]+", seat):
+        return seat.lstrip("0") or "0"
+    return ANY if seat.lower() == ANY else seat
+
+
+def _flaw_of(name: str) -> str:
+    """Return the rule that the name of a customer or a seat breaks, or ''."""
+    if len(name) > _LONGEST_NAME:
+        return f"has at most {_LONGEST_NAME} characters"
+    if not name.strip(_JOINERS) or not all(letter.isprintable() or letter in _JOINERS for letter in name):
+        return "has only visible characters and plain spaces"
+    if name != name.strip():
+        return "has no space at either end"
+    if re.search(r" \(\d+\)$", name):  # "ask 14 Ben (2)" is Ben's second question
+        return "does not end with a number in parentheses"
+    return ""

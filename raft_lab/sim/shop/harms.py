@@ -1,7 +1,6 @@
 """The four ways in which a shop can cheat its customers. They are found in the diary alone, never in a server."""
 
 from collections.abc import Iterator
-from itertools import combinations
 
 from raft_lab.base.values import Value
 from raft_lab.sim.shop.customers import Customers, Status, Visit
@@ -44,7 +43,8 @@ def two_tickets(diary: Customers) -> Iterator[Harm]:
     for ticket in diary.tickets():
         holders.setdefault(ticket.seat, []).append(ticket.customer)
     for seat, customers in holders.items():
-        for one, other in combinations(sorted(customers), 2):
+        one, *others = sorted(customers)
+        for other in others:
             yield Harm(TWO_TICKETS, (one, other), seat, f"{one} and {other} both have a ticket for seat {seat}.")
 
 
@@ -66,14 +66,19 @@ def double_payments(diary: Customers) -> Iterator[Harm]:
         # A ticket also shows the payments whose answers were lost. But a server may not know of the other tickets.
         last = max(reversed(tickets), key=lambda ticket: ticket.payments)
         payments = max(last.payments, len(diary.tickets(name)))
-        if payments > _orders_meant(visits) + diary.earlier_orders.get(name, 0):
+        orders = [visit for visit in visits if visit.order.kind == "buy" and visit.status is not Status.REFUSED]
+        meant = _orders_meant(orders)
+        if payments <= meant + diary.earlier_orders.get(name, 0):
+            continue
+        if meant < len(orders):
             reason = f"{name} repeated an order, and was charged for it twice."
-            yield Harm(PAID_TWICE, (name,), last.seat, reason)
+        else:
+            reason = f"{name} was charged for a seat without ordering it."
+        yield Harm(PAID_TWICE, (name,), last.seat, reason)
 
 
-def _orders_meant(visits: tuple[Visit, ...]) -> int:
+def _orders_meant(orders: list[Visit]) -> int:
     """Return how many seats a customer meant to buy. Without a session, a repeated order counts as a new one."""
-    orders = [visit for visit in visits if visit.order.kind == "buy" and visit.status is not Status.REFUSED]
     without_session = [visit for visit in orders if not visit.client]
     numbered = {(visit.client, visit.opening, visit.seq) for visit in orders if visit.client}
     return len(without_session) + len(numbered)

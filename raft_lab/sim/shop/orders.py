@@ -45,9 +45,12 @@ class Ticket(Value):
     """The shop's answer to an order that it has fulfilled.
 
     Attributes:
-        seat: the seat.
+        seat: the seat. A number is turned into text.
         customer: the name of its owner.
         payments: how many seats the shop has charged this customer for, this one included.
+
+    Raises:
+        TypeError: a field is not of the kind described here.
 
     Example:
         >>> from raft_lab import Cluster, PrimaryAndBackup
@@ -60,6 +63,13 @@ class Ticket(Value):
     seat: str
     customer: str
     payments: int = 1
+
+    def __post_init__(self) -> None:
+        seat: object = self.seat  # a user's state machine may pass anything
+        if type(seat) is int:
+            object.__setattr__(self, "seat", str(seat))
+        if not (isinstance(self.seat, str) and isinstance(self.customer, str) and isinstance(self.payments, int)):
+            raise TypeError(f"a ticket looks like Ticket(seat='14', customer='Ben', payments=1), not {self!r}")
 
     def __str__(self) -> str:
         return f"ticket for seat {self.seat}"
@@ -115,6 +125,6 @@ def owners(data: Mapping[Any, Any]) -> dict[str, str]:
     return {key.removeprefix(_KEY_PREFIX): data[key] for key in keys}
 
 
-def look(data: Mapping[Any, Any], seat: str) -> str:
+def look(data: object, seat: str) -> str:
     """Return the answer to the question whether a seat is free."""
-    return SOLD if key_of(seat) in data else FREE
+    return SOLD if isinstance(data, Mapping) and key_of(seat) in data else FREE

@@ -31,6 +31,8 @@ class Shop(Server):
     Besides Raft's invariants, a shop promises "One Ticket per Seat", "Tickets Stay Valid", "One Payment per Order"
     and "Sold Means Sold".
 
+    If you override `apply`, keep each owner under a key such as "seat14", because `cluster.ask` looks there.
+
     Attributes:
         is_shop: whether a cluster of these servers keeps the customers' diary, and checks the shop's promises.
 

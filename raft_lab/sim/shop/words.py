@@ -30,7 +30,7 @@ class ShopVocabulary(Vocabulary):
         if order is None:
             return str(op), ""
         if order.kind == "show":
-            return order.customer, f"shows {order.seat}"
+            return order.customer, "at the door"
         return order.customer, "any seat" if order.seat == ANY else f"seat {order.seat}"
 
     def answer(self, op: Any, reply: Any) -> str:

@@ -102,6 +102,8 @@ def _newest_entry(cluster: Cluster) -> Json:
     log = cluster[cluster.leader].log
     committed = cluster.world.ghosts.committed
     index, term = log.last_index, log.last_term
+    if index == 0:
+        raise ActionRefused(f"{cluster.leader} has no log entries, so there is no newest entry to ask about")
     if index <= committed.last_index and committed.term(index) == term:
         raise ActionRefused(f"entry {index} is already committed; propose a command first")
     return {"index": index, "term": term, "text": f"Will entry {index}, {log.entry(index)}, be committed?"}

@@ -4,7 +4,8 @@ from collections.abc import Collection
 from weakref import WeakKeyDictionary
 
 from raft_lab.sim import Step, World
-from raft_lab.sim.shop.orders import WANTED_SEAT, Order, whose_ticket
+from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.shop.orders import SOLD_OUT, WANTED_SEAT, Order, whose_ticket
 from raft_lab.view.lab.copies import encode_copies
 from raft_lab.view.lab.story.disasters import Disaster
 from raft_lab.view.lab.story.requests import Request, Status
@@ -111,7 +112,7 @@ def _encode_client(request: Request, story: Story, world: World) -> Json:
         "state": state,
         "answer": request.answer,
         "tickets": tickets,
-        "words": _words(request, state, tickets),
+        "words": _words(request, state, tickets, world),
         "index": request.index,
         "term": request.entry.term if request.entry else 0,
     }
@@ -135,7 +136,7 @@ def _has_lost_the_seat(request: Request, tickets: Collection[str]) -> bool:
     return request.replaced_by is not None and request.order is not None and request.order.seat not in tickets
 
 
-def _words(request: Request, state: str, tickets: Collection[str]) -> str:
+def _words(request: Request, state: str, tickets: Collection[str], world: World) -> str:
     """Return a few words that follow the client's name."""
     if request.is_open and request.is_cut_off:
         return "has given up" if request.has_left else "has no answer"
@@ -144,11 +145,22 @@ def _words(request: Request, state: str, tickets: Collection[str]) -> str:
     if request.status is Status.LOST:
         return "gets nothing" if request.wants_seat else "gets no answer"
     if request.status is Status.REJECTED:
-        return "is turned away"
+        return _why_rejected(request, world)
     if request.order is None:
         return "has an answer"
-    if not request.wants_seat:
+    if not request.wants_seat or request.answer == SOLD_OUT:
         return f"is told “{request.answer}”"
     if state == "served":
         return f"has {whose_ticket(request.client)}" if len(tickets) <= 1 else f"has {len(tickets)} tickets"
     return f"lost the seat to {request.replaced_by}" if request.is_granted else "gets no ticket"
+
+
+def _why_rejected(request: Request, world: World) -> str:
+    """Say what a client has learned from a server that did not take the request."""
+    rejection = request.rejection
+    if rejection is not None and request.member is None:  # a member of etcd does not pass on the leader's name
+        if rejection.leader_id not in (None, request.server):
+            return f"is told to try {rejection.leader_id}"
+        if rejection.leader_id is None and request.is_customer:
+            return "finds no primary" if has_backup(world.behaviour) else "finds no leader"
+    return "is turned away"

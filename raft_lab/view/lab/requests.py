@@ -8,8 +8,8 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.raft import Candidate, Message, Server
 from raft_lab.raft.switching import turned
 from raft_lab.sim import ActionRefused, Cluster, Step, UnknownName, World, actions
-from raft_lab.sim.actions.requests import LONGEST_NAME
 from raft_lab.sim.saved.values import decode
+from raft_lab.sim.shop.arguments import check_customer, checked_seat
 from raft_lab.sim.shop.orders import order_of
 from raft_lab.sim.stuck import why_stuck, why_waiting
 from raft_lab.view.lab.marks import EVENTS, marks
@@ -48,11 +48,10 @@ def action(step: Step, verb: str, args: list[Any]) -> actions.Action:
 
 def _order(world: World, customer: str, seat: str, server: str) -> actions.Propose:
     """Return a customer's order for a seat. Without a server, it goes to the newest leader."""
-    if not (customer.isprintable() and 0 < len(customer) <= LONGEST_NAME):
-        raise ActionRefused(f"a customer needs a name of at most {LONGEST_NAME} printable characters, such as Ben")
+    check_customer(customer)
+    seat = checked_seat(seat, example="14")
     op = f"buy {seat} {customer}" if world.is_shop else f"set seat{seat} {customer}"
-    order = order_of(op)
-    if order is None or order.seat != seat or not seat.isprintable() or len(seat) > LONGEST_NAME:
+    if order_of(op) is None:  # only a shop has seats that are not numbers
         raise ActionRefused(f"a seat is a number such as 14, not {seat!r:.50}")
     return actions.Propose(server or _seller(world), op)
 

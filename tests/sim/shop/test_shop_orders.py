@@ -4,6 +4,7 @@ import pytest
 
 from raft_lab import INVARIANTS, ActionRefused, Cluster, Server, Shop, Ticket, UnknownName
 from raft_lab.sim import scenarios
+from raft_lab.sim.shop.harms import harms
 from raft_lab.sim.shop.orders import Order, order_of, pronoun, question_of
 from raft_lab.sim.violations import promised_by
 
@@ -89,7 +90,14 @@ def test_other_clusters_keep_no_diary():
         ((14, "Ben"), "first give the customer's name"),
         (("14", "Ben"), "first give the customer's name"),
         (("",), "first give the customer's name"),
-        (("Ben\n",), "first give the customer's name"),
+        (("Ben\n",), "has only visible characters"),
+        (("\u200d",), "has only visible characters"),
+        ((" Ben",), "has no space at either end"),
+        (("B" * 41,), "name has at most 40 characters"),
+        (("Ben (2)",), "does not end with a number in parentheses"),
+        (("Ben", "B" * 41), "a seat's name has at most 40 characters"),
+        (("Ben", "-1"), "a seat is a number or one word"),
+        (("Ben", 10**50), "a seat is a number or one word"),
         (("Ben", None), "a seat is a number or one word"),
         (("Ben", -1), "a seat is a number or one word"),
         (("Ben", True), "a seat is a number or one word"),
@@ -117,3 +125,63 @@ def test_a_customer_needs_a_shop_and_a_server(method):
 def test_nobody_asks_about_any_seat():
     with pytest.raises(ActionRefused, match="about one seat"):
         scenarios.led(3, Shop).ask("Ben", "any")
+
+
+@pytest.mark.parametrize("name", ["Ben (jr)", "2Pac", "مهر\u200cناز", "👩\u200d👧", "S1", "any"])
+def test_customers_with_unusual_names_get_their_answers(name):
+    cluster = scenarios.led(1, Shop)
+    cluster.order(name)
+    cluster.ask(name)
+    cluster.ask(name)
+    assert [visit.answer for visit in cluster.world.customers.visits[name]] == [Ticket("14", name), "sold", "sold"]
+
+
+@pytest.mark.parametrize("seat", ["014", "Any"])
+def test_another_spelling_is_not_another_seat(seat):
+    cluster = scenarios.led(1, Shop)
+    cluster.order("Ben", seat)
+    assert cluster.world.customers.tickets() == [Ticket("14", "Ben")]
+
+
+def test_a_ticket_takes_a_number_for_its_seat_and_explains_other_mistakes():
+    assert Ticket(14, "Ben") == Ticket("14", "Ben")
+    with pytest.raises(TypeError, match="a ticket looks like"):
+        Ticket("14", "Ben", payments=None)
+
+
+class Careless(Shop):
+    """A shop that keeps no data, and charges each buyer of seat 15 for three seats."""
+
+    def apply(self, data, op):
+        order = order_of(op)
+        return None, Ticket(order.seat, order.customer, payments=3 if order.seat == "15" else 1)
+
+
+def test_a_shop_without_data_calls_every_seat_free():
+    cluster = scenarios.led(1, Careless)
+    cluster.order("Ben")
+    cluster.ask("Cleo")
+    assert cluster.world.customers.latest("Cleo").answer == "free"
+
+
+def test_a_customer_who_ordered_once_is_not_said_to_have_repeated_it():
+    (violation,) = scenarios.led(1, Careless).order("Ben", 15).step.violations
+    assert violation.reason == "Ben was charged for a seat without ordering it."
+
+
+def test_each_further_ticket_for_a_seat_is_one_more_harm():
+    cluster = scenarios.led(1, Careless)
+    cluster.order("Mia")
+    for name in ("Noor", "Ben", "Dan"):
+        (violation,) = cluster.order(name).step.violations
+        assert name in violation.reason
+    assert len(harms(cluster.world)) == 3
+
+
+def test_an_order_without_a_number_is_refused_with_advice_that_works():
+    cluster = scenarios.led(1, Shop)
+    with pytest.raises(ActionRefused, match=r"Open it with cluster.propose\('', client='ben'\)"):
+        cluster.order("Ben", client="ben")
+    cluster.propose("", client="ben")
+    cluster.order("Ben", client="ben", seq=1)
+    assert cluster.world.customers.tickets() == [Ticket("14", "Ben")]

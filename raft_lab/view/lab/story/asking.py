@@ -78,9 +78,9 @@ def _with_reply(request: Request, step: Step) -> Request:
     """Return the request after the server has accepted or rejected it. Servers without a log may do neither."""
     log = step.world.servers[request.server].log
     match step.transition.reply:
-        case Rejected(_, reason):
+        case Rejected(_, reason) as rejection:
             answer = shortened(reason or "refused")
-            return replace(request, status=Status.REJECTED, answer=answer, ended_at=request.number)
+            return replace(request, status=Status.REJECTED, answer=answer, rejection=rejection, ended_at=request.number)
         case Accepted(index) if request.command and log.first_index <= index <= log.last_index:
             return replace(request, index=index, entry=log.entry(index))
         case Accepted(index) if request.command:  # a lone server has committed and compacted it in this step

@@ -6,6 +6,7 @@ from enum import Enum, auto
 
 from raft_lab.base.values import Value
 from raft_lab.raft import Applied, Command, Configuration, Entry, Log
+from raft_lab.raft.state import Rejected
 from raft_lab.sim import World
 from raft_lab.sim.shop.orders import Order
 
@@ -37,7 +38,8 @@ class Request(Value):
         entry: that entry, or None.
         status: whether it has ended, and how.
         answer: what the client was told, or ''.
-        is_granted: whether that is what the client wanted.
+        rejection: the server's reply if it did not take the request, and the run has that step; otherwise None.
+        is_granted: whether the answer is what the client wanted.
         ticket: the seat for which the answer is a ticket, or ''.
         is_committed: whether a server has committed its entry.
         is_overwritten: whether a server has deleted its entry, which is not committed.
@@ -67,6 +69,7 @@ class Request(Value):
     entry: Entry | None = None
     status: Status = Status.OPEN
     answer: str = ""
+    rejection: Rejected | None = None
     is_granted: bool = False
     ticket: str = ""
     is_committed: bool = False

@@ -110,8 +110,9 @@ def _beginning(step: Step) -> Story:
 
 
 def _still_idle(idle: tuple[str, ...], orders: Sequence[Order], world: World) -> tuple[str, ...]:
-    """Return who has not ordered yet. In front of a Raft cluster, they only fill the shop until the first order."""
-    if orders and not has_backup(world.behaviour):
+    """Return who has not ordered yet. They leave at the first order, or at a primary when a stranger orders."""
+    has_stranger = any(order.customer not in REGULARS for order in orders)
+    if has_stranger or (orders and not has_backup(world.behaviour)):
         return ()
     return tuple(name for name in idle if all(order.customer != name for order in orders))
 
