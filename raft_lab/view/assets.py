@@ -39,6 +39,20 @@ export default {{
 """The widgets of a page share their module. It is loaded in the background: if a widget takes more than two seconds to
 start, as on a busy machine, anywidget never passes on the messages of its kernel."""
 
+_CONFINING_OLD_STYLES = """{
+  const scope = "@scope (div:has(> .raft-lab .rl-ring))";
+  const confine = () => {
+    for (const sheet of document.querySelectorAll("style#raft-lab-style:not([data-confined])")) {
+      sheet.dataset.confined = "";
+      if (sheet.textContent.includes(".rl-ring")) sheet.textContent = `${scope} {${sheet.textContent}}`;
+    }
+  };
+  confine();
+  new MutationObserver(confine).observe(document.head, { childList: true });
+}"""
+"""A saved lab that draws a ring brings its own style sheet, which uses some of our classes and stays on the page. This
+limits that sheet to such labs. A browser that lacks `@scope` ignores the sheet."""
+
 
 def bundle(entry: str) -> str:
     """Return a script, such as "lab/lab.js", as one ES module together with every script that it imports.
@@ -97,6 +111,7 @@ def packed(entry: str, style: str = "") -> str:
     script = _DOC_COMMENT.sub("", bundle(entry))  # the comments would add a third to each saved widget
     if style:
         script += f"document.head.append(make('style', {{ id: 'raft-lab-style' }}, {json.dumps(style)}));"
+        script += _CONFINING_OLD_STYLES
     code = zlib.compress(script.encode())
     name = f"{entry} {zlib.crc32(code):08x}"
     return _UNPACKING.format(name=name, packed=base64.b64encode(code).decode())

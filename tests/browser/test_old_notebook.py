@@ -80,7 +80,6 @@ def test_an_old_lab_still_plays_and_is_replaced_when_its_cell_runs(page: Page, j
     assert notebook.errors() == []
 
 
-@pytest.mark.xfail(strict=True, reason="both sheets apply to the whole page, and use some of the same classes")
 def test_the_style_sheet_of_an_old_lab_does_not_change_a_new_one(page: Page, jupyter: Jupyter) -> None:
     new = run_the_first_lab_again(opened(page, jupyter, old_notebook()))
     new.press("More")
