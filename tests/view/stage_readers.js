@@ -39,6 +39,7 @@ function facts(picture) {
       tickets: all(client, ".rl-ticket").map((ticket) => ticket.lastElementChild.textContent),
       counts: all(client, ".rl-count").map(count),
     })),
+    outlines: byKey(all(picture, ".rl-outline"), "group", serversInside),
     groupCounts: all(picture, ".rl-group-count .rl-count").map(count),
     messages: all(picture, "[data-message]").map(({ dataset }) => [dataset.from, dataset.to, dataset.kind]),
     crossed: all(picture, ".rl-link:has(.rl-cut), .rl-link[data-cut][data-shown]").map(ends),
@@ -48,11 +49,20 @@ function facts(picture) {
   };
 }
 
+function serversInside(outline) {
+  const line = outline.querySelector("path");
+  return all(outline.closest("svg"), ".rl-server").filter((card) => {
+    const { e: x, f: y } = card.transform.baseVal[0].matrix;
+    return line.isPointInFill({ x, y });
+  }).map(({ dataset }) => dataset.server).sort();
+}
+
 const ends = ({ dataset }) => [dataset.a, dataset.b];
 
 function sockets(row) {
   return {
     filled: all(row, '.rl-socket[data-counts="true"]').map(({ dataset }) => dataset.voter).sort(),
+    refused: all(row, ".rl-socket[data-refused]").map(({ dataset }) => dataset.voter),
     all: all(row, ".rl-socket").length,
     need: Number(row.dataset.need),
   };

@@ -65,6 +65,9 @@ def tickets_sent(step: Step) -> set[tuple[str, str]]:
 def check_servers(drawn: dict[str, Any], step: Step) -> None:
     world = step.world
     assert set(drawn["servers"]) == set(world.servers)
+    if outlines := drawn["outlines"]:
+        joint = [state.configuration for state in world.servers.values() if state.configuration.is_joint]
+        assert outlines in [{"old": sorted(one.old), "new": sorted(one.voters)} for one in joint]
     for name, card in drawn["servers"].items():
         state = world.servers[name]
         is_running = name not in world.crashed and name not in world.paused
@@ -77,6 +80,8 @@ def check_servers(drawn: dict[str, Any], step: Step) -> None:
         if card["hat"] == "candidate":
             assert {voter for row in card["votes"] for voter in row["filled"]} <= state.role.votes
             assert card["votes"][-1]["filled"] == sorted(state.role.votes & state.configuration.voters)
+            for voter in card["votes"][-1]["refused"]:
+                assert world.ghosts.votes.get((voter, state.current_term)) != name
         check_slip(card, state, last_running(name, step).commit_index)
 
 

@@ -118,8 +118,10 @@ def members_of(lab: LabPage, group: str) -> list[str]:
     ]
 
 
-@pytest.mark.parametrize("width", [1100, 700, 390])
-@pytest.mark.parametrize(("old", "new"), [("123", "12345"), ("12345", "135"), ("12", "45"), ("135", "234")])
+@pytest.mark.parametrize("width", [1100, 660, 390])
+@pytest.mark.parametrize(
+    ("old", "new"), [("123", "12345"), ("12345", "135"), ("12", "45"), ("135", "234"), ("1234", "156")]
+)
 def test_the_outlines_contain_exactly_their_members(lab: LabPage, old: str, new: str, width: int) -> None:
     old_voters, new_voters = [f"S{number}" for number in old], [f"S{number}" for number in new]
     cluster = Cluster(old_voters)
@@ -128,6 +130,7 @@ def test_the_outlines_contain_exactly_their_members(lab: LabPage, old: str, new:
     if joiners := set(new_voters) - set(old_voters):
         cluster.reconfigure(learners=joiners)
         cluster.run(200)
+    cluster.boot("S9")
     cluster.reconfigure(new_voters)
     lab.show(Recorded(cluster), width=width, options=RING)
     assert sorted(members_of(lab, "old")) == old_voters
@@ -188,6 +191,17 @@ def test_a_refused_vote_is_crossed_out_until_the_next_election(lab: LabPage) -> 
     assert sockets(lab, server("S3")) == "●○○|○○"
     lab.button("Back").click()
     assert sockets(lab, server("S3")) == "●●○|○✗"
+
+
+def test_a_late_refusal_of_an_earlier_term_is_not_crossed_out(lab: LabPage) -> None:
+    cluster = Cluster(5, seed=1)
+    cluster.timeout("S2")
+    cluster.timeout("S1")
+    cluster.deliver("S1", "S2")
+    cluster.timeout("S1")
+    cluster.deliver("S2", "S1", "RequestVoteReply")
+    lab.show(Recorded(cluster), options=RING)
+    assert sockets(lab, server("S1")) == "●○○|○○"
 
 
 def test_a_read_fills_its_majority_as_heartbeats_are_answered(lab: LabPage) -> None:
@@ -269,6 +283,21 @@ def test_the_tail_of_a_message_points_to_its_sender(lab: LabPage) -> None:
         from_x, from_y = centre(lab, f"{server(message['from'])} .rl-card")
         to_x, to_y = centre(lab, f"{server(message['to'])} .rl-card")
         assert (tail_x - x) * (to_x - from_x) + (tail_y - y) * (to_y - from_y) < 0
+
+
+def test_a_customer_who_does_not_stand_at_her_server_names_it(lab: LabPage) -> None:
+    lab.show(Recorded(scenarios.two_leaders_one_ticket()), width=740, options=RING)
+    assert words(lab, f"{client('Cleo')} .rl-figure")[-2:] == ["Cleo", "served by S3"]
+
+
+def test_the_focus_stays_in_the_picture_when_its_message_arrives(lab: LabPage) -> None:
+    cluster = led_shop(2)
+    cluster.order("Ben")
+    cluster.deliver("S1", "S2")
+    lab.show(Recorded(cluster), cursor=cluster.now.parent.id)
+    lab.page.locator(".rl-stage [data-message]").focus()
+    lab.page.keyboard.press("ArrowRight")
+    assert lab.page.evaluate("document.activeElement.dataset.server") == "S2"
 
 
 def test_a_screen_reader_hears_what_a_client_waits_for(lab: LabPage) -> None:

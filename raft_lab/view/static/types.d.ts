@@ -76,12 +76,12 @@ interface Frame {
   clients?: Record<string, Client>;
   /** How many more clients wait for an answer. */
   more_clients?: number;
-  /** The first broken promise, from the step that broke it on. */
+  /** The worst promise that has been broken so far. */
   disaster?: Disaster;
 }
 
-/** `seats` are the seats to draw, in order. `wanted` is the one that the latest order is about. */
-type Shop = { seats: string[]; wanted: string };
+/** `wanted` is the seat that the latest order is about. */
+type Shop = { wanted: string };
 
 /** A customer of the shop, or any other client. */
 interface Client {
@@ -123,7 +123,7 @@ interface Copies {
   counts: Count[];
   /** If every count has its majority and the client still waits, one sentence that says why. Otherwise "". */
   why: string;
-  /** Whether the entry is committed, although the client has not been told. */
+  /** Whether a server has committed the entry. */
   is_committed?: boolean;
 }
 
@@ -207,6 +207,8 @@ interface Entry {
   lines?: string[];
   /** For an order of the shop, the name of the customer. */
   customer?: string;
+  /** What to call it after that name, if it is not an order. */
+  noun?: string;
   /** For an order that this server has applied, what came of it: "sold", "sold out" and so on. */
   outcome?: string;
 }
@@ -383,12 +385,6 @@ type Changes = Record<string, Change[]>;
 /** For each server, the fields that a step changed, separated by spaces. */
 type ChangedFields = Record<string, string>;
 
-/** How far a candidate has got with one voter. */
-type Ballot = "granted" | "refused" | "reply" | "asked" | "nothing";
-
-/** The ballots by candidate, and then by voter. */
-type Ballots = Record<string, Record<string, Ballot>>;
-
 /** The majorities that one decision needs: one, or two in a joint configuration. */
 interface Tally {
   about: string;
@@ -483,7 +479,8 @@ interface Moment {
   frame: Frame;
   /** The frame before the step, unless it is the first. */
   before?: Frame;
-  ballots: Ballots;
+  /** For each candidate, the servers that have refused it. */
+  refusers: Record<string, string[]>;
   focus?: Focus;
 }
 
@@ -550,6 +547,8 @@ interface Stand {
   /** Its count, by the top left corner. */
   bubble?: Point & import("./stage/counts.js").Bubble;
   hasNoArrow?: boolean;
+  /** Whether its place alone says which server it has asked. */
+  isBesideServer?: boolean;
   /** Whether there is room above the first ticket. */
   showsTwoTickets?: boolean;
 }

@@ -56,7 +56,7 @@ export const slipPart = remembered((entry, isCommitted) => {
  * @type {(entry: Entry) => Content[]}
  */
 export const tornSlipPart = remembered((entry) => {
-  const [first, second] = entryLines(entry);
+  const [first, second] = halvesOf(entry);
   const { customer } = entry;
   const isCode = !customer && entry.kind === "command";
   const onLeft = customer
@@ -75,6 +75,18 @@ export const tornSlipPart = remembered((entry) => {
       </g>
     </g>`;
 });
+
+/**
+ * Return the words on the two halves of a torn slip. A single line is torn in the middle.
+ * @param {Entry} entry
+ */
+function halvesOf(entry) {
+  const [first, second] = entryLines(entry);
+  if (second) return [first, second];
+  const letters = [...first];
+  const middle = Math.ceil(letters.length / 2);
+  return [letters.slice(0, middle).join(""), letters.slice(middle).join("")];
+}
 
 /** @param {string} text a configuration as Python prints it */
 function configurationLines(text) {

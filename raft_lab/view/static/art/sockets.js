@@ -15,7 +15,7 @@ const OVERHANG = 4;
  * @property {number} height
  * @property {(id: string) => string} [nameOf] returns what to write in a filled socket
  * @property {boolean} [namesLine] whether the finishing line is labelled, which takes 18 more pixels below the row
- * @property {Record<string, Ballot>} [ballots] in an election, how far it has got with each voter
+ * @property {string[]} [refusers] in an election, the voters that have said no
  */
 
 /**
@@ -23,20 +23,21 @@ const OVERHANG = 4;
  * @param {Count} count
  * @param {SocketStyle} style
  */
-export function socketsPart({ members, need }, { width, height, nameOf, namesLine, ballots = {} }) {
+export function socketsPart({ members, need }, { width, height, nameOf, namesLine, refusers = [] }) {
   const gap = Math.min(4, width / members.length / 5);
   const gapAtLine = Math.min(9, height / 3);
   const socketWidth = (width - gapAtLine - gap * (members.length - 1)) / members.length;
   const leftOf = (/** @type {number} */ position) => position * (socketWidth + gap) + (position < need ? 0 : gapAtLine);
 
-  const hasRefused = (/** @type {{id: string}} */ { id }) => ballots[id] === "refused";
+  const hasRefused = (/** @type {{id: string, counts: boolean}} */ { id, counts }) => !counts && refusers.includes(id);
   const refusersLast = [...members.filter((member) => !hasRefused(member)), ...members.filter(hasRefused)];
   const sockets = refusersLast.map(({ id, counts }, position) => {
     const place = { x: leftOf(position), y: 0, width: socketWidth, height };
     const name = socketWidth >= NARROWEST_NAMED ? nameOf?.(id) : undefined;
-    const drawing = counts ? filledPart(place, name) : emptyPart(place, position < need, ballots[id]);
+    const isRefusal = hasRefused({ id, counts });
+    const drawing = counts ? filledPart(place, name) : emptyPart(place, position < need, isRefusal);
     return markup`
-      <g class="rl-socket" data-voter=${id} data-counts="${counts}" data-ballot=${ballots[id]}>${drawing}</g>`;
+      <g class="rl-socket" data-voter=${id} data-counts="${counts}" data-refused=${isRefusal}>${drawing}</g>`;
   });
 
   const lineX = leftOf(need) - (gap + gapAtLine) / 2;
@@ -72,9 +73,9 @@ function filledPart(place, name) {
  * Describe a socket that is dashed if the majority needs it, and crossed out if its voter has refused.
  * @param {Place} place
  * @param {boolean} isNeeded
- * @param {Ballot | undefined} ballot
+ * @param {boolean} isRefusal
  */
-function emptyPart(place, isNeeded, ballot) {
+function emptyPart(place, isNeeded, isRefusal) {
   const { x, width, height } = place;
   const crossScale = Math.min(1, width / 10);
   const cross = markup`
@@ -83,5 +84,5 @@ function emptyPart(place, isNeeded, ballot) {
   return markup`
     <path d=${outlineOf(place)} fill="none" stroke=${isNeeded ? SOFT : LINE} stroke-width=${width < 9 ? 0.8 : 1.5}
       stroke-dasharray=${isDashed && "3 3.5"} />
-    ${ballot === "refused" && cross}`;
+    ${isRefusal && cross}`;
 }

@@ -87,7 +87,7 @@ function majorityPicture() {
   const sockets = socketsPart({ name: "", members, have, need: 3 }, {
     width: 104,
     height: 16,
-    ballots: { S5: "refused" },
+    refusers: ["S5"],
   });
   return picture(122, 28, placedPart({ x: -52, y: -8 }, sockets));
 }

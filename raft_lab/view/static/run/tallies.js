@@ -23,7 +23,7 @@ export function tallyOf(frame, id) {
   if (server.role !== "leader" || !Object.keys(server.progress).length) return undefined;
   // Copies of an entry from an earlier term do not commit it (§5.4.2), so they are not worth counting.
   if (server.log[server.last_index]?.term !== server.term) return undefined;
-  return victoryTally(frame, id) ?? copyTally(frame, id);
+  return copyTally(frame, id);
 }
 
 /**
@@ -67,9 +67,10 @@ function campaignTally(frame, id) {
  * @param {string} id of a leader
  * @returns {Tally | undefined}
  */
-function victoryTally(frame, id) {
+export function victoryTally(frame, id) {
   const { log, last_index, progress, term } = frame.servers[id];
-  const isNewlyElected = log[last_index].kind === "no-op" && Object.values(progress).every((peer) => !peer.match_index);
+  const isNewlyElected = log[last_index]?.kind === "no-op" &&
+    Object.values(progress).every((peer) => !peer.match_index);
   if (!isNewlyElected) return undefined;
 
   const replies = Object.values(frame.messages).filter(({ kind, dst }) => kind === "RequestVoteReply" && dst === id);

@@ -1,6 +1,6 @@
 /** What a server's card says. These are plain data, so that a card is described again only when they change. */
 
-import { shortName } from "../common/short_names.js";
+import { shortName, withNames } from "../common/short_names.js";
 import { counted } from "../common/words.js";
 import {
   configurationOf,
@@ -11,7 +11,7 @@ import {
   membershipWords,
   roleWords,
 } from "../run/cluster.js";
-import { tallyOf, tallyWords } from "../run/tallies.js";
+import { tallyOf, tallyWords, victoryTally } from "../run/tallies.js";
 
 /**
  * @typedef {object} CardFacts
@@ -24,13 +24,14 @@ import { tallyOf, tallyWords } from "../run/tallies.js";
  * @property {boolean} isCrashed
  * @property {boolean} isPaused
  * @property {boolean} hasVote
+ * @property {string} region
  * @property {CardWindow} window
  * @property {string[]} notes for the line below the card, the most important first
  */
 
 /**
  * What a card's window shows: votes, an entry, or a few words.
- * @typedef {{votes: Tally, ballots?: Record<string, Ballot>} | {entry: Entry, isCommitted: boolean} | {words: string}
+ * @typedef {{votes: Tally, refusers?: string[]} | {entry: Entry, isCommitted: boolean} | {words: string}
  * } CardWindow
  */
 
@@ -39,7 +40,7 @@ import { tallyOf, tallyWords } from "../run/tallies.js";
  * @param {string} id
  * @returns {CardFacts}
  */
-export function cardFactsOf({ frame, before, ballots }, id) {
+export function cardFactsOf({ frame, before, refusers }, id) {
   const server = frame.servers[id];
   const role = roleWords(frame, id);
   const membership = membershipWords(frame, id);
@@ -47,7 +48,8 @@ export function cardFactsOf({ frame, before, ballots }, id) {
   const showsMembershipInHat = !hasVote && role === "follower";
   const tally = tallyOf(frame, id);
   const hasJustWon = server.role === "leader" && before !== undefined && before.servers[id]?.role !== "leader";
-  const votes = tally?.unit !== "copy" && (isCampaigning(server) || hasJustWon) ? tally : undefined;
+  const campaign = isCampaigning(server) ? tally : undefined;
+  const votes = hasJustWon && !server.crashed && !server.unknown ? victoryTally(frame, id) : campaign;
   return {
     name: shortName(frame.servers, id),
     term: server.term,
@@ -58,7 +60,8 @@ export function cardFactsOf({ frame, before, ballots }, id) {
     isCrashed: server.crashed,
     isPaused: role.startsWith("paused"),
     hasVote,
-    window: votes ? { votes, ballots: ballots[id] } : windowOf(frame, server),
+    region: server.region ?? "",
+    window: votes ? { votes, refusers: refusers[id] } : windowOf(frame, server),
     notes: [
       diskNote(server),
       !hasVote && !showsMembershipInHat ? membership : "",
@@ -68,7 +71,6 @@ export function cardFactsOf({ frame, before, ballots }, id) {
       membership === "old + new" && isJoint(frame.quorum) ? "counts in both" : "",
       readsNote(server),
       watchesNote(frame, id),
-      server.region ?? "",
     ].filter(Boolean),
   };
 }
@@ -79,14 +81,20 @@ export function cardFactsOf({ frame, before, ballots }, id) {
  * @param {string} id
  * @param {CardFacts} facts
  */
-export function spokenCard(frame, id, { term, window, notes }) {
-  const tally = tallyOf(frame, id);
+export function spokenCard(frame, id, { term, window, notes, region }) {
+  const tally = "votes" in window ? window.votes : tallyOf(frame, id);
   const membership = membershipWords(frame, id);
-  const phrases = [id, roleWords(frame, id), term > 0 && `term ${term}`, membership, tally && tallyWords(tally)];
+  const phrases = [
+    withNames(id),
+    roleWords(frame, id),
+    term > 0 && `term ${term}`,
+    membership,
+    tally && tallyWords(tally),
+  ];
   if ("entry" in window) {
-    phrases.push(`latest: ${window.entry.text}`, window.isCommitted ? "done" : "pending");
+    phrases.push(`latest: ${window.entry.text}`, window.isCommitted ? window.entry.outcome || "committed" : "pending");
   }
-  return [...phrases, ...notes.filter((note) => note !== membership)].filter(Boolean).join(", ");
+  return [...phrases, region, ...notes.filter((note) => note !== membership)].filter(Boolean).join(", ");
 }
 
 /** @param {Server} server */
@@ -153,7 +161,7 @@ function outsiderNote(frame, id) {
   if (!leader || frame.servers[id].role === "leader" || frame.servers[id].unknown) return "";
   const { voters, old } = configurationOf(frame, leader);
   const isLeftOut = voters.length > 0 && !voters.includes(id) && !old.includes(id);
-  return isLeftOut ? `no voter for ${shortName(frame.servers, leader)}` : "";
+  return isLeftOut ? `${shortName(frame.servers, leader)} ignores its vote` : "";
 }
 
 /**

@@ -16,6 +16,7 @@ import {
   SHADE,
   shapePart,
   SOFT,
+  strokePart,
 } from "../art/pen.js";
 import { facePart } from "../art/people.js";
 import { HOURGLASS_PART, ORIGIN, TICK_PART } from "../art/signs.js";
@@ -137,7 +138,7 @@ export const cardPart = remembered((facts, card) => {
       stroke-width=${isCrashed ? 1.4 : 1.8} stroke-dasharray=${!hasVote && "7 5"} />
     <g>${isSmall ? smallHeadPart(facts, card) : headPart(facts, card)}</g>
     ${placedPart({ x: 0, y: headHeight / 2 - 0.5 }, isSmall ? smallWindowPart(facts) : windowPart(facts))}
-    ${placedPart({ x: 0, y: top }, hatPart(facts, card))}`;
+    ${placedPart({ x: 0, y: top }, markup`<g class="rl-hat">${hatPart(facts, card)}</g>`)}`;
   return markup`
     ${placedPart({ ...ORIGIN, scale, turn: isCrashed ? CRASHED_TILT : 0 }, body)}
     ${placedPart({ x: 0, y: height / 2 * scale + (isCrashed ? 2 : 0) }, notesPart(facts, card))}`;
@@ -174,19 +175,19 @@ function smallHeadPart({ name, isCrashed }, { width, height }) {
 function windowPart({ window }) {
   if ("entry" in window) return slipPart(window.entry, window.isCommitted);
   if ("words" in window) return textPart({ x: 0, y: 4 }, window.words, { anchor: "middle", colour: SOFT, room: 110 });
-  const { votes: { counts, about }, ballots } = window;
+  const { votes: { counts, about }, refusers } = window;
   const rows = counts.map((count, row) => {
     const words = `${count.have} of ${count.members.length}`;
     if (counts.length === 1) {
       const style = { weight: BOLD, className: "rl-votes", room: 110 };
       return markup`
         ${textPart({ x: 0, y: -6 }, `${words} ${about}`, { ...style, anchor: "middle" })}
-        ${placedPart({ x: -52, y: 2 }, socketsPart(count, { width: 104, height: 16, ballots }))}`;
+        ${placedPart({ x: -52, y: 2 }, socketsPart(count, { width: 104, height: 16, refusers }))}`;
     }
     const y = row * 20 - 17;
     return markup`
       ${textPart({ x: -54, y: y + 11 }, count.name, { colour: SOFT, room: 26 })}
-      ${placedPart({ x: -24, y }, socketsPart(count, { width: 78, height: 14, ballots }))}`;
+      ${placedPart({ x: -24, y }, socketsPart(count, { width: 78, height: 14, refusers }))}`;
   });
   return markup`<g class="rl-ballots">${rows}</g>`;
 }
@@ -199,12 +200,13 @@ function smallWindowPart({ window, headNote, isCrashed }) {
   const style = { colour: isCrashed ? SOFT : INK, className: "rl-server-term" };
   if (!("entry" in window)) return textPart({ x: 0, y: 4 }, headNote, { ...style, anchor: "middle", room: 74 });
   const { entry, isCommitted } = window;
+  const isSoldOut = entry.outcome === "sold out";
   const sign = entry.customer
-    ? placedPart({ x: 0, y: 1, scale: 0.24 }, facePart(entry.customer))
+    ? placedPart({ x: 0, y: 1, scale: 0.24 }, facePart(entry.customer, isSoldOut ? "sad" : "calm"))
     : placedPart({ ...ORIGIN, scale: 0.75 }, isCommitted ? TICK_PART : HOURGLASS_PART);
   const slip = markup`
     <g class="rl-slip" data-hue=${hueOf(entry.term)} data-committed=${isCommitted} data-text=${entry.text}>
-      ${slipPaperPart(24, 21, isCommitted)}${sign}
+      ${slipPaperPart(24, 21, isCommitted)}${sign}${isSoldOut && strokePart("M-10 8 10 -8", INK)}
     </g>`;
   return markup`${textPart({ x: -37, y: 4 }, headNote, { ...style, room: 47 })}${placedPart({ x: 25, y: 0 }, slip)}`;
 }
@@ -232,11 +234,11 @@ function hatPart({ hat, hatWords, hasAwning }, { width, isSmall }) {
  * @param {CardFacts} facts
  * @param {CardSize} card
  */
-function notesLine({ notes, window }, { width, isSmall }) {
-  const room = width + 8;
+function notesLine({ notes, window, region }, { width, isSmall }) {
+  const room = width + 14;
   const hiddenVotes = isSmall && "votes" in window ? window.votes.counts : [];
   const votes = hiddenVotes.map(({ have, members }) => `${have} of ${members.length}`).join(", ");
-  const [first = "", ...others] = votes ? [votes, ...notes] : notes;
+  const [first = "", ...others] = [votes, region, ...notes].filter(Boolean);
   let words = first;
   for (const note of others) {
     if (textWidth(`${words} · ${note}`) <= room) words = `${words} · ${note}`;

@@ -6,7 +6,7 @@ import { TICKET_SIZE, ticketPart } from "../art/props.js";
 import { ARROW_TIP } from "../art/signs.js";
 import { BOLD, textPart, textWidth } from "../art/text.js";
 import { markup } from "../common/dom.js";
-import { shortName } from "../common/short_names.js";
+import { shortName, withNames } from "../common/short_names.js";
 import { bubbleHeight, bubblePart, spokenCounts } from "./counts.js";
 import { centreOf, contains, distance, grown, headingOf, onCurve, pathThrough, spread } from "./geometry.js";
 import { isWaiting, TERMINAL_HEIGHT } from "./stands.js";
@@ -32,12 +32,13 @@ export function clientPart(stand, frame, cardBoxes) {
   const { name, state, server, copies, isVictim } = visitor;
   const isOver = frame.servers[server]?.crashed || (state === "refused" && !visitor.hasNews);
   const arrow = stand.hasNoArrow || isOver ? null : arrowPart(stand, cardBoxes);
-  const namesServer = !arrow && visitor.words === "waits" && cardBoxes.size > 0;
-  const words = namesServer ? `waits at ${shortName(frame.servers, server)}` : visitor.words;
+  const namesServer = !arrow && !stand.isBesideServer && server !== "" && cardBoxes.size > 0;
+  const words = namesServer ? wordsWithServer(visitor, shortName(frame.servers, server)) : visitor.words;
   const label = [
     `${name} ${visitor.words}.`,
-    server && `Request to ${server}: ${visitor.request}.`,
+    server && `Request to ${withNames(server)}: ${visitor.request}.`,
     visitor.answer && `Answer: ${visitor.answer}.`,
+    ...visitor.tickets.map((seat) => `Ticket for seat ${seat}.`),
     copies && !isVictim && spokenCounts(copies),
   ].filter(Boolean).join(" ");
   const figure = visitor.is_customer
@@ -51,6 +52,17 @@ export function clientPart(stand, frame, cardBoxes) {
       <g class="rl-figure">${figure}</g>
       <path class="rl-halo" d=${outlineOf(figureBox(stand))} />
     </g>`;
+}
+
+/**
+ * Return a customer's words with the name of the server, for a picture that does not show it otherwise.
+ * @param {Visitor} visitor
+ * @param {string} server
+ */
+function wordsWithServer({ words, state, tickets, answer }, server) {
+  const hasJustOneNewTicket = state === "served" && tickets.length === 1 && answer.endsWith(tickets[0]);
+  if (hasJustOneNewTicket) return `served by ${server}`;
+  return words === "waits" ? `waits at ${server}` : words;
 }
 
 /**
@@ -201,6 +213,7 @@ function arrowPart(stand, cardBoxes) {
   if (!card || visitor.state === "lost" || !scale && visitor.is_customer) return null;
   const figure = figureBox(stand);
   const holdsTicket = visitor.is_customer && visitor.tickets.length > 0;
+  if (holdsTicket && visitor.state === "refused") return null; // it would seem to bring the old ticket
   const isBesideName = visitor.is_customer && stand.nameAt.isStacked;
   const atClient = holdsTicket
     ? { x: feet.x + facing * (RAISED_HAND.x * scale + 80 * Math.max(1, scale) - 8 * scale), y: feet.y - 108 * scale }

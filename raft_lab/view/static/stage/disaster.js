@@ -9,12 +9,20 @@ import { hallSizeFor } from "./hall.js";
 
 /** The sizes of a stamp's letters, in the order in which we look for room. */
 const STAMP_SIZES = [33, 26, 20];
+/** How far from the middle we look for room: first nearby, and then anywhere. */
+const REACHES = [72, 360];
 const STAMP_TURN = -3;
 /** The height of the strip that is added for a stamp that finds no room. */
 const STAMP_STRIP = 56;
 const BURST_POINTS = 44;
 
 /** @typedef {Point & {size: number, width: number, height: number}} StampPlace */
+
+/**
+ * Where the stamp was in each layout. It stays there as long as that place is free.
+ * @type {WeakMap<Layout, {stamp: string, place: StampPlace}>}
+ */
+const lastPlaces = new WeakMap();
 
 /**
  * Find room for the stamp: as large as possible, and near the middle. If there is none, it goes below everything.
@@ -32,11 +40,18 @@ export function placeStamp({ stamp }, layout, space) {
   if (layout?.kind === "hall") {
     return { ...measuresOf(width < 500 ? 28 : 33), x: middle.x, y: hallSizeFor(width).stampY };
   }
-  for (const reach of [72, 480]) {
+  const roomFor = (/** @type {{width: number, height: number}} */ size) => {
+    return { width: size.width + 24, height: size.height + size.width / 18 + 10 }; // it is turned a little
+  };
+  const earlier = layout && lastPlaces.get(layout);
+  if (earlier?.stamp === stamp && space.takeFirst(roomFor(earlier.place), [earlier.place])) return earlier.place;
+  for (const reach of REACHES) {
     for (const measures of STAMP_SIZES.map(measuresOf)) {
-      const room = { width: measures.width + 24, height: measures.height + measures.width / 18 + 10 };
-      const place = space.takeNearest(room, middle, reach);
-      if (place) return { ...measures, ...place };
+      const centre = space.takeNearest(roomFor(measures), middle, reach);
+      if (!centre) continue;
+      const place = { ...measures, ...centre };
+      if (layout) lastPlaces.set(layout, { stamp, place });
+      return place;
     }
   }
   return { ...measuresOf(STAMP_SIZES[1]), x: width / 2, y: bottom + STAMP_STRIP / 2 };

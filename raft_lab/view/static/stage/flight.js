@@ -29,7 +29,7 @@ const HELD_SIGN = placedPart({ x: 11, y: -11 }, [discPart(ORIGIN, 7.5, CARD, INK
 export class Flight {
   #messages = makeSvg("g");
   /** The messages that the last step took away, until they have arrived or faded. */
-  #leaving = makeSvg("g", { "aria-hidden": "true" });
+  #leaving = makeSvg("g", { "aria-hidden": "true", "pointer-events": "none" });
   #loss = makeSvg("g");
   layer = makeSvg("g", { class: "rl-messages" }, this.#loss, this.#messages, this.#leaving);
   #frame = EMPTY_FRAME;
@@ -160,6 +160,7 @@ export class Flight {
     const copy = /** @type {Element} */ (element?.cloneNode(true) ?? makeSvg("g"));
     copy.removeAttribute("data-message");
     copy.removeAttribute("tabindex");
+    copy.removeAttribute("role");
     copy.querySelector(".rl-message-label")?.remove();
     this.#leaving.append(copy);
 
@@ -302,7 +303,10 @@ function messagePart(id, message, heading, label) {
  */
 function labelOf({ kind, heartbeat, cargo, label, ok }) {
   if (heartbeat) return "heartbeat";
-  if (cargo?.main.customer) return `${cargo.main.customer}’s order`;
+  if (cargo?.main.customer) {
+    const { customer, noun = "order" } = cargo.main;
+    return `${customer}’s ${noun}${cargo.count > 1 ? ` + ${cargo.count - 1} more` : ""}`;
+  }
   if (kind === "AppendEntriesReply" || kind === "InstallSnapshotReply") return ok ? "ok" : "no";
   if (kind === "RequestVoteReply") return ok ? "vote: yes" : "vote: no";
   return label.replace(/^append (?=\d+$)/, "entry ").replace(/^append /, "entries ");

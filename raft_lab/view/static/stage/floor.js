@@ -4,6 +4,7 @@ import { centredPath, placedPart, roundedPath, shapePart } from "../art/pen.js";
 import { MEDIUM, textPart, textWidth } from "../art/text.js";
 import { markup } from "../common/dom.js";
 import { between, boxAround, centreOf, distance, headingOf, pathThrough, rectangleOf } from "./geometry.js";
+import { NARROWEST_RING } from "./seating.js";
 import { TEAR_WIDTH } from "./tear.js";
 
 const LIP_HEIGHT = 8;
@@ -49,12 +50,11 @@ export function tearPart({ tear, floor, kind }, clipId) {
  * @param {string} clipId
  */
 export function seamPart({ tear, floor }, clipId) {
+  const path = tear?.lines.map(pathThrough).join("");
   return markup`
     <clipPath id=${clipId}><path d=${outlineOf(floor)} /></clipPath>
     <g class="rl-seam" clip-path="url(#${clipId})" fill="none">
-      <path d=${
-    tear?.lines.map(pathThrough).join("")
-  } stroke="var(--rl-wire)" stroke-width="2" stroke-dasharray="7 7" />
+      <path d=${path} stroke="var(--rl-wire)" stroke-width="2" stroke-dasharray="7 7" />
     </g>`;
 }
 
@@ -99,5 +99,5 @@ function placesAlong(line) {
 /** @param {Box} floor */
 function outlineOf(floor) {
   const rectangle = rectangleOf(floor);
-  return roundedPath(rectangle, Math.min(rectangle.width < 440 ? 26 : 60, rectangle.height / 2));
+  return roundedPath(rectangle, Math.min(rectangle.width < NARROWEST_RING ? 26 : 60, rectangle.height / 2));
 }

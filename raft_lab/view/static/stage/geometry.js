@@ -27,6 +27,21 @@ export function unionOf(boxes) {
 }
 
 /**
+ * Return what two boxes that intersect have in common.
+ * @param {Box} a
+ * @param {Box} b
+ * @returns {Box}
+ */
+export function overlapOf(a, b) {
+  return {
+    left: Math.max(a.left, b.left),
+    top: Math.max(a.top, b.top),
+    right: Math.min(a.right, b.right),
+    bottom: Math.min(a.bottom, b.bottom),
+  };
+}
+
+/**
  * Return a box that is larger on all sides or, with a negative margin, smaller.
  * @param {Box} box
  * @param {number} margin

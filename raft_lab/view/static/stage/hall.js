@@ -1,6 +1,20 @@
 /** The hall of a shop with two servers and without Raft: a server on each side, and the customers around their seat. */
 
-import { ALARM, CARD, INK, LINE, PEN, placedPart, roundedPath, shapePart, SOFT, strokePart, WIRE } from "../art/pen.js";
+import {
+  ALARM,
+  CARD,
+  EDGE,
+  INK,
+  LINE,
+  PAPER,
+  PEN,
+  placedPart,
+  roundedPath,
+  shapePart,
+  SOFT,
+  strokePart,
+  WIRE,
+} from "../art/pen.js";
 import { PERSON_HEIGHT } from "../art/people.js";
 import { seatPart } from "../art/props.js";
 import { BOLD, textPart } from "../art/text.js";
@@ -8,22 +22,46 @@ import { markup } from "../common/dom.js";
 import { clamp } from "../common/numbers.js";
 import { boxAround } from "./geometry.js";
 import { FULL_CARD } from "./seating.js";
-import { byRank, standsInStrips } from "./stands.js";
+import { byRank, standsBelow } from "./stands.js";
 
 /**
  * The measures of the hall, from wide to narrow. `inset` is the distance of a card's middle from the side, and `apart` that
  * of a customer from the middle of the stage.
  */
 const SIZES = [
-  { from: 1020, height: 380, cardScale: 1.35, inset: 135, cardY: 146, scale: 1.42, apart: 208, stampY: 120 },
-  { from: 810, height: 380, cardScale: 1.1, inset: 92, cardY: 132, scale: 1.1, apart: 156, stampY: 150 },
-  { from: 0, height: 462, cardScale: 1, inset: 80, cardY: 124, scale: 0.96, apart: 128, stampY: 262 },
+  {
+    from: 1020,
+    height: 380,
+    cardScale: 1.35,
+    inset: 135,
+    cardY: 146,
+    scale: 1.42,
+    apart: 208,
+    stampY: 120,
+    seatScale: 1.5,
+  },
+  {
+    from: 810,
+    height: 380,
+    cardScale: 1.1,
+    inset: 92,
+    cardY: 132,
+    scale: 1.1,
+    apart: 156,
+    stampY: 150,
+    seatScale: 1.15,
+  },
+  { from: 0, height: 462, cardScale: 1, inset: 80, cardY: 124, scale: 0.96, apart: 128, stampY: 262, seatScale: 0.9 },
 ];
 const GROUND_HEIGHT = 32;
 const THOUGHT = { width: 156, height: 50 };
 const SEATS_ON_EACH_SIDE = 3;
 const SEAT_PITCH = 68;
-const MOST_OTHER_CLIENTS = 3;
+/** On a very wide stage, the cards and the row of seats stay this near to the middle. */
+const FURTHEST_CARD = 415;
+const FURTHEST_ROW = 347;
+/** The room that a row of seats needs at the side. */
+const ROW_WIDTH = 203;
 
 /** @param {number} width */
 export function hallSizeFor(width) {
@@ -36,7 +74,7 @@ export function hallSizeFor(width) {
  */
 export function hallPlan({ width, ids }) {
   const { height, cardScale, inset, cardY } = hallSizeFor(width);
-  const x = Math.max(inset, width / 2 - 415);
+  const x = Math.max(inset, width / 2 - FURTHEST_CARD);
   return {
     kind: "hall",
     height,
@@ -56,8 +94,11 @@ export function standsInHall(visitors, { width, height, seats }) {
   const { scale, apart } = hallSizeFor(width);
   const [leftServer, rightServer] = seats.keys();
   const pair = byRank(visitors.filter((one) => one.is_customer).slice(0, 2));
-  const isCrossed = pair[0]?.server === rightServer && pair[1]?.server !== rightServer ||
-    pair[1]?.server === leftServer && pair[0].server === rightServer;
+  /** Return -1 for a customer of the left server, 1 for one of the right server, and otherwise 0. */
+  const wishOf = (/** @type {Visitor | undefined} */ visitor) => {
+    return Number(visitor?.server === rightServer) - Number(visitor?.server === leftServer);
+  };
+  const isCrossed = wishOf(pair[0]) > wishOf(pair[1]);
   const stands = pair.map((visitor, index) => {
     const facing = (index === 0) !== isCrossed ? 1 : -1;
     const feet = { x: width / 2 - facing * apart, y: height - GROUND_HEIGHT + 6 };
@@ -66,39 +107,39 @@ export function standsInHall(visitors, { width, height, seats }) {
     const nameX = clamp(feet.x, room / 2 + 6, width - room / 2 - 6);
     /** @type {Stand["nameAt"]} */
     const nameAt = { x: nameX, y: height - 6, room, anchor: "middle" };
-    return { visitor, box, feet, scale, facing, nameAt, hasNoArrow: true };
+    const isBesideServer = wishOf(visitor) === -facing;
+    return { visitor, box, feet, scale, facing, nameAt, hasNoArrow: true, isBesideServer };
   });
-  const others = byRank(visitors.filter((one) => !pair.includes(one)).slice(0, MOST_OTHER_CLIENTS));
-  return [...stands, ...standsInStrips(others, width, height + 4).map((stand) => ({ ...stand, hasNoArrow: true }))];
+  return [...stands, ...standsBelow(visitors.filter((one) => !pair.includes(one)), width, height + 4)];
 }
 
 /**
- * Describe the ground and the seats. The one that the customers want is in the middle.
+ * Describe the ground and the seats. The one that the customers want is in the middle. A seat is dark if one of
+ * the customers has a ticket for it.
  * @param {Frame} frame
  * @param {Layout} layout
  */
-export function hallPart({ shop, disaster }, { width, height }) {
-  const { scale, from } = hallSizeFor(width);
+export function hallPart({ shop, disaster, clients = {} }, { width, height }) {
+  const { seatScale, from } = hallSizeFor(width);
   const wanted = disaster?.seat || shop?.wanted || "";
   const groundY = height - GROUND_HEIGHT;
   const ground = disaster ? "var(--rl-alarm-ground)" : "var(--rl-floor)";
-  const colours = disaster?.seat
-    ? { cloth: ALARM, outline: PEN, ink: "var(--rl-on-alarm)" }
-    : { cloth: ground, outline: "var(--rl-edge)", ink: INK };
-  const neighbours = from >= SIZES[0].from ? neighboursOf(wanted, width) : [];
+  /** @param {string} seat */
+  const coloursOf = (seat) => {
+    if (seat === disaster?.seat) return { cloth: ALARM, outline: PEN, ink: "var(--rl-on-alarm)" };
+    const isSold = Object.values(clients).some(({ tickets }) => tickets.includes(seat));
+    if (isSold) return { cloth: SOFT, outline: PEN, ink: PAPER };
+    return seat === wanted ? { cloth: ground, outline: EDGE, ink: INK } : { cloth: ground, outline: WIRE, ink: SOFT };
+  };
+  const row = from >= SIZES[0].from ? neighboursOf(wanted, width) : [];
+  const neighbours = row.map(({ seat, x }) =>
+    placedPart({ x, y: groundY + 4, scale: 0.82 }, seatPart(seat, coloursOf(seat)))
+  );
+  const middle = { x: width / 2, y: groundY + 8, scale: seatScale };
   return markup`
     ${shapePart(`M0 ${groundY}h${width}v${GROUND_HEIGHT}H0z`, ground, "none")}
-    <g aria-hidden="true">
-      ${
-    neighbours.map(({ seat, x }) =>
-      placedPart({ x, y: groundY + 4, scale: 0.82 }, seatPart(seat, { cloth: ground, outline: WIRE, ink: SOFT }))
-    )
-  }
-    </g>
-    ${
-    wanted &&
-    placedPart({ x: width / 2, y: groundY + 8, scale: scale * 1.05 - (scale < 1 ? 0.1 : 0) }, seatPart(wanted, colours))
-  }`;
+    <g aria-hidden="true">${neighbours}</g>
+    ${wanted && placedPart(middle, seatPart(wanted, coloursOf(wanted)))}`;
 }
 
 /**
@@ -131,7 +172,7 @@ export function thoughtsPart(frame, { seats, card }, space) {
  */
 function neighboursOf(wanted, width) {
   if (!/^\d{1,3}$/.test(wanted)) return [];
-  const innermost = Math.min(width / 2 - 203, 347);
+  const innermost = Math.min(width / 2 - ROW_WIDTH, FURTHEST_ROW);
   const neighbours = [];
   for (let step = 1; step <= SEATS_ON_EACH_SIDE; step += 1) {
     for (const side of [-1, 1]) {

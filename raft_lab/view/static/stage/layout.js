@@ -5,13 +5,12 @@
  * The stage is never scaled, so that all text keeps its size. In a narrow lab, its parts are rearranged instead.
  */
 
-import { isJoint } from "../run/cluster.js";
 import { cableBetween } from "./cable.js";
 import { unionOf } from "./geometry.js";
 import { groupsPlan } from "./groups.js";
 import { hallPlan } from "./hall.js";
-import { cardBoxes, Routes } from "./routes.js";
-import { cardSizeFor, NOTES_HEIGHT, seatingOrder, seatsOnFloor } from "./seating.js";
+import { cardAndHat, Routes } from "./routes.js";
+import { cardSizeFor, NARROWEST_RING, NOTES_HEIGHT, seatingOrder, seatsOnFloor } from "./seating.js";
 import { TOP_STRIP_HEIGHT, WING_WIDTH } from "./stands.js";
 import { partitionOf, Tear } from "./tear.js";
 
@@ -29,11 +28,13 @@ const ROLES_WITHOUT_RAFT = ["primary", "backup", "copy"];
 export function situationOf(frame, width, needsRoomForClients) {
   const ids = Object.keys(frame.servers);
   const isWithoutRaft = Object.values(frame.servers).every(({ role }) => ROLES_WITHOUT_RAFT.includes(role));
+  const { old, voters } = frame.quorum;
+  const hasTwoGroups = [old, voters].every((group) => group.some((id) => ids.includes(id)));
   return {
     width,
     ids,
     partition: partitionOf(frame),
-    joint: isJoint(frame.quorum) ? frame.quorum : undefined,
+    joint: hasTwoGroups ? frame.quorum : undefined,
     isHall: ids.length === 2 && isWithoutRaft && frame.shop !== undefined,
     needsRoomForClients,
   };
@@ -62,7 +63,7 @@ export function layoutOf(situation) {
  * @param {CardSize} card
  */
 function boxWithNotes(seat, card) {
-  const box = unionOf(cardBoxes(seat, card));
+  const box = unionOf(cardAndHat(seat, card));
   return { ...box, bottom: box.bottom + NOTES_HEIGHT };
 }
 
@@ -106,7 +107,7 @@ function floorPlan({ width, ids, partition, needsRoomForClients }) {
  * @param {number} serverCount
  */
 function floorWidthsFor(serverCount) {
-  if (serverCount <= 3) return { narrowest: 440, widest: 640 };
+  if (serverCount <= 3) return { narrowest: NARROWEST_RING, widest: 640 };
   if (serverCount <= 5) return { narrowest: 484, widest: 640 };
   if (serverCount === 6) return { narrowest: 660, widest: 760 };
   if (serverCount <= 16) return { narrowest: 790, widest: 900 };

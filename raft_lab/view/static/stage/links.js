@@ -70,13 +70,15 @@ export function linksPart(links, frame, layout, space) {
     const { a, b, isLeaders, cut, latency } = link;
     const route = layout.routes.between(a, b);
     const isAtTear = layout.tear?.separates(a, b) ?? false;
-    const isShown = layout.hasCable || isLeaders || (cut ? !isAtTear : latency !== "" && hasFewSlowLinks);
+    const isCutOnItsOwn = cut !== null && !isAtTear;
+    const isNotablySlow = !cut && latency !== "" && hasFewSlowLinks;
+    const isShown = layout.hasCable || isLeaders || isCutOnItsOwn || isNotablySlow;
     const [first, second] = order.indexOf(a) < order.indexOf(b) ? [a, b] : [b, a];
-    const label = [`link ${first}–${second}`, cutWords(link), latency && `latency ${latency}`].filter(Boolean).join(
-      ", ",
-    );
+    const key = linkKey(first, second);
+    const phrases = [`link ${first}–${second}`, cutWords(link), latency && `latency ${latency}`];
+    const label = phrases.filter(Boolean).join(", ");
     return markup`
-      <g class="rl-link" tabindex="-1" role="button" aria-haspopup="menu" aria-label=${label}
+      <g key=${key} class="rl-link" tabindex="-1" role="button" aria-haspopup="menu" aria-label=${label}
         data-link="${first}-${second}" data-a=${first} data-b=${second} data-cut=${cutDirection(frame, first, second)}
         data-slow=${latency !== ""} data-shown=${isShown}>
         <path class="rl-link-hit" d=${pathThrough(route.points)} />
@@ -117,8 +119,8 @@ function placeOfCut({ routes, tear, hasCable }, src, dst) {
  */
 function wirePart({ a, b, cut, latency }, layout) {
   const route = layout.routes.between(a, b);
-  if (cut === "there") return oneWayPart(layout.routes.between(b, a));
-  if (cut === "back") return oneWayPart(route);
+  if (cut === "there") return oneWayPart(layout.routes.between(b, a), placeOfCut(layout, a, b));
+  if (cut === "back") return oneWayPart(route, placeOfCut(layout, b, a));
   if (layout.hasCable) return cablePart(route, cut === "both");
   if (!cut) {
     return markup`
@@ -133,16 +135,17 @@ function wirePart({ a, b, cut, latency }, layout) {
 /**
  * Describe a link that works in one direction: an arrow, and beside it the way back, which ends in a cross.
  * @param {Way} route in the direction that works
+ * @param {number} reach how much of the way back is intact
  */
-function oneWayPart(route) {
-  const tip = pointOn(route, 0.72);
-  const turn = headingOf(pointOn(route, 0.68), tip);
+function oneWayPart(route, reach) {
+  const tip = pointOn(route, 0.86);
+  const turn = headingOf(pointOn(route, 0.82), tip);
   const angle = (turn + 90) * Math.PI / 180;
   const aside = { x: LANE_DISTANCE * Math.cos(angle), y: LANE_DISTANCE * Math.sin(angle) };
   return markup`
     ${strokePart(pathThrough(route.points), WIRE, WIRE_WIDTH)}
     ${placedPart({ ...tip, turn, scale: 1.2 }, strokePart(ARROW_TIP, INK, 2))}
-    ${placedPart(aside, deadEndPart(stretchOf(route, 1, 0.45)))}`;
+    ${placedPart(aside, deadEndPart(stretchOf(route, 1, 1 - reach)))}`;
 }
 
 /** @param {Point[]} points */

@@ -8,7 +8,7 @@ import { centreOf } from "./geometry.js";
 
 const ORDER_MS = 300;
 const SOCKET_MS = 150;
-const COMMIT_MS = 150;
+const COMMIT_MS = 100;
 const TICKET_MS = 400;
 const AWNING_MS = 300;
 const TEAR_MS = 400;
@@ -33,6 +33,9 @@ export class Before {
     this.layout = layout;
     this.filledSockets = new Set([...picture.querySelectorAll('.rl-socket[data-counts="true"]')].map(socketKey));
     this.slips = new Map(serversIn(picture).map(([id, card]) => [id, slipStateIn(card)]));
+    this.awnings = new Map(
+      serversIn(picture).map(([id, card]) => [id, card.querySelector(".rl-awning")?.cloneNode(true)]),
+    );
     this.faces = new Map(
       [...picture.querySelectorAll(".rl-client")].map((client) => {
         return [client.getAttribute("data-client"), client.querySelector(".rl-figure [data-face]")?.cloneNode(true)];
@@ -53,7 +56,9 @@ export function animateStep(picture, was, moment, layout) {
   if (!before) return;
   for (const [id, card] of serversIn(picture)) animateCard(picture, card, id, was, moment);
   for (const socket of picture.querySelectorAll('.rl-socket[data-counts="true"]')) {
-    if (!was.filledSockets.has(socketKey(socket))) play(socket, [{ transform: "scale(0.3)", opacity: 0 }], SOCKET_MS);
+    if (was.filledSockets.has(socketKey(socket))) continue;
+    play(socket, [{ transform: "scale(0.3)", opacity: 0 }], SOCKET_MS);
+    play(socket.closest(".rl-count")?.querySelector("text"), [{ transform: "translateY(6px)", opacity: 0 }], SOCKET_MS);
   }
   for (const name of Object.keys(frame.clients ?? {})) animateTicket(picture, name, was, moment);
   if (layout && was.layout && layout !== was.layout) animateFloor(picture, was.layout, layout);
@@ -88,7 +93,8 @@ function slipStateIn(card) {
 }
 
 /**
- * Return the transform that moves an element to the middle of another.
+ * Return the transform that moves an element to the middle of another. This reads the layout, so it is only for the rare
+ * steps with an order or a ticket.
  * @param {Element} element
  * @param {Element} target
  */
@@ -107,7 +113,7 @@ function figureOf(picture, name) {
 }
 
 /**
- * Let a new slip arrive, a tick appear, and a new leader's awning unroll.
+ * Let a new slip arrive, a tick appear, and an awning unroll or roll up.
  * @param {SVGSVGElement} picture
  * @param {Element} card
  * @param {string} id
@@ -126,11 +132,30 @@ function animateCard(picture, card, id, was, { step, frame, before }) {
     play(slip, [{ transform: giver ? `${shiftTo(slip, giver)} scale(0.6)` : "scale(0.6)", opacity: 0.3 }], ORDER_MS);
   } else if (now.isCommitted && !old?.isCommitted) {
     play(card.querySelector(".rl-slip-sign"), [{ transform: "scale(2.2)", opacity: 0 }], COMMIT_MS);
+    play(slip?.firstElementChild, [{ strokeDasharray: "4 4" }, { strokeDasharray: "8 0" }], COMMIT_MS);
   }
   if (frame.servers[id].role !== before?.servers[id]?.role) {
     play(card.querySelector(".rl-awning"), [{ transform: "scaleY(0)" }], AWNING_MS);
     play(card.querySelector(".rl-crown"), [{ transform: "translateY(-14px)", opacity: 0 }], AWNING_MS);
+    const oldAwning = /** @type {Element | undefined} */ (was.awnings.get(id));
+    if (oldAwning && !frame.servers[id].crashed) {
+      const rollingUp = [{ transform: "scaleY(1)" }, { transform: "scaleY(0)" }];
+      showInPassing(oldAwning, card.querySelector(".rl-hat"), rollingUp, AWNING_MS);
+    }
   }
+}
+
+/**
+ * Show a copy of something that the step has taken away, for the time of one animation.
+ * @param {Element} copy
+ * @param {Element | null | undefined} parent
+ * @param {Keyframe[]} keyframes
+ * @param {number} durationMs
+ */
+function showInPassing(copy, parent, keyframes, durationMs) {
+  copy.classList.add("rl-passing");
+  parent?.append(copy);
+  play(copy, keyframes, durationMs)?.addEventListener("finish", () => copy.remove());
 }
 
 /**
@@ -149,7 +174,7 @@ function animateTicket(picture, name, was, { frame, before }) {
   if (!ticket) return;
   const start = card ? `${shiftTo(ticket, card)} scale(0.4)` : "scale(0.4)";
   play(ticket, [{ transform: start, opacity: 0 }, { opacity: 1, offset: 0.2 }], TICKET_MS, COMMIT_MS);
-
+  play(figure?.querySelector(".rl-client-words"), [{ opacity: 0 }], SOCKET_MS, COMMIT_MS + TICKET_MS);
   holdFace(picture, name, was, COMMIT_MS + TICKET_MS);
 }
 
@@ -163,9 +188,8 @@ function animateTicket(picture, name, was, { frame, before }) {
 function holdFace(picture, name, was, durationMs) {
   const oldFace = /** @type {Element | undefined} */ (was.faces.get(name));
   if (!oldFace || oldFace.isConnected) return;
-  oldFace.classList.add("rl-passing");
-  figureOf(picture, name)?.querySelector("[data-face]")?.after(oldFace);
-  play(oldFace, [{ opacity: 1 }], durationMs)?.addEventListener("finish", () => oldFace.remove());
+  const head = figureOf(picture, name)?.querySelector("[data-face]")?.parentElement;
+  showInPassing(oldFace, head, [{ opacity: 1 }], durationMs);
 }
 
 /**

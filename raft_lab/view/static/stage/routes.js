@@ -19,7 +19,7 @@ const SEARCH_STEP = 0.01;
  * @param {Point} seat
  * @param {CardSize} card
  */
-export function cardBoxes(seat, { width, height, scale }) {
+export function cardAndHat(seat, { width, height, scale }) {
   const hat = { x: seat.x, y: seat.y - (height + HAT_HEIGHT) / 2 * scale };
   return [boxAround(seat, width * scale, height * scale), boxAround(hat, Math.min(width, 96) * scale, 24 * scale)];
 }
@@ -68,7 +68,7 @@ export class Routes {
   constructor(seats, card, floor) {
     this.seats = seats;
     this.floor = floor;
-    this.boxes = new Map([...seats].map(([id, seat]) => [id, cardBoxes(seat, card)]));
+    this.boxes = new Map([...seats].map(([id, seat]) => [id, cardAndHat(seat, card)]));
   }
 
   /**

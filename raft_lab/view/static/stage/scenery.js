@@ -10,7 +10,8 @@ import { scissorsPart } from "./cable.js";
 import { boxesOfStand, clientPart } from "./clients.js";
 import { burstsPart, placeStamp, stampPart } from "./disaster.js";
 import { floorPart, seamPart, tearLabelPart, tearPart } from "./floor.js";
-import { groupCounts, groupGroundPart, outlinesPart } from "./groups.js";
+import { groupCounts } from "./group_counts.js";
+import { groupGroundPart, outlinesPart } from "./groups.js";
 import { hallPart, standsInHall, thoughtsPart } from "./hall.js";
 import { crossBoxes, linksOf, linksPart } from "./links.js";
 import { Space } from "./space.js";
@@ -90,15 +91,14 @@ export function sceneryOfClients(moment, width) {
   const space = new Space({ left: 0, top: 0, right: width, bottom: HEIGHT_OF_CLIENTS }, stands.flatMap(boxesOfStand));
   const stamp = frame.disaster && placeStamp(frame.disaster, undefined, space);
   const bottom = Math.max(stands.length ? HEIGHT_OF_CLIENTS : 0, stamp ? stamp.y + stamp.height : 0);
+  const stamped = frame.disaster && stamp && stampPart(frame.disaster, stamp, width);
   const moreClients = moreClientsPart(frame, stands, width, bottom);
   return {
     ground: stamp && burstsPart(stamp, stands, undefined),
     links: null,
     middle: null,
     clients: stands.map((stand) => clientPart(stand, frame, new Map())),
-    front: markup`<g>${moreClients.part}</g><g>${
-      frame.disaster && stamp && stampPart(frame.disaster, stamp, width)
-    }</g>`,
+    front: markup`<g>${moreClients.part}</g><g>${stamped}</g>`,
     space,
     height: moreClients.bottom,
   };

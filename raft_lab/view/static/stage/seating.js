@@ -3,6 +3,7 @@
 import { AWNING_HAT_HEIGHT, HAT_HEIGHT } from "../art/hats.js";
 import { interpolate, wrappingAt } from "../common/numbers.js";
 import { intersect, spread } from "./geometry.js";
+import { groupNumber } from "./tear.js";
 
 /** @type {CardSize} */
 export const FULL_CARD = { width: 124, height: 78, hatHeight: AWNING_HAT_HEIGHT, scale: 1, isSmall: false };
@@ -30,9 +31,11 @@ const RINGS = {
   6: [[0, 0.52], [0.29, 0], [0.71, 0], [1, 0.52], [0.71, 1], [0.29, 1]],
   7: [[0, 0.52], [0.23, 0], [0.5, 0], [0.77, 0], [1, 0.52], [0.7, 1], [0.3, 1]],
 };
+/** On a narrower floor, cards move closer to its edges. */
+const ROOMY_FLOOR = 560;
 /** The room above two cards for their cable. */
 const CABLE_ROOM = 40;
-const NARROWEST_RING = 440;
+export const NARROWEST_RING = 440;
 
 /** @param {number} serverCount */
 export function cardSizeFor(serverCount) {
@@ -87,7 +90,7 @@ export function seatsOnFloor(count, width) {
  * @param {string[][]} groups
  */
 export function seatingOrder(ids, groups) {
-  const groupOf = (/** @type {string} */ id) => groups.findIndex((group) => group.includes(id));
+  const groupOf = (/** @type {string} */ id) => groupNumber(groups, id);
   const borders = ids.filter((id, index) => groupOf(id) !== groupOf(wrappingAt(ids, index + 1)));
   return borders.length <= groups.length ? ids : ids.toSorted((a, b) => groupOf(a) - groupOf(b));
 }
@@ -100,7 +103,7 @@ export function seatingOrder(ids, groups) {
  */
 function rangeOfSeats(card, width, height) {
   const { right, top, bottom } = footprintOf({ x: 0, y: 0 }, card);
-  const side = right + (width < 560 ? 8 : AISLE);
+  const side = right + (width < ROOMY_FLOOR ? 8 : AISLE);
   return { left: side, right: width - side, top: -top + (card.isSmall ? 10 : -8), bottom: height - bottom - 2 };
 }
 

@@ -7,7 +7,7 @@ import { create, fill, followWidth, make, makeSvg, setAttribute, setData, unique
 import { consume, verticalDirection } from "../common/keyboard.js";
 import { clamp, interpolate, wrappingAt } from "../common/numbers.js";
 import { prefersReducedMotion } from "../common/theme.js";
-import { ballotsAt } from "../run/ballots.js";
+import { refusersAt } from "../run/ballots.js";
 import { finishAnimations } from "./animations.js";
 import { Cards } from "./cards.js";
 import { Flight } from "./flight.js";
@@ -28,8 +28,8 @@ const MOST_LAYOUTS_KEPT = 16;
  * @returns {Moment}
  */
 export function momentOf(tape, stepId) {
-  const ballots = ballotsAt(tape, stepId);
-  return { step: tape.step(stepId), frame: tape.frame(stepId), before: tape.frameBefore(stepId), ballots };
+  const refusers = refusersAt(tape, stepId);
+  return { step: tape.step(stepId), frame: tape.frame(stepId), before: tape.frameBefore(stepId), refusers };
 }
 
 export class Stage {
@@ -86,6 +86,7 @@ export class Stage {
     cancelAnimationFrame(this.#animationFrame);
     this.finish();
     const was = animate && !prefersReducedMotion() ? new Before(this.picture, this.#layout) : undefined;
+    const hadFocus = this.picture.matches(":focus-within");
     this.#moment = moment;
     this.#timeUs = frame.time_us;
     this.#width ||= this.#measuredWidth();
@@ -109,6 +110,7 @@ export class Stage {
       loud: frame.disaster !== undefined,
       focused: Boolean(moment.focus?.server),
     });
+    if (hadFocus && !this.picture.matches(":focus-within")) this.#focusNearby(step.actor);
     if (was) animateStep(this.picture, was, moment, layout);
   }
 
@@ -240,6 +242,15 @@ export class Stage {
   // Clicks and keys
 
   /**
+   * Give the focus to a server, after the element that had it has gone. Otherwise, the lab's keys would stop working.
+   * @param {string} id
+   */
+  #focusNearby(id) {
+    const stops = this.#clickableElements();
+    (stops.find((element) => element.dataset.server === id) ?? stops[0])?.focus({ preventScroll: true });
+  }
+
+  /**
    * Report a click on whatever can be clicked around an element.
    * @param {Element} clicked
    */
@@ -250,13 +261,14 @@ export class Stage {
   }
 
   /**
-   * Move the focus with the arrow keys: from one thing that can be clicked to the next. Enter is like a click.
+   * Move the focus with the arrow keys: from one thing that can be clicked to the next. Enter and Space are like a
+   * click. After a click with the mouse, Space still plays the run.
    * @param {KeyboardEvent} event
    */
   #onKey(event) {
     const target = /** @type {SVGElement} */ (event.target);
     const direction = verticalDirection(event);
-    if (event.key === "Enter") {
+    if (event.key === "Enter" || (event.key === " " && target.matches(":focus-visible"))) {
       consume(event);
       this.#activate(target);
     } else if (direction) {
@@ -270,7 +282,8 @@ export class Stage {
   #clickableElements() {
     const selectors = [".rl-server", ".rl-client", ".rl-scissors"];
     if (this.#isNetworkClickable) selectors.push("[data-message]", ".rl-link");
-    return /** @type {SVGElement[]} */ (selectors.flatMap((selector) => [...this.picture.querySelectorAll(selector)]));
+    const elements = selectors.flatMap((selector) => [...this.picture.querySelectorAll(selector)]);
+    return /** @type {SVGElement[]} */ (elements.filter((element) => element.getClientRects().length > 0));
   }
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { PERSON_HEIGHT } from "../art/people.js";
+import { clamp } from "../common/numbers.js";
 import { bubbleHeight } from "./counts.js";
 import { centreOf, spread } from "./geometry.js";
 
@@ -13,13 +14,15 @@ export const TOP_STRIP_HEIGHT = 128;
 const STRIP_HEIGHT = 112;
 export const TERMINAL_HEIGHT = 86;
 export const NAME_HEIGHT = 24;
-const BUBBLE_WIDTH = 204;
+export const BUBBLE_WIDTH = 204;
 const NARROWEST_STRIP = 400;
 /** Beyond a few clients, only those are drawn who wait or were harmed. */
 const FEW_IN_WING = 2;
 const FEW_IN_STRIPS = 2;
 const MOST_IN_WING = 3;
 const MOST_IN_STRIPS = 4;
+const MOST_BELOW = 3;
+const WIDEST_STRIP = 440;
 const GAP = 10;
 const TAIL_LENGTH = 12;
 /** How much of a strip is for the client, and not for its count. */
@@ -94,15 +97,27 @@ export function standsAroundFloor(visitors, layout) {
 }
 
 /**
+ * Place the clients for whom a picture has no other room below it.
+ * @param {Visitor[]} visitors the most important first
+ * @param {number} width of the stage
+ * @param {number} top
+ * @returns {Stand[]}
+ */
+export function standsBelow(visitors, width, top) {
+  const shown = byRank(worthShowing(visitors, 1, MOST_BELOW));
+  return standsInStrips(shown, width, top).map((stand) => ({ ...stand, hasNoArrow: true }));
+}
+
+/**
  * Place clients in rows, each beside its count.
  * @param {Visitor[]} visitors
  * @param {number} width of the stage
  * @param {number} top
  * @returns {Stand[]}
  */
-export function standsInStrips(visitors, width, top) {
+function standsInStrips(visitors, width, top) {
   const columns = Math.floor(width / NARROWEST_STRIP) || 1;
-  const columnWidth = Math.min(width / columns, 440);
+  const columnWidth = Math.min(width / columns, WIDEST_STRIP);
   const stands = [];
   let rowTop = top;
   for (let first = 0; first < visitors.length; first += columns) {
@@ -139,10 +154,11 @@ export function standsAlone(visitors, width, height) {
     if (!visitor.is_customer) stand.box = { ...box, top: feet.y - TERMINAL_HEIGHT - 60, bottom: feet.y - 60 };
     const copies = visitor === counted ? countOf(visitor) : undefined;
     if (!copies) return stand;
-    const bubbleWidth = width - 24;
+    const bubbleWidth = Math.min(WIDEST_STRIP, width - 24);
+    const bubbleX = clamp(x - bubbleWidth / 2, 12, width - 12 - bubbleWidth);
     const y = Math.max(6, box.top - TAIL_LENGTH - 6 - bubbleHeight(copies, bubbleWidth, true));
-    const tail = { x: x - 12, y: bubbleHeight(copies, bubbleWidth, true), turn: 90 };
-    return { ...stand, bubble: { x: 12, y, copies, term: visitor.term, width: bubbleWidth, isLarge: true, tail } };
+    const tail = { x: x - bubbleX, y: bubbleHeight(copies, bubbleWidth, true), turn: 90 };
+    return { ...stand, bubble: { x: bubbleX, y, copies, term: visitor.term, width: bubbleWidth, isLarge: true, tail } };
   });
 }
 

@@ -49,6 +49,15 @@ function connectedServers(frame, first, ids) {
   return connected;
 }
 
+/**
+ * Return the number of a server's group.
+ * @param {string[][]} groups
+ * @param {string} id
+ */
+export function groupNumber(groups, id) {
+  return groups.findIndex((group) => group.includes(id));
+}
+
 export class Tear {
   /** Points along its middle, a few pixels apart. */
   #middlePoints;
@@ -103,7 +112,7 @@ export class Tear {
 
   /** @param {string} id */
   #groupOf(id) {
-    return this.groups.findIndex((group) => group.includes(id));
+    return groupNumber(this.groups, id);
   }
 
   /**

@@ -4,15 +4,29 @@
  */
 
 import { ACCENT, EDGE, INK, PAPER, placedPart, roundedPath, shapePart, SOFT, strokePart } from "../art/pen.js";
-import { ARROW_TIP, CROWN } from "../art/signs.js";
+import { ARROW_TIP, CROWN, ORIGIN } from "../art/signs.js";
 import { tornSlipPart } from "../art/slips.js";
 import { MEDIUM, textPart, textWidth } from "../art/text.js";
 import { markup } from "../common/dom.js";
-import { boxAround, grown, headingOf, pathThrough, rectangleOf, spread, unionOf } from "./geometry.js";
+import {
+  boxAround,
+  distance,
+  grown,
+  headingOf,
+  overlapOf,
+  pathThrough,
+  rectangleOf,
+  spread,
+  unionOf,
+} from "./geometry.js";
 import { pointOn, stretchOf } from "./routes.js";
 
 const TORN_SLIP = { width: 138, height: 62 };
 const FRAME_MARGIN = 9;
+/** How far from their usual places a torn slip and a crown may lie, and how far if they are to be in the frame. */
+const SLIP_REACH = 180;
+const CROWN_REACH = 64;
+const FRAME_REACH = 32;
 const CROWN_SIZE = { width: 34, height: 30 };
 const FALLEN_CROWN = markup`
   ${placedPart({ x: -3, y: 3, scale: 1.1, turn: -34 }, shapePart(CROWN, "none", EDGE))}
@@ -27,31 +41,30 @@ const FALLEN_CROWN = markup`
  * @returns {{under: Content[], over: Content[]}} what goes under the cards, and what goes over them
  */
 export function tracesOf(moment, layout, cardBoxes, space) {
-  const { step, frame, before, focus } = moment;
-  const seat = layout.seats.get(step.actor);
-  const [was, is] = [before?.servers[step.actor], frame.servers[step.actor]];
-  const canHaveTraces = seat && was && is && !was.crashed && !is.crashed;
-
-  const erased = canHaveTraces && step.verb === "deliver" ? erasedEntry(was, is) : undefined;
-  const below = seat && { x: seat.x, y: seat.y + layout.card.height / 2 + TORN_SLIP.height / 2 + 6 };
-  const slipAt = erased && below && space.takeNearest(TORN_SLIP, below, 180);
-  const hasSteppedDown = canHaveTraces && was.role === "leader" && is.role !== "leader";
-  const beside = seat && { x: seat.x - layout.card.width / 2 - 6, y: seat.y - layout.card.height / 2 - 20 };
-  const crownAt = hasSteppedDown && beside && space.takeNearest(CROWN_SIZE, beside, 24);
+  const { step, before, focus } = moment;
+  const seat = layout.seats.get(step.actor) ?? ORIGIN;
+  const { width, height } = layout.card;
+  const erased = erasedEntry(moment);
+  const belowCard = { x: seat.x, y: seat.y + (height + TORN_SLIP.height) / 2 + 6 };
+  const slipAt = erased && space.takeNearest(TORN_SLIP, belowCard, SLIP_REACH);
+  const besideHat = { x: seat.x - width / 2 - 6, y: seat.y - height / 2 - 20 };
+  const crownAt = hasSteppedDown(moment) ? space.takeNearest(CROWN_SIZE, besideHat, CROWN_REACH) : undefined;
 
   const framed = [...(cardBoxes.get(focus?.server ?? "") ?? [])];
-  if (framed.length && focus?.server === step.actor) {
-    if (slipAt && seat && Math.abs(slipAt.x - seat.x) < 40) {
-      framed.push(boxAround(slipAt, TORN_SLIP.width, TORN_SLIP.height));
-    }
-    if (crownAt) framed.push(boxAround(crownAt, CROWN_SIZE.width, CROWN_SIZE.height));
+  const isActorFramed = focus?.server === step.actor;
+  const isNearby = (/** @type {Point} */ place, /** @type {Point} */ wanted) => distance(place, wanted) <= FRAME_REACH;
+  if (isActorFramed && slipAt && isNearby(slipAt, belowCard)) {
+    framed.push(boxAround(slipAt, TORN_SLIP.width, TORN_SLIP.height));
   }
-  if (framed.length) space.painted.push(grown(unionOf(framed), FRAME_MARGIN + 2));
+  if (isActorFramed && crownAt && isNearby(crownAt, besideHat)) {
+    framed.push(boxAround(crownAt, CROWN_SIZE.width, CROWN_SIZE.height));
+  }
+
   const message = step.verb === "deliver" ? before?.messages[step.message] : undefined;
-  const needsArrow = message && (erased || hasSteppedDown || focus?.server === step.actor);
+  const needsArrow = message && (erased || hasSteppedDown(moment) || isActorFramed);
   return {
     under: markup`
-      ${framed.length > 0 && framePart(unionOf(framed))}
+      ${framed.length > 0 && framePart(unionOf(framed), space)}
       ${needsArrow && arrivalPart(message, layout, space, erased ? "“Copy my log.”" : "")}`,
     over: markup`
       ${erased && slipAt && placedPart(slipAt, tornSlipPart(erased))}
@@ -60,25 +73,41 @@ export function tracesOf(moment, layout, cardBoxes, space) {
 }
 
 /**
- * Return an entry that a server had and has not any more, unless a snapshot stands for it. A command comes first.
- * @param {Server} was
- * @param {Server} is
+ * Has the server that acts given up its leadership?
+ * @param {Moment} moment
  */
-function erasedEntry(was, is) {
-  if (was.log === is.log) return undefined;
+function hasSteppedDown({ step, frame, before }) {
+  const [was, is] = [before?.servers[step.actor], frame.servers[step.actor]];
+  return was?.role === "leader" && !was.crashed && is.role !== "leader" && !is.crashed && !is.unknown?.includes("role");
+}
+
+/**
+ * Return an entry that the server that acts has lost because of a message; a command if there is one. An entry under a new
+ * snapshot counts only if its client knows that it is lost.
+ * @param {Moment} moment
+ */
+function erasedEntry({ step, frame, before }) {
+  const [was, is] = [before?.servers[step.actor], frame.servers[step.actor]];
+  if (step.verb !== "deliver" || !was || was.log === is.log) return undefined;
+  const lostClients = Object.values(frame.clients ?? {}).filter(({ state }) => state === "lost");
   const erased = [];
-  for (let index = was.last_index; index >= is.first_index && was.log[index]; index -= 1) {
-    if (is.log[index]?.term === was.log[index].term) break;
-    erased.push(was.log[index]);
+  for (let index = was.last_index; was.log[index] && is.log[index]?.term !== was.log[index].term; index -= 1) {
+    const entry = was.log[index];
+    const isKnownLost = lostClients.some((client) => client.index === index && client.term === entry.term);
+    if (index >= is.first_index || isKnownLost) erased.push(entry);
   }
   return erased.find(({ kind }) => kind === "command") ?? erased[0];
 }
 
-/** @param {Box} box what is inside */
-function framePart(box) {
-  return markup`<g class="rl-focus">${
-    shapePart(roundedPath(rectangleOf(grown(box, FRAME_MARGIN)), 18), PAPER, ACCENT, 2.5)
-  }</g>`;
+/**
+ * @param {Box} content
+ * @param {Space} space
+ */
+function framePart(content, space) {
+  const box = overlapOf(grown(content, FRAME_MARGIN), grown(space.bounds, -2));
+  space.painted.push(box);
+  const outline = roundedPath(rectangleOf(box), 18);
+  return markup`<g class="rl-focus">${shapePart(outline, PAPER, ACCENT, 2.5)}</g>`;
 }
 
 /**
