@@ -40,7 +40,7 @@ def test_a_student_compacts_predicts_and_writes_the_handler(page: Page, jupyter:
 
     lesson.expect_wrong_guess("l3-tail-lab", "They stay", "S3 deletes them")
     lesson.see_it_happen("l3-tail-lab", "They stay")
-    expect(lesson.lab_in("l3-tail-lab").root).to_contain_text("Log Terms")
+    expect(lesson.lab_in("l3-tail-lab").root).to_contain_text("WRONG TERM")
 
     first = lesson.cell("l3-build-answer").locator(".jp-OutputArea-output").first
     expect(first).to_contain_text("Commit Rule is broken")
