@@ -85,7 +85,7 @@ def test_two_leaders_give_one_ticket():
 def test_figure_8_says_why_a_majority_is_not_enough():
     ben = shown(scenarios.figure_8_with_orders())["clients"]["Ben"]
     assert (ben["state"], counts(ben)) == ("at risk", [("", 3, 5)])
-    assert ben["copies"]["why"] == "A leader counts only its own term’s entries."
+    assert ben["copies"]["why"] == "A majority, but not committed. S5 leads without it."
 
 
 def test_an_overwritten_order_is_lost_and_no_disaster():

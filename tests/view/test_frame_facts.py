@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from raft_lab.raft import Command, Entry, Leader, Log, State
+from raft_lab.raft import Command, Entry, Leader, Log
 from raft_lab.raft.state import Accepted, Applied, ReadDone, Rejected
 from raft_lab.sim import Step, World, actions
 from raft_lab.view.lab import frames
@@ -203,11 +203,23 @@ def test_roles_crashes_cuts_and_logs_are_those_of_the_world():
                 assert max(outcomes, default=0) <= server.get("commit_index_before_crash", state.last_applied)
 
 
-def last_running(name: str, step: Step) -> State:
-    """Return a server's state at a step or, if it is crashed, right before the crash."""
-    while name in step.world.crashed:
-        step = step.parent
-    return step.world.servers[name]
+def known_buyers(name: str, step: Step) -> set[str]:
+    """Return the owners of seats in a server's state machine. For a crashed server, add all its earlier ones."""
+    steps = step.path() if name in step.world.crashed else [step]
+    states = [earlier.world.servers[name] for earlier in steps if name in earlier.world.servers]
+    return {owner for state in states for owner in state.machine.data.values()}
+
+
+def shown_as_committed(name: str, step: Step) -> int:
+    """Return a server's commit index or, if it has crashed, the highest one that it ever had for its present log."""
+    if name not in step.world.crashed:
+        return step.world.servers[name].commit_index
+    known, log = 0, None
+    for earlier in step.path():
+        if state := earlier.world.servers.get(name):
+            known = max(min(known, state.log.common_with(log)) if log is not None else 0, state.commit_index)
+            log = state.log
+    return known
 
 
 def test_an_order_that_a_server_calls_sold_is_in_its_state_machine():
@@ -216,7 +228,7 @@ def test_an_order_that_a_server_calls_sold_is_in_its_state_machine():
             for name, server in frame["servers"].items():
                 buyers = {entry["customer"] for entry in server["log"].values() if entry.get("outcome") == "sold"}
                 if step.world.is_shop and "disaster" not in frame:
-                    assert buyers <= set(last_running(name, step).machine.data.values()), step
+                    assert buyers <= known_buyers(name, step), step
 
 
 def test_a_ticket_appears_at_the_very_step_of_its_answer():
@@ -263,7 +275,10 @@ def test_with_logs_there_is_a_disaster_exactly_from_the_first_broken_invariant_o
             assert "violation" in moment.sent["marks"]
 
 
-def fits_state(asked: Asked, state: str, world: World) -> bool:
+def fits_state(asked: Asked, client: dict[str, Any], world: World) -> bool:
+    state = client["state"]
+    if client["words"] == "has given up":
+        return state == "lost" and asked.waits and not asked.is_connected
     if state in ("waiting", "at risk"):
         return asked.waits and (asked.is_connected or state == "at risk")
     if state == "served":
@@ -281,7 +296,7 @@ def test_every_client_is_in_the_state_of_its_request():
         for name, client in moment.clients.items():
             if client["state"] != "idle":
                 candidates = moment.diary.candidates_for(name, client)
-                assert any(fits_state(asked, client["state"], moment.step.world) for asked in candidates), moment.step
+                assert any(fits_state(asked, client, moment.step.world) for asked in candidates), moment.step
                 assert bool(client["answer"]) == (client["state"] in ("served", "refused"))
 
 
@@ -308,7 +323,7 @@ def test_counts_are_the_voters_that_have_the_entry_on_disk():
     for moment in moments():
         world = moment.step.world
         for name, client in moment.clients.items():
-            if not client["index"] or client["state"] == "lost":
+            if not client["index"] or (client["state"] == "lost" and client["words"] != "has given up"):
                 continue
             asked = moment.diary.candidates_for(name, client)[-1]
             voters, supporters = counted(client["copies"])
@@ -351,7 +366,7 @@ def test_reasons_for_waiting_are_true():
             assert why.startswith("Committed") == copies["is_committed"]
             server = world.servers[client["server"]]
             assert len(why) <= 60
-            assert client["state"] in ("waiting", "at risk")
+            assert client["state"] in ("waiting", "at risk") or client["words"] == "has given up"
             assert all(count["have"] >= count["need"] for count in client["copies"]["counts"])
             if "crashed" in why:
                 assert any(step.action == actions.Crash(server.id) for step in moment.step.path())
@@ -362,8 +377,11 @@ def test_reasons_for_waiting_are_true():
                 assert server.commit_index < client["index"]
             elif "stopped leading" in why:
                 assert not server.is_leader or server.current_term > client["term"]
-            elif "own term’s" in why:
-                assert any(state.is_leader and state.current_term > client["term"] for state in world.servers.values())
+            elif "own term’s" in why or "leads without it" in why:
+                leaders = [state for state in world.servers.values() if state.is_leader]
+                newest = max(leaders, key=lambda state: state.current_term)
+                assert newest.current_term > client["term"]
+                assert newest.log.matches(client["index"], client["term"]) == ("own term’s" in why)
 
 
 def test_a_crashed_server_shows_what_it_knew_to_be_committed():
@@ -373,8 +391,7 @@ def test_a_crashed_server_shows_what_it_knew_to_be_committed():
                 continue
             assert ("commit_index_before_crash" in server) == server["crashed"]
             if moment.step.action == actions.Crash(name):
-                known = moment.before["servers"][name]["commit_index"]
-                assert server["commit_index_before_crash"] == min(known, server["last_index"]), moment.step
+                assert server["commit_index_before_crash"] == shown_as_committed(name, moment.step), moment.step
 
 
 def test_a_broken_promise_of_figure_3_is_never_hidden_by_a_lesser_one():

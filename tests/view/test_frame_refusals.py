@@ -4,7 +4,7 @@ import pytest
 
 from raft_lab import ActionRefused, Cluster, PrimaryAndBackup, Shop
 from raft_lab.sim import scenarios
-from raft_lab.view.lab import requests
+from raft_lab.view.lab import frames, requests
 from raft_lab.view.lab.clients import encode_layer
 
 
@@ -53,3 +53,41 @@ def test_the_slip_of_a_ticket_check_says_where_the_customer_is():
 @pytest.mark.parametrize(("seat", "op"), [("014", "buy 14 Ben"), ("Any", "buy any Ben")])
 def test_the_labs_form_spells_seats_as_python_does(seat, op):
     assert requests.action(scenarios.led(3, Shop).now, "order", ["Ben", seat, ""]).op == op
+
+
+def test_a_customer_with_a_ticket_is_not_said_to_get_none():
+    cluster = scenarios.led(1, Shop)
+    cluster.order("Cleo", 15)
+    cluster.order("Ben", 14)
+    cluster.order("Ben", 15)
+    assert words_of(cluster)["Ben"] == "does not get seat 15"
+
+
+def test_a_read_names_the_server_that_is_confirmed():
+    cluster = scenarios.led(3, Shop)
+    cluster.ask("Ben")
+    assert encode_layer(cluster.now)["clients"]["Ben"]["copies"]["about"] == "S1 is confirmed by"
+    cluster.deliver_all()
+    assert encode_layer(cluster.now)["clients"]["Ben"]["copies"]["about"] == "S1 was confirmed by"
+
+
+def test_a_second_crash_does_not_turn_a_sale_into_a_pending_order():
+    log = frames.frame(scenarios.figure_8_with_orders().now)["servers"]["S1"]["log"]
+    assert [entry.get("outcome") for entry in log.values() if "customer" in entry] == ["sold", None]
+
+
+def test_without_a_leader_the_members_are_those_in_the_best_log_of_a_running_server():
+    cluster = scenarios.led(3)
+    cluster.reconfigure(remove={"S3"})
+    cluster.crash("S1")
+    assert frames.frame(cluster.now)["quorum"]["old"] == []
+    cluster.restart("S1")
+    assert frames.frame(cluster.now)["quorum"]["old"] == ["S1", "S2", "S3"]
+
+
+def test_only_the_entry_of_a_ticket_check_has_a_noun():
+    cluster = scenarios.led(1, Shop)
+    cluster.order("Ben")
+    cluster.propose("show 14 Ben")
+    log = frames.frame(cluster.now)["servers"]["S1"]["log"]
+    assert [entry.get("noun") for entry in log.values()] == [None, None, "ticket check"]

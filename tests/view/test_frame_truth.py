@@ -139,6 +139,7 @@ def test_a_client_of_etcd_does_not_wait_after_its_deadline():
     with pytest.raises(Unknown):
         KV(cluster, member="S2").put("x", "1")
     assert shown(cluster)["clients"]["kv"]["words"] == "has given up"
+    assert shown(cluster)["clients"]["kv"]["state"] == "lost"
 
 
 # recorded logs

@@ -17,7 +17,7 @@ from raft_lab.sim import Step, World, scenarios
 from raft_lab.sim.shop.orders import order_of
 from view.random_runs import random_runs
 from view.stage_page import StagePage
-from view.test_frame_facts import last_running
+from view.test_frame_facts import shown_as_committed
 
 WIDTHS = (1100, 390, 758, 850, 700, 980, 560, 358)
 
@@ -82,7 +82,7 @@ def check_servers(drawn: dict[str, Any], step: Step) -> None:
             assert card["votes"][-1]["filled"] == sorted(state.role.votes & state.configuration.voters)
             for voter in card["votes"][-1]["refused"]:
                 assert world.ghosts.votes.get((voter, state.current_term)) != name
-        check_slip(card, state, last_running(name, step).commit_index)
+        check_slip(card, state, shown_as_committed(name, step))
 
 
 def check_slip(card: dict[str, Any], state: Any, commit_index: int) -> None:

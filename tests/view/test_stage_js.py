@@ -80,7 +80,7 @@ def test_of_two_leaders_only_the_one_with_a_majority_hands_out_a_ticket(lab: Lab
 def test_in_figure_8_a_majority_says_why_it_is_not_enough(lab: LabPage) -> None:
     lab.show(Recorded(scenarios.figure_8_with_orders()), options={"show": ["large-logs"]})
     assert words(lab, ".rl-count")[:2] == ["3 of 5", "but…"]
-    assert " ".join(words(lab, ".rl-why")) == "A leader counts only its own term’s entries."
+    assert " ".join(words(lab, ".rl-why")) == "A majority, but not committed. S5 leads without it."
     assert mood(lab, "Ben") == "worried"
 
 

@@ -5,16 +5,15 @@ from weakref import WeakKeyDictionary
 
 from raft_lab.sim import Step, World
 from raft_lab.sim.shop.backup import has_backup
-from raft_lab.sim.shop.orders import SOLD_OUT, WANTED_SEAT, Order, whose_ticket
+from raft_lab.sim.shop.orders import ANY, SOLD_OUT, WANTED_SEAT, Order, whose_ticket
 from raft_lab.view.lab.copies import encode_copies
+from raft_lab.view.lab.slips import shortened
 from raft_lab.view.lab.story.disasters import Disaster
 from raft_lab.view.lab.story.requests import Request, Status
 from raft_lab.view.lab.story.story import Story, story_of
 from raft_lab.view.payload import Json
 
 MOST_CLIENTS = 6
-SEATS_IN_A_ROW = 7
-_LONGEST_SEAT_NUMBER = 6  # in digits
 
 _layers: WeakKeyDictionary[Step, Json] = WeakKeyDictionary()  # each is needed again for the patch of the next step
 
@@ -52,11 +51,10 @@ def _layer(story: Story, world: World) -> Json:
         clients |= {name: _encode_idle(name, story) for name in story.idle[: MOST_CLIENTS - len(clients)]}
     if clients:
         layer["clients"] = clients
-    if more := sum(request.is_open for request in by_urgency[MOST_CLIENTS:]):
+    if more := sum(request.is_waiting for request in by_urgency[MOST_CLIENTS:]):
         layer["more_clients"] = more
     if story.seat:
-        seat = story.disaster.seat if story.disaster and story.disaster.seat else story.seat
-        layer["shop"] = {"seats": _seats_around(seat), "wanted": story.seat}
+        layer["shop"] = {"wanted": story.seat}
     if story.disaster:
         layer["disaster"] = _encode_disaster(story.disaster)
     return layer
@@ -64,14 +62,7 @@ def _layer(story: Story, world: World) -> Json:
 
 def _urgency(request: Request, victims: Collection[str]) -> tuple[bool, bool, int]:
     """Sort victims first, then those who wait, and then the others. In each group, the latest comes first."""
-    return request.client not in victims, not request.is_open, -(request.ended_at or request.number)
-
-
-def _seats_around(seat: str) -> list[str]:
-    if not (seat.isascii() and seat.isdigit() and len(seat) <= _LONGEST_SEAT_NUMBER) or seat.startswith("0"):
-        return [seat]
-    first = max(1, int(seat) - SEATS_IN_A_ROW // 2)
-    return [str(number) for number in range(first, first + SEATS_IN_A_ROW)]
+    return request.client not in victims, not request.is_waiting, -(request.ended_at or request.number)
 
 
 def _encode_disaster(disaster: Disaster) -> Json:
@@ -123,9 +114,9 @@ def _encode_client(request: Request, story: Story, world: World) -> Json:
 
 def _state(request: Request, tickets: Collection[str]) -> str:
     match request.status:
-        case Status.OPEN:
+        case Status.OPEN if not request.has_left:
             return "at risk" if request.is_cut_off or request.is_overwritten else "waiting"
-        case Status.LOST:
+        case Status.OPEN | Status.LOST:
             return "lost"
         case Status.ANSWERED if request.is_granted and not _has_lost_the_seat(request, tickets):
             return "served"
@@ -142,6 +133,8 @@ def _words(request: Request, state: str, tickets: Collection[str], world: World)
         return "has given up" if request.has_left else "has no answer"
     if request.is_open:
         return "waits"
+    if request.order and request.wants_seat and tickets and _has_missed_the_seat(request):
+        return "gets no other seat" if request.order.seat == ANY else _about_missed_seat(request.order.seat, tickets)
     if request.status is Status.LOST:
         return "gets nothing" if request.wants_seat else "gets no answer"
     if request.status is Status.REJECTED:
@@ -153,6 +146,15 @@ def _words(request: Request, state: str, tickets: Collection[str], world: World)
     if state == "served":
         return f"has {whose_ticket(request.client)}" if len(tickets) <= 1 else f"has {len(tickets)} tickets"
     return f"lost the seat to {request.replaced_by}" if request.is_granted else "gets no ticket"
+
+
+def _has_missed_the_seat(request: Request) -> bool:
+    return request.status is Status.LOST or (request.status is Status.ANSWERED and not request.is_granted)
+
+
+def _about_missed_seat(seat: str, tickets: Collection[str]) -> str:
+    """Say that an order has failed, without denying the tickets that the customer has."""
+    return "gets no new ticket" if seat in tickets else f"does not get seat {shortened(seat)}"
 
 
 def _why_rejected(request: Request, world: World) -> str:

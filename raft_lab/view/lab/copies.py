@@ -20,7 +20,7 @@ def encode_copies(request: Request, world: World) -> Json | None:
         supporters: Collection[str] = {name for name, state in world.servers.items() if _has_on_disk(state, request)}
         configuration = request.configuration or _deciding_server(request, world).configuration
     elif request.command is None and request.configuration is not None:
-        about = "The leader is confirmed by"
+        about = f"{request.server} {'is' if request.is_open else 'was'} confirmed by"
         supporters, configuration = request.confirmed_by, request.configuration
     else:
         return None
@@ -94,8 +94,9 @@ def _why_not_committed(request: Request, world: World) -> str:
     name = request.server
     if name not in world.paused and _lacks_acknowledgements(world.servers[name], request, world):
         return f"{name} has not heard back from enough servers yet."
-    if _is_of_earlier_term(request, world):
-        return _OWN_TERM
+    if leader := _later_leader(request, world):
+        has_entry = request.is_in(leader.log)
+        return _OWN_TERM if has_entry else f"A majority, but not committed. {leader.id} leads without it."
     if name in world.crashed or (request.is_cut_off and not request.has_left):
         return f"{name} crashed before it could commit it."
     if not _leads_term_of_entry(request, world):
@@ -121,13 +122,14 @@ def _lacks_acknowledgements(server: State, request: Request, world: World) -> bo
     return not server.configuration.has_quorum(known | {server.id})
 
 
-def _is_of_earlier_term(request: Request, world: World) -> bool:
-    """Return whether there is a leader of a later term, which must not count the entry's copies."""
+def _later_leader(request: Request, world: World) -> State | None:
+    """Return the newest leader of a later term, which must not count the entry's copies, or None."""
     behaviour = world.behaviour
     keeps_rule = not is_program(behaviour) and getattr(behaviour, "may_commit", None) is Server.may_commit
     if request.entry is None or not keeps_rule:
-        return False
-    return any(state.is_leader and state.current_term > request.entry.term for state in world.servers.values())
+        return None
+    leaders = (state for state in world.servers.values() if state.is_leader and state.current_term > request.entry.term)
+    return max(leaders, key=lambda state: state.current_term, default=None)
 
 
 def _why_read_waits(request: Request, world: World) -> str:

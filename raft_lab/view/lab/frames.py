@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
+from raft_lab.raft import State
 from raft_lab.raft.rules import RULES
 from raft_lab.sim import World, actions
 from raft_lab.sim.cluster.cluster import Cluster
@@ -232,11 +233,20 @@ def _invariants(step: Step) -> dict[str, str]:
     return {invariant.name: "" for invariant in promised_by(step.world.behaviour)} | {**story_of(step).broken}
 
 
+def _best_informed(world: World) -> State:
+    """Return the newest leader. Without one, prefer the latest term, then a running server, and then the best log."""
+
+    def rank(state: State) -> tuple[int, ...]:
+        is_running = state.id not in world.crashed
+        return state.is_leader, state.current_term, is_running, state.log.last_term, state.log.last_index
+
+    return max(world.servers.values(), key=rank)
+
+
 def _cluster_fields(step: Step) -> Json:
     """Return the parts of a frame that are about the cluster as a whole. They are quick to compute."""
     world = step.world
-    best_informed = max(world.servers.values(), key=lambda state: (state.is_leader, state.current_term))
-    configuration = best_informed.configuration
+    configuration = _best_informed(world).configuration
     return {
         "time_us": step.schedule.now_us,
         "quorum": {

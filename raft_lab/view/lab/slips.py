@@ -51,6 +51,8 @@ def encode_entry(entry: Entry, behaviour: Behaviour, outcome: str = "") -> Json:
         encoded["lines"] = [shortened(line) for line in lines]
     if order := order_in(value, behaviour):
         encoded["customer"] = shortened(order.customer)
+        if order.kind == "show":
+            encoded["noun"] = "ticket check"
     if outcome:
         encoded["outcome"] = outcome
     return encoded

@@ -24,12 +24,16 @@ class Work(Value):
     Attributes:
         outcomes: what came of the latest orders in its log, by index.
         latest: the last command in its snapshot or, if it keeps no log, the last one that it has applied; or None.
-        commit_before_crash: while it is crashed, up to which index it knew its log to be committed; otherwise None.
+        commit_before_crash: while it is crashed, up to which index it ever knew its log to be committed; else None.
+        forgotten_commit: after a restart, up to which index it once knew its present log to be committed.
+        forgotten_outcomes: what came of the orders among those entries, by index.
     """
 
     outcomes: Mapping[int, str] = FrozenMap()
     latest: Entry | None = None
     commit_before_crash: int | None = None
+    forgotten_commit: int = 0
+    forgotten_outcomes: Mapping[int, str] = FrozenMap()
 
 
 NO_WORK = Work()
@@ -55,7 +59,9 @@ def work_after(work: Work, old: State, new: State, step: Step) -> Work:
         return work if work.commit_before_crash is not None else _work_after_crash(work, old, new, step)
     if work.commit_before_crash is not None:  # it restarts, and must apply its log again
         still_applied = {index: outcome for index, outcome in work.outcomes.items() if index <= old.last_applied}
-        work = Work(still_applied, work.latest)
+        work = Work(
+            still_applied, work.latest, forgotten_commit=work.commit_before_crash, forgotten_outcomes=work.outcomes
+        )
     if new.log is old.log and new.machine is old.machine and new.last_applied == old.last_applied:
         return work
     outcomes = work.outcomes
@@ -64,15 +70,19 @@ def work_after(work: Work, old: State, new: State, step: Step) -> Work:
         outcomes = {index: outcomes[index] for index in outcomes if new.log.first_index <= index <= last_kept}
     if added := _new_outcomes(old, new, step.world):
         outcomes = dict([*outcomes.items(), *added.items()][-MOST_OUTCOMES:])
-    after = Work(outcomes, _latest_after(work.latest, old, new, step))
+    after = replace(work, outcomes=outcomes, latest=_latest_after(work.latest, old, new, step))
+    if work.forgotten_commit:
+        after = replace(after, forgotten_commit=min(work.forgotten_commit, new.log.common_with(old.log)))
     return work if after == work else after
 
 
 def _work_after_crash(work: Work, old: State, new: State, step: Step) -> Work:
-    """Keep what the server knew about the entries that are still on its disk, because a crash undoes no commit."""
+    """Keep what the server ever knew about the entries that are still on its disk, because a crash undoes no commit."""
     last_kept = new.log.common_with(old.log)
-    outcomes = {index: outcome for index, outcome in work.outcomes.items() if index <= last_kept}
-    commit_index = max(min(old.commit_index, last_kept), new.commit_index)
+    forgotten = {index: outcome for index, outcome in work.forgotten_outcomes.items() if index <= work.forgotten_commit}
+    known = sorted({**forgotten, **work.outcomes}.items())[-MOST_OUTCOMES:]
+    outcomes = {index: outcome for index, outcome in known if index <= last_kept}
+    commit_index = max(min(max(old.commit_index, work.forgotten_commit), last_kept), new.commit_index)
     return Work(outcomes, _latest_after(work.latest, old, new, step), commit_index)
 
 

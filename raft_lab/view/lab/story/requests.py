@@ -87,8 +87,13 @@ class Request(Value):
 
     @property
     def is_open(self) -> bool:
-        """Whether the client still waits for the answer."""
+        """Whether the request has neither been answered nor been lost."""
         return self.status is Status.OPEN
+
+    @property
+    def is_waiting(self) -> bool:
+        """Whether the client still waits for the answer."""
+        return self.is_open and not self.has_left
 
     @property
     def wants_seat(self) -> bool:
