@@ -39,6 +39,9 @@ class Decision(Value):
         is_example: whether the run only illustrates the answer, as for a question about what *should* happen. The right
             answer is then labelled "The answer", and not "What happened".
 
+    Raises:
+        TypeError: if `run` is not a function, `server` not a name, or `index` not a whole number.
+
     Example:
         >>> from raft_lab import Cluster
         >>> from raft_lab.view.questions import Decision, Option, Question
@@ -52,6 +55,10 @@ class Decision(Value):
     index: int = 0
     remark: str = ""
     is_example: bool = False
+
+    def __post_init__(self) -> None:
+        if not (callable(self.run) and isinstance(self.server, str) and isinstance(self.index, int)):
+            raise TypeError("a decision looks like Decision(lambda cluster: cluster.run(100), server='S1', index=2)")
 
     def encode(self) -> Json:
         """Return what the browser shows at the decisive step."""
@@ -68,6 +75,7 @@ class Question(Value):
             to run, the lab marks the guess when the reader presses "Check".
 
     Raises:
+        TypeError: if an answer is not an `Option`, or `decision` is not a `Decision`.
         ValueError: if none of the answers is right.
     """
 
@@ -76,6 +84,10 @@ class Question(Value):
     decision: Decision | None = None
 
     def __post_init__(self) -> None:
+        if not all(isinstance(option, Option) for option in self.options):
+            raise TypeError("each answer is an Option, such as Option('Yes', True, 'A majority is running.')")
+        if not isinstance(self.decision, Decision | None):
+            raise TypeError("the third argument is a Decision, such as Decision(lambda cluster: cluster.run(100))")
         if not any(option.right for option in self.options):
             raise ValueError(f"no answer to {self.text!r} is right")
 
