@@ -86,7 +86,7 @@ function shortenedTo(width, text, font) {
   if (fullWidth <= width) return text;
   const letters = [...text];
   let count = Math.ceil(letters.length * width / fullWidth);
-  const shortened = () => `${letters.slice(0, count).join("").trimEnd()}…`;
+  const shortened = () => `${letters.slice(0, count).join("").replace(/[\s…]+$/, "")}…`;
   while (count > 1 && textWidth(shortened(), font) > width) count -= 1;
   return shortened();
 }

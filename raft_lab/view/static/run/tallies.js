@@ -56,7 +56,7 @@ function countWords({ name, members, have, need }, { unit, anonymous }) {
 function campaignTally(frame, id) {
   const { role, votes } = frame.servers[id];
   const unit = role === "candidate" ? "vote" : "pre-vote";
-  const counts = countMajorities(configurationOf(frame, id), (voter) => Boolean(votes[voter]));
+  const counts = countMajorities(configurationOf(frame, id), (voter) => Object.hasOwn(votes, voter));
   return { about: PLURALS[unit], unit, counts };
 }
 

@@ -61,12 +61,12 @@ export function cardFactsOf({ frame, before, refusers }, id) {
     isPaused: role.startsWith("paused"),
     hasVote,
     region: server.region ?? "",
-    window: votes ? { votes, refusers: refusers[id] } : windowOf(frame, server),
+    window: votes ? { votes, refusers: campaign && refusers[id] } : windowOf(frame, server),
     notes: [
       diskNote(server),
       !hasVote && !showsMembershipInHat ? membership : "",
-      hasVote ? outsiderNote(frame, id) : "",
       voteNote(frame, id),
+      hasVote ? outsiderNote(frame, id) : "",
       tally?.unit === "copy" ? confirmationNote(frame, server, tally) : "",
       membership === "old + new" && isJoint(frame.quorum) ? "counts in both" : "",
       readsNote(server),
@@ -161,7 +161,7 @@ function outsiderNote(frame, id) {
   if (!leader || frame.servers[id].role === "leader" || frame.servers[id].unknown) return "";
   const { voters, old } = configurationOf(frame, leader);
   const isLeftOut = voters.length > 0 && !voters.includes(id) && !old.includes(id);
-  return isLeftOut ? `${shortName(frame.servers, leader)} ignores its vote` : "";
+  return isLeftOut ? `not on ${shortName(frame.servers, leader)}’s list` : "";
 }
 
 /**
