@@ -3,7 +3,7 @@
 A kernel says "busy" before each answer. With Nagle's algorithm, the server holds the answer back until the browser has
 acknowledged that message. If clicks follow each other quickly, Linux delays this acknowledgement by 40 ms.
 
-`jupyter_server_config.d` enables the extension, and only the JupyterLab of `raft-lab lessons` reads that folder.
+`jupyter_server_config.d` enables the extension, for `raft-lab lessons` and on Binder. Other servers do not read it.
 """
 
 from typing import Any

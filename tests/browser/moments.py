@@ -189,7 +189,10 @@ def show(page: Any, cluster: Cluster, width: int, theme: str, parts: Sequence[st
     page.mouse.move(1, 1)
 
 
-README = {"joint.png": (scenarios.moving_house, "dark", ()), "space-time.png": (figure_8, "light", ("space-time",))}
+README = {
+    "joint.png": (scenarios.moving_house, "dark", ()),
+    "space-time.png": (scenarios.figure_8_with_orders, "light", ("space-time",)),
+}
 """The README's pictures: which moment, in which theme, with which parts of the lab."""
 
 
