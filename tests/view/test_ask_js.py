@@ -285,6 +285,26 @@ def test_with_nothing_to_run_the_button_checks(lab: LabPage) -> None:
     assert (lab.step, asking.note) == (0, "")
 
 
+def test_the_mark_in_words_has_no_asterisks(lab: LabPage) -> None:
+    options = (Option("Yes", True, "It *does*."), Option("No", False, "Look again."))
+    asking = Asking(lab, Cluster(3), Question("Will it?", options))
+    asking.choose("Yes")
+    assert asking.find_out("Check") == "✓ Right. The answer is “Yes”. It does."
+
+
+def test_an_aside_that_scrolls_shows_where_it_has_more(lab: LabPage) -> None:
+    options = (Option("Yes", True, "It does."), Option("No", False, "Look again. " * 80))
+    asking = Asking(lab, Cluster(3), Question("Will it?", options), width=1100)
+    aside = lab.page.locator(".rl-tasks")
+    asking.choose("No")
+    asking.find_out("Check")
+    expect(aside).to_have_attribute("data-more-below", "true")
+
+    aside.evaluate("(aside) => aside.scrollTo(0, aside.scrollHeight)")
+    expect(aside).to_have_attribute("data-more-above", "true")
+    expect(aside).not_to_have_attribute("data-more-below", "true")
+
+
 def test_a_hint_opens_at_once_and_is_no_guess(lab: LabPage) -> None:
     asking = Asking(lab, CLAIMS["09-backup"].begin(), question("09-backup"))
     asking.panel.get_by_text("I need a hint").click()

@@ -167,6 +167,26 @@ def test_watch_again_plays_a_disaster_from_the_start(lab: LabPage) -> None:
     assert lab.button("Pause").is_visible()
 
 
+@pytest.mark.parametrize("width", [280, 320, 370])
+def test_watch_again_leaves_room_for_the_other_buttons(lab: LabPage, width: int) -> None:
+    lab.show(Recorded(scenarios.sold_twice()), options=STAGE_ONLY, width=width)
+    [(_, right_of_row)] = lab.page.locator(".rl-keys").evaluate_all(EDGES)
+    buttons = lab.page.locator(".rl-keys button")
+    assert max(right for _, right in buttons.evaluate_all(EDGES)) <= right_of_row + 1
+    assert buttons.evaluate_all("(all) => all.every((one) => one.scrollWidth <= one.clientWidth)")
+
+
+def test_the_seat_field_grows_with_a_long_name(lab: LabPage) -> None:
+    lab.show(Recorded(scenarios.cable_start()), options={"show": ["logs", "commands"]}, width=1100)
+    seat = lab.page.get_by_role("textbox", name="Seat")
+    form = lab.page.locator(".rl-order")
+    assert form.bounding_box()["height"] < 2 * seat.bounding_box()["height"]
+
+    seat.fill("Balcony")
+    for part in (form, seat, lab.page.get_by_role("textbox", name="Customer")):
+        assert part.evaluate("(part) => part.scrollWidth <= part.clientWidth")
+
+
 def test_the_steps_after_a_disaster_are_still_explained(lab: LabPage) -> None:
     cluster = scenarios.sold_twice()
     disaster = cluster.now

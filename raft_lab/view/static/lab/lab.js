@@ -144,6 +144,7 @@ export class Lab {
     updateGoal();
     this.#cleanUps = [
       followTheme(this.root),
+      this.layout.close,
       this.stage.close,
       this.tabs.close,
       this.transport.close,

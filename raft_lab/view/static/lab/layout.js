@@ -2,6 +2,7 @@
 
 import { fill, make, setData, setVisible } from "../common/dom.js";
 import { TAB_NAMES } from "../tabs/tabs.js";
+import { followOverflow } from "./overflow.js";
 
 /** @typedef {import("./lab.js").Lab} Lab */
 
@@ -20,10 +21,12 @@ export class Layout {
     const side = make("div", { class: "rl-desk-side" }, sentence.footnote, controls.element);
     this.#desk.append(side, controls.formElement, tabs.element);
     this.#foot.append(invariants.element, ...drawers.map(({ element }) => element));
+    const aside = make("div", { class: "rl-tasks" }, this.goal, prediction.element);
+    this.close = followOverflow(aside);
     fill(lab.root)`
       <p class="rl-quiet rl-waiting">Waiting for the cluster…</p>
       <div class="rl-sheet">
-        <div class="rl-scene"><div class="rl-tasks">${this.goal}${prediction.element}</div>${this.picture}</div>
+        <div class="rl-scene">${aside}${this.picture}</div>
         <div class="rl-band">${caption.element}${transport.element}</div>
         <div class="rl-below-band">${sentence.notice}${transport.toolbar.element}</div>
         ${sentence.element}${this.#desk}${events.element}${this.#foot}

@@ -16,8 +16,8 @@ const TERM = /\b(term \d+)\b/;
 /** A question with more letters or more answers than this gets smaller type. */
 const LONG_QUESTION = 70;
 const MANY_CHOICES = 4;
-/** The pixels that stay visible below the answer. */
-const ANSWER_MARGIN = 8;
+/** The pixels that stay visible below the answer, so that the hint to scroll does not cover it. */
+const ANSWER_MARGIN = 32;
 const NOTES = {
   elsewhere: "The run has changed, so the answer may no longer hold. “Find out” goes back to the question.",
   otherRun: "“Find out” goes back to the question. Your own run stays as a branch.",
@@ -88,6 +88,7 @@ export class Prediction {
     const isSeenInCards = question.kind === "answers";
     const long = question.text.length > LONG_QUESTION || choices.length > MANY_CHOICES;
     const marked = guess.result !== undefined;
+    const verdict = emphasised(verdictOn(guess));
     const isMarkNew = marked && !this.element.hasAttribute("data-marked");
     setData(this.element, { kind: question.kind, playing: guess.isFindingOut, long: long && isSeenInCards, marked });
     fill(this.element)`
@@ -96,7 +97,7 @@ export class Prediction {
       <div class="rq-choices" role=${role} aria-labelledby=${titleId}>
         ${choices.map((choice) => this.#choicePart(guess, choice))}
       </div>
-      <output class=${["rl-ask-verdict", isSeenInCards && "rq-unseen"]} aria-live="polite">${verdictOn(guess)}</output>
+      <output class=${["rl-ask-verdict", isSeenInCards && "rq-unseen"]} aria-live="polite">${verdict}</output>
       <p class="rl-ask-note" role="status">${noteOn(guess)}</p>
       ${this.#hasLookedAhead(guess) && this.#backButton(guess)}
       ${hintsPart(guess)}`;
