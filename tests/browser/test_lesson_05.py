@@ -35,7 +35,6 @@ def test_a_student_reads_predicts_and_writes_the_rule(page: Page, jupyter: Jupyt
     lesson.see_it_happen("l5-first-lab", "old: it is the leader")
     expect(lab.root).to_contain_text("S1 answers a read from its own copy")
 
-    lesson.run_cell("l5-twice-lab")  # the cell after it has played the answer
     lesson.expect_wrong_guess("l5-twice-lab", "11: S2 has never heard", "1: S2 finds the command")
     lesson.see_it_happen("l5-twice-lab", "11: S2 has never heard")
     lab = lesson.lab_in("l5-twice-lab")
