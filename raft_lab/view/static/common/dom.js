@@ -160,37 +160,20 @@ export function fill(element) {
  */
 function updateChildren(parent, content) {
   const hasKeys = keyOf(content[0]) !== undefined;
-  if (hasKeys) updateChildrenByKey(parent, content);
-  else updateChildrenByPosition(parent, content);
-  while (parent.childNodes.length > content.length) parent.lastChild?.remove();
-}
-
-/**
- * @param {Element} parent
- * @param {Content[]} content
- */
-function updateChildrenByPosition(parent, content) {
-  for (const [position, wanted] of content.entries()) {
-    const oldChild = parent.childNodes[position];
-    const child = reuseOrCreate(wanted, oldChild, parent);
-    if (!oldChild) parent.append(child);
-    else if (child !== oldChild) oldChild.replaceWith(child);
+  const oldChildrenByKey = hasKeys ? keepWantedChildren(parent, content) : undefined;
+  /** @type {ChildNode | undefined} */
+  let lastDone;
+  const nextChild = () => (lastDone ? lastDone.nextSibling : parent.firstChild);
+  for (const wanted of content) {
+    const childHere = nextChild();
+    const child = reuseOrCreate(wanted, oldChildrenByKey ? oldChildrenByKey.get(keyOf(wanted)) : childHere, parent);
+    if (!hasKeys && child !== childHere) childHere?.remove();
+    // A new child is completed before it joins the page, where each change makes the browser check its style rules.
     updateNode(child, wanted);
+    if (child !== childHere) parent.insertBefore(child, nextChild());
+    lastDone = child;
   }
-}
-
-/**
- * @param {Element} parent
- * @param {Content[]} content
- */
-function updateChildrenByKey(parent, content) {
-  const oldChildren = keepWantedChildren(parent, content);
-  for (const [position, wanted] of content.entries()) {
-    const child = reuseOrCreate(wanted, oldChildren.get(keyOf(wanted)), parent);
-    const childHere = parent.childNodes[position] ?? null;
-    if (child !== childHere) parent.insertBefore(child, childHere);
-    updateNode(child, wanted);
-  }
+  while (nextChild()) parent.lastChild?.remove();
 }
 
 /**
@@ -227,7 +210,7 @@ function keepWantedChildren(parent, wanted) {
 /**
  * Return a node that can show the content: the old one if it is of the right kind, and otherwise a new one.
  * @param {Content} wanted
- * @param {ChildNode | undefined} oldChild
+ * @param {ChildNode | null | undefined} oldChild
  * @param {Element} parent
  * @returns {ChildNode}
  */
@@ -249,11 +232,22 @@ function updateElement(element, description) {
   const previous = descriptions.get(element);
   if (previous === description) return;
   descriptions.set(element, description);
-  updateAttributes(element, previous?.attributes ?? {}, description.attributes);
+  if (previous) updateAttributes(element, previous.attributes, description.attributes);
+  else addAttributes(element, description.attributes);
   for (const eventName in description.listeners) listen(element, eventName);
   updateChildren(element, description.content);
   // The value comes last, because a <select> needs its options first.
   updateValue(/** @type {HTMLInputElement} */ (element), description.attributes.value ?? null);
+}
+
+/**
+ * @param {Element} element a new one
+ * @param {Part["attributes"]} attributes
+ */
+function addAttributes(element, attributes) {
+  for (const name in attributes) {
+    if (attributes[name] !== null) element.setAttribute(name, String(attributes[name]));
+  }
 }
 
 /**
