@@ -310,6 +310,12 @@ def test_what_was_learned_is_kept_with_the_notebook(lab: LabPage) -> None:
     [packed] = lab.page.evaluate("model.get('tape').packed")
     assert json.loads(zlib.decompress(base64.b64decode(packed))) == toy.steps
 
+    toy.deliver(next(iter(toy.frame["messages"])))  # the chunk that was just saved grows
+    lab.kernel_says(type="steps", steps=toy.steps[known + 1 :], cursor=known + 1, total=known + 2)
+    lab.page.wait_for_function("model.get('tape').cursor === 6", timeout=3000)
+    [packed] = lab.page.evaluate("model.get('tape').packed")
+    assert json.loads(zlib.decompress(base64.b64decode(packed))) == toy.steps
+
 
 def test_without_a_kernel_the_lab_says_so_quietly(lab_apart: LabPage) -> None:
     lab = lab_apart

@@ -20,10 +20,10 @@ export class SavedTape {
    */
   latest;
   /**
-   * The compressed chunks that can no longer change, by their first steps.
-   * @type {WeakMap<Step, string>}
+   * The compressed chunks whose steps are all confirmed, by their first steps. Such a chunk can change only by growing.
+   * @type {WeakMap<Step, {chunk: string, length: number}>}
    */
-  #finishedChunks = new WeakMap();
+  #confirmedChunks = new WeakMap();
   /** Compression takes time, so each save waits for the one before it. */
   #lastSave = Promise.resolve();
   /** Runs while there are unsaved changes, and is 0 otherwise. */
@@ -57,10 +57,10 @@ export class SavedTape {
     const { tape, cursor, title, names, confirmedSize } = this.session;
     const chunks = [];
     for (let start = tape.first; start < tape.size; start += STEPS_PER_CHUNK) {
-      const end = start + STEPS_PER_CHUNK;
-      const steps = tape.steps.slice(start, end);
-      const chunk = this.#finishedChunks.get(steps[0]) ?? await packChunk(steps);
-      if (end <= confirmedSize) this.#finishedChunks.set(steps[0], chunk);
+      const steps = tape.steps.slice(start, start + STEPS_PER_CHUNK);
+      const earlier = this.#confirmedChunks.get(steps[0]);
+      const chunk = earlier?.length === steps.length ? earlier.chunk : await packChunk(steps);
+      if (start + steps.length <= confirmedSize) this.#confirmedChunks.set(steps[0], { chunk, length: steps.length });
       chunks.push(chunk);
     }
     const wasReplacedMeanwhile = tape !== this.session.tape;
