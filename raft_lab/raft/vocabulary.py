@@ -38,7 +38,7 @@ class Vocabulary:
             case ["set", key, value]:
                 return key, f"= {value}"
             case ["add", key, value]:
-                return key, f"+= {value}"
+                return key, f"append {value}"
         return str(op), ""
 
     def answer(self, op: Any, reply: Any) -> str:

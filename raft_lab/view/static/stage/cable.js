@@ -1,6 +1,6 @@
 /** With two servers, the network is one cable. Scissors cut it. */
 
-import { ACCENT, CARD, discPart, PEN, placedPart, strokePart } from "../art/pen.js";
+import { ACCENT, CARD, centredPath, discPart, PEN, placedPart, roundedPath, strokePart } from "../art/pen.js";
 import { ORIGIN } from "../art/signs.js";
 import { BOLD, textPart, textWidth } from "../art/text.js";
 import { markup } from "../common/dom.js";
@@ -77,8 +77,9 @@ export function scissorsPart(frame, { seats, routes }, space) {
   const textBox = boxAround({ x: middle.x, y: middle.y + textY - 5 }, textWidth(words, style) + 4, 18);
   space.painted.push(...routes.between(a, b).points.map((point) => boxAround(point, 14)));
   space.taken.push(textBox, boxAround(middle, isSevered ? 0 : 44));
+  const haloOfWords = roundedPath({ x: -44, y: textY - 19, width: 88, height: 28 }, 12);
   const button = markup`
-    <circle class="rl-halo" r="26" fill="transparent" />
+    <path class="rl-halo" d=${isSevered ? haloOfWords : centredPath(52, 52, 26)} />
     ${!isSevered && [discPart(ORIGIN, 21, CARD, ACCENT), SCISSORS]}
     ${(isSevered || !frame.disaster) && textPart({ x: 0, y: textY }, words, { ...style, anchor: "middle" })}`;
   const verb = isSevered ? "mend" : "cut";

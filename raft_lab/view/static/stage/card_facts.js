@@ -182,10 +182,11 @@ function voteNote({ servers }, id) {
  * @param {Server} leader
  * @param {Tally} tally
  */
-function confirmationNote({ clients = {} }, { last_index, commit_index, term }, { counts }) {
+function confirmationNote({ clients = {}, shop }, { log, last_index, commit_index, term }, { counts }) {
   const isClients = Object.values(clients).some((client) => client.index === last_index && client.term === term);
-  if (isClients || commit_index >= last_index || counts.length > 1) return "";
-  return `entry ${last_index}: ${counts[0].have} of ${counts[0].members.length}`;
+  const isBesideThePoint = shop !== undefined && log[last_index].kind === "no-op";
+  if (isClients || isBesideThePoint || commit_index >= last_index || counts.length > 1) return "";
+  return `${counts[0].have} of ${counts[0].members.length} confirm entry ${last_index}`;
 }
 
 /** @param {Server} server */

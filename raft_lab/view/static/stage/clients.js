@@ -33,7 +33,7 @@ export function clientPart(stand, frame, cardBoxes) {
   const isOver = frame.servers[server]?.crashed || (state === "refused" && !visitor.hasNews);
   const arrow = stand.hasNoArrow || isOver ? null : arrowPart(stand, cardBoxes);
   const namesServer = !arrow && !stand.isBesideServer && server !== "" && cardBoxes.size > 0;
-  const words = namesServer ? wordsWithServer(visitor, shortName(frame.servers, server)) : visitor.words;
+  const words = namesServer ? wordsWithServer(visitor, frame) : visitor.words;
   const label = [
     `${name} ${visitor.words}.`,
     server && `Request to ${withNames(server)}: ${visitor.request}.`,
@@ -57,11 +57,13 @@ export function clientPart(stand, frame, cardBoxes) {
 /**
  * Return a customer's words with the name of the server, for a picture that does not show it otherwise.
  * @param {Visitor} visitor
- * @param {string} server
+ * @param {Frame} frame
  */
-function wordsWithServer({ words, state, tickets, answer }, server) {
+function wordsWithServer({ words, state, tickets, answer, server: id }, { servers }) {
+  const server = shortName(servers, id);
+  const sellers = Object.values(servers).filter(({ role }) => role === "leader" || role === "primary");
   const hasJustOneNewTicket = state === "served" && tickets.length === 1 && answer.endsWith(tickets[0]);
-  if (hasJustOneNewTicket) return `served by ${server}`;
+  if (hasJustOneNewTicket && sellers.length > 1) return `is served by ${server}`;
   return words === "waits" ? `waits at ${server}` : words;
 }
 

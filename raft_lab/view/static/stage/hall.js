@@ -138,8 +138,7 @@ export function hallPart({ shop, disaster, clients = {} }, { width, height }) {
   const middle = { x: width / 2, y: groundY + 8, scale: seatScale };
   return markup`
     ${shapePart(`M0 ${groundY}h${width}v${GROUND_HEIGHT}H0z`, ground, "none")}
-    <g aria-hidden="true">${neighbours}</g>
-    ${wanted && placedPart(middle, seatPart(wanted, coloursOf(wanted)))}`;
+    <g aria-hidden="true">${neighbours}${wanted && placedPart(middle, seatPart(wanted, coloursOf(wanted)))}</g>`;
 }
 
 /**
@@ -161,7 +160,10 @@ export function thoughtsPart(frame, { seats, card }, space) {
       ${shapePart("M-9 1.5 0 -11 9 1.5", CARD, "none")}${strokePart("M-8 0 0 -11 8 0", LINE, 1.5)}
       ${textPart({ x: 0, y: 21 }, observation, { ...style, anchor: "middle", colour: SOFT })}
       ${textPart({ x: 0, y: 40 }, conclusion, { ...style, anchor: "middle", weight: BOLD })}`;
-    return markup`<g class="rl-thought">${placedPart({ x: seat.x, y: top }, bubble)}</g>`;
+    return markup`
+      <g class="rl-thought" role="img" aria-label="${id} thinks: ${observation} ${conclusion}">
+        ${placedPart({ x: seat.x, y: top }, bubble)}
+      </g>`;
   });
 }
 

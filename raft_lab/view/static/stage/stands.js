@@ -206,7 +206,8 @@ function sidesOf(visitors, { seats, floor }) {
 }
 
 /**
- * Stack clients in a wing, each under its count, in the largest pose in which they fit.
+ * Stack clients in a wing, each under its count, in the largest pose in which they fit. Before only faces are
+ * left, clients whose business is done make room.
  * @param {Visitor[]} visitors
  * @param {number} x the middle of the wing
  * @param {number} facing towards the floor: 1 for the right, and -1 for the left
@@ -216,6 +217,10 @@ function sidesOf(visitors, { seats, floor }) {
 function standsInWing(visitors, x, facing, height) {
   const neededFor = (/** @type {Pose} */ pose) => sum(visitors.map((one) => heightsOf(one, pose).whole + GAP));
   const pose = POSES.find((candidate) => neededFor(candidate) <= height) ?? POSES[POSES.length - 1];
+  const bystander = visitors.findLast((one) => !isWaiting(one) && !one.isVictim && !one.hasNews);
+  if (pose.scale === 0 && bystander) {
+    return standsInWing(visitors.filter((one) => one !== bystander), x, facing, height);
+  }
   const spare = Math.max(0, height - neededFor(pose));
   const standsOnGround = visitors.length === 1 && visitors[0].is_customer && spare < 200;
   let top = standsOnGround ? spare + GAP / 2 : spare / (visitors.length + 1) + GAP / 2;
