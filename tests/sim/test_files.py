@@ -73,8 +73,12 @@ def test_a_file_is_replaced_once_no_other_program_has_it_open(monkeypatch, tmp_p
 
 @pytest.mark.parametrize("name", SERVERS)
 def test_a_run_of_our_own_server_classes_opens_by_itself(name, tmp_path):
-    cluster = Cluster(3, server=our_server(name), rules=["pre-vote"])
-    cluster.swap(our_server(name), without=["durable vote"])
+    if name == "PrimaryAndBackup":  # it has two servers, and none of Raft's rules
+        cluster = Cluster(2, server=our_server(name))
+        cluster.timeout("S2")
+    else:
+        cluster = Cluster(3, server=our_server(name), rules=["pre-vote"])
+        cluster.swap(our_server(name), without=["durable vote"])
     cluster.save(tmp_path / "run.json")
     for again in (Cluster.load(tmp_path / "run.json"), Cluster.from_share(cluster.share())):
         assert again.world == cluster.world
