@@ -6,6 +6,7 @@ import { textPart, textWidth } from "../art/text.js";
 import { tailPart, tokenPart, tokenRadius } from "../art/tokens.js";
 import { fill, makeSvg, markup, setAttribute } from "../common/dom.js";
 import { hueOf, prefersReducedMotion } from "../common/theme.js";
+import { counted } from "../common/words.js";
 import { EMPTY_FRAME, linkKey } from "../run/cluster.js";
 import { play } from "./animations.js";
 import { boxAround, grown, headingOf } from "./geometry.js";
@@ -305,7 +306,8 @@ function labelOf({ kind, heartbeat, cargo, label, ok }) {
   if (heartbeat) return "heartbeat";
   if (cargo?.main.customer) {
     const { customer, noun = "order" } = cargo.main;
-    return `${customer}’s ${noun}${cargo.count > 1 ? ` + ${cargo.count - 1} more` : ""}`;
+    const others = cargo.count - 1;
+    return others ? `${customer}’s ${noun} + ${counted(others, "entry", "entries")}` : `${customer}’s ${noun}`;
   }
   if (kind === "AppendEntriesReply" || kind === "InstallSnapshotReply") return ok ? "ok" : "no";
   if (kind === "RequestVoteReply") return ok ? "vote: yes" : "vote: no";
