@@ -91,8 +91,10 @@ def test_who_wants_stillness_reads_the_way_and_nothing_moves(lab_apart: LabPage)
     picture = Picture(lab_apart, elected())
     lab_apart.page.evaluate("""() => { // note every place of every request
       window.places = new Set();
-      new MutationObserver((all) => all.forEach(({ target }) => places.add(target.getAttribute("transform"))))
-        .observe(document.querySelector(".el-wires"), { subtree: true, attributeFilter: ["transform"] });
+      const note = (packet) => places.add(packet.getAttribute("transform"));
+      const changes = { subtree: true, childList: true, attributeFilter: ["transform"] };
+      new MutationObserver(() => document.querySelectorAll(".el-packet").forEach(note))
+        .observe(document.querySelector(".el-wires"), changes);
     }""")
     moving = [moment for moment in follow(lab_apart, picture) if moment["packets"]]
     assert len({moment["words"] for moment in moving}) == 6
