@@ -13,7 +13,7 @@ import { boxAround, grown, headingOf } from "./geometry.js";
 import { reachOf } from "./links.js";
 import { pointOn } from "./routes.js";
 import { Space } from "./space.js";
-import { pushApart, queueOnRoute } from "./spacing.js";
+import { clickRadius, pushApart, queueOnRoute } from "./spacing.js";
 
 const LONGEST_FLIGHT_MS = 260;
 const LABEL_HEIGHT = 15;
@@ -291,7 +291,7 @@ function messagePart(id, message, heading, label) {
       data-message=${id} data-kind=${kind} data-from=${src} data-to=${dst} data-held=${held} data-hue=${hueOf(term)}>
       <title>${title}</title>
       ${placedPart({ ...ORIGIN, turn: heading }, tailPart(message))}
-      <circle class="rl-halo" r=${Math.max(13, tokenRadius(message) + 3)} />
+      <circle class="rl-halo" r=${clickRadius(tokenRadius(message))} />
       ${tokenPart(message)}
       <g>${held && HELD_SIGN}</g>
       <g class="rl-message-label">${label}</g>

@@ -1,7 +1,7 @@
 /** Keep messages apart, and off cards and labels, so that each can be seen and clicked. */
 
 import { clamp } from "../common/numbers.js";
-import { boxAround, contains, grown, nearestIn } from "./geometry.js";
+import { boxAround, contains, distance, grown, nearestIn } from "./geometry.js";
 import { pointOn } from "./routes.js";
 import { Space } from "./space.js";
 
@@ -12,6 +12,7 @@ const END_DISTANCE = 32;
 /** On a long route, they stay this fraction away, where the routes from one card have fanned out. */
 const END_FRACTION = 0.22;
 const GAP = 2;
+const SMALLEST_CLICK_RADIUS = 13;
 const MAX_ROUNDS = 8;
 /** With more messages than this, there is no room to keep them apart from each other. */
 const CROWD = 120;
@@ -68,12 +69,30 @@ export function pushApart(discs, space) {
   }
   for (const [index, disc] of discs.entries()) {
     const isWellPlaced = space.isFree(boxAround(disc, 2 * disc.radius)) && (disc.mayBeAt?.(disc) ?? true);
-    if (!isWellPlaced) rescue(disc, wanted[index], discs, space);
+    const isInPile = discs.length <= CROWD && discs.some((other) => other !== disc && hides(other, disc));
+    if (!isWellPlaced || isInPile) rescue(disc, wanted[index], discs, space);
   }
 }
 
 /**
- * Move a message that is stuck between cards, or that was pushed across a tear, to the nearest free place. If there is none,
+ * Would a click on the middle of one message hit another?
+ * @param {Disc} other
+ * @param {Disc} disc
+ */
+function hides(other, disc) {
+  return distance(other, disc) <= clickRadius(other.radius) + GAP;
+}
+
+/**
+ * Return how far from its centre a message can be clicked.
+ * @param {number} radius of its token
+ */
+export function clickRadius(radius) {
+  return Math.max(SMALLEST_CLICK_RADIUS, radius + 3);
+}
+
+/**
+ * Move a message that is stuck between cards or in a pile, or that was pushed across a tear, to the nearest free place. If there is none,
  * it may overlap other messages.
  * @param {Disc} disc changed in place
  * @param {Point} wanted
