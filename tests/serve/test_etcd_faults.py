@@ -19,7 +19,7 @@ class Client:
     def __init__(self, ours, place):
         self.ours, self.place, self.channels = ours, place, {}
 
-    def ask(self, name, **fields):
+    def ask(self, name, patience_s=3, **fields):
         """The response, or the error."""
         endpoints = self.ours.endpoints
         endpoint = endpoints[self.place % len(endpoints)]
@@ -27,7 +27,7 @@ class Client:
             self.channels[endpoint] = grpc.insecure_channel(endpoint, [("grpc.initial_reconnect_backoff_ms", 50)])
         message = wire.message_class(wire.METHOD[name].request)(**fields)
         try:
-            return wire.callable_of(self.channels[endpoint], name)(message, timeout=3)
+            return wire.callable_of(self.channels[endpoint], name)(message, timeout=patience_s)
         except grpc.RpcError as error:
             self.place += 1
             return error
@@ -181,8 +181,9 @@ def test_an_update_of_a_member_that_no_quorum_heard_of_changes_nothing():
             ours.cluster.partition({leader})
         client.place = ours.cluster.servers.index(leader)
         before = client.ask("Cluster/MemberList").members
-        refused = client.ask("Cluster/MemberUpdate", ID=before[0].ID, peerURLs=["http://elsewhere:2380"])
-        assert isinstance(refused, grpc.RpcError)
+        # The member itself must give up. If only the client does, the request can still succeed after the healing.
+        refused = client.ask("Cluster/MemberUpdate", LONG, ID=before[0].ID, peerURLs=["http://elsewhere:2380"])
+        assert refused.code() == grpc.StatusCode.UNAVAILABLE
         ours.cluster.heal()
         done = []
         wait_until(lambda: not isinstance(done.append(client.ask("KV/Put", key=b"x")) or done[-1], grpc.RpcError))
