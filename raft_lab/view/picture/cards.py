@@ -124,11 +124,13 @@ def _remark(words: str) -> str:
 
 def _slip(entry: Json, is_committed: bool) -> str:
     first, second = entry_lines(entry)
+    first_baseline = 16 if second else 23  # a single line is in the middle
+    first_style = QUIET if entry["kind"] == "no-op" else BOLD
     return placed(
         -56,
         33,
         slip_paper(112, 38, entry["term"], is_committed),
-        label(8, 16 if second else 23, first, 84, QUIET if entry["kind"] == "no-op" else BOLD),
+        label(8, first_baseline, first, 84, first_style),
         label(8, 31, second, 98),
         placed(101, 11, TICK if is_committed else HOURGLASS),
     )

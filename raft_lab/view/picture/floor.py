@@ -66,7 +66,10 @@ def _place_in_move(frame: Json, name: str) -> tuple[bool, bool]:
 def _slab(frame: Json, groups: Sequence[Group], ground: str) -> Block:
     """Draw groups beside each other on one piece of floor, with a tear between each two."""
     has_awning = "shop" in frame and any(role_words(frame, name) in LEADING_ROLES for name in frame["servers"])
-    headroom = (_AWNING_ROOM if has_awning else _HAT_ROOM) + (_OUTLINE_ROOM if frame["quorum"]["old"] else 0)
+    headroom = _AWNING_ROOM if has_awning else _HAT_ROOM
+    is_joint = bool(frame["quorum"]["old"])
+    if is_joint:
+        headroom += _OUTLINE_ROOM
     row_height = headroom + CARD_HEIGHT + _FOOT_ROOM
     height = row_height * max(map(_row_count, groups))
     pitch = INNER_WIDTH / sum(map(_column_count, groups))
