@@ -237,7 +237,64 @@ def test_learners_paused_servers_and_slow_disks_say_so(lab: LabPage) -> None:
     assert "writes to disk" in words(lab, server("S1"))
 
 
+def test_on_a_small_card_an_order_that_is_sold_out_does_not_look_like_a_sale(lab: LabPage) -> None:
+    cluster = led_shop(9)
+    for customer in ("Ben", "Cleo"):
+        cluster.order(customer, 14)
+        cluster.deliver_all()
+    lab.show(Recorded(cluster), options=RING)
+    assert lab.page.locator(f'{server("S1")} [data-face="Cleo"]').get_attribute("data-mood") == "sad"
+
+
+def lose_all_messages(cluster: Cluster) -> None:
+    for message in list(cluster.messages):
+        cluster.drop(message)
+
+
+def test_an_order_that_a_snapshot_replaces_is_torn(lab: LabPage) -> None:
+    cluster = led_shop()
+    cluster.partition(["S1"], ["S2", "S3"])
+    cluster.order("Cleo", 15, "S1")
+    cluster.timeout("S2")
+    cluster.deliver_all()
+    cluster.order("Mia", 16, "S2")
+    cluster.deliver_all()
+    lose_all_messages(cluster)
+    cluster.compact("S2")
+    cluster.heal()
+    cluster.heartbeat("S2")
+    cluster.run_until(lambda now: now["S1"].log.snapshot.last_included_index > 0)
+    lab.show(Recorded(cluster), options=RING)
+    assert words(lab, ".rl-stage .rl-torn") == ["Cleo", "seat 15"]
+
+
+def test_the_count_of_a_new_leader_names_no_server_that_it_has_not_heard_from(lab: LabPage) -> None:
+    cluster = led_shop(5)
+    cluster.reconfigure({"S3", "S4", "S5"})
+    for follower in ("S2", "S3", "S4", "S5"):
+        cluster.deliver("S1", follower)
+    lose_all_messages(cluster)
+    cluster.crash("S1")
+    cluster.timeout("S5")
+    for voter in ("S2", "S3", "S4"):
+        cluster.deliver("S5", voter)
+    cluster.drop("S2", "S5")
+    for voter in ("S3", "S4"):
+        cluster.deliver(voter, "S5")
+    lab.show(Recorded(cluster), options=RING)
+    assert words(lab, ".rl-group-count .rl-socket") == ["S5", "S5"]
+
+
 # Links and messages
+
+
+def test_the_cross_on_a_cable_that_works_one_way_is_not_under_the_scissors(lab: LabPage) -> None:
+    cluster = led_shop(2)
+    cluster.cut("S1", "S2")
+    lab.show(Recorded(cluster), options=RING)
+    cross = lab.page.locator(".rl-stage .rl-cut").bounding_box()
+    scissors = lab.page.locator(".rl-scissors .rl-halo").bounding_box()
+    assert cross["x"] + cross["width"] < scissors["x"]
 
 
 def shown_links(lab: LabPage) -> list[str]:
