@@ -12,7 +12,7 @@ import pytest
 HOUSE = Path(__file__).parents[1] / "raft_lab"
 ROOMS = (
     "_moved", "base", "raft", "sim", "histories", "search", "compare", "check", "kv", "kube", "recordings", "programs",
-    "view", "course", "grading", "website", "serve", "cli", "__main__",
+    "game", "view", "course", "grading", "website", "serve", "cli", "__main__",
 )  # fmt: skip
 """From the ground floor up."""
 

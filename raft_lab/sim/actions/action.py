@@ -102,10 +102,14 @@ class OnServer(Action):
         """Return why a running server in this state cannot do it, or None."""
         return None
 
-    def perform(self, world: World, now: int = 0) -> Transition:
+    @property
+    def event(self) -> Event:
+        """What the server handles."""
         field_names: Any = self.__match_args__  # quicker than `fields`, and searches need this very often
-        event = self.causes(*[getattr(self, name) for name in field_names[1:]])  # all fields but `server`
-        return world.let(self.server, event, now)
+        return self.causes(*[getattr(self, name) for name in field_names[1:]])  # all fields but `server`
+
+    def perform(self, world: World, now: int = 0) -> Transition:
+        return world.let(self.server, self.event, now)
 
 
 class Braces(list[str]):

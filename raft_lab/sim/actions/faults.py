@@ -1,7 +1,7 @@
 """Crashes, broken links and slow links, and how they are repaired."""
 
 from dataclasses import replace
-from typing import Any
+from typing import Any, ClassVar
 
 from raft_lab.raft import state as events
 from raft_lab.sim.actions.action import Action, Braces, OnServer
@@ -27,12 +27,14 @@ class Crash(OnServer):
 class Restart(OnServer):
     """The server starts again from what is on its disk."""
 
+    causes: ClassVar[type[events.Event]] = events.Restart
+
     def refusal(self, world: World) -> str | None:
         world.server(self.server)  # raises if there is no such server
         return None if self.server in world.crashed else f"{self.server} is running; crash it first"
 
     def perform(self, world: World, now: int = 0) -> Transition:
-        return replace(world, crashed=world.crashed - {self.server}).let(self.server, events.Restart(), now)
+        return replace(world, crashed=world.crashed - {self.server}).let(self.server, self.event, now)
 
 
 class Wipe(Restart):

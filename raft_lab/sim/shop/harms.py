@@ -32,9 +32,13 @@ class Harm(Value):
 
 def harms(world: World) -> list[Harm]:
     """Return every harm that customers have suffered in this world so far."""
-    diary = world.customers
-    found = [*two_tickets(diary), *unknown_tickets(diary), *double_payments(diary), *told_free(diary)]
-    return list(dict.fromkeys(found))
+    return list(dict.fromkeys(harms_in(world.customers)))
+
+
+def harms_in(diary: Customers) -> Iterator[Harm]:
+    """Yield the harms of all four kinds."""
+    for find in (two_tickets, unknown_tickets, double_payments, told_free):
+        yield from find(diary)
 
 
 def two_tickets(diary: Customers) -> Iterator[Harm]:

@@ -1,0 +1,54 @@
+"""The last hint: a good next move, wherever the player has got to."""
+
+from typing import NamedTuple
+
+from raft_lab.game.notation import Choice
+from raft_lab.game.play import Play
+from raft_lab.game.search import shortest
+
+MOST_POSITIONS = 8_000
+"""How far the search for advice goes. That takes less than a second on a laptop."""
+
+
+class Advice(NamedTuple):
+    """A way to win.
+
+    Attributes:
+        undo: how many moves to take back first. The attempt may be winnable without that, by a way that was not found.
+        move: the move to make then.
+        moves_left: how many moves this way needs, `move` included.
+    """
+
+    undo: int
+    move: Choice
+    moves_left: int
+
+
+def advise(play: Play) -> Advice | None:
+    """Return the next move of a way to win. Return None if the level is won, cannot be won, or has a secret solution.
+
+    If the player follows each advice, the ways get shorter, so the level is won.
+    """
+    level = play.level
+    if play.won or not level.solution:
+        return None
+    known = _along_the_solution(play)
+    if known.undo == 0 or play.obstacle:
+        return known
+    assert level.par is not None
+    line = shortest(play.referee, play.position, level.goal, level.par, MOST_POSITIONS)
+    return known if line is None else Advice(0, line[0], len(line))
+
+
+def _along_the_solution(play: Play) -> Advice:
+    """Return the advice to go back to the latest position that the level's own solution passes, too."""
+    referee = play.referee
+    solution = referee.notation.line(play.level.solution)
+    start = at = referee.start(play.level.prepared)
+    ahead = {}
+    for number, choice in enumerate(solution):
+        ahead[at] = solution[number:]
+        at = referee.after(at, choice)
+    newest_first = [*(made.position for made in reversed(play.made)), start]
+    undo, rest = next((undo, ahead[at]) for undo, at in enumerate(newest_first) if at in ahead)
+    return Advice(undo, rest[0], len(rest))

@@ -1,0 +1,55 @@
+"""Find the fewest moves that win, by trying all of them."""
+
+from collections.abc import Iterator
+from itertools import islice
+
+from raft_lab.game.goals import Goal
+from raft_lab.game.level import Level
+from raft_lab.game.notation import Choice, line_of
+from raft_lab.game.position import Position
+from raft_lab.game.referee import Referee
+
+Line = tuple[Choice, ...]
+
+
+def reachable(referee: Referee, start: Position, within: int) -> Iterator[tuple[Position, Line]]:
+    """Yield each position that is 1 to `within` moves from `start`, nearest first, with a shortest line to it."""
+    seen = {start}
+    layer: list[tuple[Position, Line]] = [(start, ())]
+    for _ in range(within):
+        previous, layer = layer, []
+        for at, line in previous:
+            for choice, after in referee.outcomes(at):
+                if after not in seen:
+                    seen.add(after)
+                    layer.append((after, (*line, choice)))
+                    yield layer[-1]
+
+
+def shortest(referee: Referee, start: Position, goal: Goal, within: int, positions: int | None = None) -> Line | None:
+    """Return a shortest line from `start` to the goal, or None if the first `positions` positions have none."""
+    if goal.is_met(start):
+        return ()
+    candidates = islice(reachable(referee, start, within), positions)
+    return next((line for at, line in candidates if goal.is_met(at)), None)
+
+
+def solve(level: Level, within: int = 5) -> str | None:
+    """Return a shortest line of moves that wins a level. None proves that no line of this length wins.
+
+    Each further move takes three to twenty times as long. On our levels, five moves take up to ten seconds.
+
+    Args:
+        level: the level.
+        within: the most moves to try.
+
+    Example:
+        >>> from raft_lab.game import LEVELS, solve
+        >>> solve(LEVELS[0])
+        'tear S1, timer S2, Ben to S1, Cleo to S2'
+        >>> solve(LEVELS[0], within=3) is None
+        True
+    """
+    referee = Referee(level.board)
+    line = shortest(referee, referee.start(level.prepared), level.goal, within)
+    return None if line is None else line_of(line)

@@ -1,0 +1,80 @@
+"""Every level can be won in par moves and no fewer, and only because its rule is missing."""
+
+import random
+from dataclasses import replace
+
+import pytest
+
+from raft_lab import RULES
+from raft_lab.game import LEVELS, Play, Rematch, solve
+from raft_lab.game.referee import Referee
+
+*WINNABLE, WHOLE_RAFT = LEVELS
+each_winnable_level = pytest.mark.parametrize("level", WINNABLE, ids=lambda level: f"level {level.number}")
+
+
+@each_winnable_level
+def test_the_solution_wins_in_par_moves(level):
+    play = Play(level, level.solution)
+    assert play.won
+    assert len(play.made) == level.par
+    assert {harm.invariant for harm in play.harms} <= {broken.invariant for _, broken in play.cluster.violations}
+
+
+@each_winnable_level
+def test_no_shorter_line_wins(level):
+    assert solve(level, within=level.par - 1) is None
+
+
+@pytest.mark.parametrize("level", LEVELS[:4], ids=str)
+def test_the_search_that_finds_nothing_shorter_does_find_a_win_at_par(level):
+    assert len(Play(level, solve(level, within=level.par)).made) == level.par
+
+
+@each_winnable_level
+def test_the_solution_does_no_harm_with_the_rule_on(level):
+    rematch = Rematch(Play(level, level.solution))
+    assert rematch.play.harms == []
+    assert rematch.play.cluster.violations == []
+
+
+@each_winnable_level
+def test_the_prepared_moves_are_possible_in_the_whole_of_raft_and_do_the_same_there(level):
+    without = Play(level)
+    with_rule = Rematch(without).play
+    assert [made.steps[-1].action for made in with_rule.prepared] == [
+        made.steps[-1].action for made in without.prepared
+    ]
+    assert without.cluster.violations == []
+
+
+def test_each_rule_that_can_harm_a_customer_has_one_level():
+    needed = [rule.name for rule in RULES if not rule.optional and rule.name != "a tail must fit the snapshot"]
+    assert sorted(level.missing_rule.name for level in LEVELS if level.missing_rule) == sorted(needed)
+
+
+def test_levels_are_numbered_by_their_place_and_six_are_for_visitors():
+    assert [level.number for level in LEVELS] == list(range(17))
+    assert [level.number for level in LEVELS if level.is_for_visitors] == [0, 1, 2, 3, 4, 16]
+
+
+def test_no_three_moves_with_all_tools_beat_the_whole_of_raft():
+    assert solve(WHOLE_RAFT, within=3) is None
+
+
+@pytest.mark.repetition
+def test_no_eight_tears_and_timers_beat_the_whole_of_raft():
+    board = replace(WHOLE_RAFT.board, customers=WHOLE_RAFT.board.customers[:2], tools=(), pauses=0)
+    assert solve(replace(WHOLE_RAFT, board=board), within=8) is None
+
+
+@pytest.mark.parametrize("games", [20, pytest.param(1000, marks=pytest.mark.repetition)])
+def test_long_random_games_do_not_beat_the_whole_of_raft(games):
+    referee, dice, tickets = Referee(WHOLE_RAFT.board), random.Random(0), 0
+    for _ in range(games):
+        at = referee.start()
+        for _ in range(30):
+            _, at = dice.choice(list(referee.outcomes(at)))
+        assert not WHOLE_RAFT.goal.is_met(at)
+        tickets += len(at.customers.tickets())
+    assert tickets >= games / 2  # the shop was open, so it could have lied
