@@ -10,7 +10,7 @@ is left. `raft_lab.play()` shows the game in a notebook. This folder has its rul
     (True, 'Ben and Cleo both have a ticket for seat 14.')
 
 `moves.py` lists the moves. A `Referee` makes them on small values, which is fast enough for a search. A `Play` repeats
-the referee's actions on a real `Cluster`, which can be drawn, saved and shared like any other run.
+the referee's actions on a real `Cluster`, which can be drawn and saved like any other run.
 """
 
 import lazy_loader

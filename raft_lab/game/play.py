@@ -19,12 +19,14 @@ class Made(NamedTuple):
         choice: the move, and its pause.
         hops: the cluster's steps: first those of the move itself, which can be none, and then those of each hop.
         position: the position after it.
+        start: the cluster's step before it.
         end: the cluster's step after it.
     """
 
     choice: Choice
     hops: tuple[tuple[Step, ...], ...]
     position: Position
+    start: Step
     end: Step
 
     @property
@@ -171,4 +173,4 @@ class Play:
         with self.cluster.as_one_change():
             self.cluster.goto(self.step)  # a lab may have moved it
             hops = tuple(tuple(map(self.cluster.perform, hop)) for hop in turn.record)
-        return Made(choice, hops, turn.position(), self.cluster.now)
+        return Made(choice, hops, turn.position(), self.step, self.cluster.now)

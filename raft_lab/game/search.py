@@ -37,7 +37,8 @@ def shortest(referee: Referee, start: Position, goal: Goal, within: int, positio
 def solve(level: Level, within: int = 5) -> str | None:
     """Return a shortest line of moves that wins a level. None proves that no line of this length wins.
 
-    Each further move takes three to twenty times as long. On our levels, five moves take up to ten seconds.
+    Each further move takes several times as long. Levels 0 to 15 are solved within seconds, but with all the tools of
+    level 16, four moves already take a minute.
 
     Args:
         level: the level.

@@ -42,9 +42,7 @@ def test_the_solution_does_no_harm_with_the_rule_on(level):
 def test_the_prepared_moves_are_possible_in_the_whole_of_raft_and_do_the_same_there(level):
     without = Play(level)
     with_rule = Rematch(without).play
-    assert [made.steps[-1].action for made in with_rule.prepared] == [
-        made.steps[-1].action for made in without.prepared
-    ]
+    assert [step.action for step in with_rule.cluster.history] == [step.action for step in without.cluster.history]
     assert without.cluster.violations == []
 
 

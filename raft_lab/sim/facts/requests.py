@@ -108,7 +108,9 @@ def _waiting_read(step: ServerStep, how: str) -> list[Fact]:
     facts = []
     if step.done.sent:
         facts.append(step.fact("has_no_lease" if how == "lease" else "takes_read"))
-    if old.log.term(old.commit_index) != old.current_term:
+    reads = step.new.role.reads if isinstance(step.new.role, Leader) else ()
+    has_read_index = bool(reads) and reads[-1].index != 0  # a leader without the rule takes one too early
+    if old.log.term(old.commit_index) != old.current_term and not has_read_index:
         facts.append(step.fact("takes_read_early"))
     return facts
 

@@ -1,0 +1,56 @@
+"""The winning moves against the whole of Raft."""
+
+from dataclasses import replace
+
+import pytest
+
+from raft_lab.game import LEVELS, Play, Rematch
+
+
+def rematch_of(number):
+    return Rematch(Play(LEVELS[number], LEVELS[number].solution))
+
+
+@pytest.mark.parametrize(
+    ("number", "move", "words"),
+    [
+        (2, "Noor to S1", "first asks the others"),
+        (3, "timer S2", "S1 refuses to vote for S2"),
+        (5, "timer S1", "steps down"),
+        (6, "S1 dismisses S3", "the previous change is not committed"),
+        (8, "timer S1", "S2 refuses to vote for S1"),
+        (9, "timer S3", "S1 refuses S3's append request"),
+        (10, "timer S3", "has already voted for S2"),
+        (11, "restart S1", "vote and log are safe on disk"),
+        (13, "late S2", "already has all entries"),
+        (14, "timer S1 pause 6", "cannot commit entry 2 yet"),
+        (15, "S2 dismisses S1", "has not committed an entry of its own term"),
+    ],
+)
+def test_the_turning_point_is_the_step_at_which_the_rule_acts(number, move, words):
+    rematch = rematch_of(number)
+    assert str(rematch.moves[rematch.turning_point.move].choice) == move
+    assert words in str(rematch.turning_point.step.sentence)
+
+
+def test_raft_differs_from_a_primary_when_it_keeps_ben_waiting():
+    rematch = rematch_of(0)
+    assert str(rematch.turning_point.step.world.customers) == "Ben at S1, buy 14: waiting"
+    assert str(rematch.turning_point.step_without.world.customers) == "Ben at S1, buy 14: ticket for seat 14"
+
+
+def test_moves_that_the_rule_does_not_touch_have_no_turning_point():
+    assert Rematch(Play(LEVELS[3], "Ben to S1, timer S2, Cleo to S2")).turning_point is None
+
+
+def test_a_pause_is_left_out_if_the_rule_ends_the_messages_before_it():
+    level = replace(LEVELS[3], board=replace(LEVELS[3].board, pauses=1))
+    election = Rematch(Play(level, "tear S2, Ben to S1, join, timer S2 pause 3")).moves[-1]
+    assert (str(election.choice), str(election.made)) == ("timer S2 pause 3", "timer S2")
+
+
+def test_a_leader_without_the_rule_is_not_said_to_wait_for_its_first_commit():
+    attempt = Play(LEVELS[12], LEVELS[12].solution)
+    waits = "it must commit an entry of its own term"
+    assert waits not in str(attempt.made[-1].steps[0].sentence)
+    assert waits in str(Rematch(attempt).play.made[-1].steps[0].sentence)

@@ -1,0 +1,68 @@
+"""What the game says about a whole move."""
+
+import random
+import re
+
+import pytest
+
+from raft_lab.game import LEVELS, Play
+from raft_lab.game.story import tell
+
+
+@pytest.mark.parametrize(
+    ("level", "line", "story"),
+    [
+        (0, "Ben to S1", "Ben orders seat 14 at S1. Both servers have Ben's order. Ben gets his ticket for seat 14."),
+        (
+            0,
+            "tear S1, timer S2",
+            "S2's timer runs out, and it takes over. Now S1 and S2 both believe that they are in charge.",
+        ),
+        (
+            1,
+            "tear S1, Ben to S1",
+            "Ben orders a seat at S1. No message gets through. Only S1 has Ben's order. "
+            "S1 cannot answer on its own, so Ben waits.",
+        ),
+        (3, "tear S1, tear S2", "The floor now tears in another place. S2 is cut off from S1 and S3."),
+        (
+            3,
+            "tear S2, Ben to S1, join, timer S2",
+            "S2's timer runs out, and it asks for votes. S1 and S3 vote for S2. S2 becomes the leader. "
+            "S1 is no longer in charge. S1 and S3 lose Ben's order.",
+        ),
+        (
+            5,
+            "tear S1, timer S2, join, timer S1",
+            "S1 sends its news to the others. S1 hears of term 2, and goes on leading in that term.",
+        ),
+        (
+            5,
+            "tear S2, timer S2",
+            "S2's timer runs out, and it asks for votes in term 2. No message gets through. "
+            "S2 does not get enough votes.",
+        ),
+        (11, "restart S1", "S1 restarts with what is on its disk. It has forgotten its vote for S2."),
+        (
+            16,
+            "tear S1, S1 dismisses S2, S1 dismisses S3",
+            "S1 refuses to dismiss S3: the previous change is not committed yet.",
+        ),
+    ],
+)
+def test_the_story_of_the_last_move(level, line, story):
+    play = Play(LEVELS[level], line)
+    assert " ".join(tell(play, play.made[-1])) == story
+
+
+@pytest.mark.parametrize("level", LEVELS, ids=lambda level: f"level {level.number}")
+def test_a_story_names_exactly_the_new_tickets_and_no_leader_that_is_none(level):
+    play, dice = Play(level), random.Random(1)
+    while len(play.made) < 15 and not play.won:
+        before = set(play.position.customers.tickets())
+        made = play.make(dice.choice(play.possible))
+        story = " ".join(tell(play, made))
+        new = {(ticket.customer, ticket.seat) for ticket in set(play.position.customers.tickets()) - before}
+        assert set(re.findall(r"(\w+) gets h\w+ ticket for seat (\d+)", story)) == new
+        for name in re.findall(r"(S\d) (?:is|are) no longer in charge", story):
+            assert not play.cluster[name].is_leader
