@@ -6,8 +6,8 @@ from raft_lab.game.notation import Choice
 from raft_lab.game.play import Play
 from raft_lab.game.search import shortest
 
-MOST_POSITIONS = 8_000
-"""How far the search for advice goes. That takes less than a second on a laptop."""
+POSITIONS_FOR_ADVICE = 8_000
+"""How far the search for advice goes. The player waits for it, so it should take less than a second."""
 
 
 class Advice(NamedTuple):
@@ -36,7 +36,7 @@ def advise(play: Play) -> Advice | None:
     if known.undo == 0 or play.obstacle:
         return known
     assert level.par is not None
-    line = shortest(play.referee, play.position, level.goal, level.par, MOST_POSITIONS)
+    line = shortest(play.referee, play.position, level.goal, level.par, POSITIONS_FOR_ADVICE)
     return known if line is None else Advice(0, line[0], len(line))
 
 

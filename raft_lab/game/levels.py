@@ -43,13 +43,13 @@ LEVELS = (
         lesson=5,
     ),
     _level(
-        3, Board(without=("election restriction",)), solution="tear S2, Ben to S1, join, timer S2, Cleo to S2", lesson=2
+        3, Board(without=("election restriction",)), solution="tear S2, Ben to S1, join, timer S2, Cleo to S2", lesson=1
     ),
     _level(
         4,
         Board(without=("disk before answer",), rules=("slow disk",), tools=("restart",)),
         solution="Ben to S1, restart S2, restart S3, timer S2, Cleo to S2",
-        lesson=2,
+        lesson=3,
     ),
     _level(
         5,
@@ -73,7 +73,7 @@ LEVELS = (
         8,
         Board(without=("later term before longer log",), customers=(BEN, CLEO, DAN)),
         solution="tear S1, Ben to S1, timer S2, Cleo to S2, join, Dan to S1, timer S1",
-        lesson=2,
+        lesson=1,
     ),
     _level(
         9,
@@ -94,7 +94,7 @@ LEVELS = (
         Board(without=("durable vote",), tools=("cut", "restart")),
         prepared="cut S2-S3, timer S2 pause 2, tear S2",
         solution="cut S2-S3, restart S1, timer S3, Ben to S2, Cleo to S3",
-        lesson=1,
+        lesson=3,
     ),
     _level(
         12,

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from itertools import islice
 
+from raft_lab.base.errors import RaftLabError
 from raft_lab.game.goals import Goal
 from raft_lab.game.level import Level
 from raft_lab.game.notation import Choice, line_of
@@ -10,6 +11,8 @@ from raft_lab.game.position import Position
 from raft_lab.game.referee import Referee
 
 Line = tuple[Choice, ...]
+
+MOST_POSITIONS = 300_000
 
 
 def reachable(referee: Referee, start: Position, within: int) -> Iterator[tuple[Position, Line]]:
@@ -34,15 +37,18 @@ def shortest(referee: Referee, start: Position, goal: Goal, within: int, positio
     return next((line for at, line in candidates if goal.is_met(at)), None)
 
 
-def solve(level: Level, within: int = 5) -> str | None:
+def solve(level: Level, within: int = 8) -> str | None:
     """Return a shortest line of moves that wins a level. None proves that no line of this length wins.
 
-    Each further move takes several times as long. Levels 0 to 15 are solved within seconds, but with all the tools of
-    level 16, four moves already take a minute.
+    Each further move takes several times as long. Levels 0 to 15 are solved within seconds. With all the tools of level
+    16, the search can try three moves, but not four: it stops after 300,000 positions.
 
     Args:
         level: the level.
         within: the most moves to try.
+
+    Raises:
+        RaftLabError: there are too many positions. The message says up to which length no line wins.
 
     Example:
         >>> from raft_lab.game import LEVELS, solve
@@ -52,5 +58,16 @@ def solve(level: Level, within: int = 5) -> str | None:
         True
     """
     referee = Referee(level.board)
-    line = shortest(referee, referee.start(level.prepared), level.goal, within)
-    return None if line is None else line_of(line)
+    start = referee.start(level.prepared)
+    if level.goal.is_met(start):
+        return ""
+    for count, (at, line) in enumerate(reachable(referee, start, within)):
+        if level.goal.is_met(at):
+            return line_of(line)
+        if count == MOST_POSITIONS:
+            tried = len(line) - 1
+            raise RaftLabError(
+                f"no line of up to {tried} moves wins. Longer lines lead to more than {MOST_POSITIONS:,} positions, so "
+                f"the search has stopped. Use within={tried}, or a board with fewer tools"
+            )
+    return None

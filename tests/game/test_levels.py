@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from raft_lab import RULES
+from raft_lab import RULES, RaftLabError
 from raft_lab.game import LEVELS, Play, Rematch, solve
 from raft_lab.game.referee import Referee
 
@@ -58,6 +58,12 @@ def test_levels_are_numbered_by_their_place_and_six_are_for_visitors():
 
 def test_no_three_moves_with_all_tools_beat_the_whole_of_raft():
     assert solve(WHOLE_RAFT, within=3) is None
+
+
+def test_a_search_that_is_too_large_says_how_far_it_got(monkeypatch):
+    monkeypatch.setattr("raft_lab.game.search.MOST_POSITIONS", 3000)
+    with pytest.raises(RaftLabError, match="no line of up to 2 moves wins"):
+        solve(WHOLE_RAFT)
 
 
 @pytest.mark.repetition
