@@ -80,9 +80,15 @@ def test_a_snapshot_with_the_latest_configuration_is_explained_without_the_words
     written = answer_cells.source(GRADED["compact"]).replace(
         "self.log.last_index, self.current_term)", "self.last_applied, self.log.term(self.last_applied), self.machine)"
     )
-    situation = verdict("compact", written).difference.situation
-    assert "configuration has two lists" in situation
-    assert "joint" not in situation
+    said = str(verdict("compact", written))
+    assert "configuration should now be {S1, S2, S3}; with your code, it is {S1, S2}." in said
+    assert "joint" not in said
+    assert "two lists" not in said
+
+
+def test_an_old_snapshot_that_erases_an_entry_is_told_by_the_copies_that_are_left():
+    found = verdict("install-snapshot", answer_cells.source(GRADED["install-snapshot"]))
+    assert found.summary == "With your handler, S1 committed entry 4 when only 1 of 3 voters had stored it."
 
 
 def test_who_is_elected_by_one_half_is_told_that_it_takes_both():

@@ -133,6 +133,8 @@ def _requests() -> Iterator[Situation]:
     # The log has a session, or a configuration that is not applied yet.
     yield Situation(_with_log(*_SESSION, commit=2), raft.Compact())
     yield Situation(_with_log(*_SESSION_AND_CHANGE, commit=1), raft.Compact())
+    # The same, but smaller than any joint configuration, so that a verdict in lesson 03 shows a single list of voters.
+    yield Situation(_with_log(_SESSION[0], _SESSION_AND_CHANGE[-1], commit=1), raft.Compact())
     # The successor did not take over in time, but may still do so.
     state = make_leader(1, (1,), {"S2": 1, "S3": 1}, commit=1, role=Leader(transferee="S2", asked_over=True))
     yield Situation(state, raft.QuorumTimeout())

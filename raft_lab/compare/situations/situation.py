@@ -99,7 +99,7 @@ def size(situation: Situation) -> int:
     state = situation.state
     points = state.current_term + 2 * state.log.last_index + abs(len(state.configuration.members) - 3)
     if state.configuration.is_joint:
-        points += 1
+        points += 2  # two lists are harder to read than one server more or less
     if not isinstance(state.role, Follower):
         points += 1
     return points

@@ -212,7 +212,13 @@ def _late_snapshot(server: type[Server] = Server) -> Cluster:
     return Director(cluster).order("Dan", 15, "S1", otherwise="set x 3").cluster
 
 
-INSTALL_SNAPSHOT = Exercise(
+class _InstallSnapshot(Exercise):
+    """Install a snapshot. A mistake erases entries, and only the logs show that."""
+
+    show = ("large-logs",)
+
+
+INSTALL_SNAPSHOT = _InstallSnapshot(
     missing=("on_install_snapshot", "keeps_tail"),
     kinds=("InstallSnapshot",),
     stages=(

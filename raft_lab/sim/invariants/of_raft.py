@@ -385,8 +385,15 @@ def commit_rule(change: Change, after: World) -> Reasons:
             continue
         if index == last and _configuration_at_commit(change).has_quorum(holders):
             continue  # the leader appended its latest configuration only after this commit
-        listed = ", ".join(holders) or "no server"
-        yield f"{leader.id} committed entry {index} without a majority of {configuration}: it is on {listed}."
+        yield f"{leader.id} committed entry {index} {_with_too_few_copies(holders, configuration)}."
+
+
+def _with_too_few_copies(holders: Collection[str], configuration: Configuration) -> str:
+    """Say why these servers are no quorum. With a single list of voters, two numbers say it best."""
+    copies = len(configuration.voters.intersection(holders))
+    if copies and not configuration.is_joint:
+        return f"when only {copies} of {len(configuration.voters)} voters had stored it"
+    return f"without a majority of {configuration}: it is on {', '.join(holders) or 'no server'}"
 
 
 def _all_voters_store(world: World, leader: State, index: int) -> bool:
