@@ -2,6 +2,7 @@
 
 import argparse
 from collections.abc import Callable
+from pathlib import Path
 from typing import TypeAlias
 
 Commands: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
@@ -25,6 +26,16 @@ def whole_number(least: int, most: int) -> Callable[[str], int]:
 def comma_separated(text: str) -> list[str]:
     """Return the words between the commas in a text."""
     return [word.strip() for word in text.split(",") if word.strip()]
+
+
+def add_tasks_option(parser: argparse.ArgumentParser) -> None:
+    """Declare --tasks, which `assign` and `grade` share."""
+    parser.add_argument(
+        "--tasks",
+        type=Path,
+        metavar="MY_TASKS.py",
+        help="a file with your own lessons and tasks, and with other points for ours; see lessons/your-own-tasks.md",
+    )
 
 
 def lesson_numbers(text: str) -> list[str]:

@@ -4,7 +4,7 @@ import argparse
 from pathlib import Path
 
 from raft_lab.base.terminal import own_command
-from raft_lab.cli.argument_types import Commands, lesson_numbers
+from raft_lab.cli.argument_types import Commands, add_tasks_option, lesson_numbers
 from raft_lab.cli.lessons import original_lessons
 from raft_lab.cli.output import say
 
@@ -32,6 +32,7 @@ def add_command(commands: Commands) -> None:
     parser.add_argument(
         "--lessons", type=lesson_numbers, default=[], metavar="01,04", help="the lessons to include (default: all)"
     )
+    add_tasks_option(parser)
     parser.add_argument(
         "--seed", type=int, default=0, metavar="N", help="the seed for graded checks; students do not see it"
     )
@@ -44,8 +45,8 @@ def run(options: argparse.Namespace) -> int:
     """Write the notebooks, and say how to grade them later."""
     from raft_lab.grading.assign import assign
 
-    files = assign(original_lessons(), options.out, options.lessons, options.seed, say=say)
-    count = sum(file.is_relative_to(options.out / "source") for file in files)
+    files = assign(original_lessons(), options.out, options.lessons, options.seed, tasks=options.tasks, say=say)
+    count = sum(file.is_relative_to(options.out / "source") for file in files if file.suffix == ".ipynb")
     lessons = "lessons" if count > 1 else "lesson"
     for_students = options.out / "students"
     say(f"{count} {lessons} with exercises: students' copies in {for_students}, nbgrader's in {options.out}.")
@@ -55,6 +56,8 @@ def run(options: argparse.Namespace) -> int:
 
 def _grade_command(options: argparse.Namespace) -> str:
     words = ["grade", "SUBMISSIONS", "--out", "grades.csv", "--reports", "reports/"]
+    if options.tasks:
+        words += ["--tasks", str(options.tasks)]
     if options.lessons:
         words += ["--lessons", ",".join(options.lessons)]
     if options.seed:

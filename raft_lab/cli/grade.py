@@ -18,19 +18,20 @@ from raft_lab.base.terminal import pip_install
 from raft_lab.cli.argument_types import DEFAULT_LEVELS, comma_separated
 from raft_lab.cli.grade_summary import summary
 from raft_lab.cli.output import say
-from raft_lab.grading.assign import chosen
 from raft_lab.grading.corrections import corrected
 from raft_lab.grading.deadlines import extensions, in_time, local_time, missing_from_download, unchecked
 from raft_lab.grading.folders import Folders
 from raft_lab.grading.grader import grade, known_names
+from raft_lab.grading.own.loading import course_of
 from raft_lab.grading.programs import unprotected_programs
-from raft_lab.grading.register import GRADED, LEVEL_OF
+from raft_lab.grading.register import LEVEL_OF, Course
 from raft_lab.grading.reports import student_page, write_gradescope, write_reports
 from raft_lab.grading.results import Results
 from raft_lab.grading.roster import Roster
 from raft_lab.grading.sandbox.fork_server import NOT_HERE
 from raft_lab.grading.sandbox.sandbox import unprotected
 from raft_lab.grading.submission import Submission, refuse_packed_class, submission_of, submissions
+from raft_lab.grading.unknown_tasks import unknown_tasks_of_class
 
 _BYTE_ORDER_MARK = "\ufeff"
 
@@ -39,24 +40,26 @@ def run(options: argparse.Namespace) -> int:
     """Grade the submissions, write the requested files, and print a summary."""
     # Grading can take hours, so everything that can be checked is checked first.
     _check_options(options)
-    exercises = known_names(_requested_exercises(options))
+    course = course_of(options.tasks)
+    exercises = known_names(_requested_exercises(options, course), course)
     saved_results = _folder_for_saved_results(options)
     _check_outputs(options, saved_results)
     roster = _read_roster(options)
     if options.corrections:
-        corrected(Results(()), options.corrections)  # this finds mistakes in the file
+        corrected(Results((), course), options.corrections)  # this finds mistakes in the file
     deadline = local_time(options.deadline, deadline=True)
 
-    handed_in, remarks_about_files = _read_submissions(options, roster)
+    handed_in, remarks_about_files = _read_submissions(options, roster, course)
     if roster:
         # Some students on the list may have the same name. None of them must get the work of another.
         roster = roster.among(submission.student for submission in handed_in)
     remarks = list(_remarks_before_grading(handed_in, remarks_about_files, deadline, roster))
+    remarks += unknown_tasks_of_class(handed_in, course)
     if not options.student:
         sys.stderr.writelines(f"{remark}\n" for remark in remarks)  # now, so that the instructor can still stop it
 
     on_time = [in_time(submission, deadline, roster, options.latest) for submission in handed_in]
-    results, missing_limits = _grade_all(on_time, exercises, saved_results, options)
+    results, missing_limits = _grade_all(on_time, exercises, course, saved_results, options)
     if missing_limits:
         remarks.append(_warning_about_sandbox(missing_limits, options))
     _publish(results, roster, remarks, options)
@@ -117,7 +120,7 @@ def _check_outputs(options: argparse.Namespace, saved_results: Path | None) -> N
 
 
 def _refuse_same_file_twice(options: argparse.Namespace) -> None:
-    inputs = _given(options.roster, options.corrections)
+    inputs = _given(options.roster, options.corrections, options.tasks)
     if options.folder.is_file():  # the submissions are a zip file or a single notebook
         inputs.append(options.folder)
     files = _output_files(options) + inputs
@@ -138,7 +141,7 @@ def _read_roster(options: argparse.Namespace) -> Roster | None:
     return roster
 
 
-def _requested_exercises(options: argparse.Namespace) -> list[str] | None:
+def _requested_exercises(options: argparse.Namespace, course: Course) -> list[str] | None:
     """Return the names of the exercises or levels to grade. None means all exercises."""
     if options.program:
         return _requested_levels(options)
@@ -147,9 +150,9 @@ def _requested_exercises(options: argparse.Namespace) -> list[str] | None:
     if options.exercises is None and options.lessons is None:
         return None
     exercises = comma_separated(options.exercises or "")
-    lessons = chosen(options.lessons) if options.lessons else []
+    lessons = course.chosen(options.lessons) if options.lessons else []
     for lesson in lessons:
-        of_lesson = [name for name, task in GRADED.items() if task.lesson == lesson]
+        of_lesson = [task.name for task in course.tasks_of(lesson)]
         if set(exercises).isdisjoint(of_lesson):  # otherwise, --exercises has chosen among them
             exercises += of_lesson
     return exercises
@@ -170,7 +173,9 @@ def _requested_levels(options: argparse.Namespace) -> list[str]:
 # --- Submissions ---
 
 
-def _read_submissions(options: argparse.Namespace, roster: Roster | None) -> tuple[list[Submission], list[str]]:
+def _read_submissions(
+    options: argparse.Namespace, roster: Roster | None, course: Course
+) -> tuple[list[Submission], list[str]]:
     """Return the submissions, and remarks about how their files are arranged."""
     if options.student:
         submission = submission_of(options.folder, options.student, options.program, roster)
@@ -179,7 +184,7 @@ def _read_submissions(options: argparse.Namespace, roster: Roster | None) -> tup
     names_of_work = []
     for program in options.program:
         names_of_work += [f"_{Path(program).stem}".lower(), program.lower()]
-    folders = Folders(options.folder, names_of_work, roster)
+    folders = Folders(options.folder, names_of_work or course.lessons, roster)
     remarks = list(folders.remarks())
     handed_in = submissions(folders, programs=options.program)
     refuse_packed_class(options.folder, handed_in)
@@ -206,7 +211,11 @@ def _remarks_before_grading(
 
 
 def _grade_all(
-    handed_in: list[Submission], exercises: tuple[str, ...], saved_results: Path | None, options: argparse.Namespace
+    handed_in: list[Submission],
+    exercises: tuple[str, ...],
+    course: Course,
+    saved_results: Path | None,
+    options: argparse.Namespace,
 ) -> tuple[Results, list[str]]:
     """Return the results, and the limits that the sandbox could not enforce."""
     try:
@@ -214,6 +223,7 @@ def _grade_all(
             results = grade(
                 handed_in,
                 exercises=exercises,
+                tasks=course,
                 seed=options.seed,
                 executor=workers.pool,
                 keep=saved_results,
@@ -360,4 +370,4 @@ def _write_feedback(results: Results, roster: Roster, folder: Path) -> None:
         if result.student in roster.rows and (has_submission or has_correction):
             students_folder = folder / roster.moodle_folder(result.student)
             students_folder.mkdir(parents=True, exist_ok=True)
-            write_whole(students_folder / "report.html", student_page(result))
+            write_whole(students_folder / "report.html", student_page(result, results.course))

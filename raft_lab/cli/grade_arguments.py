@@ -3,7 +3,7 @@
 import argparse
 from pathlib import Path
 
-from raft_lab.cli.argument_types import DEFAULT_LEVELS, Commands, lesson_numbers
+from raft_lab.cli.argument_types import DEFAULT_LEVELS, Commands, add_tasks_option, lesson_numbers
 
 _DESCRIPTION = """\
 Grade students' submissions. SUBMISSIONS is a folder with a folder or a notebook for each student, or the zip file that
@@ -19,7 +19,7 @@ With --program, it grades students' own Rafts instead of notebooks. These may al
 and write in their working directories.
 
 Results are saved immediately. You can stop the command at any time. If you start it again, it continues from there and
-grades only new submissions. A grade depends only on the answer, the seed and the version of raft_lab."""
+grades only new submissions. A grade depends only on the answer, the seed, your tasks and the version of raft_lab."""
 
 _EXAMPLES = """\
 examples:
@@ -29,6 +29,7 @@ examples:
   raft-lab grade submissions/ --out grades.csv --exercises request-vote,append-entries --workers 8
   raft-lab grade submissions/ --out grades.csv --roster class.csv --gradebook "Homework 1.csv"
   raft-lab grade submissions/ --out grades.csv --deadline 2026-10-05T23:59
+  raft-lab grade submissions/ --out grades.csv --tasks my_tasks.py --lessons homework-1
   raft-lab grade submissions/ --out grades.csv --dask tcp://scheduler:8786
   raft-lab grade submissions/ --out grades.csv --program raft.py --program my-raft --levels 1,2,3
   raft-lab grade /autograder/submission --student me --lessons 01 --seed 20260901 --gradescope /autograder/results"""
@@ -95,6 +96,7 @@ def add_command(commands: Commands) -> None:
     parser.add_argument(
         "--keep", type=Path, metavar="FOLDER", help="where to keep results between runs (default: next to the output)"
     )
+    add_tasks_option(parser)
     parser.add_argument("--exercises", metavar="A,B", help="the exercises to grade, by name (default: all)")
     parser.add_argument(
         "--lessons",

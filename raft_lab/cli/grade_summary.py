@@ -3,7 +3,6 @@
 from collections.abc import Collection, Iterator
 
 from raft_lab.grading.deadlines import has_uncounted_files
-from raft_lab.grading.register import GRADED
 from raft_lab.grading.results import TOO_LATE, Mark, Result, Results
 from raft_lab.grading.similar import BY_CHANCE, equal_to_published
 
@@ -90,9 +89,9 @@ def _about_exercises(all_results: Results) -> Iterator[str]:
 
 def _lessons_option(results: Results) -> str:
     """Return the option that chooses the lessons in these results, such as "--lessons 01,04"."""
-    lessons = (GRADED[exercise].lesson for exercise in results.exercises)
-    numbers = dict.fromkeys(lesson[:2] for lesson in lessons)  # a lesson's name begins with two digits
-    return f"--lessons {','.join(numbers)}"
+    course = results.course
+    lessons = dict.fromkeys(course.short_name(course.tasks[exercise].lesson) for exercise in results.exercises)
+    return f"--lessons {','.join(lessons)}"
 
 
 def _marks_that_count(results: Results, exercise: str) -> Iterator[Mark]:

@@ -1,8 +1,10 @@
 from .claims import review as review
 from .earlier_cells import needs as needs
 from .exercises.exercise import Exercise as Exercise
-from .exercises.puzzle import Puzzle as Puzzle, Standing as Standing
+from .exercises.function import FunctionExercise as FunctionExercise
+from .exercises.puzzle import Puzzle as Puzzle, Standing as Standing, ever as ever
 from .exercises.verdict import Verdict as Verdict
+from .homework import Homework as Homework
 from .lessons.lesson_01 import (
     LOG_IS_UP_TO_DATE as LOG_IS_UP_TO_DATE,
     REQUEST_VOTE as REQUEST_VOTE,
@@ -53,7 +55,7 @@ from .majorities import two_majorities_picture as two_majorities_picture
 from .progress.answers import my_answer as my_answer
 from .progress.map import course_map as course_map
 from .progress.shop import my_shop as my_shop
-from .questions import ask as ask, question as question
+from .questions import Option as Option, Question as Question, ask as ask, question as question
 from .sweeps import (
     Sweep as Sweep,
     elections_by_spread as elections_by_spread,

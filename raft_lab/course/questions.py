@@ -23,7 +23,7 @@ from typing import TYPE_CHECKING, Any
 
 from raft_lab.sim import Cluster
 from raft_lab.sim.schedule import draw
-from raft_lab.view.questions import Decision, Option, Question
+from raft_lab.view.questions import Decision, Option as Option, Question as Question
 
 if TYPE_CHECKING:
     from raft_lab.view.quiz import Quiz
@@ -114,11 +114,11 @@ def question(name: str) -> Question:
     return questions()[name]
 
 
-def ask(name: str, cluster: Cluster | None = None) -> Quiz:
+def ask(name: str | Question, cluster: Cluster | None = None) -> Quiz:
     """Return a widget that asks a question of the lessons, and explains the answer that you click.
 
     Args:
-        name: the question's name, which begins with the number of its lesson.
+        name: the question's name, which begins with the number of its lesson; or a `Question` of your own.
         cluster: the cluster that the question is about. Answers can then show on it the runs that they lead to.
 
     Raises:
@@ -132,4 +132,5 @@ def ask(name: str, cluster: Cluster | None = None) -> Quiz:
     """
     from raft_lab.view.quiz import Quiz
 
-    return Quiz(_from_the_start(question(name)), cluster)
+    asked = name if isinstance(name, Question) else question(name)
+    return Quiz(_from_the_start(asked), cluster)

@@ -4,8 +4,10 @@
 
 Handing out
 
-    register.py         all exercises that can be graded, and their points
+    register.py         a course: the tasks that can be graded, and their points
+    own/                a course with an instructor's own tasks
     assign.py           copies of the lessons for students and for nbgrader
+    answer_cells.py     the marks in an answer's cell
 
 Reading what was handed in
 
@@ -35,6 +37,8 @@ Grading
     marking.py          which of a student's answers to an exercise counts
     drafts.py           whether the student has started the exercise
     checking.py         the mark of one answer, which runs in sandbox/
+    choices.py          the mark of a multiple-choice question
+    unknown_tasks.py    tasks in a submission that the course does not have
     programs.py         the verdict on a student's program
     shown.py            the results that a notebook's saved output shows
     records/            how a check in a notebook records the answer that passed

@@ -1,6 +1,7 @@
 """Make assignments from the lessons: copies for students, and copies for instructors, which are sources for nbgrader.
 
     OUT/students/01-leader-election.ipynb             the lesson with its drafts, and the pages that it links to
+    OUT/students/checks_homework_1.py                 the checks of an instructor's own lesson; also in its source
     OUT/source/01-leader-election/….ipynb             for nbgrader, with solutions and hidden seeds
     OUT/nbgrader_config.py
 
@@ -12,42 +13,35 @@ comment in front of the solution.
 import json
 import re
 from collections.abc import Callable, Collection, Sequence
+from os import PathLike
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable, write_whole
+from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.progress.folder import NAME as PROGRESS
-from raft_lab.grading.nbgrader_cells import BEGIN as BEGIN, END as END, with_nbgrader_cells
-from raft_lab.grading.register import GRADED
+from raft_lab.grading.answer_cells import BEGIN as BEGIN, END as END, solved as solved, split as split
+from raft_lab.grading.choices import right_letters
+from raft_lab.grading.nbgrader_cells import with_nbgrader_cells
+from raft_lab.grading.own.loading import read_tasks
+from raft_lab.grading.own.trial import try_out
+from raft_lab.grading.register import OURS, Course
 
 # The sentence in a lesson that leads to the page for instructors
 LINK = re.compile(r"(Teaching a course\? See|Instructors can) \[[\w ]+\]\(for-instructors\.md[^)]*\)[\w ]*\.")
 INSTRUCTORS_PAGE = "for-instructors.md"
+NOT_FOR_STUDENTS = (INSTRUCTORS_PAGE, "your-own-tasks.md")
 _REFERENCE_PAGES = ("glossary.md", "figure-2.md")  # students get these with every lesson
 _LINKED_PAGE = re.compile(r"\]\(([\w-]+\.md|skeletons/[\w.-]+)[#)]")
-_HIDDEN_SEED = re.compile(r'# BEGIN HIDDEN TESTS\\n[\s",]*seed = (\d+)')  # as `_seeded` writes it, in JSON
+_HIDDEN_SEED = re.compile(r'# BEGIN HIDDEN TESTS\\n[\s",]*seed = (\d+)')  # as it is written below, in JSON
 CONFIG = """\
 # Made by `raft-lab assign`. See https://nbgrader.readthedocs.io
 c = get_config()
 c.CourseDirectory.course_id = "raft"
 c.ExecutePreprocessor.timeout = 300  # seconds per cell; the slowest lesson needs a few
 """
-
-
-class AnswerCell(NamedTuple):
-    """The lines of an answer's cell.
-
-    Attributes:
-        before: the lines up to and including the mark `BEGIN`.
-        draft: the lines between the marks.
-        after: the mark `END` and the lines below it.
-    """
-
-    before: list[str]
-    draft: list[str]
-    after: list[str]
 
 
 def assign(
@@ -57,6 +51,7 @@ def assign(
     seed: int = 0,
     page: bool = False,
     *,
+    tasks: str | PathLike[str] | None = None,
     say: Callable[[str], object] = lambda _: None,
 ) -> list[Path]:
     """Write the students' and the instructors' copies of lessons into a course folder.
@@ -72,21 +67,29 @@ def assign(
         wanted: numbers ("01") or names. If it is empty, students get all lessons, even those without exercises.
         seed: chooses the random runs of the checks in the instructors' copies. Students' copies use 0.
         page: whether students also get the page for instructors, which says where the solutions are.
-        say: is called with each remark about files that were there already.
+        tasks: a Python file with your own lessons, and with other points for ours; see `raft_lab.course.Homework`.
+        say: is called with each remark about your tasks, and about files that were there already.
 
     Returns:
         All files of the assignment, including those that were there already.
 
     Raises:
-        RaftLabError: a lesson is unknown, or is in `out` with another seed, or `out` cannot be written.
+        RaftLabError: a lesson is unknown, or is in `out` with another seed, or `out` cannot be written. Or one
+            of your tasks has a mistake, such as a solution that fails. Nothing is written then.
     """
     if seed < 0:
         raise RaftLabError("the seed must not be negative")
     refuse_unwritable(out, folder=True)
-    texts = _texts_by_path(lessons, out, wanted, seed, page)
+    if tasks is not None and Path(tasks).resolve().is_relative_to((out / "students").resolve()):
+        raise RaftLabError(f"{tasks} has your solutions, and students get that folder. Move the file out of it")
+    own = None if tasks is None else read_tasks(tasks)
+    course = own.course if own else OURS
+    texts = _texts_by_path(lessons, out, wanted, seed, page, course)
     for path in texts:  # check all files before the first one is written
         if not path.exists():
             refuse_unwritable(path)
+    if own:
+        try_out(own, course.chosen(wanted), seed, say)
 
     kept = [str(path) for path, text in texts.items() if path.exists() and _present_text(path) != text]
     for path, text in texts.items():
@@ -97,24 +100,40 @@ def assign(
             f"These files differ from raft_lab's and were kept as they are: {', '.join(kept)}. "
             "To get a new copy of one, move it away and run this command again."
         )
+    _warn_about_leftovers(out, page, say)
+    return list(texts)
+
+
+def _warn_about_leftovers(out: Path, page: bool, say: Callable[[str], object]) -> None:
+    """Name the files among the students' copies that give answers away."""
     old_page = out / "students" / INSTRUCTORS_PAGE
     if not page and old_page.exists():
         say(f"Remove {old_page} before you hand out the folder. It may contain the answers to the exam questions.")
     progress = out / "students" / PROGRESS
     if progress.exists():
         say(f"Remove {progress} before you hand out the folder. It has the answers that passed in these notebooks.")
-    return list(texts)
 
 
-def _texts_by_path(lessons: Path, out: Path, wanted: Collection[str], seed: int, page: bool) -> dict[Path, str]:
+def _texts_by_path(
+    lessons: Path, out: Path, wanted: Collection[str], seed: int, page: bool, course: Course
+) -> dict[Path, str]:
     """Return all files of an assignment. The arguments are those of `assign`."""
-    names = chosen(wanted)
-    documents = [f"{name}.ipynb" for name in names] if wanted else [path.name for path in _documents(lessons)]
-    texts = {out / "students" / name: text for name, text in _for_students(lessons, documents, page).items()}
+    names = course.chosen(wanted)
+    ours = [name for name in names if name not in course.handouts]
+    documents = [f"{name}.ipynb" for name in ours] if wanted else [path.name for path in _documents(lessons)]
+    texts = {out / "students" / name: text for name, text in _for_students(lessons, documents, page, course).items()}
     for name in names:
         source = out / "source" / name / f"{name}.ipynb"
-        _refuse_another_seed(source, seed)
-        texts[source] = _text(for_instructors(_notebook(lessons / source.name), name, seed))
+        if any(not isinstance(task.exercise, Choice) for task in course.tasks_of(name)):  # questions need no seed
+            _refuse_another_seed(source, seed)
+        if handout := course.handouts.get(name):
+            notebook = json.loads(handout.notebook)
+            texts[out / "students" / source.name] = _text(with_nbgrader_cells(notebook, name, course))
+            for folder in (out / "students", source.parent):
+                texts[folder / f"{handout.module}.py"] = handout.checks
+        else:
+            notebook = _notebook(lessons / source.name)
+        texts[source] = _text(for_instructors(notebook, name, seed, course))
     return texts
 
 
@@ -125,12 +144,12 @@ def _write_if_missing(path: Path, text: str) -> None:
 
 
 def _documents(lessons: Path) -> list[Path]:
-    """Return all notebooks and pages, except the one for instructors."""
+    """Return all notebooks and pages, except those for instructors."""
     paths = [*lessons.glob("*.ipynb"), *lessons.glob("*.md")]
-    return sorted(path for path in paths if path.name != INSTRUCTORS_PAGE)
+    return sorted(path for path in paths if path.name not in NOT_FOR_STUDENTS)
 
 
-def _for_students(lessons: Path, names: Sequence[str], page: bool) -> dict[str, str]:
+def _for_students(lessons: Path, names: Sequence[str], page: bool, course: Course) -> dict[str, str]:
     """Return the texts of these files by name, and those of all pages and skeletons that their links lead to."""
     waiting = [*names, *_REFERENCE_PAGES]
     if page:
@@ -142,12 +161,12 @@ def _for_students(lessons: Path, names: Sequence[str], page: bool) -> dict[str, 
             continue
         path = lessons / name
         if path.suffix == ".ipynb":
-            text = _text(with_nbgrader_cells(_notebook(path), path.stem))
+            text = _text(with_nbgrader_cells(_notebook(path), path.stem, course))
         else:
             text = path.read_text(encoding="utf-8")
         copies[name] = text if page else LINK.sub("", text)
         linked = _LINKED_PAGE.findall(copies[name])
-        waiting += [target for target in linked if target != INSTRUCTORS_PAGE and (lessons / target).is_file()]
+        waiting += [target for target in linked if target not in NOT_FOR_STUDENTS and (lessons / target).is_file()]
     return copies
 
 
@@ -178,62 +197,24 @@ def _refuse_another_seed(source: Path, seed: int) -> None:
         )
 
 
-def chosen(wanted: Collection[str]) -> list[str]:
-    """Return the names of the lessons with these numbers or names, or of all that have exercises if there are none.
-
-    Raises:
-        RaftLabError: one of them is not a lesson with exercises.
-    """
-    by_number = {task.lesson.split("-")[0]: task.lesson for task in GRADED.values()}
-    if not wanted:
-        return list(by_number.values())
-    for lesson in wanted:
-        if lesson not in by_number and lesson not in by_number.values():
-            raise RaftLabError(f"there is no lesson {lesson!r} with exercises; choose from {', '.join(by_number)}")
-    return [name for number, name in by_number.items() if name in wanted or number in wanted]
-
-
-def for_instructors(notebook: dict[str, Any], lesson: str, seed: int = 0) -> dict[str, Any]:
+def for_instructors(notebook: dict[str, Any], lesson: str, seed: int = 0, course: Course = OURS) -> dict[str, Any]:
     """Return a lesson as a source for nbgrader, with solutions between nbgrader's delimiters, and hidden seeds."""
-    notebook = with_nbgrader_cells(notebook, lesson)
+    notebook = with_nbgrader_cells(notebook, lesson, course)
     by_id = {cell["id"]: cell for cell in notebook["cells"]}
     by_grade_id = {cell["metadata"].get("nbgrader", {}).get("grade_id"): cell for cell in notebook["cells"]}
-    for task in GRADED.values():
-        if task.lesson != lesson:
-            continue
+    for task in course.tasks_of(lesson):
         answer = by_id[task.cell]
         answer["source"] = solved(task, "".join(answer["source"])).splitlines(keepends=True)
         points = by_grade_id[f"{task.name}-points"]
-        points["source"] = _seeded("".join(points["source"]), seed).splitlines(keepends=True)
+        points["source"] = _with_hidden_test(task, "".join(points["source"]), seed).splitlines(keepends=True)
     return notebook
 
 
-def solved(task: Task, cell: str) -> str:
-    """Return the answer's cell without its marks, and with its draft as a comment, followed by the solution."""
-    before, draft, after = split(cell)
-    *above, begin_mark = before
-    _, *below = after
-    indent = begin_mark.removesuffix(BEGIN)
-    comment = [f"#     {line.removeprefix(indent)}" for line in draft if line.strip()]
-    if comment:
-        comment.insert(0, "# A draft:")
-    solution = ["# BEGIN SOLUTION", *task.solution.splitlines(), "# END SOLUTION"]
-    indented = [(indent + line).rstrip() for line in comment + solution]
-    return "\n".join([*above, *indented, *below])
-
-
-def split(cell: str) -> AnswerCell:
-    """Split an answer's cell at its marks. Raise a `ValueError` if it does not have exactly two."""
-    lines = cell.splitlines()
-    marks = [number for number, line in enumerate(lines) if line.strip() in (BEGIN, END)]
-    if len(marks) != 2:
-        raise ValueError(f"the cell of an answer needs one {BEGIN!r} and one {END!r}, but it has {len(marks)} marks")
-    begin, end = marks
-    return AnswerCell(lines[: begin + 1], lines[begin + 1 : end], lines[end:])
-
-
-def _seeded(cell: str, seed: int) -> str:
-    """Let the check in a cell use a seed that nbgrader hides from students."""
+def _with_hidden_test(task: Task, cell: str, seed: int) -> str:
+    """Add to the cell with a task's points what nbgrader hides from students: the seed, or a question's answer."""
+    if isinstance(task.exercise, Choice):
+        test = f'assert {task.called}.letters_in({task.defines}) == "{right_letters(task)}"'
+        return f"{cell}\n# BEGIN HIDDEN TESTS\n{test}\n# END HIDDEN TESTS"
     if not seed:
         return cell
     call = re.sub(r"\.check\((\w+)\)", r".check(\1, seed=seed)", cell)

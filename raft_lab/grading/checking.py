@@ -12,7 +12,7 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.forms import Cell
 from raft_lab.grading.notebooks import Notebook
-from raft_lab.grading.register import POINTS
+from raft_lab.grading.register import OURS, Course
 from raft_lab.grading.results import LONGEST_CODE, Mark
 from raft_lab.grading.sandbox.asking import NO_ANSWER, Ended
 from raft_lab.grading.sandbox.fork_server import JUDGES, REPEATS
@@ -51,6 +51,7 @@ class AnswerChecker:
         silence_s: how long to wait for each reply.
         known: the marks of the student's answers so far, by their digests. These are not checked again.
         recorded: the program to mark instead of the cells, or ''.
+        course: the course that has the exercise.
         answer_count: how many answers the notebook has, according to the last description.
         digest: a hash of the answer that is being marked. Copies of an answer have the same one.
         fingerprint: the code in the last description, without its names and layout.
@@ -63,6 +64,7 @@ class AnswerChecker:
     silence_s: float
     known: Mapping[str, Mark] = field(default_factory=dict)
     recorded: str = ""
+    course: Course = OURS
     answer_count: int = field(default=1, init=False)
     digest: str = field(default="", init=False)
     fingerprint: str = field(default="", init=False)
@@ -113,6 +115,8 @@ class AnswerChecker:
         return replace(mark, started=started, note=str(description.get("note", ""))[:200])
 
     def _load(self, sandbox: Sandbox, number: int, describe: bool) -> Any:
+        if handout := self.course.handouts.get(self.task.lesson):  # the answer's process must never see a solution
+            sandbox.ask(Request.IMPORT_CHECKS, handout.module, handout.checks)
         if self.recorded:
             return sandbox.ask(Request.LOAD_RECORDED, self.recorded, self.task.name, describe)
         without_output = [Cell(cell.names, cell.source) for cell in self.notebook.cells]
@@ -129,7 +133,7 @@ class AnswerChecker:
 
     def refused(self, reason: str) -> Mark:
         """Return a mark without points that gives the reason."""
-        return Mark(self.task.name, 0.0, self.task.exercise.points, passed=False, summary=reason)
+        return Mark(self.task.name, 0.0, self.task.points, passed=False, summary=reason)
 
     def _differs_elsewhere(self, first: Sandbox, number: int) -> str:
         """Repeat a sample in a process whose sets have another order. Return what to say if results differ, or ''."""
@@ -171,13 +175,18 @@ def _tidied(mark: Mark) -> Mark:
     return replace(mark, summary=_ADDRESS.sub("", mark.summary), found=_ADDRESS.sub("", mark.found))
 
 
-def mark_of(exercise: Task | str, verdict: Verdict) -> Mark:
+def mark_of(exercise: Task | str, verdict: Verdict, course: Course = OURS) -> Mark:
     """Return the mark for a verdict on an exercise or level. It contains the run that breaks the answer, if any."""
-    name = exercise if isinstance(exercise, str) else exercise.name
+    if isinstance(exercise, str):
+        name, max_points = exercise, course.points[exercise]
+        points = verdict.points / OURS.points[name] * max_points
+    else:
+        name, max_points = exercise.name, exercise.points
+        points = exercise.scaled(verdict.points)
     mark = Mark(
         exercise=name,
-        points=verdict.points,
-        max_points=POINTS[name],
+        points=points,
+        max_points=max_points,
         passed=verdict.passed,
         summary=verdict.summary,
         layer=verdict.layer,

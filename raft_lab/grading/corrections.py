@@ -6,12 +6,12 @@ The file is a table like this one:
     Ada Lovelace,request-vote,4,The mistake is only in a comment
 """
 
+from collections.abc import Collection
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.grading.register import POINTS
 from raft_lab.grading.results import Mark, Results
 from raft_lab.grading.tables import number, read_table
 
@@ -43,25 +43,26 @@ def corrected(results: Results, path: Path, roster: "Roster | None" = None) -> R
 
     marks = {result.student: {mark.exercise: mark for mark in result.marks} for result in results.results}
     graded_tasks = results.exercises
+    known_tasks = results.course.points
     for row in rows:
         line = dict(zip(titles, row, strict=True))
-        if line["task"] in POINTS and line["task"] not in graded_tasks:
+        if line["task"] in known_tasks and line["task"] not in graded_tasks:
             continue
         try:
-            student, mark = _mark_named_in(line, marks, roster)
+            student, mark = _mark_named_in(line, marks, roster, known_tasks)
             marks[student][mark.exercise] = _with_points_of(line, mark)
         except _WrongCell as cell:
             raise RaftLabError(f"{path}: the line {', '.join(row)!r} matches no result; check the {cell}") from None
-    return Results(tuple(replace(result, marks=tuple(marks[result.student].values())) for result in results.results))
+    changed = tuple(replace(result, marks=tuple(marks[result.student].values())) for result in results.results)
+    return replace(results, results=changed)
 
 
 def _mark_named_in(
-    line: dict[str, str], marks: dict[str, dict[str, Mark]], roster: "Roster | None"
+    line: dict[str, str], marks: dict[str, dict[str, Mark]], roster: "Roster | None", known_tasks: Collection[str]
 ) -> tuple[str, Mark]:
     """Return the student and the mark that a line is about. The `marks` are by student and task."""
     name, task = line["student"], line["task"]
-    is_known_task = task in POINTS
-    if not is_known_task:
+    if task not in known_tasks:
         raise _WrongCell(f"task {task!r}")
     students = roster.students_called(name) if roster else []
     if len(students) > 1:  # namesakes

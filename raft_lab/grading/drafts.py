@@ -5,15 +5,17 @@ A student may have an earlier edition of a lesson. `earlier_cells.toml` has thos
 
 import re
 import tomllib
-from functools import cache
+from functools import cache, lru_cache
 from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.course.exercises.puzzle import RunExercise
-from raft_lab.grading.assign import BEGIN, split
+from raft_lab.course.lessons.declaration import OWN_MODULES
+from raft_lab.grading.answer_cells import BEGIN, split
+from raft_lab.grading.forms import Cell, code_cells
 from raft_lab.grading.nbgrader_cells import cell_for_the_line, plays
 from raft_lab.grading.notebooks import Notebook, read_notebook
-from raft_lab.grading.register import GRADED, called
+from raft_lab.grading.register import OURS, Course
 
 
 class HandedOut(NamedTuple):
@@ -30,33 +32,33 @@ class HandedOut(NamedTuple):
     cells: set[str]
 
 
-def begun(task: str, notebook: Notebook) -> bool:
+def begun(task: str, notebook: Notebook, course: Course = OURS) -> bool:
     """Return whether the student has changed the draft, or has added a cell that could be an answer."""
-    original = handed_out(task)
+    original = handed_out(task, course)
     cells = {_bare_code(cell.source) for cell in notebook.cells}
-    if cells.isdisjoint(original.drafts) and not has_only_the_lab(task, notebook):  # the draft was changed or deleted
-        return True
-    exercise = called(task)  # such as REQUEST_VOTE
-    answer = GRADED[task].defines  # such as Mine
+    if cells.isdisjoint(original.drafts) and not has_only_the_lab(task, notebook, course):
+        return True  # the draft was changed or deleted
+    exercise = course.tasks[task].called  # such as REQUEST_VOTE
+    answer = course.tasks[task].defines  # such as Mine
     own_code = "\n".join(cells - original.cells)
     own_code = re.sub(rf"\b{exercise}\.check\({answer}\b", "", own_code)  # checking the draft again is no answer
     own_code = own_code.replace(f"{exercise}.play(", "")  # nor is opening a puzzle's lab
     return re.search(rf"\b({exercise}|{answer})\b", own_code) is not None
 
 
-def has_only_the_lab(task: str, notebook: Notebook) -> bool:
+def has_only_the_lab(task: str, notebook: Notebook, course: Course = OURS) -> bool:
     """Return whether a notebook has a puzzle's lab, but no cell for its line. The plain lessons are like that."""
-    graded = GRADED[task]
+    graded = course.tasks[task]
     has_the_lab = any(plays(graded, cell.source) for cell in notebook.cells)
     has_the_line = any(graded.cell in cell.names or graded.defines in cell.source for cell in notebook.cells)
     return has_the_lab and not has_the_line
 
 
-@cache
-def handed_out(task: str) -> HandedOut:
+@lru_cache(maxsize=256)
+def handed_out(task: str, course: Course = OURS) -> HandedOut:
     """Read an exercise's draft from its lesson."""
-    graded = GRADED[task]
-    cells = read_notebook(_lessons_folder() / f"{graded.lesson}.ipynb").cells
+    graded = course.tasks[task]
+    cells = _cells_of(graded.lesson, course)
     if isinstance(graded.exercise, RunExercise):
         answer_cell = cell_for_the_line(graded)
     else:
@@ -66,6 +68,13 @@ def handed_out(task: str) -> HandedOut:
         drafts |= {_bare_code(draft), _bare_code(_as_nbgrader_releases(draft))}
     others = [*(cell.source for cell in cells), *earlier(task, "others")]
     return HandedOut(answer_cell, drafts, {_bare_code(source) for source in others} | drafts)
+
+
+def _cells_of(lesson: str, course: Course) -> tuple[Cell, ...]:
+    file = f"{lesson}.ipynb"
+    if handout := course.handouts.get(lesson):
+        return code_cells(file, handout.notebook.encode())
+    return read_notebook(lessons_folder() / file).cells
 
 
 def _as_nbgrader_releases(answer_cell: str) -> str:
@@ -84,13 +93,15 @@ def _earlier_cells() -> dict[str, dict[str, list[str]]]:
     return tomllib.loads(Path(__file__).with_name("earlier_cells.toml").read_text(encoding="utf-8"))
 
 
-def _lessons_folder() -> Path:
+def lessons_folder() -> Path:
+    """Return the folder with our lessons."""
     package = Path(__file__).parents[1]
     installed = package / "_lessons"
     return installed if installed.is_dir() else package.parent / "lessons"
 
 
 def _bare_code(source: str) -> str:
-    """Return a cell without comments, blank lines and imports from this package."""
+    """Return a cell without comments, blank lines and imports from this package or from a lesson's checks."""
     lines = (line.rstrip() for line in source.split("\n"))
-    return "\n".join(line for line in lines if line and not line.lstrip(" \t").startswith(("#", "from raft_lab")))
+    left_out = ("#", "from raft_lab", f"from {OWN_MODULES}")
+    return "\n".join(line for line in lines if line and not line.lstrip(" \t").startswith(left_out))

@@ -13,7 +13,7 @@ from raft_lab.grading.downloads import Zipped
 from raft_lab.grading.forms import READ, stem_of
 from raft_lab.grading.listing import Parts, files_of_a_class
 from raft_lab.grading.names import is_from_blackboard, is_person, numbered_by_hand, student_of, time_of
-from raft_lab.grading.register import GRADED
+from raft_lab.grading.register import OURS
 from raft_lab.grading.roster import Roster
 
 _MOST_COPIES = 4  # one student may have the same lesson under several names, such as "ada", "ada final" and "old"
@@ -107,7 +107,7 @@ class Folders:
     def __init__(self, root: Path, lessons: Collection[str] = (), roster: Roster | None = None) -> None:
         self.students: defaultdict[str, list[File]] = defaultdict(list)
         self.others: dict[str, str] = {}
-        self._lessons = lessons or {task.lesson for task in GRADED.values()}
+        self._lessons = sorted(lessons or OURS.lessons, key=len, reverse=True)  # week-10 is not week-1
         self._roster = roster
         self._guess = cache(self._guess_student)
         # The folders in which each student's name occurs. A name in several folders may be that of several students,

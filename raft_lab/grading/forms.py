@@ -8,6 +8,7 @@ import html
 import json
 import re
 from collections.abc import Iterator
+from dataclasses import field
 from itertools import pairwise
 from pathlib import PurePath
 from typing import Any
@@ -38,12 +39,14 @@ class Cell(Value):
         source: its code.
         shown: the results in its saved output, such as "✓ Your …" or "5.0", one in each line.
         records: the answers that checks have recorded in that output.
+        answers: if nbgrader takes it for an answer's cell, its `grade_id`; otherwise ''.
     """
 
     names: tuple[str, ...]
     source: str
     shown: str = ""
     records: tuple[Record, ...] = ()
+    answers: str = field(default="", compare=False)
 
 
 def stem_of(name: str) -> str:
@@ -132,7 +135,8 @@ def _of_notebook(text: str) -> Iterator[Cell]:
         ids = (cell.get("id"), metadata.get("id"), nbgrader.get("grade_id"))  # Colab stores the id in the metadata
         names = tuple(name for name in ids if isinstance(name, str) and name)
         output = cell.get("outputs")
-        yield Cell(names, code, result_shown(code, output), records_in(json.dumps(output)))
+        answers = str(nbgrader.get("grade_id") or "") if nbgrader.get("solution") else ""
+        yield Cell(names, code, result_shown(code, output), records_in(json.dumps(output)), answers)
 
 
 def _read_json(text: str) -> dict[str, Any]:

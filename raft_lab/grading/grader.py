@@ -4,10 +4,11 @@ Each student's result is saved as soon as it is available. If grading is started
 submissions are graded. The results do not depend on where or in which order that happens.
 """
 
+import functools
 import itertools
 import sys
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from concurrent.futures import FIRST_COMPLETED, BrokenExecutor, Executor, Future, wait
 from dataclasses import replace
 from os import PathLike
@@ -16,19 +17,22 @@ from pathlib import Path
 from raft_lab.base.errors import RaftLabError
 from raft_lab.grading.marking import grade_answer
 from raft_lab.grading.names import file_name
-from raft_lab.grading.register import GRADED, POINTS
+from raft_lab.grading.own.loading import course_of
+from raft_lab.grading.register import Course
 from raft_lab.grading.result_keys import key_of
 from raft_lab.grading.results import Mark, Result, Results
 from raft_lab.grading.sandbox.sandbox import SILENCE_S
 from raft_lab.grading.submission import Submission, submission_of, submissions
+from raft_lab.grading.unknown_tasks import remarks_on_unknown_tasks
 
-AHEAD = 64  # the number of tasks that are handed to an executor in advance
+AHEAD = 64  # the number of answers that are handed to an executor in advance
 
 
 def grade(
     handed_in: str | PathLike[str] | list[Submission] | None = None,
     *,
     exercises: Collection[str] | None = None,
+    tasks: str | PathLike[str] | Course | None = None,
     seed: int = 0,
     executor: Executor | None = None,
     keep: str | PathLike[str] | None = None,
@@ -45,7 +49,9 @@ def grade(
 
     Args:
         handed_in: a folder or zip file with the work of each student; or what `submissions` has read there.
-        exercises: names from `GRADED`, or levels such as "level-1"; all of `GRADED` if None.
+        exercises: names of tasks, or levels such as "level-1"; all tasks in notebooks if None.
+        tasks: a Python file with your own tasks, and with other points for ours; see `raft_lab.course.Homework`. A
+            task in a submission that is neither ours nor in this file is named in the student's remarks.
         seed: chooses the random runs. Students who do not know it cannot try them at home.
         executor: runs the grading, or None for this process. Dask has one: `distributed.Client(…).get_executor()`.
         keep: a folder for the students' results. Results in it that are still valid are not graded again.
@@ -59,23 +65,25 @@ def grade(
 
     Raises:
         TypeError: neither `handed_in` nor `folder` is given.
-        RaftLabError: there is nothing to grade, there is no exercise of that name, or this machine has a fault, such
-            as a full disk. Such a fault never becomes a grade.
+        RaftLabError: there is nothing to grade, there is no exercise of that name, `tasks` has a mistake, or this
+            machine has a fault, such as a full disk. Such a fault never becomes a grade.
     """
     from tqdm import tqdm
 
-    names = known_names(exercises)
-    everyone = _submissions(folder if handed_in is None else handed_in, student)
-    collector = _Collector(everyone, names, seed, keep)
+    course = course_of(tasks)
+    names = known_names(exercises, course)
+    everyone = _submissions(folder if handed_in is None else handed_in, student, course)
+    collector = _Collector(everyone, names, seed, keep, course)
     to_grade = [submission for submission in everyone if submission.student not in collector.finished]
-    tasks = itertools.product(to_grade, names)
+    answers = itertools.product(to_grade, names)
+    mark_of = functools.partial(grade_answer, seed=seed, silence_s=silence_s, course=course)
     interval_s = 0.1 if sys.stderr.isatty() else 60.0  # in a log, each update is a line
     with tqdm(total=len(everyone) * len(names), disable=not progress, unit=" tasks", mininterval=interval_s) as bar:
         bar.update(len(collector.finished) * len(names))
-        for submission, mark in _graded(tasks, seed, silence_s, executor):
+        for submission, mark in _graded(answers, mark_of, executor):
             bar.update()
             collector.add(submission, mark)
-    return Results(tuple(collector.result_of(submission) for submission in everyone))
+    return Results(tuple(collector.result_of(submission) for submission in everyone), course)
 
 
 class _Collector:
@@ -86,10 +94,16 @@ class _Collector:
     """
 
     def __init__(
-        self, everyone: Sequence[Submission], exercises: Sequence[str], seed: int, keep: str | PathLike[str] | None
+        self,
+        everyone: Sequence[Submission],
+        exercises: Sequence[str],
+        seed: int,
+        keep: str | PathLike[str] | None,
+        course: Course,
     ) -> None:
+        self._course = course
         self._exercises = exercises
-        self._keys = {submission.student: key_of(submission, exercises, seed) for submission in everyone}
+        self._keys = {submission.student: key_of(submission, exercises, seed, course) for submission in everyone}
         self._marks: defaultdict[str, dict[str, Mark]] = defaultdict(dict)
         self._files: dict[str, Path] = {}
         if keep is not None:
@@ -111,11 +125,12 @@ class _Collector:
 
     def result_of(self, submission: Submission) -> Result:
         """Return a finished result. Its remarks are not saved with it, because a new deadline may change them."""
-        return replace(self.finished[submission.student], remarks=submission.remarks)
+        remarks = (*submission.remarks, *remarks_on_unknown_tasks(submission, self._course))
+        return replace(self.finished[submission.student], remarks=remarks)
 
 
 def _still_valid(files: Mapping[str, Path], keys: Mapping[str, str]) -> dict[str, Result]:
-    """Return the saved results that are for the same submission, grader, seed and exercises, by student."""
+    """Return the saved results that are for the same submission, grader, tasks, seed and exercises, by student."""
     results = {}
     for student, file in files.items():
         try:
@@ -127,19 +142,24 @@ def _still_valid(files: Mapping[str, Path], keys: Mapping[str, str]) -> dict[str
     return results
 
 
-def _submissions(handed_in: str | PathLike[str] | list[Submission] | None, student: str | None) -> list[Submission]:
+def _submissions(
+    handed_in: str | PathLike[str] | list[Submission] | None, student: str | None, course: Course
+) -> list[Submission]:
     if handed_in is None:
         raise TypeError("grade() needs the folder with the submissions")
     if isinstance(handed_in, list):
         return handed_in
-    return [submission_of(handed_in, student)] if student else submissions(handed_in)
+    return [submission_of(handed_in, student)] if student else submissions(handed_in, course.lessons)
 
 
-def known_names(exercises: Collection[str] | None) -> tuple[str, ...]:
+def known_names(
+    exercises: Collection[str] | None, tasks: str | PathLike[str] | Course | None = None
+) -> tuple[str, ...]:
     """Check the names of exercises, and return them in the order of the lessons.
 
     Args:
         exercises: names of exercises or levels, or None for all exercises in notebooks.
+        tasks: a Python file with your own tasks, as for `grade`.
 
     Raises:
         RaftLabError: a name is unknown, or `exercises` is empty.
@@ -149,36 +169,39 @@ def known_names(exercises: Collection[str] | None) -> tuple[str, ...]:
         >>> known_names(["may-write", "request-vote"])
         ('request-vote', 'may-write')
     """
+    course = course_of(tasks)
     if exercises is None:
-        return tuple(GRADED)
+        return tuple(course.tasks)
     if not exercises:
         raise RaftLabError("name at least one exercise")
     for name in exercises:
-        if name not in POINTS:
-            raise RaftLabError(f"there is no exercise {name!r}; the exercises are {', '.join(GRADED)}")
-    return tuple(name for name in POINTS if name in exercises)
+        if name not in course.points:
+            raise RaftLabError(
+                f"there is no exercise {name!r}; the exercises are {', '.join(course.tasks)}{course.hint}"
+            )
+    return tuple(name for name in course.points if name in exercises)
 
 
 def _graded(
-    tasks: Iterator[tuple[Submission, str]], seed: int, silence_s: float, executor: Executor | None
+    answers: Iterator[tuple[Submission, str]], mark_of: Callable[[Submission, str], Mark], executor: Executor | None
 ) -> Iterator[tuple[Submission, Mark]]:
     """Yield each submission with its mark for an exercise as soon as that is available."""
     if executor is None:
-        for submission, name in tasks:
-            yield submission, grade_answer(submission, name, seed, silence_s)
+        for submission, name in answers:
+            yield submission, mark_of(submission, name)
     else:
-        yield from _graded_by(executor, tasks, seed, silence_s)
+        yield from _graded_by(executor, answers, mark_of)
 
 
 def _graded_by(
-    executor: Executor, tasks: Iterator[tuple[Submission, str]], seed: int, silence_s: float
+    executor: Executor, answers: Iterator[tuple[Submission, str]], mark_of: Callable[[Submission, str], Mark]
 ) -> Iterator[tuple[Submission, Mark]]:
-    """Keep `AHEAD` tasks in the executor, and yield the results of those that finish."""
+    """Keep `AHEAD` answers in the executor, and yield the results of those that finish."""
     running: dict[Future[Mark], Submission] = {}
     try:
         while True:
-            for submission, name in itertools.islice(tasks, AHEAD - len(running)):
-                running[executor.submit(grade_answer, submission, name, seed, silence_s)] = submission
+            for submission, name in itertools.islice(answers, AHEAD - len(running)):
+                running[executor.submit(mark_of, submission, name)] = submission
             if not running:
                 return
             for future in wait(running, return_when=FIRST_COMPLETED).done:

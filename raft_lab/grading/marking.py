@@ -12,13 +12,15 @@ from itertools import islice
 from operator import attrgetter
 from typing import NamedTuple
 
+from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.checking import AnswerChecker, mark_of
+from raft_lab.grading.choices import answer_in, mark_of_choice
 from raft_lab.grading.drafts import begun, has_only_the_lab
 from raft_lab.grading.nbgrader_cells import plays
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.programs import judge
-from raft_lab.grading.register import GRADED, POINTS
+from raft_lab.grading.register import OURS, Course
 from raft_lab.grading.results import NOTHING_HANDED_IN, TOO_LATE, Mark
 from raft_lab.grading.sandbox.sandbox import SILENCE_S
 from raft_lab.grading.shown import compared_with_output, records_of, shows_a_result
@@ -37,6 +39,14 @@ THE_LATEST = "The exercise was handed in more than once; the latest answer on ti
 FROM_THE_RECORD = "This is the code that the notebook's check recorded. The cells do not define the same answer now."
 FROM_THE_LAB = "The puzzle was solved in its lab, and saved with the notebook."
 _START_AGAIN = "Finished results are kept, and the same command continues from there"
+
+
+class _Grading(NamedTuple):
+    """The settings of `grade_answer`."""
+
+    course: Course
+    seed: int
+    silence_s: float
 
 
 class _Marks(NamedTuple):
@@ -68,97 +78,110 @@ def _seldom_collecting() -> Iterator[None]:
 
 
 @_seldom_collecting()
-def grade_answer(submission: Submission, exercise: str, seed: int = 0, silence_s: float = SILENCE_S) -> Mark:
+def grade_answer(
+    submission: Submission, exercise: str, seed: int = 0, silence_s: float = SILENCE_S, course: Course = OURS
+) -> Mark:
     """Return a student's mark for an exercise. Whatever is wrong with the answer is explained in the mark.
 
     Args:
         submission: all that the student handed in.
-        exercise: a name from `GRADED`, or a level such as "level-1".
+        exercise: the name of one of the course's tasks, or a level such as "level-1".
         seed: chooses the random runs.
         silence_s: how long to wait for each reply of the answer. This also stops an endless loop in C code.
+        course: the tasks and their points.
 
     Raises:
         MachineFault: this machine has a fault, such as a full disk, which must not become a grade.
     """
-    task = GRADED.get(exercise)  # None for a level, to which the answer is a program
-    files = _notebooks_for(task, submission) if task else _programs_in(submission)
+    task = course.tasks.get(exercise)  # None for a level, to which the answer is a program
+    files = _notebooks_for(task, submission, course) if task else _programs_in(submission)
     if not files:
-        return _nothing_handed_in(submission, exercise)
-    started = _without_drafts(task, files) if task else files
+        return _nothing_handed_in(submission, exercise, course)
+    started = _without_drafts(task, files, course) if task else files
     if not started:
-        summary = NOT_SOLVED if has_only_the_lab(exercise, files[0]) else STILL_THE_DRAFT
-        return _no_points(exercise, summary, notebook=files[0].name, started=False)
+        summary = NOT_SOLVED if has_only_the_lab(exercise, files[0], course) else STILL_THE_DRAFT
+        return _no_points(exercise, course, summary, notebook=files[0].name, started=False)
     counting = sorted(submission.counting(started), key=attrgetter("handed_in"), reverse=True)
     if not counting:
-        return _no_points(exercise, TOO_LATE, notebook=started[0].name)
+        return _no_points(exercise, course, TOO_LATE, notebook=started[0].name)
 
+    if task and isinstance(task.exercise, Choice):  # the best of several answers must not count here
+        return mark_of_choice(task, task.exercise, counting)
     note = _note_on_several_files(started, counting)
+    grading = _Grading(course, seed, silence_s)
     try:
         if task:
-            return _grade_notebooks(task, counting, note, seed, silence_s)
-        return _grade_programs(exercise, counting, note, seed)
+            return _grade_notebooks(task, counting, note, grading)
+        return _grade_programs(exercise, counting, note, grading)
     except MachineFault as fault:
         raise MachineFault(f"{fault}. Grading stopped at {exercise} of {submission.student}. {_START_AGAIN}") from None
 
 
-def _notebooks_for(task: Task, submission: Submission) -> list[Notebook]:
+def _notebooks_for(task: Task, submission: Submission, course: Course) -> list[Notebook]:
     """Return the notebooks that may contain an answer, according to their code or their output."""
-    by_code = submission.notebooks_with(task)
+    by_code = submission.notebooks_with(task, course)
     others = [notebook for notebook in submission.notebooks if notebook not in by_code]
-    return by_code + [notebook for notebook in others if shows_a_result(task, notebook)]
+    return by_code + [notebook for notebook in others if shows_a_result(task, notebook, course)]
 
 
 def _programs_in(submission: Submission) -> list[Notebook]:
     return [file for file in submission.notebooks if file.files]
 
 
-def _without_drafts(task: Task, notebooks: Sequence[Notebook]) -> list[Notebook]:
-    return [notebook for notebook in notebooks if begun(task.name, notebook) or shows_a_result(task, notebook)]
+def _without_drafts(task: Task, notebooks: Sequence[Notebook], course: Course) -> list[Notebook]:
+    if isinstance(task.exercise, Choice):
+        return [notebook for notebook in notebooks if answer_in(task, notebook)]
+    return [file for file in notebooks if begun(task.name, file, course) or shows_a_result(task, file, course)]
 
 
-def _no_points(exercise: str, summary: str, *, notebook: str = "", started: bool = True) -> Mark:
-    return Mark(exercise, 0.0, POINTS[exercise], passed=False, summary=summary, notebook=notebook, started=started)
+def _no_points(exercise: str, course: Course, summary: str, *, notebook: str = "", started: bool = True) -> Mark:
+    return Mark(
+        exercise, 0.0, course.points[exercise], passed=False, summary=summary, notebook=notebook, started=started
+    )
 
 
-def _nothing_handed_in(submission: Submission, exercise: str) -> Mark:
+def _nothing_handed_in(submission: Submission, exercise: str, course: Course) -> Mark:
     """Return the mark of a student who has no file for this exercise, or none that could be read."""
     if unread := [notebook for notebook in submission.notebooks if notebook.is_unreadable]:
-        return _no_points(exercise, _most_likely_file(unread, exercise).complaint())
+        return _no_points(exercise, course, _most_likely_file(unread, course.tasks.get(exercise)).complaint())
     if other_files := ", ".join(notebook.name for notebook in submission.notebooks if notebook.cells):
         summary = f"Nothing was handed in for this exercise, only {other_files[:200]}."
-        return _no_points(exercise, summary, started=False)
-    return _no_points(exercise, NOTHING_HANDED_IN, started=False)
+        return _no_points(exercise, course, summary, started=False)
+    return _no_points(exercise, course, NOTHING_HANDED_IN, started=False)
 
 
-def _most_likely_file(files: Sequence[Notebook], exercise: str) -> Notebook:
+def _most_likely_file(files: Sequence[Notebook], task: Task | None) -> Notebook:
     """Return the first file that is named after the exercise's lesson, or else the first file."""
-    if task := GRADED.get(exercise):
+    if task:
         for file in files:
             if task.lesson in file.name.lower():
                 return file
     return files[0]
 
 
-def _grade_notebooks(task: Task, notebooks: Sequence[Notebook], files_note: str, seed: int, silence_s: float) -> Mark:
+def _grade_notebooks(task: Task, notebooks: Sequence[Notebook], files_note: str, grading: _Grading) -> Mark:
     """Return the best mark of the answers in the cells and, unless one of these passes, in the records."""
-    in_cells = _marks_of_cells(task, notebooks, seed, silence_s)
+    in_cells = _marks_of_cells(task, notebooks, grading)
     best = in_cells.best
     if not best.passed:
-        recorded = _marks_of_records(task, notebooks, seed, silence_s)
+        recorded = _marks_of_records(task, notebooks, grading)
         best = max([best, *recorded], key=attrgetter("points"))
-    return compared_with_output(_with_note(best, in_cells, files_note), task, notebooks)
+    return compared_with_output(_with_note(best, in_cells, files_note), task, notebooks, grading.course)
 
 
-def _grade_programs(level: str, programs: Sequence[Notebook], files_note: str, seed: int) -> Mark:
+def _grade_programs(level: str, programs: Sequence[Notebook], files_note: str, grading: _Grading) -> Mark:
     """Return the best mark of these programs."""
-    graded = _marks_of_programs(level, programs, seed)
+    graded = _marks_of_programs(level, programs, grading)
     return _with_note(graded.best, graded, files_note)
 
 
-def _marks_of_cells(task: Task, notebooks: Sequence[Notebook], seed: int, silence_s: float) -> _Marks:
+def _marks_of_cells(task: Task, notebooks: Sequence[Notebook], grading: _Grading) -> _Marks:
     """Mark the different answers in the cells of these notebooks, until one passes."""
     by_digest: dict[str, Mark] = {}
-    checkers = [AnswerChecker(task, notebook, seed, silence_s, known=by_digest) for notebook in notebooks]
+    course, seed, silence_s = grading
+    checkers = [
+        AnswerChecker(task, notebook, seed, silence_s, known=by_digest, course=course) for notebook in notebooks
+    ]
     for checker, number in islice(_numbered_answers(checkers), MOST_LOADED):
         if len(by_digest) == MOST_ANSWERS:
             return _Marks(list(by_digest.values()), has_more=True)
@@ -180,14 +203,14 @@ def _numbered_answers(checkers: Sequence[AnswerChecker]) -> Iterator[tuple[Answe
             number += 1
 
 
-def _marks_of_programs(level: str, programs: Sequence[Notebook], seed: int) -> _Marks:
+def _marks_of_programs(level: str, programs: Sequence[Notebook], grading: _Grading) -> _Marks:
     """Mark these programs, until one passes."""
     marks: list[Mark] = []
     for program in _without_copies(programs[:MOST_LOADED]):
         if len(marks) == MOST_ANSWERS:
             return _Marks(marks, has_more=True)
-        verdict = judge(program.files, level, seed)
-        marks.append(replace(mark_of(level, verdict), notebook=program.name))
+        verdict = judge(program.files, level, grading.seed)
+        marks.append(replace(mark_of(level, verdict, grading.course), notebook=program.name))
         if verdict.passed:
             break
     return _Marks(marks)
@@ -201,7 +224,7 @@ def _without_copies(programs: Sequence[Notebook]) -> list[Notebook]:
     return list(first.values())
 
 
-def _marks_of_records(task: Task, notebooks: Sequence[Notebook], seed: int, silence_s: float) -> Iterator[Mark]:
+def _marks_of_records(task: Task, notebooks: Sequence[Notebook], grading: _Grading) -> Iterator[Mark]:
     """Mark the different answers that checks have recorded in these notebooks, until one passes."""
     programs: dict[str, Notebook] = {}
     for notebook in notebooks:
@@ -209,7 +232,9 @@ def _marks_of_records(task: Task, notebooks: Sequence[Notebook], seed: int, sile
             if record.program:
                 programs.setdefault(record.program, notebook)
     for program, notebook in islice(programs.items(), MOST_ANSWERS):
-        checker = AnswerChecker(task, notebook, seed, silence_s, recorded=program)
+        checker = AnswerChecker(
+            task, notebook, grading.seed, grading.silence_s, recorded=program, course=grading.course
+        )
         _, mark = checker.digest_and_mark(0)  # a record has one answer, whatever its process claims
         has_the_lab = any(plays(task, cell.source) for cell in notebook.cells)
         yield replace(mark, note=FROM_THE_LAB if has_the_lab else FROM_THE_RECORD)

@@ -12,15 +12,13 @@ import copy
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.grading.register import GRADED, called
+from raft_lab.grading.answer_cells import BEGIN, END
+from raft_lab.grading.register import OURS, Course
 
 Json = dict[str, Any]
-
-# The marks in an answer's cell, between which students write
-BEGIN = "# YOUR CODE"
-END = "# END OF YOUR CODE"
 
 _HOW_TO_HAND_IN = (
     "**Does your course grade with nbgrader?** Then solve the puzzle and run the cell with `{name}` below. It shows "
@@ -28,7 +26,7 @@ _HOW_TO_HAND_IN = (
 )
 
 
-def with_nbgrader_cells(notebook: Json, lesson: str) -> Json:
+def with_nbgrader_cells(notebook: Json, lesson: str, course: Course = OURS) -> Json:
     """Return a copy of a lesson with the cells for its exercises. Cells that it already has stay as they are.
 
     Raises:
@@ -36,9 +34,7 @@ def with_nbgrader_cells(notebook: Json, lesson: str) -> Json:
     """
     notebook = copy.deepcopy(notebook)
     cells = notebook["cells"]
-    for task in GRADED.values():
-        if task.lesson != lesson:
-            continue
+    for task in course.tasks_of(lesson):
         if isinstance(task.exercise, RunExercise) and _place_of(task.cell, cells) is None:
             _add_cell_for_the_line(task, cells)
         _add_locked_cells(task, cells)
@@ -47,26 +43,26 @@ def with_nbgrader_cells(notebook: Json, lesson: str) -> Json:
 
 def plays(task: Task, source: str) -> bool:
     """Return whether a cell with this code opens the lab of the task's puzzle."""
-    return f"{called(task.name)}.play(" in source
+    return f"{task.called}.play(" in source
 
 
 def cell_for_the_line(task: Task) -> str:
     """Return the code of the cell into which students paste the line that solves a puzzle."""
-    return f'{BEGIN}\n{task.defines} = ""\n{END}\n\n{called(task.name)}.check({task.defines})'
+    return f'{BEGIN}\n{task.defines} = ""\n{END}\n\n{task.called}.check({task.defines})'
 
 
 def _add_cell_for_the_line(task: Task, cells: list[Json]) -> None:
     """Add the answer's cell and its instruction below the puzzle's lab and its folded hints."""
     labs = [place for place, cell in enumerate(cells) if cell["cell_type"] == "code" and plays(task, _source_of(cell))]
     if not labs:
-        raise RaftLabError(f"the lesson {task.lesson} has no cell that calls {called(task.name)}.play()")
+        raise RaftLabError(f"the lesson {task.lesson} has no cell that calls {task.called}.play()")
     place = labs[0] + 1
     while place < len(cells) and _is_folded(cells[place]):
         place += 1
-    cells.insert(place, _code_cell(task.cell, cell_for_the_line(task), _nbgrader(task.name, is_answer=True)))
+    cells.insert(place, code_cell(task.cell, cell_for_the_line(task), nbgrader_metadata(task.name, is_answer=True)))
     if _place_of(_id_of(task, "task"), cells) is None:
         text = _HOW_TO_HAND_IN.format(name=task.defines)
-        cells.insert(place, {"cell_type": "markdown", "id": _id_of(task, "task"), "metadata": {}, "source": [text]})
+        cells.insert(place, markdown_cell(_id_of(task, "task"), text))
 
 
 def _add_locked_cells(task: Task, cells: list[Json]) -> None:
@@ -74,32 +70,49 @@ def _add_locked_cells(task: Task, cells: list[Json]) -> None:
     place = _place_of(task.cell, cells)
     if place is None:
         raise RaftLabError(f"the lesson {task.lesson} has no cell {task.cell!r} for the exercise {task.name!r}")
-    exercise = called(task.name)
     if _place_of(_id_of(task, "points"), cells) is None:
-        code = f"{exercise}.check({task.defines}).points  # for courses that grade with nbgrader"
-        cells.insert(place + 1, _locked_cell(task, "points", code, grade=True, points=_whole(task.exercise.points)))
+        points = _locked_cell(task, "points", _code_for_the_points(task), grade=True, points=_whole(task.points))
+        cells.insert(place + 1, points)
     if _place_of(_id_of(task, "setup"), cells) is None:
-        imports = _imports_in(_source_of(cells[place])) or [f"from raft_lab.course import {exercise}"]
+        imports = _imports_in(_source_of(cells[place])) or [f"from {task.module} import {task.called}"]
         cells.insert(
             place, _locked_cell(task, "setup", "\n".join(["# For courses that grade with nbgrader", *imports]))
         )
 
 
+def _code_for_the_points(task: Task) -> str:
+    """Return the code whose value is an answer's points. A question has only a hidden test, which `assign` adds."""
+    if isinstance(task.exercise, Choice):
+        return "# For courses that grade with nbgrader"
+    points = f"{task.called}.check({task.defines}).points"
+    if task.other_points is not None:
+        points += f" / {_whole(task.exercise.points)} * {_whole(task.points)}"
+    return f"{points}  # for courses that grade with nbgrader"
+
+
 def _locked_cell(task: Task, part: str, code: str, **grading: object) -> Json:
     """Return a cell that students cannot change. Jupyter folds its code to one grey line."""
-    metadata = _nbgrader(f"{task.name}-{part}", is_answer=False, **grading) | {"jupyter": {"source_hidden": True}}
-    return _code_cell(_id_of(task, part), code, metadata)
+    metadata = nbgrader_metadata(f"{task.name}-{part}", is_answer=False, **grading) | {
+        "jupyter": {"source_hidden": True}
+    }
+    return code_cell(_id_of(task, part), code, metadata)
 
 
-def _nbgrader(grade_id: str, *, is_answer: bool, **grading: object) -> Json:
+def nbgrader_metadata(grade_id: str, *, is_answer: bool, **grading: object) -> Json:
     """Return a cell's metadata for nbgrader."""
     kind = {"grade": False, "locked": not is_answer, "solution": is_answer}
     return {"nbgrader": {"grade_id": grade_id, "schema_version": 3, **kind, **grading}}
 
 
-def _code_cell(cell_id: str, code: str, metadata: Json) -> Json:
+def code_cell(cell_id: str, code: str, metadata: Json) -> Json:
+    """Return a code cell that has not been run."""
     unexecuted: Json = {"cell_type": "code", "execution_count": None, "outputs": []}
     return {**unexecuted, "id": cell_id, "metadata": metadata, "source": code.splitlines(keepends=True)}
+
+
+def markdown_cell(cell_id: str, text: str) -> Json:
+    """Return a cell with text."""
+    return {"cell_type": "markdown", "id": cell_id, "metadata": {}, "source": text.splitlines(keepends=True)}
 
 
 def _id_of(task: Task, part: str) -> str:

@@ -18,6 +18,7 @@ from raft_lab.grading.names import students_named_in
 MOST_NOTEBOOKS = 200  # the most notebooks that are read for one student
 LARGEST_FILE_BYTES = 64 * 2**20  # larger files are not graded
 WHOLE_CLASS = "it contains the homework of {} students; unpack it"
+FIRST_LINE_OF_CHECKS = "# Made by `raft-lab assign`. Keep this file beside the notebook, and do not change it."
 _MAY_BE_AN_EXTRA = re.compile(r"\.(py|html?|json)$", re.IGNORECASE)
 
 AnyFile = TypeVar("AnyFile", File, NamedBytes)
@@ -68,7 +69,7 @@ def read_notebook(path: Path, name: str = "") -> Notebook:
 def read_notebooks(files: Sequence[File]) -> list[Notebook]:
     """Read a student's files. Leave out those that cannot be read if they are probably no homework."""
     notebooks = list(islice(_notebooks_in_all(files), MOST_NOTEBOOKS))
-    without_notes = [notebook for notebook in notebooks if not _is_a_note(notebook)]
+    without_notes = [notebook for notebook in notebooks if not (_is_a_note(notebook) or _has_our_checks(notebook))]
     if without_notes:  # a student who handed in only notes must learn why they could not be read
         notebooks = without_notes
     readable_stems = {stem_of(notebook.name) for notebook in notebooks if notebook.cells}
@@ -79,6 +80,11 @@ def read_notebooks(files: Sequence[File]) -> list[Notebook]:
 def _is_a_note(file: Notebook) -> bool:
     """Return whether this is a .txt file with plain text, and not a renamed notebook."""
     return _ends_with(file.name, ".txt") and not file.cells
+
+
+def _has_our_checks(file: Notebook) -> bool:
+    """Return whether this is the module that came with an instructor's own lesson, and was handed back with it."""
+    return bool(file.cells) and file.cells[0].source.startswith(FIRST_LINE_OF_CHECKS)
 
 
 def _is_an_extra(file: Notebook, readable_stems: set[str]) -> bool:

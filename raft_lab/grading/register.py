@@ -1,37 +1,124 @@
-"""All exercises that a course can grade, by their names and in the order of the lessons."""
+"""The tasks that a course grades, by their names and in the order of the lessons.
 
-from functools import cache
+A `Course` is a value that is passed to everything that needs it. `OURS` has the published tasks, and `own/` makes
+courses with an instructor's tasks, too.
+"""
+
+from collections.abc import Callable, Collection, Mapping
+from dataclasses import dataclass, field
 from importlib import import_module
+from typing import Any
 
-from raft_lab.course.lessons.catalog import all_declared, declared, modules
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import Value
+from raft_lab.course.lessons.catalog import modules
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.programs.level_mixes import LEVELS
 
-_LESSONS = [import_module(name).LESSON for name in modules()]
-_POINTS_PER_LEVEL = 5.0
-
-GRADED: dict[str, Task] = {task.name: task for lesson in _LESSONS for task in lesson.tasks}
-"""The exercises in notebooks."""
 LEVEL_OF = {f"level-{level.number}": level for level in LEVELS}
 """The exercises for programs."""
-POINTS = {name: task.exercise.points for name, task in GRADED.items()} | dict.fromkeys(LEVEL_OF, _POINTS_PER_LEVEL)
-"""The most points that each exercise of both kinds can earn."""
+_LEVEL_POINTS = dict.fromkeys(LEVEL_OF, 5.0)
+IF_IT_IS_YOURS = "If it is one of your own, add --tasks with your file"
 
 
-def title_of(name: str) -> str:
-    """Return an exercise's title, or the name itself if there is no such exercise."""
-    if name in GRADED:
-        return GRADED[name].title
-    return str(LEVEL_OF.get(name, name))
+class Handout(Value):
+    """What students get for an instructor's own lesson. It contains no solutions.
+
+    Attributes:
+        notebook: the notebook as JSON, without the cells for nbgrader.
+        module: the name under which the notebook imports its checks.
+        checks: the code of that module.
+    """
+
+    notebook: str
+    module: str
+    checks: str
 
 
-@cache
+@dataclass(frozen=True, eq=False, repr=False)
+class Course:
+    """The tasks of one course, and what they are worth.
+
+    Attributes:
+        tasks: the tasks in notebooks, by name.
+        level_points: what each level of a program is worth.
+        handouts: the instructor's own lessons, by name.
+        version: a text that changes with the instructor's files; '' if there are none.
+        recipe: makes the same course again in another process, since checks cannot be pickled. `OURS` needs none.
+    """
+
+    tasks: Mapping[str, Task]
+    level_points: Mapping[str, float] = field(default_factory=_LEVEL_POINTS.copy)
+    handouts: Mapping[str, Handout] = field(default_factory=dict)
+    version: str = ""
+    recipe: Callable[[], "Course"] | None = None
+
+    def __reduce__(self) -> str | tuple[Any, ...]:
+        return (self.recipe, ()) if self.recipe else "OURS"
+
+    def __repr__(self) -> str:
+        return f"<a course with {len(self.tasks)} tasks>"
+
+    @property
+    def points(self) -> dict[str, float]:
+        """The most points that each task and each level can earn."""
+        return {name: task.points for name, task in self.tasks.items()} | dict(self.level_points)
+
+    @property
+    def lessons(self) -> list[str]:
+        """The names of the lessons that can be assigned: ours that have tasks, and then the instructor's."""
+        ours = [task.lesson for task in self.tasks.values() if task.is_ours]
+        return list(dict.fromkeys([*ours, *self.handouts]))
+
+    def tasks_of(self, lesson: str) -> list[Task]:
+        """Return the tasks of the lesson with this name."""
+        return [task for task in self.tasks.values() if task.lesson == lesson]
+
+    def title_of(self, name: str) -> str:
+        """Return the title of a task or level, or the name itself if there is none."""
+        if name in self.tasks:
+            return self.tasks[name].title
+        return str(LEVEL_OF.get(name, name))
+
+    def short_name(self, lesson: str) -> str:
+        """Return what `--lessons` calls a lesson: the number of one of ours, or the name of an instructor's."""
+        return lesson if lesson in self.handouts else lesson.partition("-")[0]
+
+    def chosen(self, wanted: Collection[str]) -> list[str]:
+        """Return the names of the lessons with these numbers or names, or of all `lessons` if `wanted` is empty.
+
+        Raises:
+            RaftLabError: one of them is not among `lessons`.
+        """
+        by_short_name = {self.short_name(lesson): lesson for lesson in self.lessons}
+        if not wanted:
+            return self.lessons
+        for lesson in wanted:
+            if lesson not in by_short_name and lesson not in self.lessons:
+                choices = ", ".join(by_short_name)
+                raise RaftLabError(f"there is no lesson {lesson!r} with exercises; choose from {choices}{self.hint}")
+        return [name for short_name, name in by_short_name.items() if name in wanted or short_name in wanted]
+
+    @property
+    def hint(self) -> str:
+        """What to append to a message about an unknown task or lesson."""
+        return "" if self.version else f". {IF_IT_IS_YOURS}"
+
+
+GRADED: dict[str, Task] = {task.name: task for name in modules() for task in import_module(name).LESSON.tasks}
+"""Our own exercises in notebooks."""
+OURS = Course(GRADED)
+"""The course as it is published."""
+POINTS = OURS.points
+title_of = OURS.title_of
+
+
 def called(task: str) -> str:
-    """Return the name by which notebooks import an exercise, such as REQUEST_VOTE."""
-    return next(name for name in all_declared() if declared(name) is GRADED[task].exercise)
+    """Return the name by which notebooks import one of our exercises, such as REQUEST_VOTE."""
+    return GRADED[task].called
 
 
-def cells_of_others(task: Task) -> set[str]:
-    """Return the names of the cells in which the answers to all other exercises are written."""
-    others = [other for other in GRADED.values() if other is not task]
+def cells_of_others(task: Task, tasks: Mapping[str, Task] = GRADED) -> set[str]:
+    """Return the names of the cells in which the answers to all other `tasks` are written."""
+    others = [other for other in tasks.values() if other.name != task.name]
     return {other.cell for other in others} | {other.name for other in others}  # nbgrader uses the exercise's name

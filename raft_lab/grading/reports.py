@@ -15,7 +15,7 @@ import jinja2
 from raft_lab.base.files import write_whole
 from raft_lab.course.exercises.verdict import EXPLORATION, WALKS
 from raft_lab.grading.names import file_name
-from raft_lab.grading.register import title_of
+from raft_lab.grading.register import OURS, Course
 from raft_lab.grading.results import LEFT_OUT, NOT_STARTED, UNREAD, Mark, Result, Results
 from raft_lab.grading.similar import BY_CHANCE, equal_to_published, same_answers
 
@@ -31,19 +31,19 @@ _TEMPLATES = jinja2.Environment(
     trim_blocks=True,
     lstrip_blocks=True,
 )
-_TEMPLATES.filters["title_of"] = title_of
 _TEMPLATES.filters["number"] = lambda points: f"{points:g}"
 _TEMPLATES.filters["without_its_number"] = lambda step: step.split(". ", 1)[-1]
 
 
-def student_page(result: Result) -> str:
-    """Return one student's report as HTML."""
+def student_page(result: Result, course: Course = OURS) -> str:
+    """Return one student's report as HTML. The `course` has the titles of the tasks."""
     from raft_lab.view.lab import page
 
     explained = [mark for mark in result.marks if mark.started or mark.notebook]  # including unchanged drafts
     runs = {mark.exercise: dict(mark.run) for mark in explained if mark.run is not None}
     body = _TEMPLATES.get_template("student.html").render(
         result=result,
+        title_of=course.title_of,
         explained=explained,
         run_numbers={exercise: number for number, exercise in enumerate(runs)},
         asides_of=_asides_of,
@@ -76,6 +76,7 @@ def class_page(results: Results, links: Mapping[str, str]) -> str:
         submission_count=sum(1 for result in results.results if result.has_submission),
         has_left_out_lessons=counted is not results,
         left_out=LEFT_OUT,
+        title_of=results.course.title_of,
         to_check=[result for result in counted.results if _needs_a_look(result)],
         same_answers=same_answers(counted),
         equal_to_published=equal_to_published(counted),
@@ -111,7 +112,7 @@ def write_reports(results: Results, folder: str | PathLike[str]) -> Path:
     links = {}
     for result in results.handed_in().results:
         name = f"{file_name(result.student)}.html"
-        write_whole(folder / name, student_page(result))
+        write_whole(folder / name, student_page(result, results.course))
         links[result.student] = quote(name)
     return write_whole(folder / "index.html", class_page(results, links))
 
@@ -121,5 +122,5 @@ def write_gradescope(results: Results, folder: str | PathLike[str], *, alone: bo
     for result in results.results:
         own_folder = Path(folder) if alone else Path(folder, file_name(result.student))
         own_folder.mkdir(parents=True, exist_ok=True)
-        write_whole(own_folder / "results.json", result.gradescope())
+        write_whole(own_folder / "results.json", result.gradescope(results.course))
     return Path(folder)

@@ -5,12 +5,13 @@ import hashlib
 from collections.abc import Collection
 from pathlib import Path
 
+from raft_lab.grading.register import OURS, Course
 from raft_lab.grading.submission import Submission
 
 
-def key_of(submission: Submission, exercises: Collection[str], seed: int) -> str:
+def key_of(submission: Submission, exercises: Collection[str], seed: int, course: Course = OURS) -> str:
     """Return a text that differs whenever the result may differ."""
-    parts = [submission.digest(), grader_version(), str(seed), *sorted(exercises)]
+    parts = [submission.digest(), grader_version(), course.version, str(seed), *sorted(exercises)]
     return hashlib.sha256("\n".join(parts).encode()).hexdigest()
 
 

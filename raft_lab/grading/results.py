@@ -8,7 +8,7 @@ import json
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
+from dataclasses import field, replace
 from os import PathLike
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -16,7 +16,8 @@ from typing import Any, NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable, read_whole, write_whole
 from raft_lab.base.values import Value
-from raft_lab.grading.register import GRADED, title_of
+from raft_lab.course.exercises.choice import Choice
+from raft_lab.grading.register import OURS, Course
 from raft_lab.grading.tables import as_csv
 
 FORMAT = "raft_lab grades"
@@ -166,16 +167,23 @@ class Result(Value):
         except (Unreadable, ValueError, KeyError, TypeError, AttributeError) as error:
             raise RaftLabError(f"{path} does not contain grades, or is damaged: {error}"[:300]) from None
 
-    def gradescope(self) -> str:
-        """Return the result in the format of Gradescope's `results.json`, with one test for each exercise."""
+    def gradescope(self, course: Course = OURS) -> str:
+        """Return the result in the format of Gradescope's `results.json`, with one test for each exercise.
+
+        The marks of questions stay hidden until the grades are published. Otherwise, students could try every option.
+
+        Args:
+            course: the course that has the exercises.
+        """
+        questions = {name for name, task in course.tasks.items() if isinstance(task.exercise, Choice)}
         tests = [
             {
-                "name": f"{title_of(mark.exercise)} ({mark.exercise})",
+                "name": f"{course.title_of(mark.exercise)} ({mark.exercise})",
                 "score": mark.points,
                 "max_score": mark.max_points,
                 "status": "passed" if mark.passed else "failed",
                 "output": _as_plain_text(mark),
-                "visibility": "visible",
+                "visibility": "after_published" if mark.exercise in questions else "visible",
             }
             for mark in self.marks
         ]
@@ -205,9 +213,11 @@ class Results(Value):
 
     Attributes:
         results: the result of each student.
+        course: the tasks that the grader knew.
     """
 
     results: tuple[Result, ...]
+    course: Course = field(default=OURS, compare=False, repr=False)
 
     @property
     def exercises(self) -> tuple[str, ...]:
@@ -220,18 +230,19 @@ class Results(Value):
 
     def handed_in(self) -> "Results":
         """If all lessons were graded, leave out those that nobody handed in, and say so. Otherwise return `self`."""
-        if set(self.exercises) != set(GRADED):  # the instructor has chosen the exercises
+        tasks = self.course.tasks
+        if set(self.exercises) != set(tasks):  # the instructor has chosen the exercises
             return self
-        lessons = {GRADED[mark.exercise].lesson for mark in self._all_marks() if _is_for_work_handed_in(mark)}
+        lessons = {tasks[mark.exercise].lesson for mark in self._all_marks() if _is_for_work_handed_in(mark)}
         if not lessons:  # leaving out all lessons would leave nothing to show
             return self
-        if lessons == {task.lesson for task in GRADED.values()}:  # there is nothing to leave out
+        if lessons == {task.lesson for task in tasks.values()}:  # there is nothing to leave out
             return self
         shortened = []
         for result in self.results:
-            marks = tuple(mark for mark in result.marks if GRADED[mark.exercise].lesson in lessons)
+            marks = tuple(mark for mark in result.marks if tasks[mark.exercise].lesson in lessons)
             shortened.append(replace(result, marks=marks, remarks=(*result.remarks, LEFT_OUT)))
-        return Results(tuple(shortened))
+        return replace(self, results=tuple(shortened))
 
     def csv(self) -> str:
         """Return a line for each student: the points for each exercise, their sum, and remarks to check."""
@@ -282,7 +293,9 @@ class Results(Value):
         """Return as CSV which students broke which property."""
         rows = [["exercise", "title", "property or rule", "caught by", "students", "who"]]
         for (exercise, reason, layer), students in self.mistakes().items():
-            rows.append([exercise, title_of(exercise), reason, layer, str(len(students)), ", ".join(students)])
+            rows.append(
+                [exercise, self.course.title_of(exercise), reason, layer, str(len(students)), ", ".join(students)]
+            )
         return as_csv(rows)
 
 

@@ -241,7 +241,7 @@ class Roster(ClassList):
             for student in owners:
                 so_far = best.get(student, Result(student, key="", marks=blank_marks))
                 best[student] = _merged(so_far, result, roster._remarks_for(student, result))
-        return Results(tuple(best.values()))
+        return Results(tuple(best.values()), results.course)
 
     def _remarks_for(self, student: str, result: Result) -> tuple[str, ...]:
         """Return a result's remarks for a student who gets its points. If it is a group's work, say who handed in."""

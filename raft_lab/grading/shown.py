@@ -15,7 +15,7 @@ from raft_lab.course.exercises.record import Record
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.forms import Cell
 from raft_lab.grading.notebooks import Notebook
-from raft_lab.grading.register import GRADED, POINTS, called
+from raft_lab.grading.register import Course
 from raft_lab.grading.results import LONGEST_CODE, Mark
 
 
@@ -43,35 +43,45 @@ def records_of(task: Task, notebook: Notebook) -> list[Record]:
     return list(dict.fromkeys(records))
 
 
-def shows_a_result(task: Task, notebook: Notebook) -> bool:
+def shows_a_result(task: Task, notebook: Notebook, course: Course) -> bool:
     """Return whether a notebook's output says that an answer to the task has earned points."""
-    return bool(records_of(task, notebook)) or any(shown.points for shown in results_shown(task, notebook))
+    return bool(records_of(task, notebook)) or any(shown.points for shown in results_shown(task, notebook, course))
 
 
-def results_shown(task: Task, notebook: Notebook) -> Iterator[Shown]:
+def results_shown(task: Task, notebook: Notebook, course: Course) -> Iterator[Shown]:
     """Yield every result that a notebook shows for a task, however the cell has called the check."""
     for cell in notebook.cells:
+        if _is_about_a_twin(task, cell, course):
+            continue
         is_about_task = _is_only_about(task, cell)
         for line in cell.shown.splitlines():
             if line.startswith("✓"):
-                if _means_passed(task, line, notebook, is_about_task):
-                    yield Shown(POINTS[task.name], line, cell)
+                if _means_passed(task, line, notebook, is_about_task, course):
+                    yield Shown(task.points, line, cell)
             elif is_about_task:  # the line is a number
                 yield Shown(float(line), f"{float(line):g} points", cell)
 
 
-def _means_passed(task: Task, line: str, notebook: Notebook, cell_is_about_task: bool) -> bool:
+def _means_passed(task: Task, line: str, notebook: Notebook, cell_is_about_task: bool, course: Course) -> bool:
     """Return whether a line with ✓ is about this task. An unknown sentence belongs to the task that its cell checks."""
     if _praises(task, line, notebook):
         return True
-    return cell_is_about_task and not _praises_any_task(line, notebook)
+    return cell_is_about_task and not _praises_any_task(line, notebook, course)
+
+
+def _is_about_a_twin(task: Task, cell: Cell, course: Course) -> bool:
+    """Return whether a cell has recorded only other tasks that praise in the same words, as two puzzles may."""
+    recorded = [course.tasks[record.task] for record in cell.records if record.task in course.tasks]
+    if not recorded or task in recorded:
+        return False
+    return any(other.exercise.praise == task.exercise.praise for other in recorded)
 
 
 def _is_only_about(task: Task, cell: Cell) -> bool:
     """Return whether a cell checks this task and no other, according to its records, or else to its code."""
     if cell.records:
         return {record.task for record in cell.records} == {task.name}
-    return set(re.findall(r"(\w+)\.check\(", cell.source)) == {called(task.name)}
+    return set(re.findall(r"(\w+)\.check\(", cell.source)) == {task.called}
 
 
 def _praises(task: Task, line: str, notebook: Notebook) -> bool:
@@ -81,22 +91,22 @@ def _praises(task: Task, line: str, notebook: Notebook) -> bool:
     if not isinstance(task.exercise, RunExercise):
         return True
     # Puzzles of different lessons may have the same sentence.
-    puzzle = called(task.name).removesuffix("_RUN")
+    puzzle = task.called.removesuffix("_RUN")
     return any(task.cell in cell.names or puzzle in cell.source for cell in notebook.cells)
 
 
-def _praises_any_task(line: str, notebook: Notebook) -> bool:
-    return any(_praises(task, line, notebook) for task in GRADED.values())
+def _praises_any_task(line: str, notebook: Notebook, course: Course) -> bool:
+    return any(_praises(task, line, notebook) for task in course.tasks.values())
 
 
-def compared_with_output(mark: Mark, task: Task, notebooks: Sequence[Notebook]) -> Mark:
+def compared_with_output(mark: Mark, task: Task, notebooks: Sequence[Notebook], course: Course) -> Mark:
     """Add a remark and the student's code to a mark if the notebooks show a better result."""
     if mark.passed:
         return mark
     if not mark.source:
         mark = replace(mark, source=_source_of_own_cell(task, notebooks)[:LONGEST_CODE])
 
-    if better := _first_better_result(mark, task, notebooks):
+    if better := _first_better_result(mark, task, notebooks, course):
         remark = f"The notebook shows “{better.words}”, so an instructor should look at this answer."
         records_in_cell = [record for record in better.cell.records if record.task == task.name]
         return _flagged(mark, remark, records_in_cell, better.cell.source)
@@ -111,10 +121,10 @@ def compared_with_output(mark: Mark, task: Task, notebooks: Sequence[Notebook]) 
     return mark
 
 
-def _first_better_result(mark: Mark, task: Task, notebooks: Sequence[Notebook]) -> Shown | None:
+def _first_better_result(mark: Mark, task: Task, notebooks: Sequence[Notebook], course: Course) -> Shown | None:
     """Return the first result in the notebooks that has more points than the mark, or None if there is none."""
     for notebook in notebooks:
-        for shown in results_shown(task, notebook):
+        for shown in results_shown(task, notebook, course):
             if shown.points > mark.points:
                 return shown
     return None

@@ -7,20 +7,21 @@ two students gave different answers count against a match. One exercise alone is
 import ast
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import replace
-from functools import cache
+from dataclasses import field, replace
+from functools import lru_cache
 from itertools import chain, combinations
 from math import log2
 from typing import NamedTuple
 
 from raft_lab.base.values import Value
-from raft_lab.grading.assign import solved
+from raft_lab.grading.answer_cells import solved
 from raft_lab.grading.drafts import earlier, handed_out
-from raft_lab.grading.register import GRADED
+from raft_lab.grading.register import OURS, Course
 from raft_lab.grading.results import Mark, Results
 from raft_lab.grading.sandbox.fingerprint import fingerprint
 
 PUBLISHED = "the published solution"
+MODEL = "your model solution"  # of an instructor's own task
 BY_CHANCE = "Equal answers do not prove copying: students who work alone often write the same short answer."
 MARGIN = 4  # a match must be 2 ** MARGIN times rarer than one that a student would find in the class by chance
 
@@ -28,7 +29,7 @@ Answers = frozenset[tuple[str, str]]  # pairs of an exercise and the fingerprint
 
 
 class SameAnswers(NamedTuple):
-    """Several students who gave the same answers to these exercises. One of them may be `PUBLISHED`."""
+    """Several students who gave the same answers to these exercises. One of them may be `PUBLISHED` or `MODEL`."""
 
     exercises: list[str]
     students: list[str]
@@ -41,29 +42,37 @@ class Equal(Value):
         task: the task's name.
         equal: the number of students with such an answer.
         answers: the number of students who answered.
+        course: the course that has the task. For an instructor's own task, its model solution is compared.
     """
 
     task: str
     equal: int
     answers: int
+    course: Course = field(default=OURS, compare=False, repr=False)
+
+    @property
+    def is_published(self) -> bool:
+        """Whether students could have read the solution."""
+        return self.course.tasks[self.task].is_ours
 
     @property
     def length(self) -> str:
         """The length of the published solution in words. Short answers are often equal by chance."""
-        lines = [line.strip() for line in GRADED[self.task].solution.splitlines()]
+        lines = [line.strip() for line in self.course.tasks[self.task].solution.splitlines()]
         count = sum(1 for line in lines if line and not line.startswith("#"))
         return "1 line" if count == 1 else f"{count} lines"
 
     def __str__(self) -> str:
+        solution = "the published one" if self.is_published else MODEL
         if self.equal == 1:
-            return f"1 answer equals the published one ({self.length})"
-        return f"{self.equal} answers equal the published one ({self.length})"
+            return f"1 answer equals {solution} ({self.length})"
+        return f"{self.equal} answers equal {solution} ({self.length})"
 
 
 def same_answers(results: Results) -> list[SameAnswers]:
     """Return the groups of students who gave the same rare answers. Large groups come first.
 
-    The published solutions count as the answers of another student.
+    The published solutions count as the answers of another student, and so do an instructor's model solutions.
     """
     answers = _answers_by_student(results)
     matches = []
@@ -87,10 +96,16 @@ def _without_subgroups(matches: Sequence[SameAnswers]) -> list[SameAnswers]:
 
 
 def _answers_by_student(results: Results) -> dict[str, Answers]:
-    answers = {PUBLISHED: frozenset((name, published(name)) for name in results.exercises if name in GRADED)}
+    course = results.course
+    tasks = [course.tasks[name] for name in results.exercises if name in course.tasks]
+    answers = {PUBLISHED: frozenset((task.name, published(task.name, course)) for task in tasks if task.is_ours)}
+    if own := frozenset((task.name, published(task.name, course)) for task in tasks if not task.is_ours):
+        answers[MODEL] = own
     by_key = {result.key: result for result in results.results}  # the members of a group share a key, and count once
     for result in by_key.values():
-        answers[result.student] = frozenset((mark.exercise, _code_of(mark)) for mark in result.marks if mark.code)
+        answers[result.student] = frozenset(
+            (mark.exercise, _code_of(mark, course)) for mark in result.marks if mark.code
+        )
     return answers
 
 
@@ -120,31 +135,32 @@ def equal_to_published(results: Results) -> list[Equal]:
     Unlike `same_answers`, this does not weigh how rare an answer is, so it also shows what most of a class did.
     """
     started = [mark for result in results.results for mark in result.marks if mark.started]
+    course = results.course
     counts = []
     for task in results.exercises:
-        if task not in GRADED:  # a level has no published solution
+        if task not in course.tasks:  # a level has no published solution
             continue
-        codes = [_code_of(mark) for mark in started if mark.exercise == task]
-        if equal := codes.count(published(task)):
-            counts.append(Equal(task, equal, len(codes)))
+        codes = [_code_of(mark, course) for mark in started if mark.exercise == task]
+        if equal := codes.count(published(task, course)):
+            counts.append(Equal(task, equal, len(codes), course))
     return counts
 
 
-def _code_of(mark: Mark) -> str:
+def _code_of(mark: Mark, course: Course) -> str:
     """Return the fingerprint of an answer. A solution that was published earlier counts as today's."""
     for solution in earlier(mark.exercise, "solutions"):
-        if mark.code == _fingerprint_with(mark.exercise, solution):
-            return published(mark.exercise)
+        if mark.code == _fingerprint_with(mark.exercise, solution, course):
+            return published(mark.exercise, course)
     return mark.code
 
 
-def published(task: str) -> str:
-    """Return the fingerprint of the published solution."""
-    return _fingerprint_with(task, GRADED[task].solution)
+def published(task: str, course: Course = OURS) -> str:
+    """Return the fingerprint of the published solution, or of an instructor's model solution."""
+    return _fingerprint_with(task, course.tasks[task].solution, course)
 
 
-@cache
-def _fingerprint_with(task: str, solution: str) -> str:
-    cell = solved(replace(GRADED[task], solution=solution), handed_out(task).answer_cell)
+@lru_cache(maxsize=256)
+def _fingerprint_with(task: str, solution: str, course: Course) -> str:
+    cell = solved(replace(course.tasks[task], solution=solution), handed_out(task, course).answer_cell)
     definitions = [node for node in ast.parse(cell).body if not isinstance(node, ast.Expr)]  # no check and no print
     return fingerprint(definitions)

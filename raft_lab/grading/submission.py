@@ -16,7 +16,7 @@ from raft_lab.grading.listing import Parts, visible
 from raft_lab.grading.names import may_be_called, plain, students_named_in
 from raft_lab.grading.notebooks import WHOLE_CLASS, Notebook, read_notebooks
 from raft_lab.grading.program_files import read_programs
-from raft_lab.grading.register import called, cells_of_others
+from raft_lab.grading.register import OURS, Course, cells_of_others
 from raft_lab.grading.roster import Roster
 
 
@@ -43,11 +43,11 @@ class Submission(Value):
             parts.append((file.name, file.trouble, file.too_late, file.cells, file.files, time))
         return hashlib.sha256(repr((self.student, parts)).encode()).hexdigest()
 
-    def notebooks_with(self, task: Task) -> list[Notebook]:
+    def notebooks_with(self, task: Task, course: Course = OURS) -> list[Notebook]:
         """Return the notebooks that have the answer's cell or mention the exercise, else the first of that lesson."""
         readable = [notebook for notebook in self.notebooks if not notebook.is_unreadable]
         with_the_cell = [notebook for notebook in readable if task.cell in _cell_names(notebook)]
-        with_a_mention = [notebook for notebook in readable if _may_answer_in_another_cell(notebook, task)]
+        with_a_mention = [notebook for notebook in readable if _may_answer_in_another_cell(notebook, task, course)]
         if with_the_cell or with_a_mention:
             return with_the_cell + with_a_mention
         return [notebook for notebook in readable if _is_named_after_lesson(notebook, task)][:1]
@@ -70,15 +70,17 @@ def _is_named_after_lesson(notebook: Notebook, task: Task) -> bool:
     return task.lesson in notebook.name.lower()
 
 
-def _may_answer_in_another_cell(notebook: Notebook, task: Task) -> bool:
+def _may_answer_in_another_cell(notebook: Notebook, task: Task, course: Course) -> bool:
     """Return whether a notebook lacks the answer's own cell, but mentions the exercise and is not another lesson."""
     cell_names = _cell_names(notebook)
     if task.cell in cell_names:
         return False
-    is_another_lesson = bool(cell_names & cells_of_others(task)) and not _is_named_after_lesson(notebook, task)
+    is_another_lesson = bool(cell_names & cells_of_others(task, course.tasks)) and not _is_named_after_lesson(
+        notebook, task
+    )
     if is_another_lesson:
         return False
-    mention = re.compile(rf"\b({called(task.name)}|def {task.defines})\b")
+    mention = re.compile(rf"\b({task.called}|def {task.defines})\b")
     return any(mention.search(cell.source) for cell in notebook.cells)
 
 

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from raft_lab.base.files import refuse_unwritable
 from raft_lab.base.terminal import pip_install
-from raft_lab.grading.assign import LINK
+from raft_lab.grading.assign import LINK, NOT_FOR_STUDENTS
 from raft_lab.website.errors import CannotPublish
 from raft_lab.website.jupyterlite import build_lite
 from raft_lab.website.wheel import build_wheel
@@ -101,7 +101,7 @@ def _copy_lessons(lessons: Path, notebooks: list[Path], target: Path) -> None:
     if (lessons / "skeletons").is_dir():
         shutil.copytree(lessons / "skeletons", target / "skeletons")
     for path in lessons.glob("*.md"):
-        if path.name != "for-instructors.md":  # which says where the solutions are
+        if path.name not in NOT_FOR_STUDENTS:
             (target / path.name).write_text(_read_for_students(path), encoding="utf-8")
     for path in notebooks:
         try:

@@ -44,7 +44,7 @@ def test_a_damaged_line_is_explained_by_the_puzzle_in_which_it_gets_furthest() -
 
 def test_both_puzzles_belong_to_the_task(monkeypatch: pytest.MonkeyPatch) -> None:
     task = declaration.Task("crash", "Crash a server", "01", "cell", "my_run", EXERCISE, "")
-    monkeypatch.setattr(declaration, "_TASKS", [task])
+    monkeypatch.setattr(declaration, "imported_tasks", lambda: [task])
 
     assert [declaration.task_of(graded) for graded in (EXERCISE, NEW, OLD)] == [task] * 3
 

@@ -22,7 +22,11 @@ Run: TypeAlias = Sequence[Step]  # the steps from the start of a puzzle to the c
 
 
 def ever(condition: Callable[[World], bool]) -> Callable[[Run], bool]:
-    """Return a function that tells whether something was true at any step of a run."""
+    """Return a function that tells whether something was true at any step of a run.
+
+    Args:
+        condition: tells whether it is true in one world.
+    """
     return lambda run: any(condition(step.world) for step in run)
 
 
@@ -251,7 +255,7 @@ class RunExercise:
         """
         from raft_lab.course.exercises.puzzle_lab import PuzzleLab
 
-        is_recorded = task_of(self) is not None  # an instructor's own puzzle is handed in as a line
+        is_recorded = task_of(self) is not None  # a puzzle that no lesson declares is handed in as a line
         return PuzzleLab(self.puzzle, self.puzzle.begin(), shows_the_line=not is_recorded, **options)
 
     def saved_solution(self) -> str:

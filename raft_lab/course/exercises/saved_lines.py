@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.progress import folder, notebooks, outline
 from raft_lab.course.progress.answers import achieved
 from raft_lab.course.progress.saving import Achievement
@@ -13,13 +14,12 @@ def saved_lines(exercise: object) -> Iterator[str]:
     These lines earn points, and the notebooks of several students may share a folder. So a line from the progress is
     left out if it is known to come from another notebook.
     """
-    item = outline.item_of(exercise)
-    if item is None:
-        return
+    task = task_of(exercise)
     notebook = folder.running_notebook()
-    if notebook and (record := notebooks.recorded_in(notebook).get(item.name)):
+    if task and notebook and (record := notebooks.recorded_in(notebook).get(task.name)):
         yield record.line
-    saved = achieved(item)
+    item = outline.item_of(exercise)  # the progress has only our own tasks
+    saved = achieved(item) if item else None
     if not isinstance(saved, Achievement):
         return
     is_from_another_notebook = notebook and saved.solved_in and saved.solved_in != notebook.name

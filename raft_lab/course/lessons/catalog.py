@@ -38,6 +38,12 @@ def all_declared() -> list[str]:
     return names
 
 
+@cache
+def name_of(exercise: object) -> str:
+    """Return the name by which notebooks import one of the lessons' exercises, such as "REQUEST_VOTE"."""
+    return next(name for name in all_declared() if declared(name) is exercise)
+
+
 def _exercises_in(lesson: ModuleType) -> dict[str, Any]:
     """Return a lesson's exercises and puzzles by name: its constants that have a method `check`."""
     return {name: value for name, value in vars(lesson).items() if name.isupper() and hasattr(value, "check")}

@@ -1,11 +1,17 @@
 """Declare the exercises of a lesson."""
 
 import tomllib
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, Protocol
+from weakref import WeakSet
 
 from raft_lab.base.values import Value
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.catalog import name_of
+
+OUR_MODULE = "raft_lab.course"
+OWN_MODULES = "checks_"  # begins the name of the module with the checks of an instructor's lesson
 
 
 class Checks(Protocol):
@@ -33,6 +39,10 @@ class Task(Value):
             is read as data.
         exercise: what checks the answer.
         solution: the lines that replace the draft between the marks of the cell, without their indentation.
+        module: the module from which notebooks import the exercise.
+        constant: its name in that module; '' for ours, which `catalog.py` looks up.
+        other_points: what the task is worth if a course does not use the exercise's own points; otherwise None.
+        explanation: what a report says about the answer to a question.
     """
 
     name: str
@@ -42,9 +52,32 @@ class Task(Value):
     defines: str
     exercise: Checks
     solution: str
+    module: str = OUR_MODULE
+    constant: str = ""
+    other_points: float | None = None
+    explanation: str = ""
+
+    @property
+    def is_ours(self) -> bool:
+        """Whether it is a published task, and not an instructor's own."""
+        return self.module == OUR_MODULE
+
+    @property
+    def called(self) -> str:
+        """The name by which notebooks import the exercise, such as REQUEST_VOTE."""
+        return self.constant or name_of(self.exercise)
+
+    @property
+    def points(self) -> float:
+        """What a right answer earns in this course."""
+        return self.exercise.points if self.other_points is None else self.other_points
+
+    def scaled(self, points: float) -> float:
+        """Convert the points of a verdict into those of this course."""
+        return points if self.other_points is None else points / self.exercise.points * self.other_points
 
 
-_TASKS: list[Task] = []  # those of all lessons that have been imported
+_LESSONS: "WeakSet[Lesson]" = WeakSet()  # a lesson is known for as long as its module exists
 _SOLUTIONS: dict[str, str] = tomllib.loads(Path(__file__).with_name("solutions.toml").read_text(encoding="utf-8"))
 
 
@@ -53,12 +86,13 @@ class Lesson:
 
     Attributes:
         notebook: the notebook's name, without ".ipynb".
-        tasks: its exercises, in order.
+        tasks: its exercises, in order. Ours are added with `exercise`.
     """
 
-    def __init__(self, notebook: str) -> None:
+    def __init__(self, notebook: str, tasks: Iterable[Task] = ()) -> None:
         self.notebook = notebook
-        self.tasks: list[Task] = []
+        self.tasks = list(tasks)
+        _LESSONS.add(self)
 
     def exercise(self, name: str, title: str, check: Checks, *, cell: str, defines: str) -> None:
         """Declare an exercise, in the order of the notebook.
@@ -73,14 +107,17 @@ class Lesson:
         Raises:
             KeyError: if `solutions.toml` has no solution with this name.
         """
-        task = Task(name, title, self.notebook, cell, defines, check, _SOLUTIONS[name])
-        self.tasks.append(task)
-        _TASKS.append(task)
+        self.tasks.append(Task(name, title, self.notebook, cell, defines, check, _SOLUTIONS[name]))
+
+
+def imported_tasks() -> list[Task]:
+    """Return the tasks of all lessons that have been imported, in no particular order."""
+    return [task for lesson in _LESSONS for task in lesson.tasks]
 
 
 def task_of(exercise: object) -> Task | None:
     """Return the task that is graded with this exercise or puzzle, or None if no lesson has declared one."""
-    for task in _TASKS:
+    for task in imported_tasks():
         puzzles = getattr(task.exercise, "puzzles", ())  # a `RunExercise` has some
         if any(exercise is graded for graded in (task.exercise, *puzzles)):
             return task

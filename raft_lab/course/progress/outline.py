@@ -108,7 +108,7 @@ def handlers() -> "dict[Exercise, Item]":
 def item_of(exercise: object) -> Item | None:
     """Return the item for an exercise or a puzzle, or None if the map does not have it."""
     if task := task_of(exercise):
-        return _graded(task)
+        return _graded(task) if task.is_ours else None
     if not hasattr(exercise, "milestones"):  # only a puzzle has them
         return None
     puzzles = (item for notebook in _tables() for item in _listed(notebook, "puzzles"))

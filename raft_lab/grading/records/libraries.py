@@ -8,14 +8,27 @@ from typing import Any
 
 from raft_lab.course.exercises.allowed import LIBRARIES
 from raft_lab.course.lessons.catalog import modules as lesson_modules
+from raft_lab.course.lessons.declaration import imported_tasks
 
 
 def import_of(value: Any) -> tuple[str, str] | None:
     """Return a library's module and the name by which it offers `value`, or None. The name may contain dots."""
+    for module, name in _places_of_own_exercises():
+        if _has(sys.modules.get(module), name, value):
+            return module, name
     for module, name in _places(value):
         if module.partition(".")[0] in LIBRARIES and _has(sys.modules.get(module), name, value):
             return module, name
     return None
+
+
+def _places_of_own_exercises() -> Iterator[tuple[str, str]]:
+    """Yield the module and the name of each exercise of an instructor, and of its base class. The grader has these."""
+    for task in imported_tasks():
+        if not task.is_ours:
+            yield task.module, task.called
+            if hasattr(task.exercise, "base"):
+                yield task.module, f"{task.called}.base"
 
 
 def _places(value: Any) -> Iterator[tuple[str, str]]:

@@ -8,15 +8,18 @@ import io
 import logging
 import pickle
 import random
+import sys
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from socket import socket
 from typing import Any
 
 import raft_lab
 from raft_lab import HandlerError, Server, course, kv
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.forms import Cell
+from raft_lab.grading.own.modules import run_as_module
 from raft_lab.grading.records.program import run_program
 from raft_lab.grading.register import GRADED
 from raft_lab.grading.sandbox.answer import Answerer, error_message
@@ -34,7 +37,9 @@ class AnswerProcess(Answerer):
         super().__init__(answer=None)
         self.line = line
         self.protections = protections
+        self.tasks = dict(GRADED)
         self.handlers |= {
+            Request.IMPORT_CHECKS: self.do_import_checks,
             Request.PROTECTIONS: self.do_protections,
             Request.LOAD: self.do_load,
             Request.LOAD_RECORDED: self.do_load_recorded,
@@ -51,6 +56,11 @@ class AnswerProcess(Answerer):
         """Return the protections that are in force in this process."""
         return self.protections
 
+    def do_import_checks(self, name: str, code: str) -> None:
+        """Run the module with the checks of an instructor's own lesson, so that an answer can import it."""
+        module = sys.modules[name] = run_as_module(name, code)
+        self.tasks |= {task.name: task for task in module.__lesson__.tasks}
+
     def do_load(self, cells: Sequence[Cell], task: str, number: int, describe: bool) -> Description:
         """Find the answers in a notebook, and run the definition of one of them.
 
@@ -60,10 +70,10 @@ class AnswerProcess(Answerer):
             number: which of the notebook's answers to load, counted from 0.
             describe: whether the grader needs to make a proxy. It does not if it only repeats some steps.
         """
-        _prepare_process(task)
-        predefined = _predefined_names()
+        _prepare_process(self.tasks[task], self.tasks.values())
+        predefined = _predefined_names() | {own.called: own.exercise for own in self.tasks.values() if not own.is_ours}
         try:
-            notebook = find(cells, GRADED[task], predefined)
+            notebook = find(cells, self.tasks[task], predefined, self.tasks)
         except NoAnswer as error:
             return Description(missing=error.reason, started=error.started)
         about_code = Description(answers=len(notebook.answers), note=notebook.note)
@@ -76,12 +86,12 @@ class AnswerProcess(Answerer):
 
     def do_load_recorded(self, program: str, task: str, describe: bool) -> Description:
         """Run a program that a check has recorded. The other arguments are those of `do_load`."""
-        _prepare_process(task)
+        _prepare_process(self.tasks[task], self.tasks.values())
         about_code = Description(source=program)
         with contextlib.suppress(Exception):  # as above
             *definitions, answer = ast.parse(program).body  # the last line only names the answer
             if isinstance(answer, ast.Expr) and isinstance(answer.value, ast.Constant):  # or it is a puzzle's line
-                definitions = ast.parse(f"{GRADED[task].defines} = {answer.value.value!r}").body
+                definitions = ast.parse(f"{self.tasks[task].defines} = {answer.value.value!r}").body
             about_code["fingerprint"] = fingerprint(definitions)
         return about_code | self._load(lambda: run_program(program), task, describe)
 
@@ -92,22 +102,22 @@ class AnswerProcess(Answerer):
             return Description(refused=f"Not allowed: {error}.")
         except (Exception, SystemExit, GeneratorExit) as error:
             return Description(failed=error_message(error))
-        return self.describe(GRADED[task].exercise) if describe else Description()
+        return self.describe(self.tasks[task].exercise) if describe else Description()
 
 
-def _prepare_process(task: str) -> None:
+def _prepare_process(task: Task, tasks: Iterable[Task]) -> None:
     """Change this process so that a student's code runs quickly, repeatably, and without Raft's own solution."""
-    _switch_off_checks()
-    _remove_from_raft(getattr(GRADED[task].exercise, "missing", ()))
+    _switch_off_checks(tasks)
+    _remove_from_raft(getattr(task.exercise, "missing", ()))
     time.sleep = lambda _: None
     logging.disable()  # an answer may log, even to a file, but nobody reads that here
     logging.FileHandler._open = lambda _: io.StringIO()  # type: ignore[method-assign, assignment, return-value]
     random.seed(0)  # so that a client's random waiting times are the same in every run
 
 
-def _switch_off_checks() -> None:
+def _switch_off_checks(tasks: Iterable[Task]) -> None:
     """Let every `check` return at once. A statement that defines an answer may also check it, which takes long."""
-    for task in GRADED.values():
+    for task in tasks:
         vars(task.exercise)["check"] = lambda *_, **__: Verdict(False, "")  # nobody reads this verdict
 
 

@@ -8,7 +8,7 @@ import __future__
 import ast
 import hashlib
 import re
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import groupby
 
@@ -17,7 +17,7 @@ from IPython.core.inputtransformer2 import TransformerManager
 from raft_lab.base.values import Value
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.forms import CONFLICT, Cell
-from raft_lab.grading.register import called, cells_of_others
+from raft_lab.grading.register import GRADED, cells_of_others
 from raft_lab.grading.sandbox.slicing import Slicer, Statement
 
 _IN_ANOTHER_CELL = "The answer's own cell is missing. Another cell that defines the same name was graded."
@@ -82,18 +82,21 @@ class NotebookAnswers(Value):
         return "\n".join(by_position.values())
 
 
-def find(cells: Sequence[Cell], task: Task, predefined: Collection[str]) -> NotebookAnswers:
+def find(
+    cells: Sequence[Cell], task: Task, predefined: Collection[str], tasks: Mapping[str, Task] = GRADED
+) -> NotebookAnswers:
     """Find the answers to a task: what the notebook gives to the check, and what it defines under the expected name.
 
     Args:
         cells: the notebook's code cells.
         task: the exercise.
         predefined: the names of raft_lab that the notebook need not import.
+        tasks: all tasks that may be in the notebook, by name.
 
     Raises:
         NoAnswer: the notebook neither checks nor defines an answer.
     """
-    search = _Search(cells, task, predefined)
+    search = _Search(cells, task, predefined, tasks)
     likely_answers = [  # the most likely ones first
         *search.checked_in(search.own_cells),
         *search.checked_in(search.other_cells),
@@ -116,11 +119,13 @@ class _Search:
         syntax_errors: for each cell that is not valid Python, what is wrong with it.
     """
 
-    def __init__(self, cells: Sequence[Cell], task: Task, predefined: Collection[str]) -> None:
+    def __init__(
+        self, cells: Sequence[Cell], task: Task, predefined: Collection[str], tasks: Mapping[str, Task]
+    ) -> None:
         self.cells = cells
         self.task = task
         own_names = {task.cell, task.name}
-        reserved_names = own_names | cells_of_others(task)
+        reserved_names = own_names | cells_of_others(task, tasks)
         self.own_cells = [number for number, cell in enumerate(cells) if own_names.intersection(cell.names)]
         self.other_cells = [number for number, cell in enumerate(cells) if reserved_names.isdisjoint(cell.names)]
         self.syntax_errors: dict[int, str] = {}
@@ -133,7 +138,7 @@ class _Search:
 
     def checked_in(self, cells: Collection[int]) -> Iterator[AnswerInCells]:
         """Yield what these cells give to the exercise's check."""
-        exercise = called(self.task.name)
+        exercise = self.task.called
         aliases = {name for name, origin in self.slicer.origins.items() if origin == exercise}
         for statement in self._from_the_bottom(cells):
             is_block = hasattr(statement.node, "body")  # a block may define the answer before it checks it

@@ -26,6 +26,7 @@ class Request(StrEnum):
 
     Attributes:
         PROTECTIONS: list the protections that are in force. The reply is a list of names.
+        IMPORT_CHECKS: import the module that students got with an instructor's own lesson. The reply is None.
         LOAD: find an answer in a notebook's cells, and run its definition. The reply is a `Description`.
         LOAD_RECORDED: run a program that a check has recorded. The reply is a `Description`.
         STEPS: let a class of servers do some steps. The reply lists the changes or the `Failure` of each step.
@@ -37,6 +38,7 @@ class Request(StrEnum):
     """
 
     PROTECTIONS = auto()
+    IMPORT_CHECKS = auto()
     LOAD = auto()
     LOAD_RECORDED = auto()
     STEPS = auto()

@@ -14,6 +14,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from raft_lab.base.values import Value
+from raft_lab.course.lessons.declaration import OWN_MODULES
 
 UNKNOWN_NAMES = "*"  # is among the names that a statement defines if it may define any name, as `import *` does
 _MAY_DEFINE_ANY_NAME = {"exec", "globals", "locals"}
@@ -291,10 +292,10 @@ def _first_name(node: ast.AST) -> str:
 
 
 def _takes_from_raft_lab(node: ast.stmt, ours: Collection[str]) -> bool:
-    """Return whether a statement defines names for functions or objects of raft_lab."""
+    """Return whether a statement defines names for functions or objects of raft_lab, or for a lesson's checks."""
     match node:
         case ast.ImportFrom(module=str(module)):
-            return module.split(".")[0] == "raft_lab"
+            return module.split(".")[0] == "raft_lab" or module.startswith(OWN_MODULES)
         case ast.Import(names=aliases):
             return all(alias.name.split(".")[0] == "raft_lab" for alias in aliases)
         case ast.Assign(value=value):

@@ -1,0 +1,116 @@
+"""Try an instructor's tasks before they are handed out: each solution passes, no draft does, and nothing leaks."""
+
+import ast
+import linecache
+import os
+from collections.abc import Callable, Collection
+from types import FunctionType
+from typing import Any
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.course.exercises.checking import without_records
+from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.exercises.puzzle import RunExercise
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.grading.answer_cells import solved
+from raft_lab.grading.drafts import handed_out
+from raft_lab.grading.forms import Cell
+from raft_lab.grading.marking import grade_answer
+from raft_lab.grading.notebooks import Notebook
+from raft_lab.grading.own.declared import blaming
+from raft_lab.grading.own.loading import OwnCourse
+from raft_lab.grading.register import Course
+from raft_lab.grading.submission import Submission
+
+_STEPS_OF_PLAY = 300  # how long the clock runs, to see whether it solves a puzzle by itself
+_SHORTEST_SECRET = 25  # characters; shorter code, such as `return True`, is in a check by chance
+
+
+def try_out(own: OwnCourse, lessons: Collection[str], seed: int, say: Callable[[str], object]) -> None:
+    """Try the instructor's tasks in these lessons, with the students' seed and with `seed`. `say` gets the results.
+
+    Raises:
+        MistakeInTasks: a task cannot be handed out as it is.
+    """
+    course = own.course
+    tasks = [task for task in course.tasks.values() if task.lesson in lessons and not task.is_ours]
+    checked = [task for task in tasks if not isinstance(task.exercise, Choice)]
+    for task in checked:
+        with blaming(own.path, own.lines[task.name], f"{task.name}: "), without_records():
+            _try_as_in_a_notebook(task, course, seed)
+            _refuse_leak(task, own)
+            if isinstance(task.exercise, RunExercise) and _is_solved_by_the_clock(task.exercise):
+                say(f"{own.path}, line {own.lines[task.name]}: students can solve {task.name} by pressing Play.")
+    if os.name == "posix":  # last, because the sandbox is slow to start
+        for task in checked:
+            with blaming(own.path, own.lines[task.name], f"{task.name}: "):
+                _try_in_the_sandbox(task, course, seed)
+    for task in course.tasks.values():
+        if task.lesson in lessons and (not task.is_ours or task.other_points is not None):
+            say(f"{task.lesson}: {task.name}, {task.points:g} {'point' if task.points == 1 else 'points'}")
+
+
+def _try_as_in_a_notebook(task: Task, course: Course, seed: int) -> None:
+    cell = handed_out(task.name, course).answer_cell
+    solution = _answer_in(solved(task, cell), task, "solution")
+    for tried_seed in sorted({0, seed}):
+        verdict = task.exercise.check(solution, seed=tried_seed)
+        if not verdict.passed:
+            raise RaftLabError(f"the solution does not pass with the seed {tried_seed}:\n{verdict}")
+    if isinstance(task.exercise, RunExercise):
+        puzzle = task.exercise.puzzle
+        if puzzle.check(puzzle.begin()).solved:
+            raise RaftLabError("the puzzle is already solved when it begins")
+    elif task.exercise.check(_answer_in(cell, task, "draft")).passed:
+        raise RaftLabError("the draft already passes. Leave more to the students, or let the check try more")
+
+
+def _answer_in(cell: str, task: Task, kind: str) -> Any:
+    """Run an answer's cell, between the import in its first line and the check in its last one."""
+    file = f"<{kind} of {task.name}>"
+    names = {"__name__": "__main__", task.called: task.exercise}
+    linecache.cache[file] = (len(cell), None, cell.splitlines(keepends=True), file)  # for error messages
+    try:
+        *statements, _ = ast.parse(cell, file).body
+        definitions = [node for node in statements if getattr(node, "module", "") != task.module]
+        exec(compile(ast.Module(definitions, []), file, "exec", dont_inherit=True), names)  # noqa: S102
+        return names[task.defines]
+    except SyntaxError as error:
+        raise RaftLabError(f"the {kind} is not valid Python ({error.msg}): {(error.text or '').strip()}") from None
+    except Exception as error:
+        raise RaftLabError(f"the {kind} cannot be run: {type(error).__name__}: {error}") from None
+
+
+def _refuse_leak(task: Task, own: OwnCourse) -> None:
+    """Check that no module for students has the solution's code, and that its own has no other right answer."""
+    advice = "Let the check test what the result must be like, or compare it with examples"
+    secret = ast.unparse(ast.parse(task.solution))
+    if isinstance(task.exercise, RunExercise):
+        secret = secret.partition(" = ")[2]
+    for handout in own.course.handouts.values():
+        if len(secret) >= _SHORTEST_SECRET and "".join(secret.split()) in "".join(handout.checks.split()):
+            raise RaftLabError(f"a check contains the solution, so students would get it. {advice}")
+    for name, value in own.checks[task.lesson].items():
+        is_own_code = isinstance(value, FunctionType | type) and value.__module__ == task.module
+        if is_own_code and task.exercise.check(value).passed:
+            raise RaftLabError(f"a check uses {name}, which is a right answer, so students would get it. {advice}")
+
+
+def _is_solved_by_the_clock(exercise: RunExercise) -> bool:
+    cluster = exercise.puzzle.begin()
+    try:
+        cluster.step(_STEPS_OF_PLAY)
+    except RaftLabError:  # nothing more happens in this cluster
+        return False
+    return exercise.puzzle.check(cluster).solved
+
+
+def _try_in_the_sandbox(task: Task, course: Course, seed: int) -> None:
+    cell = Cell((task.cell,), solved(task, handed_out(task.name, course).answer_cell))
+    submission = Submission("the model solution", (Notebook(f"{task.lesson}.ipynb", (cell,)),))
+    mark = grade_answer(submission, task.name, seed, course=course)
+    if not mark.passed:
+        raise RaftLabError(
+            f"the solution passes in a notebook, but not in the grader, where it runs in another process and gets "
+            f"only plain values and those of raft_lab: {mark.summary}"
+        )

@@ -1,0 +1,52 @@
+"""Name the tasks in submissions that the course does not have, so that no answer is skipped without a word."""
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+
+from raft_lab.grading.forms import Cell
+from raft_lab.grading.own.notebook import ANSWER_CELL
+from raft_lab.grading.register import Course
+from raft_lab.grading.submission import Submission
+
+_MOST_NAMED = 20
+_LONGEST_NAME = 60
+
+
+def unknown_tasks(submission: Submission, course: Course) -> list[str]:
+    """Return the names of the tasks that a student's notebooks contain, but the course does not."""
+    names = (name for notebook in submission.notebooks for cell in notebook.cells for name in _tasks_in(cell))
+    unknown = (name for name in names if name not in course.tasks)
+    return list(dict.fromkeys(re.sub(r"[^\w .-]", "?", name[:_LONGEST_NAME]) for name in unknown))
+
+
+def _tasks_in(cell: Cell) -> Iterator[str]:
+    """Yield a cell's tasks according to nbgrader's metadata, to its id, and to the records in its output."""
+    if cell.answers:
+        yield cell.answers
+    for name in cell.names:
+        if match := ANSWER_CELL.fullmatch(name):
+            yield match["task"]
+    for record in cell.records:
+        yield record.task
+
+
+def remarks_on_unknown_tasks(submission: Submission, course: Course) -> list[str]:
+    """Return a sentence for the student's result, or nothing."""
+    names = unknown_tasks(submission, course)
+    return [f"Not graded, because the grader does not know these tasks: {_listed(names)}."] if names else []
+
+
+def unknown_tasks_of_class(handed_in: Sequence[Submission], course: Course) -> list[str]:
+    """Return a sentence for the instructor that counts the submissions with each unknown task, or nothing."""
+    counts = Counter(name for submission in handed_in for name in unknown_tasks(submission, course))
+    if not counts:
+        return []
+    names = _listed([f"{name} (in {count} of {len(handed_in)})" for name, count in counts.most_common()])
+    advice = "Check their names in your file of tasks." if course.version else "To grade your own, add --tasks FILE."
+    return [f"The submissions contain tasks that the grader does not know, and does not grade: {names}. {advice}"]
+
+
+def _listed(names: Sequence[str]) -> str:
+    text = ", ".join(names[:_MOST_NAMED])
+    return f"{text} and {len(names) - _MOST_NAMED} more" if len(names) > _MOST_NAMED else text
