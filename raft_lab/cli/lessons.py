@@ -13,12 +13,13 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.instructors_pages import INSTRUCTORS_PAGE, LINK, NOT_FOR_STUDENTS
 from raft_lab.base.terminal import pip_install
 from raft_lab.cli.argument_types import Commands
 from raft_lab.cli.output import say
 
 _PACKAGE = Path(__file__).resolve().parents[1]
-_NOT_LESSONS = {"__pycache__", ".ipynb_checkpoints", "my_raft"}
+_NOT_LESSONS = {"__pycache__", ".ipynb_checkpoints", "my_raft", *NOT_FOR_STUDENTS}
 _WORKSPACE = "raft-lab"
 _FIRST_PAGE = f"/lab/workspaces/{_WORKSPACE}/tree/00-start-here.ipynb"
 
@@ -84,10 +85,20 @@ def _copy_lessons(destination: Path) -> None:
             kept.append(str(relative))
         else:
             target.parent.mkdir(parents=True, exist_ok=True)
-            shutil.copyfile(file, target)
+            _copy_for_students(file, target)
     say(f"The lessons are in {destination.resolve()}.")
+    if (source / INSTRUCTORS_PAGE).is_file():
+        say(f"If you teach this course, read {source / INSTRUCTORS_PAGE}.")
     if kept:
         say(f"These files already existed and were not changed: {', '.join(kept)}.")
+
+
+def _copy_for_students(file: Path, target: Path) -> None:
+    """Copy a file. A lesson or a page loses its link to the page for instructors, which is not copied."""
+    if file.suffix in (".ipynb", ".md"):
+        target.write_bytes(LINK.sub("", file.read_bytes().decode()).encode())
+    else:
+        shutil.copyfile(file, target)
 
 
 def _prepare_workspace() -> None:

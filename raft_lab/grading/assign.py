@@ -19,6 +19,7 @@ from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable, write_whole
+from raft_lab.base.instructors_pages import INSTRUCTORS_PAGE, LINK, NOT_FOR_STUDENTS
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.progress.folder import NAME as PROGRESS
@@ -29,10 +30,6 @@ from raft_lab.grading.own.loading import read_tasks
 from raft_lab.grading.own.trial import try_out
 from raft_lab.grading.register import OURS, Course
 
-# The sentence in a lesson that leads to the page for instructors
-LINK = re.compile(r"(Teaching a course\? See|Instructors can) \[[\w ]+\]\(for-instructors\.md[^)]*\)[\w ]*\.")
-INSTRUCTORS_PAGE = "for-instructors.md"
-NOT_FOR_STUDENTS = (INSTRUCTORS_PAGE, "your-own-tasks.md")
 _REFERENCE_PAGES = ("glossary.md", "figure-2.md")  # students get these with every lesson
 _LINKED_PAGE = re.compile(r"\]\(([\w-]+\.md|skeletons/[\w.-]+)[#)]")
 _HIDDEN_SEED = re.compile(r'# BEGIN HIDDEN TESTS\\n[\s",]*seed = (\d+)')  # as it is written below, in JSON

@@ -27,7 +27,7 @@ def answer_in(task: Task, notebook: Notebook) -> str:
     assignment = re.compile(rf"^[ \t]*{task.defines}[ \t]*=(?!=)(.*)$", re.MULTILINE)
     own_cells = [cell for cell in notebook.cells if {task.cell, task.name}.intersection(cell.names)]
     for cells in (own_cells, notebook.cells):
-        values = [value.strip() for cell in cells for value in assignment.findall(cell.source)]
+        values: list[str] = [value.strip() for cell in cells for value in assignment.findall(cell.source)]
         if written := [value for value in values if value and not _EMPTY.fullmatch(value)]:
             return written[-1][:_LONGEST_ANSWER].encode(errors="replace").decode()
     return ""

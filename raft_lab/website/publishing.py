@@ -14,8 +14,8 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from raft_lab.base.files import refuse_unwritable
+from raft_lab.base.instructors_pages import LINK, NOT_FOR_STUDENTS
 from raft_lab.base.terminal import pip_install
-from raft_lab.grading.assign import LINK, NOT_FOR_STUDENTS
 from raft_lab.website.errors import CannotPublish
 from raft_lab.website.jupyterlite import build_lite
 from raft_lab.website.wheel import build_wheel

@@ -38,10 +38,14 @@ def all_declared() -> list[str]:
     return names
 
 
-@cache
 def name_of(exercise: object) -> str:
     """Return the name by which notebooks import one of the lessons' exercises, such as "REQUEST_VOTE"."""
-    return next(name for name in all_declared() if declared(name) is exercise)
+    return _names_by_id()[id(exercise)]
+
+
+@cache
+def _names_by_id() -> dict[int, str]:
+    return {id(declared(name)): name for name in reversed(all_declared())}  # of two names, the first one counts
 
 
 def _exercises_in(lesson: ModuleType) -> dict[str, Any]:

@@ -50,7 +50,7 @@ def _without_declarations(code: str, declared: Declared) -> list[ast.stmt]:
 
 
 def _has_line(node: ast.stmt, line: int) -> bool:
-    first_line = min(part.lineno for part in (node, *getattr(node, "decorator_list", ())))
+    first_line: int = min(part.lineno for part in (node, *getattr(node, "decorator_list", ())))
     return first_line <= line <= (node.end_lineno or node.lineno)
 
 
