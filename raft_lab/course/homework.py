@@ -4,6 +4,7 @@ import inspect
 import re
 from collections.abc import Callable, Sequence
 from textwrap import dedent
+from typing import Any
 
 from raft_lab.base.values import Value
 from raft_lab.course.exercises.choice import MOST_OPTIONS, Choice
@@ -27,6 +28,7 @@ class Declaration(Value):
         solution: the code between a draft's marks, a puzzle's line or function, or the letters of the right options.
         line: the line of the file's top-level statement that declared it.
         draft: the code with which students begin an exercise.
+        wrong: code for the place between the marks that must not pass.
         explanation: what a student's report says about a question.
     """
 
@@ -37,6 +39,7 @@ class Declaration(Value):
     solution: str | Callable[[Cluster], object]
     line: int
     draft: str = ""
+    wrong: tuple[str, ...] = ()
     explanation: str = ""
 
 
@@ -78,7 +81,15 @@ class Homework:
         return f"<Homework {self.name}: {', '.join(task.name for task in self.declarations) or 'no tasks'}>"
 
     def exercise(
-        self, name: str, title: str, text: str, *, check: Exercise | FunctionExercise, draft: str, solution: str
+        self,
+        name: str,
+        title: str,
+        text: str,
+        *,
+        check: Exercise | FunctionExercise,
+        draft: str,
+        solution: str,
+        wrong: Sequence[str] = (),
     ) -> None:
         """Add a task in which students write a class of servers, or a function.
 
@@ -90,6 +101,7 @@ class Homework:
             draft: the code with which students begin. They write between its lines "# YOUR CODE" and
                 "# END OF YOUR CODE". The class or function around these marks is the answer.
             solution: the lines that replace those between the marks.
+            wrong: other such lines, which the check must refuse. `raft-lab assign` tries them.
 
         Raises:
             TypeError: an argument is of the wrong kind.
@@ -97,7 +109,10 @@ class Homework:
         """
         if not isinstance(check, Exercise | FunctionExercise):
             raise TypeError(f"check must be an Exercise or a FunctionExercise, not {type(check).__name__}")
-        self._add(name, title, text, check, _block(solution, "solution"), draft=_block(draft, "draft"))
+        mistakes = tuple(
+            _block(answer, "each wrong answer") for answer in ([wrong] if isinstance(wrong, str) else wrong)
+        )
+        self._add(name, title, text, check, _block(solution, "solution"), draft=_block(draft, "draft"), wrong=mistakes)
 
     def puzzle(
         self, name: str, title: str, text: str, *, check: Puzzle, solution: str | Callable[[Cluster], object]
@@ -161,7 +176,7 @@ class Homework:
         text: str,
         check: Exercise | FunctionExercise | Puzzle | Choice,
         solution: str | Callable[[Cluster], object],
-        **more: str,
+        **more: Any,
     ) -> None:
         words = _checked_name(name), _block(title, "title"), _block(text, "text")
         self.declarations.append(Declaration(*words, check, solution, _line_in_the_file(), **more))

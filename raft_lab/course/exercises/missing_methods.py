@@ -22,10 +22,10 @@ def server_without(missing: tuple[str, ...]) -> type[Server]:
 def _only_for_the_engine(name: str) -> Callable[..., Any]:
     original = getattr(Server, name)
 
-    def method(self: Server, *arguments: Any) -> Any:
+    def method(self: Server, *arguments: Any, **options: Any) -> Any:
         callers_namespace = sys._getframe(1).f_globals
         if any(callers_namespace is namespace for namespace in _ENGINE_NAMESPACES):
-            return original(self, *arguments)
+            return original(self, *arguments, **options)
         raise HandlerError(
             f"{type(self).__name__} calls {name} of raft_lab's own server, but it is part of this exercise: write "
             f"{name} yourself, or do without it"

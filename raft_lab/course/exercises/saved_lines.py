@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.progress import folder, notebooks, outline
-from raft_lab.course.progress.answers import achieved
+from raft_lab.course.progress.answers import achieved, memory
 from raft_lab.course.progress.saving import Achievement
 
 
@@ -18,6 +18,8 @@ def saved_lines(exercise: object) -> Iterator[str]:
     notebook = folder.running_notebook()
     if task and notebook and (record := notebooks.recorded_in(notebook).get(task.name)):
         yield record.line
+    if task and task.name in memory.passed:  # an instructor's own puzzle, which this kernel has seen solved
+        yield memory.passed[task.name]
     item = outline.item_of(exercise)  # the progress has only our own tasks
     saved = achieved(item) if item else None
     if not isinstance(saved, Achievement):

@@ -17,6 +17,7 @@ from raft_lab.course.earlier_cells import EarlierCellNeeded
 from raft_lab.course.exercises.allowed import RECORDED
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.progress import folder, notebooks, outline, places, saving
 from raft_lab.course.progress.outline import Item
 from raft_lab.course.progress.saving import Achievement, Unusable
@@ -27,7 +28,7 @@ class Memory:
 
     Attributes:
         latest: the answer that was checked last, by the `id` of its exercise.
-        passed: the answer that passed last, by the key of its item.
+        passed: the answer that passed last, by the key of its item, or by the name of an instructor's own task.
         achievements: everything that was achieved, by its key.
         unsaved: why an achievement could not be saved, by its key.
     """
@@ -57,6 +58,8 @@ def remember(exercise: object, answer: Any, verdict: Verdict) -> None:
     memory.latest[id(exercise)] = (exercise, answer)
     item = outline.item_of(exercise) if verdict.passed else None
     if item is None:
+        if verdict.passed and (task := task_of(exercise)):  # an instructor's own task is not on the map
+            memory.passed[task.name] = answer
         return
     memory.passed[item.key] = answer
     if isinstance(answer, str):

@@ -10,7 +10,7 @@ from pathlib import Path
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable, read_whole
 from raft_lab.base.values import FrozenMap, Value
-from raft_lab.course.homework import Homework
+from raft_lab.course.homework import Declaration, Homework
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.own.checks_module import checks_of, module_of
 from raft_lab.grading.own.declared import Declared, MistakeInTasks, blaming, declared_in
@@ -39,13 +39,13 @@ class OwnCourse(Value):
     Attributes:
         course: our tasks and the instructor's.
         path: the file of tasks.
-        lines: where that file declares each task, by name.
+        declarations: what that file says about each task, by name.
         checks: the names that each lesson's module defines, with their values.
     """
 
     course: Course
     path: str
-    lines: Mapping[str, int]
+    declarations: Mapping[str, Declaration]
     checks: Mapping[str, Mapping[str, object]]
 
 
@@ -106,8 +106,8 @@ def _course_from(files: _Files, declared: Declared) -> OwnCourse:
             level_points[name] = points
     version = hashlib.sha256(repr((files.code, files.notebooks)).encode()).hexdigest()
     course = Course(tasks, level_points, handouts, version, recipe=functools.partial(_made_again, files))
-    lines = {task.name: task.line for homework in declared.lessons for task in homework.declarations}
-    return OwnCourse(course, files.path, lines, checks)
+    declarations = {task.name: task for homework in declared.lessons for task in homework.declarations}
+    return OwnCourse(course, files.path, declarations, checks)
 
 
 def _handout(homework: Homework, declared: Declared, files: _Files) -> Handout:

@@ -3,13 +3,15 @@
 import ast
 import linecache
 import os
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Sequence
+from dataclasses import replace
 from types import FunctionType
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.course.exercises.checking import without_records
 from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.answer_cells import solved
@@ -36,18 +38,28 @@ def try_out(own: OwnCourse, lessons: Collection[str], seed: int, say: Callable[[
     tasks = [task for task in course.tasks.values() if task.lesson in lessons and not task.is_ours]
     checked = [task for task in tasks if not isinstance(task.exercise, Choice)]
     for task in checked:
-        with blaming(own.path, own.lines[task.name], f"{task.name}: "), without_records():
+        with blaming(own.path, own.declarations[task.name].line, f"{task.name}: "), without_records():
             _try_as_in_a_notebook(task, course, seed)
+            _try_wrong_answers(task, course, own.declarations[task.name].wrong)
             _refuse_leak(task, own)
             if isinstance(task.exercise, RunExercise) and _is_solved_by_the_clock(task.exercise):
-                say(f"{own.path}, line {own.lines[task.name]}: students can solve {task.name} by pressing Play.")
+                line = own.declarations[task.name].line
+                say(f"{own.path}, line {line}: students can solve {task.name} by pressing Play.")
     if os.name == "posix":  # last, because the sandbox is slow to start
         for task in checked:
-            with blaming(own.path, own.lines[task.name], f"{task.name}: "):
+            with blaming(own.path, own.declarations[task.name].line, f"{task.name}: "):
                 _try_in_the_sandbox(task, course, seed)
     for task in course.tasks.values():
         if task.lesson in lessons and (not task.is_ours or task.other_points is not None):
-            say(f"{task.lesson}: {task.name}, {task.points:g} {'point' if task.points == 1 else 'points'}")
+            say(_in_a_line(task))
+
+
+def _in_a_line(task: Task) -> str:
+    points = "1 point" if task.points == 1 else f"{task.points:g} points"
+    line = f"{task.lesson}: {task.name}, {points}"
+    if isinstance(task.exercise, Exercise) and not task.is_ours:
+        line += f", compared with Raft in {task.exercise.compares:,} small situations"
+    return line
 
 
 def _try_as_in_a_notebook(task: Task, course: Course, seed: int) -> None:
@@ -63,6 +75,13 @@ def _try_as_in_a_notebook(task: Task, course: Course, seed: int) -> None:
             raise RaftLabError("the puzzle is already solved when it begins")
     elif task.exercise.check(_answer_in(cell, task, "draft")).passed:
         raise RaftLabError("the draft already passes. Leave more to the students, or let the check try more")
+
+
+def _try_wrong_answers(task: Task, course: Course, wrong: Sequence[str]) -> None:
+    for number, code in enumerate(wrong, 1):
+        cell = solved(replace(task, solution=code), handed_out(task.name, course).answer_cell)
+        if task.exercise.check(_answer_in(cell, task, f"wrong answer {number}")).passed:
+            raise RaftLabError(f"the wrong answer {number} passes. Let the check try more")
 
 
 def _answer_in(cell: str, task: Task, kind: str) -> Any:

@@ -1,0 +1,57 @@
+"""A multiple-choice question has one answer, however a student writes it, and guessing them all earns nothing."""
+
+import pytest
+
+from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.grading.forms import Cell
+from raft_lab.grading.marking import grade_answer
+from raft_lab.grading.notebooks import Notebook
+from raft_lab.grading.register import Course
+from raft_lab.grading.submission import Submission
+
+CHOICE = Choice(("none", "one", "two"), points=2)
+COURSE = Course(
+    {"four": Task("four", "Four servers", "week-1", "cell", "answer", CHOICE, 'answer = "B"', "checks", "FOUR")}
+)
+
+
+def file(code: str, *other_cells: str, handed_in: str = "") -> Notebook:
+    cells = (Cell(("cell",), code), *(Cell((), other) for other in other_cells))
+    return Notebook(f"week-1{handed_in}.ipynb", cells, handed_in=handed_in)
+
+
+def mark_for(*files: Notebook, latest: bool = False):
+    return grade_answer(Submission("ada", files, latest=latest), "four", course=COURSE)
+
+
+@pytest.mark.parametrize("written", ['"B"', "'b'", '" B) "', '["B"]', '"B"  # not "A"', '"B"\r'])
+def test_every_usual_spelling_is_read(written):
+    assert mark_for(file(f"answer = {written}")).points == 2
+
+
+@pytest.mark.parametrize("written", ["B", '"AB"', '"D"', '"one"', "2", "chr(66)", '"B', "(" * 500])
+def test_an_answer_that_cannot_be_read_is_listed_for_the_instructor(written):
+    mark = mark_for(file(f"answer = {written}"))
+    assert (mark.points, mark.needs_a_look()) == (0, True)
+
+
+def test_the_questions_own_cell_decides():
+    assert mark_for(file('answer = "A"', 'answer = "B"', 'FOUR.check("B")')).points == 0
+    assert mark_for(file('answer = ""', 'answer = "B"')).points == 2
+    assert not mark_for(file('answer = ""')).started
+
+
+def test_files_with_different_answers_earn_nothing_unless_the_latest_counts():
+    files = file('answer = "A"', handed_in="2026-10-01"), file('answer = "B"', handed_in="2026-10-02")
+    assert (mark_for(*files).points, mark_for(*files).needs_a_look()) == (0, True)
+    assert mark_for(*files, latest=True).points == 2
+
+
+def test_the_notebooks_check_says_whether_the_grader_can_read_an_answer():
+    assert str(CHOICE.check("a")).startswith("You chose A (none).")
+    assert str(CHOICE.check("")).startswith("No answer yet.")
+    assert (
+        str(CHOICE.check("AB"))
+        == "✗ The grader cannot read this answer. Write one letter between the quotes, from A to C."
+    )

@@ -1,0 +1,138 @@
+"""`assign` refuses a file of tasks that has a mistake, says where it is, and writes nothing."""
+
+import os
+
+import pytest
+
+from grading.handed_in import cell, notebook
+from grading.own_tasks import EXAMPLE, LESSONS, write_example
+from raft_lab import RaftLabError
+from raft_lab.grading.assign import assign
+from raft_lab.grading.own.loading import course_of
+
+MAJORITY = 'HOMEWORK.exercise(\n    "majority"'
+FUNCTION_AND_PUZZLE = EXAMPLE[: EXAMPLE.index("def three_servers")] + EXAMPLE[EXAMPLE.index("def s1_leads") :]
+SOLUTION = "return longest_first[len(lengths) // 2]"
+ORACLE = (
+    "def model(lengths):\n    return sorted(lengths)[(len(lengths) - 1) // 2]\n\n\ndef cases(seed):\n    model((1,))"
+)
+
+# What is replaced, by what, the text in the line that is blamed, and a part of the message
+MISTAKES = {
+    "a wrong solution": (SOLUTION, "return longest_first[0]", MAJORITY, "majority: the solution does not pass"),
+    "a solution that is no Python": (SOLUTION, "return (", MAJORITY, "the solution is not valid Python"),
+    "a draft that passes": ("min(lengths)", "sorted(lengths)[(len(lengths) - 1) // 2]", MAJORITY, "already passes"),
+    "a wrong answer that passes": (
+        '[len(lengths) // 2]", ',
+        '[(len(lengths) - 1) // 2]", ',
+        MAJORITY,
+        "answer 1 passes",
+    ),
+    "a draft without marks": ("# END OF YOUR CODE", "", MAJORITY, "the draft needs one line '# YOUR CODE'"),
+    "a draft that is no Python": ("return min(lengths)", "", MAJORITY, "of the draft is not valid Python"),
+    "a check that knows the answer": ("def cases(seed):", ORACLE, MAJORITY, "uses model, which is a right answer"),
+    "a check in no variable": ("check=MAJORITY", "check=FunctionExercise('f', cases, '')", MAJORITY, "into a variable"),
+    "one of our checks": (
+        "check=MAJORITY",
+        "check=__import__('raft_lab.course').course.MAY_WRITE",
+        MAJORITY,
+        "'may-write'",
+    ),
+    "another library": ("import random", "import random, pytest", "import random", "a check needs pytest"),
+    "a syntax error": ("def cases(seed):", "def cases(seed)", "def cases", "SyntaxError"),
+    "an error": ("cluster.run(50)", "cluster.rnu(50)", "cluster.rnu", "AttributeError"),
+    "an unsolved puzzle": ('cluster.timeout("S3")\n    cluster.run(100)', "", "HOMEWORK.puzzle(", "does not solve"),
+    "a small budget": ("budget=4", "budget=1", "HOMEWORK.puzzle(", "at most 1"),
+    "a wrong line": ("solution=keep_s1_in_the_dark", "solution='no'", "HOMEWORK.puzzle(", "does not pass"),
+    "a solved puzzle": ('world.servers["S3"].is_leader', "True", "HOMEWORK.puzzle(", "already solved"),
+    "a puzzle that uses its solution": (
+        "budget=4",
+        "budget=4 if keep_s1_in_the_dark else 4",
+        "def keep_s1",
+        "would get it",
+    ),
+    "an unknown option": ('right="One"', 'right="B"', 'HOMEWORK.question(\n    "four', "must repeat the text"),
+    "our task's name": ('"rivals"', '"tally"', "HOMEWORK.puzzle(", "already a task"),
+    "an odd name": ('"rivals"', '"Two leaders"', "HOMEWORK.puzzle(", "cannot be a name"),
+    "our lesson's name": ('"elections"', '"06-etcd"', "LECTURE =", "already a lesson"),
+    "a missing notebook": ("my-elections", "gone", "LECTURE =", "there is no file"),
+    "a place for no task": ('"split-vote"', '"split"', "LECTURE =", "a cell says 'TASK: split-vote'"),
+    "points for no task": ('"tally": 2.5', '"taly": 2.5', "POINTS", "did you mean 'tally'?"),
+    "points below 0": ('"tally": 2.5', '"tally": -1', "POINTS", "a number above 0"),
+}
+
+
+@pytest.mark.parametrize(("old", "new", "blamed", "message"), MISTAKES.values(), ids=MISTAKES)
+def test_a_mistake_is_refused_with_its_line(tmp_path, old, new, blamed, message):
+    code = FUNCTION_AND_PUZZLE.replace(old, new)
+    tasks = write_example(tmp_path, code)
+    line = code[: code.index(blamed)].count("\n") + 1
+
+    with pytest.raises(RaftLabError) as refusal:
+        assign(LESSONS, tmp_path / "course", ["homework-1"], tasks=tasks)
+
+    assert str(refusal.value).startswith(f"{tasks}, line {line}: ")
+    assert message in str(refusal.value)
+    assert not (tmp_path / "course").exists()
+
+
+@pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+def test_a_task_that_works_only_in_a_notebook_is_refused(tmp_path):
+    code = FUNCTION_AND_PUZZLE.replace("def mistake_with", "class Lengths(tuple):\n    pass\n\n\ndef mistake_with")
+    code = code.replace("stored_on_majority(lengths)\n", "stored_on_majority(Lengths(lengths))\n")
+    with pytest.raises(RaftLabError, match="passes in a notebook, but not in the grader"):
+        assign(LESSONS, tmp_path / "course", ["homework-1"], tasks=write_example(tmp_path, code))
+
+
+@pytest.mark.xdist_group("own tasks")
+def test_a_puzzle_that_the_clock_solves_is_pointed_out(tmp_path):
+    tasks = tmp_path / "tasks.py"
+    tasks.write_text(
+        "from raft_lab import Cluster\nfrom raft_lab.course import *\n"
+        "led = ever(lambda world: any(server.is_leader for server in world.servers.values()))\n"
+        "EASY = Puzzle('Elect a leader.', lambda: Cluster(3), {'A server leads.': led}, 3, '')\n"
+        "LESSON = Homework('easy')\n"
+        "LESSON.puzzle('elect', 'Elect', '', check=EASY, solution=lambda cluster: cluster.run_until(leader=True))\n",
+        encoding="utf-8",
+    )
+    said = []
+    assign(LESSONS, tmp_path / "course", ["easy"], tasks=tasks, say=said.append)
+    assert said == [f"{tasks}, line 6: students can solve elect by pressing Play.", "easy: elect, 3 points"]
+
+
+def test_secrets_in_variables_comments_and_helpers_stay_with_the_instructor(tmp_path):
+    code = FUNCTION_AND_PUZZLE.replace("def cases(seed):", "def cases(seed):  # secret").replace(
+        "HOMEWORK.puzzle(", "def add(check, _):\n    HOMEWORK.puzzle("
+    )
+    code = code.replace("check=RIVALS", "check=check") + "\nANSWER = 'secret'\nadd(RIVALS, ANSWER)\n"
+    handouts = course_of(write_example(tmp_path, f'"""secret"""\n{code}')).handouts
+    assert "secret" not in repr(handouts)
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_a_file_from_windows_gives_the_same_course(tmp_path, encoding):
+    tasks = write_example(tmp_path)
+    plain = course_of(tasks)
+    tasks.write_text(EXAMPLE, encoding=encoding, newline="\r\n")
+    assert (course_of(tasks).handouts, course_of(tasks).version) == (plain.handouts, plain.version)
+
+
+def test_a_notebook_with_a_solution_for_nbgrader_is_refused(tmp_path):
+    tasks = write_example(tmp_path)
+    (tmp_path / "my-elections.ipynb").write_text(notebook([cell("a", "### BEGIN SOLUTION")]), encoding="utf-8")
+    with pytest.raises(RaftLabError, match="cell 1 has 'BEGIN SOLUTION'"):
+        course_of(tasks)
+
+
+def test_a_file_without_tasks_or_among_the_students_files_is_refused(tmp_path):
+    (tmp_path / "students").mkdir()
+    tasks = write_example(tmp_path / "students", "Points = {'tally': 1}")
+    with pytest.raises(RaftLabError, match="neither a variable with a Homework, nor POINTS"):
+        course_of(tasks)
+    with pytest.raises(RaftLabError, match="students get that folder"):
+        assign(LESSONS, tmp_path, tasks=tasks)
+
+
+def test_the_page_about_own_tasks_is_never_handed_out(tmp_path):
+    files = assign(LESSONS, tmp_path, page=True)
+    assert "your-own-tasks.md" not in [file.name for file in files]
