@@ -2,8 +2,9 @@
 
 from typing import NamedTuple
 
-from raft_lab.game.notation import Choice
-from raft_lab.game.play import Play
+from raft_lab.base.errors import RaftLabError
+from raft_lab.game.notation import MOST_MOVES, Choice
+from raft_lab.game.play import Play, check_play
 from raft_lab.game.search import shortest
 
 POSITIONS_FOR_ADVICE = 8_000
@@ -28,15 +29,19 @@ def advise(play: Play) -> Advice | None:
     """Return the next move of a way to win. Return None if the level is won, cannot be won, or has a secret solution.
 
     If the player follows each advice, the ways get shorter, so the level is won.
+
+    Raises:
+        RaftLabError: the level's own solution does not win it.
     """
+    check_play(play)
     level = play.level
     if play.won or not level.solution:
         return None
     known = _along_the_solution(play)
     if known.undo == 0 or play.obstacle:
         return known
-    assert level.par is not None
-    line = shortest(play.referee, play.position, level.goal, level.par, POSITIONS_FOR_ADVICE)
+    within = min(len(play.referee.notation.line(level.solution)), MOST_MOVES - len(play.made))
+    line = shortest(play.referee, play.position, level.goal, within, POSITIONS_FOR_ADVICE)
     return known if line is None else Advice(0, line[0], len(line))
 
 
@@ -44,11 +49,15 @@ def _along_the_solution(play: Play) -> Advice:
     """Return the advice to go back to the latest position that the level's own solution passes, too."""
     referee = play.referee
     solution = referee.notation.line(play.level.solution)
-    start = at = referee.start(play.level.prepared)
+    at = referee.start(play.level.prepared)
     ahead = {}
     for number, choice in enumerate(solution):
         ahead[at] = solution[number:]
         at = referee.after(at, choice)
-    newest_first = [*(made.position for made in reversed(play.made)), start]
-    undo, rest = next((undo, ahead[at]) for undo, at in enumerate(newest_first) if at in ahead)
-    return Advice(undo, rest[0], len(rest))
+    if not play.level.goal.is_met(at):
+        raise RaftLabError(f"there is no advice, because the level's solution does not win: {play.level.solution}")
+    for kept in range(len(play.made), 0, -1):
+        rest = ahead.get(play.made[kept - 1].position)
+        if rest and kept + len(rest) <= MOST_MOVES:
+            return Advice(len(play.made) - kept, rest[0], len(rest))
+    return Advice(len(play.made), solution[0], len(solution))

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 from raft_lab.base.values import Value
+from raft_lab.raft.switching import switched
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.orders import ANY, Order
@@ -16,22 +17,29 @@ NOOR = Order("ask", "14", "Noor")
 TOOLS = ("restart", "cut", "late", "dismiss", "move house")
 """The moves that only some boards allow. All boards allow tear, join, timer, and sending a customer."""
 
+MOST_SERVERS = 7
+"""Each further server doubles the number of ways to tear the floor."""
+
+LONGEST_NAME = 20
+
 
 class Board(Value):
     """The servers, the customers and the tools of a game. It begins with S1 as the leader, and no message in flight.
 
     Attributes:
         without: the rules of Raft that are off.
-        customers: the order of each customer. A customer who buys "any" seat has a session, and can order again.
+        customers: the order of each customer, to "buy" or to "ask". A name is one word of up to 20 letters or
+            digits. A customer who buys "any" seat has a session, and can order again.
         tools: the extra moves that the player has: "restart", "cut", "late", "dismiss" and "move house".
         pauses: how often the player can make a move while messages are still in flight.
         voters: how many servers vote.
-        learners: how many more servers get the log, but do not vote.
+        learners: how many more servers get the log, but do not vote. A board has at most 7 servers in all.
         rules: the optional rules that are on.
         server: the class with the servers' handlers.
 
     Raises:
-        ValueError: there is no such tool.
+        ValueError: no game can be played with these values. The message says which one is wrong.
+        RaftLabError: there is no such rule, or it is in the wrong list.
 
     Example:
         >>> from raft_lab.game import Board
@@ -49,9 +57,47 @@ class Board(Value):
     server: type[Shop] = Shop
 
     def __post_init__(self) -> None:
+        for name in ("without", "customers", "tools", "rules"):
+            object.__setattr__(self, name, _as_tuple(getattr(self, name)))
+        self._check_numbers()
+        self._check_tools()
+        self._check_customers()
+        self._check_server()
+
+    def _check_numbers(self) -> None:
+        for name, least in (("voters", 1), ("learners", 0), ("pauses", 0)):
+            number = getattr(self, name)
+            if type(number) is not int or number < least:
+                raise ValueError(f"{name} must be a whole number of at least {least}, not {number!r:.80}")
+        if self.voters + self.learners > MOST_SERVERS:
+            raise ValueError(f"a board has at most {MOST_SERVERS} servers, not {self.voters + self.learners}")
+
+    def _check_tools(self) -> None:
         for tool in self.tools:
             if tool not in TOOLS:
-                raise ValueError(f"there is no tool {tool!r}; the tools are {', '.join(TOOLS)}")
+                raise ValueError(f"there is no tool {tool!r:.80}; the tools are {', '.join(TOOLS)}")
+        if "move house" in self.tools and not self.learners:
+            raise ValueError("the tool 'move house' needs servers to move to, such as learners=2")
+
+    def _check_customers(self) -> None:
+        taken = set()
+        for order in self.customers:
+            _check_order(order)
+            name = order.customer.casefold()  # moves are read in any letter case
+            if name in taken:
+                raise ValueError(f"two customers are called {order.customer}; each needs a name of their own")
+            taken.add(name)
+
+    def _check_server(self) -> None:
+        if not (isinstance(self.server, type) and issubclass(self.server, Shop)):
+            raise ValueError(f"server must be the class Shop or a subclass of it, not {self.server!r:.80}")
+        switched(self.server, off=self.without, on=self.rules)  # checks the names of the rules
+        if not has_backup(self.server):
+            return
+        if (self.voters, self.learners) != (2, 0):
+            raise ValueError("a primary and its backup are two servers, so they need voters=2 and no learners")
+        if self.without or self.rules or any(map(has_session, self.customers)):
+            raise ValueError("a primary and its backup have no rules of Raft to switch, and cannot sell 'any' seat")
 
     @property
     def servers(self) -> tuple[str, ...]:
@@ -60,8 +106,8 @@ class Board(Value):
 
     @property
     def with_all_rules(self) -> "Board":
-        """The same board with the whole of Raft. A primary and its backup become two Raft servers."""
-        return replace(self, without=(), server=Shop if has_backup(self.server) else self.server)
+        """The same board with the whole of Raft. Another class may have flaws of its own, so `Shop` replaces it."""
+        return replace(self, without=(), server=Shop)
 
     def opening(self) -> Cluster:
         """Return a new cluster in which S1 leads, every server is up to date, and all customers are expected."""
@@ -91,6 +137,23 @@ class Board(Value):
 def has_session(order: Order) -> bool:
     """Return whether this order needs a session. A second "buy any" would buy a second seat, unlike "buy 14"."""
     return order.seat == ANY
+
+
+def _as_tuple(given: object) -> tuple[object, ...]:
+    """Return a list or a set as a tuple. A single value, as in `tools=("cut")`, becomes a tuple of one."""
+    return tuple(given) if isinstance(given, tuple | list | set | frozenset) else (given,)
+
+
+def _check_order(order: object) -> None:
+    """Raise a `ValueError` unless a customer can take this order to a server."""
+    if not isinstance(order, Order) or order.kind not in ("buy", "ask"):
+        raise ValueError(f"give each customer as Order('buy', '14', 'Ben') or Order('ask', …), not as {order!r:.80}")
+    name, seat = order.customer, order.seat
+    if not (isinstance(name, str) and name.isalnum() and len(name) <= LONGEST_NAME):
+        raise ValueError(f"a customer's name is one word of up to {LONGEST_NAME} letters or digits, not {name!r:.80}")
+    is_number = isinstance(seat, str) and seat.isdecimal()
+    if not is_number and (order.kind, seat) != ("buy", ANY):
+        raise ValueError(f"give {name}'s seat as text, such as '14', not as {seat!r:.80}. A buyer can also take 'any'")
 
 
 def _settle(cluster: Cluster) -> None:

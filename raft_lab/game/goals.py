@@ -1,7 +1,7 @@
 """What the player must achieve. The goals of the levels look only at what customers were told, never into a server."""
 
 from collections.abc import Callable, Iterator
-from typing import Protocol
+from typing import Protocol, runtime_checkable
 
 from raft_lab.base.values import Value
 from raft_lab.game.position import Position
@@ -10,6 +10,7 @@ from raft_lab.sim.shop.customers import Customers, Status
 from raft_lab.sim.shop.harms import Harm
 
 
+@runtime_checkable
 class Goal(Protocol):
     """What wins a level."""
 
@@ -30,7 +31,7 @@ class Cheat(Value):
     Attributes:
         text: the goal as an instruction.
         find: finds the harms that count.
-        needs: the customers without whom it cannot be done.
+        needs: the customers who must be among the victims.
     """
 
     text: str
@@ -38,19 +39,24 @@ class Cheat(Value):
     needs: tuple[str, ...] = ()
 
     def is_met(self, at: Position) -> bool:
-        """Return whether a customer has suffered such a harm."""
-        return any(self.find(at.customers))
+        """Return whether there is such a harm, and all the needed customers have suffered one."""
+        victims = {name for harm in self.find(at.customers) for name in harm.victims}
+        return bool(victims) and victims.issuperset(self.needs)
 
     def obstacle(self, at: Position) -> str:
-        """Return which of the needed customers has got an honest answer, and so cannot be cheated any more."""
-        if self.is_met(at):
-            return ""
+        """Return which of the needed customers has got an answer, and so cannot be cheated any more."""
+        victims = {name for harm in self.find(at.customers) for name in harm.victims}
         for name in self.needs:
-            for visit in at.customers.visits[name]:
-                is_first_of_two = self.find is harms.two_tickets and visit.ticket is not None
-                if visit.status is Status.ANSWERED and not is_first_of_two:
-                    return f"{name} has got a true answer, and has gone home."
+            if name not in victims and self._is_out_of_reach(name, at.customers):
+                return f"{name} has got an answer, and will not come again."
         return ""
+
+    def _is_out_of_reach(self, name: str, diary: Customers) -> bool:
+        """Return whether a customer will hear nothing more, and has no ticket that could be sold a second time."""
+        if self.find is harms.two_tickets and diary.tickets(name):
+            return False
+        statuses = {visit.status for visit in diary.visits[name]}
+        return Status.ANSWERED in statuses and Status.WAITING not in statuses
 
 
 TWO_TICKETS = Cheat("Sell seat 14 to both Ben and Cleo.", harms.two_tickets, needs=("Ben", "Cleo"))

@@ -2,7 +2,7 @@
 
 from raft_lab.base.values import Value
 from raft_lab.game.board import Board
-from raft_lab.game.goals import Goal
+from raft_lab.game.goals import Cheat, Goal
 from raft_lab.raft.rules import Rule, rule
 
 
@@ -26,6 +26,16 @@ class Words(Value):
     remedy: str = ""
 
 
+_FIELDS: tuple[tuple[str, type, str], ...] = (
+    ("board", Board, "Board(without=('durable vote',))"),
+    ("goal", Goal, "TWO_TICKETS from raft_lab.game.goals"),
+    ("words", Words, "Words('My title') from raft_lab.game.level"),
+    ("solution", str, "'tear S1, Ben to S1'"),
+    ("prepared", str, "'tear S1, Ben to S1'"),
+)
+"""The name, the type and an example of each field that a level checks."""
+
+
 class Level(Value, repr=False):
     """One puzzle of the game. `LEVELS` has ours.
 
@@ -39,6 +49,9 @@ class Level(Value, repr=False):
         number: its place in `LEVELS`, or None.
         lesson: the number of the lesson that teaches its rule, or None.
         is_for_visitors: whether it can be played without any lesson.
+
+    Raises:
+        ValueError: a field has the wrong type, or the goal needs a customer who is not on the board.
 
     Example:
         >>> from raft_lab.game import LEVELS
@@ -56,6 +69,15 @@ class Level(Value, repr=False):
     lesson: int | None = None
     is_for_visitors: bool = False
 
+    def __post_init__(self) -> None:
+        for name, kind, example in _FIELDS:
+            if not isinstance(value := getattr(self, name), kind):
+                raise ValueError(f"a level's {name} must be something like {example}, not {value!r:.80}")
+        on_the_board = [order.customer for order in self.board.customers]
+        for name in self.goal.needs if isinstance(self.goal, Cheat) else ():
+            if name not in on_the_board:
+                raise ValueError(f"the goal {self.goal.text!r} needs {name}, who is not among the board's customers")
+
     @property
     def missing_rule(self) -> Rule | None:
         """The rule of Raft that is off. It is None for the whole of Raft, and for servers that are not Raft at all."""
@@ -66,3 +88,9 @@ class Level(Value, repr=False):
         missing = f', without the rule "{self.missing_rule.name}"' if self.missing_rule else ""
         par = "" if self.par is None else f" Par {self.par}"
         return f"<{name}{missing}: {self.goal.text}{par}>"
+
+
+def check_level(level: object) -> None:
+    """Raise a `TypeError` unless this is a `Level`."""
+    if not isinstance(level, Level):
+        raise TypeError(f"give a level, such as LEVELS[3], not {level!r:.80}")

@@ -143,7 +143,7 @@ class Timer(Move):
         state = at.state(self.server)
         if state.is_leader or Server(state).may_campaign():
             return None
-        return f"{self.server} has no vote, so it never starts an election."
+        return f"{self.server} has no vote, so it cannot start an election."
 
     def begin(self, turn: Turn) -> None:
         leads = turn.before.state(self.server).is_leader

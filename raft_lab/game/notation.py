@@ -13,6 +13,7 @@ LONGEST_LINE = 20_000
 MOST_MOVES = 500
 
 _PAUSE = re.compile(r"(?P<move>.*) pause (?P<hops>[0-9]{1,3})")
+_NEGATIVE_PAUSE = re.compile(r"pause\s+[-\u2212][0-9]", re.IGNORECASE)
 
 
 class Choice(NamedTuple):
@@ -55,11 +56,15 @@ class Notation:
         """Return the one move in a `text`. Raise `MoveRefused` if it is not a move of this board."""
         if not isinstance(text, str):
             raise MoveRefused(f"Give the move as text, such as 'timer S2', not as {text!r:.80}.")
-        words, pause = _plain(text[:200]), None
+        if _NEGATIVE_PAUSE.search(text):
+            raise MoveRefused("A pause comes after 0 or more hops.")
+        words, pause = _plain(text), None
         if found := _PAUSE.fullmatch(words):
             words, pause = found["move"], int(found["hops"])
         if words not in self._moves:
-            (closest,) = get_close_matches(words, self._moves, n=1, cutoff=0)
+            if "," in text.strip(", "):
+                raise MoveRefused(f"Make one move at a time. {text.strip()!r:.80} has several.")
+            (closest,) = get_close_matches(words[:80], self._moves, n=1, cutoff=0)
             raise MoveRefused(f"{text.strip()!r:.80} is not a move here. Did you mean '{self._moves[closest]}'?")
         return Choice(self._moves[words], pause)
 

@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from raft_lab.game.level import Level
+from raft_lab.game.level import Level, check_level
 from raft_lab.game.moves import Move, MoveRefused
 from raft_lab.game.notation import MOST_MOVES, Choice, line_of
 from raft_lab.game.position import Position
@@ -56,7 +56,8 @@ class Play:
         made: the player's moves, in order.
 
     Raises:
-        MoveRefused: a move of `line` is not possible.
+        MoveRefused: a move of `line`, or a prepared move of the level, is not possible.
+        TypeError: `level` is not a `Level`.
 
     Example:
         >>> from raft_lab.game import LEVELS, Play
@@ -68,6 +69,7 @@ class Play:
     """
 
     def __init__(self, level: Level, line: str = "") -> None:
+        check_level(level)
         self.level = level
         self.referee = Referee(level.board)
         self.cluster = Cluster.at(self.referee.opening)
@@ -75,7 +77,10 @@ class Play:
         self.made: list[Made] = []
         self._opening = self.referee.before_preparing(level.prepared)
         for choice in self.referee.notation.line(level.prepared):
-            self.prepared.append(self._carry_out(choice))
+            try:
+                self.prepared.append(self._carry_out(choice))
+            except MoveRefused as refusal:
+                raise MoveRefused(f"The level's prepared move '{choice}' is not possible. {refusal}") from None
         for number, choice in enumerate(self.referee.notation.line(line), start=1):
             try:
                 self.make(str(choice))
@@ -122,16 +127,16 @@ class Play:
         """Why this attempt cannot be won any more, if there is an obvious reason. '' does not mean that it can."""
         return self.level.goal.obstacle(self.position)
 
-    def make(self, move: str | Move) -> Made:
+    def make(self, move: str | Move | Choice) -> Made:
         """Make a move, and let its messages travel.
 
         Args:
-            move: its text, or one of `possible`.
+            move: its text, one of `possible`, or the move of an `Advice`.
 
         Raises:
             MoveRefused: it is not possible now.
         """
-        choice = self.referee.notation.choice(str(move) if isinstance(move, Move) else move)
+        choice = self.referee.notation.choice(str(move) if isinstance(move, Move | Choice) else move)
         if self.won:
             raise MoveRefused("You have already won.")
         if len(self.made) == MOST_MOVES:
@@ -174,3 +179,9 @@ class Play:
             self.cluster.goto(self.step)  # a lab may have moved it
             hops = tuple(tuple(map(self.cluster.perform, hop)) for hop in turn.record)
         return Made(choice, hops, turn.position(), self.step, self.cluster.now)
+
+
+def check_play(play: object) -> None:
+    """Raise a `TypeError` unless this is a `Play`."""
+    if not isinstance(play, Play):
+        raise TypeError(f"give an attempt, such as Play(LEVELS[3], 'tear S2'), not {play!r:.80}")

@@ -1,12 +1,13 @@
-"""The same moves against the whole of Raft, and the step at which the missing rule first makes a difference."""
+"""The same moves against the whole of Raft, and the step at which the missing rule makes the two runs part."""
 
 from dataclasses import replace
 from typing import NamedTuple
 
 from raft_lab.game.moves import MoveRefused
 from raft_lab.game.notation import Choice
-from raft_lab.game.play import Made, Play
+from raft_lab.game.play import Made, Play, check_play
 from raft_lab.raft import State
+from raft_lab.raft.state import Leader
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.tape import Step
 
@@ -48,7 +49,12 @@ class Rematch:
     Attributes:
         play: the new run.
         moves: what became of each move.
-        turning_point: the first step at which the rule makes a difference, or None if it never does.
+        turning_point: the step from which the two runs differ for good, or None if they end alike. If they differ
+            during a detour, and are alike again after it, that detour does not count.
+
+    Raises:
+        MoveRefused: a prepared move of the level is not possible with all rules on.
+        TypeError: `attempt` is not a `Play`.
 
     Example:
         >>> from raft_lab.game import LEVELS, Play, Rematch
@@ -60,10 +66,11 @@ class Rematch:
     """
 
     def __init__(self, attempt: Play) -> None:
+        check_play(attempt)
         level = attempt.level
         self.play = Play(replace(level, board=level.board.with_all_rules, par=None, solution=""))
         self.moves = [self._repeat(made.choice) for made in attempt.made]
-        self.turning_point = self._first_difference(attempt)
+        self.turning_point = self._lasting_difference(attempt)
 
     def _repeat(self, choice: Choice) -> Repeated:
         try:
@@ -74,15 +81,24 @@ class Rematch:
         # With the rule, the messages may settle before the pause.
         return self._repeat(Choice(choice.move))._replace(choice=choice)
 
-    def _first_difference(self, attempt: Play) -> TurningPoint | None:
-        differing = _outcomes_differ if has_backup(attempt.level.board.server) else _first_differing_steps
+    def _lasting_difference(self, attempt: Play) -> TurningPoint | None:
+        # Raft and a backup differ in every single step, so only the outcomes of their moves can be compared.
+        is_raft = not has_backup(attempt.level.board.server)
+        summary = _situation if is_raft else _leaders_and_tickets
+        found = None
         for number, (without, repeated) in enumerate(zip(attempt.made, self.moves, strict=True)):
-            if repeated.made and (steps := differing(repeated.made, without)):
-                return TurningPoint(number, *steps)
-        return None
+            with_rule = repeated.made
+            if with_rule is None:
+                continue
+            if summary(with_rule) == summary(without):
+                found = None
+            elif found is None:
+                steps = _first_differing_steps(with_rule, without) if is_raft else (with_rule.end, without.end)
+                found = TurningPoint(number, *steps)
+        return found
 
 
-def _first_differing_steps(with_rule: Made, without: Made) -> tuple[Step, Step] | None:
+def _first_differing_steps(with_rule: Made, without: Made) -> tuple[Step, Step]:
     """Return the first steps of a move after which the servers, their messages or their answers differ."""
 
     def effect(step: Step) -> tuple[object, ...]:
@@ -90,18 +106,20 @@ def _first_differing_steps(with_rule: Made, without: Made) -> tuple[Step, Step] 
         return servers, step.transition.sent, step.transition.answers
 
     pairs = zip(with_rule.steps, without.steps, strict=False)
-    return next(((one, other) for one, other in pairs if effect(one) != effect(other)), None)
+    return next(((one, other) for one, other in pairs if effect(one) != effect(other)), (with_rule.end, without.end))
+
+
+def _situation(made: Made) -> tuple[object, ...]:
+    """Return the servers, the customers and the messages in flight after a move."""
+    at = made.position
+    return [_essentials(state) for state in at.states], at.customers, [message.value for message in at.flying]
+
+
+def _leaders_and_tickets(made: Made) -> tuple[object, ...]:
+    return [state.is_leader for state in made.position.states], made.position.customers.tickets()
 
 
 def _essentials(state: State) -> tuple[object, ...]:
     """Return a state without bookkeeping, such as the leader that a follower last heard from."""
-    return type(state.role), state.current_term, state.voted_for, state.log, state.commit_index, state.machine
-
-
-def _outcomes_differ(with_raft: Made, without: Made) -> tuple[Step, Step] | None:
-    """Return the ends of a move if its leaders or tickets differ. Raft and a backup differ in every single step."""
-
-    def outcome(made: Made) -> tuple[object, ...]:
-        return [state.is_leader for state in made.position.states], made.position.customers.tickets()
-
-    return (with_raft.end, without.end) if outcome(with_raft) != outcome(without) else None
+    reads = state.role.reads if isinstance(state.role, Leader) else ()
+    return type(state.role), state.current_term, state.voted_for, state.log, state.commit_index, state.machine, reads

@@ -5,7 +5,7 @@ from itertools import islice
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.game.goals import Goal
-from raft_lab.game.level import Level
+from raft_lab.game.level import Level, check_level
 from raft_lab.game.notation import Choice, line_of
 from raft_lab.game.position import Position
 from raft_lab.game.referee import Referee
@@ -20,6 +20,8 @@ def reachable(referee: Referee, start: Position, within: int) -> Iterator[tuple[
     seen = {start}
     layer: list[tuple[Position, Line]] = [(start, ())]
     for _ in range(within):
+        if not layer:
+            return
         previous, layer = layer, []
         for at, line in previous:
             for choice, after in referee.outcomes(at):
@@ -49,6 +51,8 @@ def solve(level: Level, within: int = 8) -> str | None:
 
     Raises:
         RaftLabError: there are too many positions. The message says up to which length no line wins.
+        TypeError: `level` is not a `Level`.
+        ValueError: `within` is not a whole number of at least 0.
 
     Example:
         >>> from raft_lab.game import LEVELS, solve
@@ -57,6 +61,9 @@ def solve(level: Level, within: int = 8) -> str | None:
         >>> solve(LEVELS[0], within=3) is None
         True
     """
+    check_level(level)
+    if type(within) is not int or within < 0:
+        raise ValueError(f"within must be a whole number of at least 0, not {within!r:.80}")
     referee = Referee(level.board)
     start = referee.start(level.prepared)
     if level.goal.is_met(start):

@@ -11,7 +11,7 @@ from raft_lab.game import moves
 from raft_lab.game.play import Made, Play
 from raft_lab.raft import Command, State
 from raft_lab.raft.messages import RequestVoteReply
-from raft_lab.raft.state import Candidate, Rejected
+from raft_lab.raft.state import Rejected
 from raft_lab.sim.actions import Deliver, Drop, Hold
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.customers import Status, Visit
@@ -21,10 +21,17 @@ from raft_lab.sim.world import World
 
 _WORDS = ShopVocabulary()
 
+_REASONS_FOR_VISITORS = {
+    "the previous change is not committed yet": "it does not yet know that enough servers have the previous change",
+    "the leader has not committed an entry of its own term yet": (
+        "it is a new leader, and does not yet know that enough servers have its records"
+    ),
+}
+
 
 def tell(play: Play, made: Made) -> list[str]:
     """Return the sentences about one move of a `play`: what the player did, and then what came of it."""
-    story = _Story(made, names_terms=not play.level.is_for_visitors)
+    story = _Story(made, is_for_visitors=play.level.is_for_visitors)
     parts = (story.beginning, story.elections, story.leaders, story.records, story.answers, story.still_on_the_way)
     return [sentence for part in parts for sentence in part()]
 
@@ -45,13 +52,13 @@ def _verb(subjects: list[str], one: str, several: str) -> str:
 class _Story:
     """The parts of the story of one move. Each yields its sentences, or none."""
 
-    def __init__(self, made: Made, names_terms: bool) -> None:
+    def __init__(self, made: Made, is_for_visitors: bool) -> None:
         self.move = made.choice.move
         self.made = made
         self.before = made.start.world
         self.after = made.end.world
         self.is_raft = not has_backup(self.before.behaviour)
-        self.names_terms = names_terms and self.is_raft
+        self.is_for_visitors = is_for_visitors
         fates = {type(step.action) for step in made.steps}
         self.are_all_lost = Drop in fates and not fates & {Deliver, Hold}
 
@@ -64,7 +71,8 @@ class _Story:
 
     def _deed(self) -> Iterator[str]:
         if isinstance(self.move, moves.Tear) and self.before.cuts:
-            yield "The floor now tears in another place."
+            was_cable = len(self.before.cuts) == 2 and len(self.before.servers) > 2  # a tear would break more links
+            yield "The cable works again." if was_cable else "The floor now tears in another place."
         match self.move:
             case moves.Tear(side, rest):
                 yield f"{_verb(list(side), 'is', 'are')} cut off from {names(rest)}."
@@ -76,15 +84,18 @@ class _Story:
                 yield self._timer(server)
             case moves.Send(order, server):
                 wish = question_asked(order) if order.kind == "ask" else _WORDS.asking(str(order))
-                again = " again" if self.before.customers.visits[order.customer] else ""
-                yield f"{wish} at {server}{again}."
+                earlier = self.before.customers.latest(order.customer)
+                if earlier is None:
+                    yield f"{wish} at {server}."
+                else:
+                    yield f"{wish} at {server} {'again' if earlier.server == server else 'this time'}."
             case moves.Restart(server):
                 yield f"{server} restarts with what is on its disk."
                 vote = self.before.servers[server].voted_for
                 if vote and self.after.servers[server].voted_for is None:
                     yield f"It has forgotten its vote for {'itself' if vote == server else vote}."
             case moves.Dismiss(server, voter):
-                yield self._change(server, f"dismiss {voter}", f"{server} counts without {voter} from now on.")
+                yield self._change(server, f"dismiss {voter}", f"{server} begins to count without {voter}.")
             case moves.MoveHouse(server):
                 learners = names(sorted(self.before.servers[server].configuration.learners))
                 yield self._change(server, "move house", f"{server} begins the move to {learners}.")
@@ -94,29 +105,46 @@ class _Story:
                 yield "The messages travel on."
 
     def _timer(self, server: str) -> str:
-        if self.before.servers[server].is_leader:
-            return f"{server} sends its news to the {'others' if len(self.before.servers) > 2 else 'other server'}."
+        state = self.before.servers[server]
+        if state.is_leader:
+            return self._heartbeats(server)
         if not self.is_raft:
             return f"{server}'s timer runs out, and it takes over."
-        term = f" in term {self.before.servers[server].current_term + 1}" if self.names_terms else ""
+        if state.configuration.voters | state.configuration.old == {server}:
+            return f"{server}'s timer runs out, and it counts only its own vote."
+        term = "" if self.is_for_visitors else f" in term {state.current_term + 1}"
         return f"{server}'s timer runs out, and it asks for votes{term}."
+
+    def _heartbeats(self, leader: str) -> str:
+        """Say to whom a leader sends its news. It leaves out the servers that are no longer members."""
+        receivers = sorted({message.dst for message in self.made.steps[0].transition.sent})
+        if not receivers:
+            return f"{leader} counts without any other server, so it sends no news."
+        if len(receivers) < len(self.before.servers) - 1:
+            return f"{leader} sends its news only to {names(receivers)}."
+        return f"{leader} sends its news to the {'others' if len(receivers) > 1 else 'other server'}."
 
     def _change(self, server: str, wish: str, if_accepted: str) -> str:
         reply = self.made.steps[0].transition.reply
-        return f"{server} refuses to {wish}: {reply.reason}." if isinstance(reply, Rejected) else if_accepted
+        if not isinstance(reply, Rejected):
+            return if_accepted
+        reason = _REASONS_FOR_VISITORS.get(reply.reason, reply.reason) if self.is_for_visitors else reply.reason
+        return f"{server} refuses to {wish}: {reason}."
 
     def elections(self) -> Iterator[str]:
         """Say how servers voted, and who won."""
         replies = [m for step in self.made.steps for m in step.transition.sent if isinstance(m, RequestVoteReply)]
         winners = self._winners()
-        for name, state in self.after.servers.items():
+        for name, earlier in self.before.servers.items():
             if voters := sorted({reply.src for reply in replies if reply.dst == name and reply.vote_granted}):
                 yield f"{_verb(voters, 'votes', 'vote')} for {name}."
             if refusers := sorted({reply.src for reply in replies if reply.dst == name and not reply.vote_granted}):
                 yield f"{_verb(refusers, 'refuses', 'refuse')} to vote for {name}."
             if name in winners:
                 yield f"{name} becomes the leader."
-            elif self.move == moves.Timer(name) and isinstance(state.role, Candidate) and not self.made.position.flying:
+            elif (
+                self.is_raft and self.move == moves.Timer(name) and not (earlier.is_leader or self.made.position.flying)
+            ):
                 yield f"{name} does not get enough votes."
 
     def _winners(self) -> set[str]:
@@ -156,9 +184,9 @@ class _Story:
         """Say what customers hear, and who is left waiting."""
         diary = self.after.customers
         yield from dict.fromkeys(f"{_hearing(visit)}." for visit in diary.told_since(self.before.customers))
-        for customer in diary.visits:
+        for customer, visits in diary.visits.items():
             visit, earlier = diary.latest(customer), self.before.customers.latest(customer)
-            if visit is None:
+            if visit is None or any(one.status is Status.ANSWERED for one in visits):
                 continue
             was_sent = isinstance(self.move, moves.Send) and self.move.order.customer == customer
             if was_sent and visit.status is Status.WAITING:

@@ -1,5 +1,6 @@
 """The working copy of a position during one move."""
 
+from raft_lab.base.errors import RaftLabError
 from raft_lab.game.position import Interned, Links, Position, number_of
 from raft_lab.game.steps import Steps
 from raft_lab.raft.messages import AppendEntries, Message
@@ -7,6 +8,9 @@ from raft_lab.raft.state import Follower
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
 from raft_lab.sim.actions.action import OnServer
+
+MOST_MESSAGES = 10_000
+"""How many messages one move can cause. Servers with a flaw could answer each other forever."""
 
 
 class Turn:
@@ -32,6 +36,7 @@ class Turn:
         self._cuts = before.cuts
         self._flying = list(before.flying)
         self._stuck = list(before.stuck)
+        self._carried = 0
 
     @property
     def has_messages(self) -> bool:
@@ -73,6 +78,9 @@ class Turn:
         if self.record:
             self.record.append([])
         arriving, self._flying = self._flying, []
+        self._carried += len(arriving) or 1
+        if self._carried > MOST_MESSAGES:
+            raise RaftLabError(f"these servers never fall silent: one move has caused over {MOST_MESSAGES:,} messages")
         for message in arriving:
             self._carry(message)
         if not arriving:

@@ -5,8 +5,10 @@ from dataclasses import replace
 
 import pytest
 
+from raft_lab import RaftLabError
 from raft_lab.game import LEVELS, Play
 from raft_lab.game.advice import advise
+from raft_lab.game.notation import MOST_MOVES
 
 
 @pytest.mark.parametrize("level", LEVELS[:16], ids=lambda level: f"level {level.number}")
@@ -18,7 +20,7 @@ def test_a_lost_player_who_follows_the_advice_wins(level):
     while advice := advise(play):
         for _ in range(advice.undo):
             play.undo()
-        play.make(str(advice.move))
+        play.make(advice.move)
         left.append(advice.moves_left)
         assert len(left) <= level.par
     assert play.won
@@ -33,6 +35,20 @@ def test_the_advice_follows_the_players_own_idea():
 def test_at_a_dead_end_the_advice_is_to_undo():
     advice = advise(Play(LEVELS[2], "tear S1, Noor to S1"))
     assert (advice.undo, str(advice.move)) == (1, "timer S2")
+
+
+def test_the_advice_leaves_room_for_the_moves_that_it_needs():
+    advice = advise(Play(LEVELS[0], "timer S1," * (MOST_MOVES - 1)))
+    assert (advice.undo, advice.moves_left) == (3, 4)
+
+
+def test_a_level_needs_no_par_for_advice():
+    assert advise(Play(replace(LEVELS[3], par=None), "tear S3, Cleo to S1, join")).moves_left == 2
+
+
+def test_a_solution_that_does_not_win_is_not_advised():
+    with pytest.raises(RaftLabError, match="solution does not win"):
+        advise(Play(replace(LEVELS[3], solution="Ben to S1")))
 
 
 @pytest.mark.parametrize("level", [LEVELS[16], replace(LEVELS[3], solution="")], ids=["unwinnable", "secret"])

@@ -46,6 +46,18 @@ def test_the_prepared_moves_are_possible_in_the_whole_of_raft_and_do_the_same_th
     assert without.cluster.violations == []
 
 
+@pytest.mark.parametrize(
+    ("number", "line"),
+    [
+        (1, "tear S1, Ben to S1, timer S2, join, timer S2, tear S2, Ben to S2, join, Ben to S2"),
+        (3, "tear S2, Ben to S1, join, timer S2, timer S3, Cleo to S3"),
+    ],
+    ids=["the first order is lost", "the server that missed the sale sells nothing"],
+)
+def test_other_ways_to_win_that_a_moral_must_cover(number, line):
+    assert Play(LEVELS[number], line).won
+
+
 def test_each_rule_that_can_harm_a_customer_has_one_level():
     needed = [rule.name for rule in RULES if not rule.optional and rule.name != "a tail must fit the snapshot"]
     assert sorted(level.missing_rule.name for level in LEVELS if level.missing_rule) == sorted(needed)

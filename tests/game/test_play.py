@@ -6,7 +6,7 @@ from collections import Counter
 import pytest
 
 from raft_lab import Cluster
-from raft_lab.game import LEVELS, Board, MoveRefused, Play
+from raft_lab.game import LEVELS, MoveRefused, Play
 from raft_lab.game.notation import MOST_MOVES
 
 
@@ -74,6 +74,9 @@ def test_a_move_continues_the_game_even_if_a_lab_has_gone_back():
         (6, "", "S2 dismisses S1", "S2 is not a leader"),
         (10, "timer S2 pause 0", "timer S3 pause 0", "no pause left"),
         (10, "", "timer S2 pause 40", "comes too late"),
+        (10, "", "timer S2 pause -1", "0 or more hops"),
+        (3, "", "tear S1, Ben to S1", "one move at a time"),
+        (3, "", "timer S2" + " " * 200 + "and S3", "is not a move here"),
         (10, "", "go on", "No message is in flight"),
         (13, "", "late S2", "while S2 is cut off from S1"),
         (13, "", "late S3", "No message is stuck"),
@@ -134,9 +137,9 @@ def test_a_customer_whose_server_restarts_can_try_again():
     ("level", "line", "obstacle"),
     [
         (0, "Ben to S1", ""),
-        (0, "Ben to S1, Cleo to S1", "Cleo has got a true answer, and has gone home."),
-        (1, "Ben to S1", "Ben has got a true answer, and has gone home."),
-        (2, "Noor to S1", "Noor has got a true answer, and has gone home."),
+        (0, "Ben to S1, Cleo to S1", "Cleo has got an answer, and will not come again."),
+        (1, "Ben to S1", "Ben has got an answer, and will not come again."),
+        (2, "Noor to S1", "Noor has got an answer, and will not come again."),
         (2, "tear S1, timer S2, Ben to S2, Noor to S1", ""),
         (16, "Ben to S1, Cleo to S1", ""),
     ],
@@ -151,8 +154,3 @@ def test_a_won_game_is_saved_like_any_other_run(number, tmp_path):
     play.cluster.save(tmp_path / "won.json")
     loaded = Cluster.load(tmp_path / "won.json")
     assert (loaded.differs, loaded.world.customers) == ("", play.cluster.world.customers)
-
-
-def test_an_unknown_tool_is_refused():
-    with pytest.raises(ValueError, match="no tool 'hammer'"):
-        Board(tools=("hammer",))

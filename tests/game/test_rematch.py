@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from raft_lab import Shop, without
 from raft_lab.game import LEVELS, Play, Rematch
 
 
@@ -16,12 +17,14 @@ def rematch_of(number):
     [
         (2, "Noor to S1", "first asks the others"),
         (3, "timer S2", "S1 refuses to vote for S2"),
+        (4, "restart S2", "vote and log are safe on disk"),
         (5, "timer S1", "steps down"),
         (6, "S1 dismisses S3", "the previous change is not committed"),
         (8, "timer S1", "S2 refuses to vote for S1"),
         (9, "timer S3", "S1 refuses S3's append request"),
         (10, "timer S3", "has already voted for S2"),
         (11, "restart S1", "vote and log are safe on disk"),
+        (12, "Noor to S3", "it must commit an entry of its own term"),
         (13, "late S2", "already has all entries"),
         (14, "timer S1 pause 6", "cannot commit entry 2 yet"),
         (15, "S2 dismisses S1", "has not committed an entry of its own term"),
@@ -41,6 +44,21 @@ def test_raft_differs_from_a_primary_when_it_keeps_ben_waiting():
 
 def test_moves_that_the_rule_does_not_touch_have_no_turning_point():
     assert Rematch(Play(LEVELS[3], "Ben to S1, timer S2, Cleo to S2")).turning_point is None
+
+
+@pytest.mark.parametrize(
+    ("number", "detour"), [(0, "timer S2, timer S1"), (4, "timer S2, timer S1"), (11, "restart S2, timer S3")]
+)
+def test_a_detour_after_which_both_runs_are_alike_is_not_the_turning_point(number, detour):
+    level = replace(LEVELS[number], prepared="")
+    assert Rematch(Play(level, detour)).turning_point is None
+
+
+def test_a_rematch_also_mends_a_flaw_in_the_class_of_the_servers():
+    board = replace(LEVELS[3].board, without=(), server=without(Shop, "election restriction"))
+    attempt = Play(replace(LEVELS[3], board=board), LEVELS[3].solution)
+    assert attempt.won
+    assert Rematch(attempt).play.harms == []
 
 
 def test_a_pause_is_left_out_if_the_rule_ends_the_messages_before_it():

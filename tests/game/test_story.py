@@ -46,13 +46,46 @@ from raft_lab.game.story import tell
         (
             16,
             "tear S1, S1 dismisses S2, S1 dismisses S3",
-            "S1 refuses to dismiss S3: the previous change is not committed yet.",
+            "S1 refuses to dismiss S3: it does not yet know that enough servers have the previous change.",
+        ),
+        (10, "cut S2-S3, tear S1", "The cable works again. S1 is cut off from S2 and S3."),
+        (6, "S1 dismisses S2, timer S1", "S1 sends its news only to S3."),
+        (6, "S1 dismisses S2, S1 dismisses S3, timer S1", "S1 counts without any other server, so it sends no news."),
+        (
+            16,
+            "S1 dismisses S2, S1 dismisses S3, restart S1, timer S1",
+            "S1's timer runs out, and it counts only its own vote. S1 becomes the leader.",
+        ),
+        (
+            16,
+            "tear S3, timer S2, timer S1, join, timer S3",
+            "S3's timer runs out, and it asks for votes. S1 and S2 refuse to vote for S3. "
+            "S3 does not get enough votes.",
         ),
     ],
 )
 def test_the_story_of_the_last_move(level, line, story):
     play = Play(LEVELS[level], line)
     assert " ".join(tell(play, play.made[-1])) == story
+
+
+@pytest.mark.parametrize(
+    ("line", "sentence"),
+    [
+        ("timer S2 pause 2, S2 dismisses S1", "S2 refuses to dismiss S1: it is a new leader, and does not yet know"),
+        ("tear S1, Dan to S1, timer S2, Dan to S2", "Dan orders a seat at S2 this time."),
+    ],
+)
+def test_the_story_begins_with_what_the_player_did(line, sentence):
+    play = Play(LEVELS[16], line)
+    assert tell(play, play.made[-1])[0].startswith(sentence)
+
+
+def test_a_customer_who_has_a_ticket_is_not_said_to_wait_or_to_try_again():
+    play = Play(LEVELS[16], "Dan to S1 pause 1, Dan to S1 pause 1, restart S1")
+    story = " ".join(sentence for made in play.made[1:] for sentence in tell(play, made))
+    assert "Dan gets his ticket" in story
+    assert not re.search("Dan waits|try again", story)
 
 
 @pytest.mark.parametrize("level", LEVELS, ids=lambda level: f"level {level.number}")
