@@ -43,7 +43,7 @@ def solve(level: Level, within: int = 8) -> str | None:
     """Return a shortest line of moves that wins a level. None proves that no line of this length wins.
 
     Each further move takes several times as long. Levels 0 to 15 are solved within seconds. With all the tools of level
-    16, the search can try three moves, but not four: it stops after 300,000 positions.
+    16, the search can try four moves, but not five: it stops after 300,000 positions.
 
     Args:
         level: the level.

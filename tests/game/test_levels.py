@@ -68,8 +68,9 @@ def test_levels_are_numbered_by_their_place_and_six_are_for_visitors():
     assert [level.number for level in LEVELS if level.is_for_visitors] == [0, 1, 2, 3, 4, 16]
 
 
-def test_no_three_moves_with_all_tools_beat_the_whole_of_raft():
-    assert solve(WHOLE_RAFT, within=3) is None
+@pytest.mark.parametrize("within", [3, pytest.param(4, marks=pytest.mark.repetition)])
+def test_no_short_line_with_all_tools_beats_the_whole_of_raft(within):
+    assert solve(WHOLE_RAFT, within) is None
 
 
 def test_a_search_that_is_too_large_says_how_far_it_got(monkeypatch):
