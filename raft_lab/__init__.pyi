@@ -49,5 +49,6 @@ from .sim.shop.orders import Ticket as Ticket
 from .sim.shop.server import Shop as Shop
 from .sim.timing import Timing as Timing
 from .sim.violations import broken_by as broken_by
+from .view.game.widget import play as play
 
 __version__: str

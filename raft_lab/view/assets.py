@@ -117,10 +117,10 @@ def packed(entry: str, style: str = "") -> str:
     return _UNPACKING.format(name=name, packed=base64.b64encode(code).decode())
 
 
-def styles() -> str:
-    """Return all style sheets of the lab as one text."""
+def styles(*more_folders: str) -> str:
+    """Return all style sheets of the lab, followed by those in `more_folders`, as one text."""
     sheets = []
-    for folder in PARTS_OF_THE_LAB:
+    for folder in (*PARTS_OF_THE_LAB, *more_folders):
         sheets += sorted((STATIC / folder).glob("*.css"))
     return "\n".join(sheet.read_text(encoding="utf-8") for sheet in sheets)
 

@@ -165,7 +165,7 @@ def encode_step(step: Step) -> Json:
         "parent": step.parent.id if step.parent else NO_PARENT,
         "verb": action.verb if action else "start",
         "actor": action.actor if action else "",
-        "message": _affected_flight_id(step),
+        "message": affected_flight_id(step),
         "timed": step.is_by_servers,
         "chosen": cut(_action_text(action)) if action and is_users_choice else "",
         "headline": sentence.headline,
@@ -183,7 +183,7 @@ def encode_step(step: Step) -> Json:
     }
 
 
-def _affected_flight_id(step: Step) -> str:
+def affected_flight_id(step: Step) -> str:
     """Return the id of the copy of a message that this step delivered, dropped or held, or ""."""
     if step.parent is None or not isinstance(step.action, actions.OnMessage):
         return ""

@@ -478,14 +478,19 @@ interface View {
 
 /** A step as the stage shows it. */
 interface Moment {
-  step: Step;
+  step: Deed;
   frame: Frame;
   /** The frame before the step, unless it is the first. */
   before?: Frame;
   /** For each candidate, the servers that have refused it. */
   refusers: Record<string, string[]>;
   focus?: Focus;
+  /** For some servers, a few words to show below their cards. */
+  remarks?: Record<string, string>;
 }
+
+/** What the stage needs to know about a step. */
+type Deed = Pick<Step, "verb" | "actor" | "message">;
 
 // The stage
 
@@ -520,7 +525,20 @@ interface Plan {
   outlines?: Outlines;
   /** Whether the groups of the partition are so mixed that no tear can separate them. */
   mixesPartition?: boolean;
+  /** What each card covers together with its controls. A tear runs between these boxes. */
+  stations?: Map<string, Box>;
+  /** What else is drawn over the picture. */
+  covered?: Box[];
+  /** The room for controls that lie over the picture. A disaster may use it. */
+  reserved?: Box[];
+  /** Another way to place the clients. */
+  standsOf?: (visitors: Visitor[], layout: Layout) => Stand[];
+  /** Whether a tear gets no label. */
+  hasUnnamedTear?: boolean;
 }
+
+/** Where everything is in one picture. */
+type Arrangement = { layout: Layout; stands: Stand[]; space: Space; height: number };
 
 /** A plan with all that follows from it. */
 interface Layout extends Plan {

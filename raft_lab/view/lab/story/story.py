@@ -29,6 +29,7 @@ class Story:
         length: the number of steps up to here.
         requests: the open requests and the latest ones that have ended. A client's last one is the one to show.
         idle: the customers of a `Shop` who are shown although they have not ordered yet.
+        expected: the customers whom the shop expected from the beginning. They stay until they have ordered.
         ranks: for each client of these requests, how many clients appeared before it.
         client_count: how many clients have appeared.
         sales: the valid tickets, from the oldest to the newest.
@@ -46,6 +47,7 @@ class Story:
     length: int = 0
     requests: tuple[Request, ...] = ()
     idle: tuple[str, ...] = ()
+    expected: tuple[str, ...] = ()
     ranks: Mapping[str, int] = field(default_factory=dict)
     client_count: int = 0
     sales: tuple[Sale, ...] = ()
@@ -98,6 +100,7 @@ def _beginning(step: Step) -> Story:
     return Story(
         requests=remembered(in_diary, 0, _staying(sales, disaster)),
         idle=expected or _still_idle(regulars, orders, world),
+        expected=expected,
         ranks={client: rank for rank, client in enumerate(clients)},
         client_count=len(clients),
         sales=sales,
@@ -121,6 +124,12 @@ def _still_idle(idle: tuple[str, ...], orders: Sequence[Order], world: World) ->
     if has_stranger or (orders and not has_second_server):
         return ()
     return tuple(name for name in idle if all(order.customer != name for order in orders))
+
+
+def _idle_after(story: Story, order: Order, world: World) -> tuple[str, ...]:
+    if story.expected:
+        return tuple(name for name in story.idle if name != order.customer)
+    return _still_idle(story.idle, [order], world)
 
 
 def _continued(story: Story, before: World, step: Step) -> Story:
@@ -153,7 +162,8 @@ def _continued(story: Story, before: World, step: Step) -> Story:
     return Story(
         length=number,
         requests=requests,
-        idle=_still_idle(story.idle, [asked.order], world) if asked and asked.order else story.idle,
+        idle=_idle_after(story, asked.order, world) if asked and asked.order else story.idle,
+        expected=story.expected,
         ranks=ranks,
         client_count=client_count,
         sales=sales,
@@ -203,7 +213,8 @@ def _ranks_after(story: Story, requests: Sequence[Request], asked: Request | Non
     """Return the ranks of the clients, and how many clients have appeared."""
     if asked is None:
         return story.ranks, story.client_count
-    ranks = {name: story.ranks[name] for name in REGULARS if name in story.ranks}  # they keep their places
+    keeping_places = (*REGULARS, *story.expected)
+    ranks = {name: story.ranks[name] for name in keeping_places if name in story.ranks}
     ranks |= {request.client: story.ranks.get(request.client, story.client_count) for request in requests}
     is_new = asked.client not in story.ranks
     return ranks, story.client_count + 1 if is_new else story.client_count

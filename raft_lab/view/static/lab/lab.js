@@ -6,7 +6,7 @@ import { isDisconnected, listenTo } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
 import { bringIntoView, SETTLE_MS } from "../common/scrolling.js";
 import { nameServers } from "../common/short_names.js";
-import { followTheme } from "../common/theme.js";
+import { copyStylesIntoShadowRoot, followTheme } from "../common/theme.js";
 import { Transport } from "../playback/transport.js";
 import { changedFieldsOf, changesBetween } from "../run/changes.js";
 import { sessionOf } from "../run/session.js";
@@ -385,16 +385,6 @@ export class Lab {
     shortcut();
     return true;
   }
-}
-
-/**
- * Copy our style sheet into a shadow root, where the page's styles do not apply. marimo shows widgets in one.
- * @param {HTMLElement} container
- */
-function copyStylesIntoShadowRoot(container) {
-  const root = container.getRootNode();
-  const style = document.getElementById("raft-lab-style");
-  if (style && root instanceof ShadowRoot) root.append(style.cloneNode(true));
 }
 
 export default {

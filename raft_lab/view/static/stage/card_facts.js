@@ -41,7 +41,7 @@ import { namesText } from "../tabs/short_configuration.js";
  * @param {string} id
  * @returns {CardFacts}
  */
-export function cardFactsOf({ frame, before, refusers }, id) {
+export function cardFactsOf({ frame, before, refusers, remarks }, id) {
   const server = frame.servers[id];
   const role = roleWords(frame, id);
   const membership = membershipWords(frame, id);
@@ -64,6 +64,7 @@ export function cardFactsOf({ frame, before, refusers }, id) {
     region: server.region ?? "",
     window: votes ? { votes, refusers: campaign && refusers[id] } : windowOf(frame, server),
     notes: [
+      remarks?.[id] ?? "",
       diskNote(server),
       !hasVote && !showsMembershipInHat ? membership : "",
       voteNote(frame, id),

@@ -46,7 +46,7 @@ export class Flight {
   /**
    * Show the messages of a frame.
    * @param {Ground} ground
-   * @param {Step | null} step the step that led to it from the frame on screen, if there is one
+   * @param {Deed | null} step the step that led to it from the frame on screen, if there is one
    * @param {Message | undefined} lost the message that was dropped
    * @param {number} delayMs how long the messages wait before they move
    */
@@ -70,6 +70,11 @@ export class Flight {
     this.#animateFrom(starts, { durationMs, delayMs });
   }
 
+  /** @param {string} id of a message */
+  positionOf(id) {
+    return this.#positions.get(id);
+  }
+
   clear() {
     for (const layer of [this.#messages, this.#leaving, this.#loss]) layer.replaceChildren();
     this.#frame = EMPTY_FRAME;
@@ -77,17 +82,19 @@ export class Flight {
   }
 
   /**
-   * Show how the message of a step arrives or gets lost, while the picture still shows the step before.
-   * @param {Step} step
-   * @param {number} timeUs the time of the step
+   * Show how the messages of some steps arrive or get lost, while the picture still shows the step before.
+   * @param {Deed[]} steps
+   * @param {number} timeUs the time of the steps
    * @param {number} durationMs
    */
-  arrive(step, timeUs, durationMs) {
+  arrive(steps, timeUs, durationMs) {
     const starts = this.#positions;
     this.#positions = this.#positionsAt(timeUs);
-    const message = this.#frame.messages[step.message];
-    const destination = message && this.#destination(message, step.verb);
-    if (destination) this.#positions.set(step.message, destination);
+    for (const step of steps) {
+      const message = this.#frame.messages[step.message];
+      const destination = message && this.#destination(message, step.verb);
+      if (destination) this.#positions.set(step.message, destination);
+    }
     this.#moveToPositions();
     this.#animateFrom(starts, { durationMs });
   }
@@ -117,7 +124,7 @@ export class Flight {
 
   /**
    * Return where the flight of each message begins, by id: where it was before or, if it is new, where it appears.
-   * @param {Step | null} step
+   * @param {Deed | null} step
    */
   #startsOfFlights(step) {
     const starts = new Map(this.#positions);
@@ -153,7 +160,7 @@ export class Flight {
    * Let a copy of a message arrive if the step delivers it, shrink if the step drops it, and otherwise fade.
    * @param {string} id
    * @param {Message} message
-   * @param {Step} step
+   * @param {Deed} step
    * @param {number} durationMs
    */
   #animateLeaving(id, message, step, durationMs) {
@@ -216,7 +223,7 @@ export class Flight {
    * Return where a new message appears: at its sender or, for a duplicate, at the original. If no single step led here,
    * it appears at the start of its route.
    * @param {Message} message
-   * @param {Step | null} step
+   * @param {Deed | null} step
    */
   #birthplace(message, step) {
     const original = step?.verb === "duplicate" ? this.#positions.get(step.message) : undefined;

@@ -42,17 +42,17 @@ export function situationOf(frame, width, needsRoomForClients) {
 
 /**
  * @param {Situation} situation
+ * @param {Plan} plan
  * @returns {Layout}
  */
-export function layoutOf(situation) {
+export function layoutOf(situation, plan) {
   const { ids, partition, width } = situation;
-  const plan = planOf(situation);
   const { seats, card, floor } = plan;
   const routes = new Routes(seats, card, floor);
   const hasCable = ids.length === 2 && plan.kind !== "groups";
   if (hasCable) routes.lay(ids[0], ids[1], cableBetween([...seats.values()], card, floor));
 
-  const cards = new Map([...seats].map(([id, seat]) => [id, boxWithNotes(seat, card)]));
+  const cards = plan.stations ?? new Map([...seats].map(([id, seat]) => [id, boxWithNotes(seat, card)]));
   const isTorn = partition.length > 1 && !hasCable && !plan.mixesPartition;
   return { ...plan, width, routes, hasCable, tear: isTorn ? new Tear(partition, cards, floor) : undefined };
 }
@@ -67,8 +67,12 @@ function boxWithNotes(seat, card) {
   return { ...box, bottom: box.bottom + NOTES_HEIGHT };
 }
 
-/** @param {Situation} situation */
-function planOf(situation) {
+/**
+ * Return the plan of a lab's stage.
+ * @param {Situation} situation
+ * @returns {Plan}
+ */
+export function usualPlan(situation) {
   if (situation.isHall) return hallPlan(situation);
   return situation.joint ? groupsPlan(situation, situation.joint) : floorPlan(situation);
 }

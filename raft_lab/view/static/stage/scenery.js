@@ -30,6 +30,7 @@ const MORE_CLIENTS_HEIGHT = 20;
  * @property {Value} middle what is above the links, but under messages and cards
  * @property {Value} clients
  * @property {Value} front
+ * @property {Stand[]} stands
  * @property {Space} space what messages must keep off
  * @property {number} height of the stage
  */
@@ -45,8 +46,10 @@ export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
   const { kind, width, outlines } = layout;
   const visitors = visitorsOf(moment);
   const underGroups = kind === "groups" ? groupCounts(frame, visitors, layout) : undefined;
-  const stands = underGroups?.stands ?? (kind === "hall" ? standsInHall : standsAroundFloor)(visitors, layout);
-  const outside = [...stands.flatMap(boxesOfStand), ...(underGroups?.boxes ?? [])];
+  const standsOf = layout.standsOf ?? (kind === "hall" ? standsInHall : standsAroundFloor);
+  const stands = underGroups?.stands ?? standsOf(visitors, layout);
+  const reserved = [...layout.covered ?? [], ...frame.disaster ? [] : layout.reserved ?? []];
+  const outside = [...stands.flatMap(boxesOfStand), ...(underGroups?.boxes ?? []), ...reserved];
   const bottom = Math.max(layout.height, ...outside.map((box) => box.bottom + 2));
   const space = new Space({ left: 0, top: 0, right: width, bottom }, [...[...cardBoxes.values()].flat(), ...outside]);
 
@@ -57,9 +60,8 @@ export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
   const traces = tracesOf(moment, layout, cardBoxes, space);
   const links = linksOf(frame);
   space.taken.push(...crossBoxes(links, layout));
-  const tearLabel = healed
-    ? tearLabelPart("partition healed", healed, space)
-    : tearLabelPart("partition", layout, space);
+  const tearWords = healed ? "partition healed" : "partition";
+  const tearLabel = !layout.hasUnnamedTear && tearLabelPart(tearWords, healed ?? layout, space);
 
   const bursts = stamp && burstsPart(stamp, stands, layout);
   const moreClients = moreClientsPart(frame, stands, width, Math.max(bottom, stamp ? stamp.y + stamp.height : 0));
@@ -76,6 +78,7 @@ export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
     front: markup`
       <g>${thoughts}</g><g>${scissors}</g><g>${traces.over}</g><g>${moreClients.part}</g>
       <g>${frame.disaster && stamp && stampPart(frame.disaster, stamp, width)}</g>`,
+    stands,
     space,
     height: moreClients.bottom,
   };
@@ -101,6 +104,7 @@ export function sceneryOfClients(moment, width) {
     middle: null,
     clients: stands.map((stand) => clientPart(stand, frame, new Map())),
     front: markup`<g>${moreClients.part}</g><g>${stamped}</g>`,
+    stands,
     space,
     height: moreClients.bottom,
   };

@@ -11,7 +11,7 @@ import { refusersAt } from "../run/ballots.js";
 import { finishAnimations } from "./animations.js";
 import { Cards } from "./cards.js";
 import { Flight } from "./flight.js";
-import { layoutOf, situationOf } from "./layout.js";
+import { layoutOf, situationOf, usualPlan } from "./layout.js";
 import { animateStep, Before } from "./motion.js";
 import { sceneryOf, sceneryOfClients } from "./scenery.js";
 
@@ -50,6 +50,8 @@ export class Stage {
   #layout;
   /** @type {Moment | undefined} */
   #moment;
+  /** @type {Arrangement | undefined} */
+  #arrangement;
   #width = 0;
   /** Within one kind of layout, the stage does not get lower again, so that the buttons below it stay in place. */
   #height = 0;
@@ -60,9 +62,15 @@ export class Stage {
   #timeUs = 0;
   #animationFrame = 0;
 
-  /** @param {(target: Target, element: SVGElement) => void} onClick */
-  constructor(onClick) {
+  /**
+   * @param {(target: Target, element: SVGElement) => void} onClick
+   * @param {{planOf?: (situation: Situation) => Plan, onShown?: () => void}} [options] another way to seat the servers,
+   *   and a function to call after each new picture
+   */
+  constructor(onClick, { planOf = usualPlan, onShown = () => {} } = {}) {
     this.onClick = onClick;
+    this.planOf = planOf;
+    this.onShown = onShown;
     const { ground, links, middle, clients, front } = this.#layers;
     /** @type {SVGSVGElement} */
     this.picture = create`
@@ -100,6 +108,7 @@ export class Stage {
       const healed = this.#healedLayout(moment, layout);
       const scenery = sceneryOf(moment, { layout, healed, cardBoxes: this.#cards.boxes, clipId: this.#clipId });
       this.#paint(scenery);
+      this.#arrangement = { layout, stands: scenery.stands, space: scenery.space, height: this.#height };
       const lost = step.verb === "drop" ? before?.messages[step.message] : undefined;
       this.#flight.update({ frame, layout, space: scenery.space }, animate ? step : null, lost, replyDelayMs);
     } else {
@@ -112,6 +121,20 @@ export class Stage {
     });
     if (hadFocus && !this.picture.matches(":focus-within")) this.#focusNearby(step.actor);
     if (was) animateStep(this.picture, was, moment, layout);
+    this.onShown();
+  }
+
+  /** Where everything is in the latest picture with servers, for controls that lie over it. */
+  get arrangement() {
+    return this.#arrangement;
+  }
+
+  /**
+   * Return where a message is.
+   * @param {string} id
+   */
+  positionOf(id) {
+    return this.#flight.positionOf(id);
   }
 
   /**
@@ -155,7 +178,7 @@ export class Stage {
    * @param {number} durationMs
    */
   arrive(step, stepTimeUs, durationMs) {
-    this.#flight.arrive(step, stepTimeUs, durationMs);
+    this.#flight.arrive([step], stepTimeUs, durationMs);
     const startMs = performance.now();
     const startUs = this.#timeUs;
     /** @param {number} nowMs */
@@ -166,6 +189,15 @@ export class Stage {
     };
     cancelAnimationFrame(this.#animationFrame);
     advanceTimers(startMs);
+  }
+
+  /**
+   * Let several messages arrive or get lost at once. No time passes, and the servers do not change yet.
+   * @param {Deed[]} steps
+   * @param {number} durationMs
+   */
+  arriveTogether(steps, durationMs) {
+    this.#flight.arrive(steps, this.#timeUs, durationMs);
   }
 
   /**
@@ -211,7 +243,7 @@ export class Stage {
   #layoutOf(frame) {
     const situation = situationOf(frame, this.#width, this.#hasHadClients);
     const key = JSON.stringify(situation);
-    const layout = this.#layouts.get(key) ?? layoutOf(situation);
+    const layout = this.#layouts.get(key) ?? layoutOf(situation, this.planOf(situation));
     if (this.#layouts.size >= MOST_LAYOUTS_KEPT) this.#layouts.clear();
     this.#layouts.set(key, layout);
     return layout;

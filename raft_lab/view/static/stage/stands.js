@@ -11,7 +11,7 @@ import { centreOf, spread } from "./geometry.js";
 export const WING_WIDTH = 224;
 /** The strip above the floor has a fixed height, in which a count with its reason just fits. */
 export const TOP_STRIP_HEIGHT = 128;
-const STRIP_HEIGHT = 112;
+export const STRIP_HEIGHT = 112;
 export const TERMINAL_HEIGHT = 86;
 export const NAME_HEIGHT = 24;
 export const BUBBLE_WIDTH = 204;
@@ -217,7 +217,7 @@ function sidesOf(visitors, { seats, floor }) {
  * @param {number} height of the stage
  * @returns {Stand[]}
  */
-function standsInWing(visitors, x, facing, height) {
+export function standsInWing(visitors, x, facing, height) {
   const neededFor = (/** @type {Pose} */ pose) => sum(visitors.map((one) => heightsOf(one, pose).whole + GAP));
   const pose = POSES.find((candidate) => neededFor(candidate) <= height) ?? POSES[POSES.length - 1];
   const bystander = visitors.findLast((one) => !isWaiting(one) && !one.isVictim && !one.hasNews);
@@ -290,11 +290,12 @@ function hasHighCount(visitor, width) {
 }
 
 /**
+ * Place a client in its part of a strip, beside its count.
  * @param {Visitor} visitor
  * @param {{left: number, right: number, top: number}} room
  * @returns {Stand}
  */
-function standInStrip(visitor, { left, right, top }) {
+export function standInStrip(visitor, { left, right, top }) {
   const copies = countOf(visitor);
   const width = right - left - FIGURE_WIDTH;
   const countHeight = copies ? bubbleHeight(copies, width, false) : 0;

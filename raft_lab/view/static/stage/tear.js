@@ -94,11 +94,19 @@ export class Tear {
    */
   edgeOn(route) {
     const isAtEdge = (/** @type {number} */ fraction) => {
-      const point = pointOn(route, fraction);
-      return this.#middlePoints.some((middle) => distance(point, middle) < TEAR_WIDTH / 2 + EDGE_DISTANCE);
+      return this.isNear(pointOn(route, fraction), TEAR_WIDTH / 2 + EDGE_DISTANCE);
     };
     if (!this.#edges.has(route)) this.#edges.set(route, spread(0.04, 0.96, 47).find(isAtEdge) ?? 0.5);
     return /** @type {number} */ (this.#edges.get(route));
+  }
+
+  /**
+   * Is a point within some pixels of the tear's middle?
+   * @param {Point} point
+   * @param {number} reach
+   */
+  isNear(point, reach) {
+    return this.#middlePoints.some((middle) => distance(point, middle) < reach);
   }
 
   /**

@@ -1,0 +1,89 @@
+"""What the browser needs to know about a level and its moves, to show the right controls."""
+
+from raft_lab.game import moves
+from raft_lab.game.level import Level
+from raft_lab.game.levels import LEVELS
+from raft_lab.game.moves import Move, MoveRefused
+from raft_lab.game.notation import Choice
+from raft_lab.game.play import Play
+from raft_lab.view.payload import Json
+
+IN_ORDER_OF_PLAY = sorted(LEVELS, key=lambda level: not level.is_for_visitors)
+"""The levels for everyone, and then those for students."""
+
+
+def is_ours(level: Level) -> bool:
+    """Return whether a level is one of `LEVELS`. Only these have a map, hints, a rematch and best results."""
+    return level in LEVELS
+
+
+def encode_map() -> list[Json]:
+    """Return all levels as the map shows them."""
+    return [
+        {
+            "number": level.number,
+            "title": level.words.title,
+            "par": level.par,
+            "is_for_visitors": level.is_for_visitors,
+            "remedy": level.words.remedy,
+        }
+        for level in IN_ORDER_OF_PLAY
+    ]
+
+
+def encode_level(level: Level) -> Json:
+    """Return all about a level that no move changes. Its solution and its hints stay in Python."""
+    words, rule, board = level.words, level.missing_rule, level.board
+    return {
+        "number": level.number if is_ours(level) else None,
+        "title": words.title,
+        "flaw": words.flaw,
+        "moral": words.moral,
+        "remedy": words.remedy,
+        "goal": level.goal.text,
+        "rule": rule and {"name": rule.name, "section": rule.section},
+        "par": level.par,
+        "is_for_visitors": level.is_for_visitors,
+        "servers": list(board.servers),
+        "customers": [order.customer for order in board.customers],
+        "tools": list(board.tools),
+        "pauses": board.pauses,
+    }
+
+
+def encode_moves(play: Play) -> list[Json]:
+    """Return every move of the board, with the reason why it is not possible now, or ""."""
+    return [
+        {"text": str(move), "kind": move.kind, "names": _names_in(move), "refusal": move.refusal(play.position) or ""}
+        for move in play.referee.moves
+    ]
+
+
+def _names_in(move: Move) -> list[str]:
+    """Return the servers and the customer that a move is about, in the order of its text."""
+    match move:
+        case moves.Tear(side):
+            return list(side)
+        case moves.CutCable(one, other) | moves.Dismiss(one, other):
+            return [one, other]
+        case moves.Send(order, server):
+            return [order.customer, server]
+        case moves.Timer(server) | moves.Restart(server) | moves.MoveHouse(server) | moves.Late(server):
+            return [server]
+    return []
+
+
+def encode_pauses(play: Play) -> Json:
+    """Return how many pauses are left, after which hops the last move can pause, and after which it does."""
+    pauses: Json = {"left": play.position.pauses_left, "stops": [], "chosen": None}
+    if not play.made or not play.level.board.pauses:
+        return pauses
+    move, chosen = play.made[-1].choice
+    before = play.made[-2].position if len(play.made) > 1 else play.referee.start(play.level.prepared)
+    for hops in range(len(play.referee.turn(before, Choice(move)).record)):
+        try:
+            play.referee.after(before, Choice(move, hops))
+        except MoveRefused:
+            continue
+        pauses["stops"].append(hops)
+    return {**pauses, "chosen": chosen}

@@ -1,0 +1,121 @@
+"""The pictures of a game. A scene is a lab's frame after one hop, in which several messages have arrived together."""
+
+from collections import Counter
+from collections.abc import Sequence
+
+from raft_lab.game.level import Level
+from raft_lab.game.story import orders_of
+from raft_lab.raft import State
+from raft_lab.raft.messages import RequestVoteReply
+from raft_lab.raft.state import Candidate
+from raft_lab.sim import Step, actions
+from raft_lab.sim.shop.harms import harms
+from raft_lab.sim.shop.orders import ANY, Order
+from raft_lab.view.lab import frames
+from raft_lab.view.payload import Json
+
+_HALFWAY = {"sent_us": 0, "due_us": 2}  # the game has no clock: at the time 1, each message is in the middle of its way
+_NO_TIMER = {"kind": "", "from_us": 0, "due_us": 0}
+
+
+def still(level: Level, step: Step) -> Json:
+    """Return the scene after a step, without anything that moves."""
+    return {
+        "frame": _frame(level, step),
+        "step": {"verb": "start", "actor": "", "message": ""},
+        "arrivals": [],
+        "refusers": _refusers(step),
+        "remarks": {name: _remark(level, state, step) for name, state in step.world.servers.items()},
+    }
+
+
+def film(level: Level, hops: Sequence[Sequence[Step]]) -> list[Json]:
+    """Return a scene for each hop that has steps."""
+    return [_after_hop(level, hop) for hop in hops if hop]
+
+
+def _after_hop(level: Level, hop: Sequence[Step]) -> Json:
+    return {
+        **still(level, hop[-1]),
+        "step": _deed(max(reversed(hop), key=_importance)),
+        "arrivals": [_deed(step) for step in hop if isinstance(step.action, actions.OnMessage)],
+    }
+
+
+def _deed(step: Step) -> Json:
+    assert step.action is not None
+    return {"verb": step.action.verb, "actor": step.action.actor, "message": frames.affected_flight_id(step)}
+
+
+def _importance(step: Step) -> tuple[bool, bool, bool]:
+    """Rank the steps of a hop. The stage shows the traces of only one: a torn slip, a fallen crown, or a loss."""
+    assert step.parent is not None
+    assert step.action is not None
+    was, now = step.parent.world.servers.get(step.action.actor), step.world.servers.get(step.action.actor)
+    is_loss = isinstance(step.action, actions.Drop)
+    if was is None or now is None:
+        return False, False, is_loss
+    return not set(was.log) <= set(now.log), was.is_leader and not now.is_leader, is_loss
+
+
+def _frame(level: Level, step: Step) -> Json:
+    frame = frames.frame(step)
+    frame["time_us"] = 1
+    if not harms(step.world):  # a broken invariant would look like a win
+        frame.pop("disaster", None)
+    for server in frame["servers"].values():
+        server["timer"] = _NO_TIMER
+        server.pop("durable_index", None)  # a lab would say "writes to disk", but these disks wait until they must
+    for message in frame["messages"].values():
+        message |= _HALFWAY
+        if level.is_for_visitors and "cargo" in message:
+            message["label"] = "I lead now" if message["cargo"]["main"]["kind"] == "no-op" else "news"
+    shown = frame.get("clients", {})
+    frame["clients"] = {
+        order.customer: _customer(level, shown[order.customer], order, rank)
+        for rank, order in enumerate(level.board.customers)
+        if order.customer in shown
+    }
+    return frame
+
+
+def _customer(level: Level, client: Json, order: Order, rank: int) -> Json:
+    """Return a lab's client with what only the board knows: the customer's place, and what they will ask for."""
+    customer = {**client, "rank": rank}
+    if client["state"] == "idle":
+        customer |= {"request": str(order), "words": _wish(order)}
+    if level.is_for_visitors and "copies" in client:
+        customer["copies"] = {**client["copies"], "why": ""}  # the reasons speak of entries and commits
+    return customer
+
+
+def _wish(order: Order) -> str:
+    if order.kind == "ask":
+        return f"asks about seat {order.seat}"
+    return "wants any seat" if order.seat == ANY else f"wants seat {order.seat}"
+
+
+def _remark(level: Level, state: State, step: Step) -> str:
+    """Say what a card does not show. It has room for only the latest order, or for a candidate's votes."""
+    if state.on_disk.log != state.log:
+        return "not on disk yet"
+    if not level.is_for_visitors:  # these levels show whole logs
+        return ""
+    orders = Counter(orders_of(state, step.world))
+    if orders.total() <= 1 and not isinstance(state.role, Candidate):
+        return ""
+    names = [name if count == 1 else f"{name} × {count}" for name, count in orders.items()]
+    return f"orders: {', '.join(names)}" if names else "no orders"
+
+
+def _refusers(step: Step) -> dict[str, list[str]]:
+    """Return the servers whose refusals each candidate has received in its present term."""
+    terms = {
+        name: state.current_term for name, state in step.world.servers.items() if isinstance(state.role, Candidate)
+    }
+    refusers: dict[str, list[str]] = {name: [] for name in terms}
+    for earlier in step.path() if terms else ():
+        match earlier.action:
+            case actions.Deliver(RequestVoteReply(vote_granted=False) as reply) if terms.get(reply.dst) == reply.term:
+                refusers[reply.dst].append(reply.src)
+    return refusers

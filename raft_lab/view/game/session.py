@@ -1,0 +1,212 @@
+"""The conversation between a game and its picture in the browser. It does not know how messages travel.
+
+Each request gets the whole new state as its answer, so the browser needs no memory of earlier ones. This module must
+not import any library for widgets, so that other hosts can do without them.
+"""
+
+import threading
+from collections.abc import Callable
+
+from raft_lab.game.advice import advise
+from raft_lab.game.level import Level
+from raft_lab.game.levels import LEVELS
+from raft_lab.game.moves import MoveRefused
+from raft_lab.game.play import Play
+from raft_lab.game.rematch import Rematch
+from raft_lab.sim.shop.customers import Status
+from raft_lab.view.game import acts, controls
+from raft_lab.view.payload import Json, error_text
+
+
+class GameSession:
+    """A game without its host.
+
+    A host gives the browser `state()` to begin with. Then it passes each request to `answer`, and sends the result
+    back. The requests are:
+
+        {"do": "move", "move": "tear S1"}    {"do": "pause", "hops": 2}    {"do": "pause", "hops": None}
+        {"do": "undo"}    {"do": "start again"}    {"do": "hint"}    {"do": "open", "level": 3}
+        {"do": "rematch"}    {"do": "finish rematch"}    {"do": "give up"}    {"do": "back"}
+
+    Args:
+        level: a level, or the number of one of `LEVELS`. Without it, the browser shows the map or level 0.
+        line: the first moves, separated by commas.
+
+    Attributes:
+        play: the present attempt.
+
+    Raises:
+        TypeError: `level` is neither a number nor a `Level`.
+        ValueError: there is no level with this number.
+        MoveRefused: a move of `line` is not possible.
+
+    Example:
+        >>> from raft_lab.view.game.session import GameSession
+        >>> session = GameSession(3)
+        >>> session.answer({"do": "move", "move": "Ben to S2"})["refusal"]
+        'S2 is not in charge, so it serves no customers.'
+    """
+
+    def __init__(self, level: int | Level | None = None, line: str = "") -> None:
+        self._lock = threading.RLock()  # JupyterLab sends requests on another thread while a cell runs
+        self._listeners: list[Callable[[Play], object]] = []
+        self._serial = 0
+        self._begin(Play(_level_of(0 if level is None else level), line))
+        self._may_open_map = level is None and not line
+
+    def on_change(self, listener: Callable[[Play], object]) -> Callable[[], None]:
+        """Call `listener(play)` whenever the moves or the level change. Return a function that ends this."""
+        self._listeners.append(listener)
+
+        def stop() -> None:
+            if listener in self._listeners:
+                self._listeners.remove(listener)
+
+        return stop
+
+    def state(self) -> Json:
+        """Return all that the browser shows."""
+        with self._lock:
+            play, act = self.play, self._act
+            return {
+                "serial": self._serial,
+                "levels": controls.encode_map() if controls.is_ours(play.level) else [],
+                "may_open_map": self._may_open_map,
+                "level": controls.encode_level(play.level),
+                "phase": act.phase,
+                "headline": act.headline,
+                "text": act.text,
+                "scene": act.film[-1],
+                "film": [],
+                "line": self._line(),
+                "moves": controls.encode_moves(play),
+                "pauses": controls.encode_pauses(play),
+                "obstacle": play.obstacle,
+                "hint": self._hint,
+                "advice": self._advice,
+                "refusal": "",
+            }
+
+    def answer(self, request: object) -> Json:
+        """Carry out a request, and return the new state. If that is not possible, its "refusal" says why."""
+        with self._lock:
+            self._serial += 1
+            self._may_open_map = False
+            play, line, act = self.play, self.play.line, self._act
+            refusal = ""
+            try:
+                self._handle(request)
+                if self.play is not play or self.play.line != line:
+                    for listener in list(self._listeners):
+                        listener(self.play)
+            except Exception as error:  # the player looks at the game, not at a log
+                refusal = error_text(error)
+            film = [] if self._act is act else self._act.film
+            return {**self.state(), "film": film, "refusal": refusal}
+
+    def _handle(self, request: object) -> None:
+        play = self.play
+        has_extras = controls.is_ours(play.level)
+        match request:
+            case {"do": "move", "move": str(move)}:
+                play.make(move)
+                self._show_position(is_new=True)
+            case {"do": "pause", "hops": int(hops)}:
+                play.pause(hops)
+                self._show_position()
+            case {"do": "pause", "hops": None} if play.made:
+                move = play.made[-1].choice.move
+                play.undo()
+                play.make(move)
+                self._show_position()
+            case {"do": "undo"}:
+                play.undo()
+                self._show_position()
+            case {"do": "start again"}:
+                play.start_again()
+                self._show_position()
+            case {"do": "back"}:
+                self._show_position()
+            case {"do": "hint"} if has_extras:
+                self._give_hint()
+            case {"do": "open", "level": int(number)} if has_extras:
+                self._begin(Play(_level_of(number)))
+            case {"do": "rematch"} if has_extras and play.won:
+                self._rematch = Rematch(play)
+                self._act = acts.until_turning_point(self._rematch)
+            case {"do": "finish rematch"} if self._rematch:
+                self._act = acts.until_end(self._rematch)
+            case {"do": "give up"} if self._is_unwinnable:
+                self._act = acts.ending(play)
+            case _:
+                raise MoveRefused(f"The game cannot do that now: {request!r:.200}")
+
+    def _begin(self, play: Play) -> None:
+        self.play = play
+        self._hints_given = 0
+        self._hint = ""
+        self._advice: Json | None = None
+        self._advised_after = 0  # how many moves come before the advised one
+        self._show_position()
+
+    def _show_position(self, *, is_new: bool = False) -> None:
+        self._rematch: Rematch | None = None
+        if self._advice and not self._awaits_advised_pause():  # the level's own hints stay true, but advice does not
+            self._hint, self._advice = "", None
+        self._act = acts.after_move(self.play, is_new=is_new)
+        if self._is_unwinnable and self._have_all_answers:
+            self._act = acts.ending(self.play)._replace(film=self._act.film)
+
+    def _awaits_advised_pause(self) -> bool:
+        """Return whether the player has just made the advised move, and has yet to pause it."""
+        advice, made = self._advice, self.play.made
+        if advice is None or advice["pause"] is None or len(made) != self._advised_after + 1:
+            return False
+        return str(made[-1]) == advice["move"]
+
+    @property
+    def _is_unwinnable(self) -> bool:
+        return controls.is_ours(self.play.level) and self.play.level.par is None and not self.play.won
+
+    @property
+    def _have_all_answers(self) -> bool:
+        visits_of_each = self.play.position.customers.visits.values()
+        return all(any(visit.status is Status.ANSWERED for visit in visits) for visits in visits_of_each)
+
+    def _give_hint(self) -> None:
+        """Give the level's hints one by one, and then a good next move. Without one, the hints repeat."""
+        hints = self.play.level.words.hints
+        advice = advise(self.play) if self._hints_given >= len(hints) else None
+        if advice is None:
+            self._hint = hints[self._hints_given % len(hints)]
+            self._hints_given += 1
+            return
+        move, pause = advice.move
+        self._advised_after = len(self.play.made) - advice.undo
+        self._advice = {"undo": advice.undo, "move": str(move), "pause": pause}
+        if advice.undo:
+            self._hint = "Undo your last move." if advice.undo == 1 else f"Undo your last {advice.undo} moves."
+        elif pause is None:
+            self._hint = f"Try “{move}”. From here, you can win with {_moves(advice.moves_left)}."
+        else:
+            self._hint = f"Try “{move}”, and then pause it at {pause}."
+
+    def _line(self) -> list[Json]:
+        """Return the player's moves. Once a rematch is over, each says why it was not possible, or ""."""
+        if self._rematch and self._act.phase == "rematch over":
+            return [{"text": str(choice), "refusal": refusal} for choice, _, refusal in self._rematch.moves]
+        return [{"text": str(made), "refusal": ""} for made in self.play.made]
+
+
+def _moves(count: int) -> str:
+    return "this one move" if count == 1 else f"{count} moves"
+
+
+def _level_of(level: object) -> Level:
+    if isinstance(level, Level):
+        return level
+    if not isinstance(level, int) or isinstance(level, bool):
+        raise TypeError(f"the level is a number such as 3, or a raft_lab.game.Level, not {level!r:.100}")
+    if not 0 <= level < len(LEVELS):
+        raise ValueError(f"there is no level {level}; the levels are 0 to {len(LEVELS) - 1}")
+    return LEVELS[level]

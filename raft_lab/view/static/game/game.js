@@ -1,0 +1,209 @@
+/** The game "Sell seat 14 twice". Python knows the rules: each request gets the whole new state as its answer. */
+
+import { fill, make, markup, setData, setVisible } from "../common/dom.js";
+import { keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
+import { isDisconnected, listenTo } from "../common/model.js";
+import { initialize } from "../common/saved_widget.js";
+import { copyStylesIntoShadowRoot, followTheme } from "../common/theme.js";
+import { copyButton, Drawer } from "../lab/drawer.js";
+import { mapPart } from "./map.js";
+import { Memory } from "./memory.js";
+import { buttonsPart, captionPart, isRematch, linePart, pausesPart, taskPart } from "./panels.js";
+import { Table } from "./table.js";
+
+const ANSWER_WITHIN_MS = 4000;
+const NO_ANSWER = "Python has not answered yet. If no other cell is running, run this cell again.";
+const NO_KERNEL = "The game needs Python. To play, run this cell.";
+const ONLY_A_PAGE = "The game needs Python. To play, run this lesson.";
+
+class Game {
+  memory = new Memory();
+  root = make("div", {
+    class: "raft-lab rl-game",
+    tabindex: "-1",
+    role: "region",
+    "aria-label": "The game Sell seat 14 twice",
+  });
+  #drawer = new Drawer(
+    "rl-game-code",
+    () => this.#isOurs ? "Open in the lab" : "Your moves as text",
+    () => this.#codePart(),
+  );
+  /** A sentence for the player that is not part of the state. */
+  #remark = "";
+  #showsMap = false;
+  #answerTimer = 0;
+  /** Whether this view has sent the request that the next state answers. */
+  #hasAsked = false;
+
+  /**
+   * @param {Model} model
+   * @param {HTMLElement} container
+   */
+  constructor(model, container) {
+    this.model = model;
+    /** @type {GameState} */
+    this.state = model.get("shown");
+    this.table = new Table(this);
+    this.#showsMap = this.state.may_open_map && !this.memory.isNewcomer;
+    this.#drawer.element.open = !this.#isOurs;
+    container.append(this.root);
+    leaveWithShiftEnter(this.root);
+    this.root.addEventListener("keydown", keepFromNotebook);
+    this.stops = [
+      followTheme(this.root),
+      listenTo(model, { "change:shown": () => this.#receive(model.get("shown")), "change:note": () => this.repaint() }),
+    ];
+    this.repaint();
+    this.table.projector.show(this.state.scene);
+  }
+
+  close() {
+    clearTimeout(this.#answerTimer);
+    this.table.close();
+    for (const stop of this.stops) stop();
+  }
+
+  get #isOurs() {
+    return this.state.level.number !== null;
+  }
+
+  /** @param {GameRequest} request */
+  request(request) {
+    const noKernel = this.model.get("options")?.recording ? ONLY_A_PAGE : NO_KERNEL;
+    if (this.model.comm_live === false || isDisconnected(this.root)) return this.#complain(noKernel);
+    clearTimeout(this.#answerTimer);
+    this.#answerTimer = setTimeout(() => this.#complain(NO_ANSWER), ANSWER_WITHIN_MS);
+    this.#hasAsked = true;
+    try {
+      this.model.send(request);
+    } catch {
+      clearTimeout(this.#answerTimer);
+      this.#complain(noKernel);
+    }
+  }
+
+  /** @param {string} words */
+  say(words) {
+    this.#remark = words;
+    this.repaint();
+  }
+
+  /** @param {string} words */
+  #complain(words) {
+    this.#showsMap = false;
+    this.table.projector.finish();
+    this.say(words);
+  }
+
+  /** @param {GameState} state */
+  #receive(state) {
+    clearTimeout(this.#answerTimer);
+    const isOtherLevel = state.level.number !== this.state.level.number;
+    const { number } = state.level;
+    const isOver = state.phase === "won" || state.phase === "ending";
+    if (number !== null && isOver && this.#hasAsked) this.memory.noteWin(number, state.line.length);
+    this.state = state;
+    this.#remark = state.refusal;
+    this.#showsMap = false;
+    if (isOtherLevel) {
+      this.table.close();
+      this.table = new Table(this);
+    }
+    if (state.film.length) this.table.letGo();
+    this.repaint(); // the stage must be on the page to know its width
+    if (state.film.length) this.table.projector.play(state.film);
+    else if (isOtherLevel) this.table.projector.show(state.scene);
+    else this.table.projector.finish();
+  }
+
+  repaint() {
+    const { state, table, root } = this;
+    const hadFocus = root.matches(":focus-within");
+    const { scene, isPlaying } = table.projector;
+    const isSettled = !isPlaying &&
+      (scene === undefined || state.film.length === 0 || scene === state.film.at(-1) || scene === state.scene);
+    const panel = {
+      state,
+      scene,
+      isSettled,
+      remark: this.#remark,
+      note: this.model.get("note") ?? "",
+      request: (/** @type {GameRequest} */ request) => this.request(request),
+      openMap: () => this.#showMap(true),
+      skip: () => table.projector.finish(),
+    };
+    const isWon = state.phase === "won" && isSettled && !this.#showsMap;
+    setData(root, {
+      phase: isSettled ? state.phase : "moving",
+      won: isWon,
+      disaster: isWon && state.scene.frame.disaster !== undefined,
+      rematch: isRematch(state),
+    });
+    fill(root)`
+      <div class="rl-game-map" hidden=${!this.#showsMap}>${this.#showsMap && this.#mapPart()}</div>
+      <div class="rl-game-level" hidden=${this.#showsMap}>
+        ${taskPart(panel)}${table.element}
+        <div class="rl-game-band">
+          <div class="rl-game-caption" role="status" aria-busy=${!isSettled}>${captionPart(panel)}</div>
+          <div class="rl-game-buttons">${buttonsPart(panel)}</div>
+        </div>
+        <div class="rl-game-foot">${linePart(panel)}<div>${pausesPart(panel)}</div>${this.#drawer.element}</div>
+      </div>`;
+    table.paint();
+    this.#drawer.update();
+    setVisible(this.#drawer.element, !this.#isOurs || state.line.length > 0);
+    if (hadFocus) this.#keepFocus(isSettled);
+  }
+
+  /**
+   * If the button that had the focus has gone, give it to the most likely next one. Otherwise, keys would reach the notebook.
+   * @param {boolean} isSettled
+   */
+  #keepFocus(isSettled) {
+    const focused = this.root.querySelector(":focus");
+    if (focused?.checkVisibility()) return;
+    const main = this.#showsMap ? "[data-next], .rl-game-tile" : ".rl-game-buttons .rl-primary";
+    const button =
+      /** @type {HTMLElement | null} */ (this.root.querySelector("[data-next]") ?? this.root.querySelector(main));
+    if (isSettled && button) button.focus({ preventScroll: true });
+    else if (!isSettled || !this.table.focus()) this.root.focus({ preventScroll: true });
+  }
+
+  /** @param {boolean} showsMap */
+  #showMap(showsMap) {
+    this.table.projector.finish();
+    this.memory.read();
+    this.#showsMap = showsMap;
+    this.repaint();
+  }
+
+  #mapPart() {
+    const { levels, level, may_open_map } = this.state;
+    const back = markup`<button class="rl-button" click=${() =>
+      this.#showMap(false)}>Back to level ${level.number}</button>`;
+    return markup`
+      <div class="rl-game-top"><h3>Sell seat 14 twice</h3>${!may_open_map && back}</div>
+      ${mapPart(levels, this.memory, (number) => this.request({ do: "open", level: number }))}`;
+  }
+
+  #codePart() {
+    const line = this.state.line.map(({ text }) => text).join(", ");
+    const code =
+      `from raft_lab.game import LEVELS, Play\nPlay(LEVELS[${this.state.level.number}], "${line}").cluster.lab()`;
+    const text = this.#isOurs ? code : line;
+    return markup`
+      <p class="rl-quiet">${this.#isOurs && "Run this in a cell to see each single message of your moves."}</p>
+      <div><code>${text}</code>${copyButton("Copy", text, "code")}<span role="status" class="rl-quiet" /></div>`;
+  }
+}
+
+export default {
+  initialize,
+  /** @param {{model: Model, el: HTMLElement}} context */
+  render({ model, el }) {
+    copyStylesIntoShadowRoot(el);
+    const game = new Game(model, el);
+    return () => game.close();
+  },
+};

@@ -1,0 +1,243 @@
+/** The buttons that lie over the picture: which there are, where they are, and which moves they make. */
+
+import { listed } from "../common/words.js";
+import { isCut } from "../run/cluster.js";
+import { figureBox } from "../stage/clients.js";
+import { between, boxAround, centreOf, distance, grown, spread, unionOf } from "../stage/geometry.js";
+import { cardAndHat, pointOn } from "../stage/routes.js";
+import { Space } from "../stage/space.js";
+import { BUTTON_HEIGHT, kindsAtServer } from "./plan.js";
+
+/** @type {Record<string, string>} */
+const WORDS = { timer: "timer", tear: "cut off", restart: "restart", dismiss: "dismiss", "move house": "move" };
+const WIDE_BUTTON = { width: 54, height: BUTTON_HEIGHT };
+/** The room below a card in the hall for what its server thinks. */
+const THOUGHT_HEIGHT = 64;
+
+/**
+ * What the handles depend on.
+ * @typedef {object} Setting
+ * @property {GameState} state
+ * @property {Arrangement} arrangement
+ * @property {import("./plan.js").Planner} planner
+ * @property {(id: string) => Point | undefined} positionOf returns where a message is
+ */
+
+/**
+ * Return all handles, in the order in which the keyboard reaches them.
+ * @param {Setting} setting
+ * @returns {Handle[]}
+ */
+export function handlesOf(setting) {
+  const { state, arrangement } = setting;
+  const { layout, stands } = arrangement;
+  const customers = stands.toSorted((a, b) => a.visitor.rank - b.visitor.rank).map((stand) => {
+    const { name, words } = stand.visitor;
+    const moves = movesOf(state, "send").filter(({ names }) => names[0] === name);
+    return {
+      key: name,
+      kind: "customer",
+      word: "",
+      label: `${name} ${words}`,
+      box: grown(figureBox(stand), 4),
+      moves,
+      isBare: true,
+    };
+  });
+  const atServers = state.level.servers.flatMap((id) => [cardHandle(layout, id), ...buttonsOfServer(setting, id)]);
+  if (layout.kind === "hall") return [...customers, ...atServers, cableInHall(setting)];
+  const letters = letterHandles(setting);
+  const taken = [...layout.stations?.keys() ?? []].flatMap((id) => layout.routes.boxes.get(id) ?? []);
+  const space = new Space(layout.floor, [
+    ...taken,
+    ...layout.covered ?? [],
+    ...[...atServers, ...letters].map(({ box }) => box),
+  ]);
+  return [...customers, ...atServers, ...letters, ...cableHandles(setting, space), ...joinHandles(setting, space)];
+}
+
+/**
+ * @param {GameState} state
+ * @param {string} kind
+ */
+function movesOf({ moves }, kind) {
+  return moves.filter((move) => move.kind === kind);
+}
+
+/**
+ * Return the servers on the two sides of a tear, first the side with this server.
+ * @param {GameLevel} level
+ * @param {GameMove} tear
+ * @param {string} id
+ */
+export function sidesOf({ servers }, { names }, id) {
+  const rest = servers.filter((other) => !names.includes(other));
+  return names.includes(id) ? [names, rest] : [rest, names];
+}
+
+/**
+ * Return the words for one of the moves of a server's button.
+ * @param {GameLevel} level
+ * @param {GameMove} move
+ * @param {string} id
+ */
+export function choiceWords(level, move, id) {
+  if (move.kind !== "tear") return move.text;
+  const [side] = sidesOf(level, move, id);
+  return side.length === 1 ? `Cut off ${id} alone` : `Cut off ${listed(side)}`;
+}
+
+/**
+ * @param {Layout} layout
+ * @param {string} id
+ * @returns {Handle}
+ */
+function cardHandle({ seats, card }, id) {
+  const box = grown(unionOf(cardAndHat(/** @type {Point} */ (seats.get(id)), card)), 4);
+  return { key: id, kind: "server", word: "", label: id, box, moves: [], isBare: true };
+}
+
+/**
+ * @param {Setting} setting
+ * @param {string} id
+ * @returns {Handle[]}
+ */
+function buttonsOfServer({ state, arrangement: { layout }, planner }, id) {
+  const isHall = layout.kind === "hall";
+  const kinds = kindsAtServer(state.level).filter((kind) => !isHall || kind !== "tear");
+  const boxes = isHall ? buttonsInHall(state.scene.frame, layout, id, kinds.length) : planner.buttonsOf(layout, id);
+  const leads = state.scene.frame.servers[id].role === "leader";
+  return kinds.flatMap((kind, index) => {
+    const isOnlyForLeaders = kind === "dismiss" || kind === "move house";
+    if (isOnlyForLeaders && !leads) return [];
+    const moves = movesOf(state, kind).filter((move) => {
+      if (kind !== "tear") return move.names[0] === id;
+      const [own, other] = sidesOf(state.level, move, id);
+      return own.length <= other.length;
+    });
+    return [{ key: `${kind} ${id}`, kind, word: WORDS[kind], label: labelOf(kind, id), box: boxes[index], moves }];
+  });
+}
+
+/**
+ * @param {string} kind
+ * @param {string} id
+ */
+function labelOf(kind, id) {
+  if (kind === "timer") return `Let the timer of ${id} run out`;
+  if (kind === "tear") return `Tear the floor, and cut off ${id}`;
+  if (kind === "restart") return `Let ${id} crash and restart`;
+  return kind === "dismiss" ? `Let ${id} dismiss a server` : `Let ${id} move house`;
+}
+
+/**
+ * @param {Frame} frame
+ * @param {Layout} layout
+ * @param {string} id
+ * @param {number} count
+ */
+function buttonsInHall(frame, { seats, card }, id, count) {
+  const seat = /** @type {Point} */ (seats.get(id));
+  const y = seat.y + card.height / 2 * card.scale + 34 + (frame.servers[id].thought ? THOUGHT_HEIGHT : 10);
+  const reach = (count - 1) * (WIDE_BUTTON.width + 3) / 2;
+  return spread(seat.x - reach, seat.x + reach, count).map((x) =>
+    boxAround({ x, y }, WIDE_BUTTON.width, BUTTON_HEIGHT)
+  );
+}
+
+/**
+ * Return the handle over the scissors that the stage draws on the cable of two servers, or the one that joins it.
+ * @param {Setting} setting
+ * @returns {Handle}
+ */
+function cableInHall({ state, arrangement: { layout } }) {
+  const [a, b] = state.level.servers;
+  const middle = pointOn(layout.routes.between(a, b), 0.5);
+  if (isCut(state.scene.frame, a, b)) return { ...joinHandle(state, { x: middle.x, y: middle.y + 4 }), key: "cable" };
+  const box = boxAround(middle, 52);
+  return {
+    key: "cable",
+    kind: "cable",
+    word: "",
+    label: "Cut the cable",
+    box,
+    moves: movesOf(state, "tear"),
+    isBare: true,
+  };
+}
+
+/**
+ * @param {GameState} state
+ * @param {Point} place
+ * @returns {Handle}
+ */
+function joinHandle(state, place) {
+  const box = boxAround(place, WIDE_BUTTON.width, BUTTON_HEIGHT);
+  return {
+    key: "join",
+    kind: "join",
+    word: "join",
+    label: "Join the servers again",
+    box,
+    moves: movesOf(state, "join"),
+  };
+}
+
+/**
+ * Return the button on the tear, as near to the middle of the floor as there is room.
+ * @param {Setting} setting
+ * @param {Space} space
+ */
+function joinHandles({ state, arrangement: { layout }, positionOf }, space) {
+  if (!layout.tear) return [];
+  const messages = Object.keys(state.scene.frame.messages).flatMap((id) => positionOf(id) ?? []);
+  space.taken.push(...messages.map((position) => boxAround(position, 24)));
+  const centre = centreOf(layout.floor);
+  const places = layout.tear.lines.flatMap((line) => {
+    return line.slice(1).flatMap((end, index) =>
+      spread(0, 1, 5).map((fraction) => between(line[index], end, fraction))
+    );
+  }).sort((a, b) => distance(a, centre) - distance(b, centre));
+  const place = space.takeFirst(WIDE_BUTTON, places) ?? space.takeNearest(WIDE_BUTTON, places[0], 160) ?? places[0];
+  return [joinHandle(state, place)];
+}
+
+/**
+ * Return the scissors on each cable. On a cable that is cut on its own, the button joins it instead.
+ * @param {Setting} setting
+ * @param {Space} space
+ * @returns {Handle[]}
+ */
+function cableHandles({ state, arrangement: { layout } }, space) {
+  const size = { width: BUTTON_HEIGHT, height: BUTTON_HEIGHT };
+  return movesOf(state, "cut").map((move) => {
+    const [a, b] = move.names;
+    const places = [0.5, 0.4, 0.6, 0.3, 0.7].map((fraction) => pointOn(layout.routes.between(a, b), fraction));
+    const place = space.takeFirst(size, places) ?? space.takeNearest(size, places[0], 64) ?? places[0];
+    const box = boxAround(place, BUTTON_HEIGHT);
+    if (!layout.tear && isCut(state.scene.frame, a, b)) return { ...joinHandle(state, place), key: move.text, box };
+    return {
+      key: move.text,
+      kind: "cut",
+      word: "",
+      label: `Cut only the cable between ${a} and ${b}`,
+      box,
+      moves: [move],
+    };
+  });
+}
+
+/**
+ * Return a handle around each message that is stuck.
+ * @param {Setting} setting
+ * @returns {Handle[]}
+ */
+function letterHandles({ state, positionOf }) {
+  return Object.entries(state.scene.frame.messages).flatMap(([id, { held, dst }]) => {
+    const position = positionOf(id);
+    const moves = movesOf(state, "late").filter(({ names }) => names[0] === dst);
+    if (!held || !position || moves.length === 0) return [];
+    const label = `Deliver the message that is stuck on its way to ${dst}`;
+    return [{ key: `late ${dst}`, kind: "late", word: "", label, box: boxAround(position, 46), moves }];
+  });
+}

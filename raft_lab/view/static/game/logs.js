@@ -1,0 +1,75 @@
+/** Each server's log, as a row of small slips below its card. */
+
+import { placedPart, SOFT } from "../art/pen.js";
+import { facePart } from "../art/people.js";
+import { entryLines, slipPaperPart } from "../art/slips.js";
+import { BOLD, textPart } from "../art/text.js";
+import { markup } from "../common/dom.js";
+import { hueOf } from "../common/theme.js";
+import { knownCommitIndex } from "../run/cluster.js";
+import { logBoxAt } from "./plan.js";
+
+const SLIP_HEIGHT = 22;
+const WIDTHS = { plain: 19, withSign: 34, count: 24 };
+const GAP = 2;
+
+/**
+ * Describe the end of a log, as far as it has room. Each slip shows its term, and an order also shows its customer.
+ * @param {Server} server
+ * @param {Point} seat
+ */
+export function logPart(server, seat) {
+  const { left, right, top } = logBoxAt(seat);
+  const entries = Object.entries(server.log).map(([index, entry]) => ({ index: Number(index), entry }));
+  const widthOfAll = (/** @type {typeof entries} */ some) =>
+    some.reduce((sum, { entry }) => sum + widthOf(entry) + GAP, 0);
+  let hidden = 0;
+  while (widthOfAll(entries.slice(hidden)) + (hidden ? WIDTHS.count : 0) > right - left + 8) hidden += 1;
+  const y = top + 2 + SLIP_HEIGHT / 2;
+  const start = left + (hidden ? WIDTHS.count : 0);
+  const shown = entries.slice(hidden);
+  const slips = shown.map(({ index, entry }, position) => {
+    const x = start + widthOfAll(shown.slice(0, position)) + widthOf(entry) / 2;
+    return placedPart({ x, y }, slipPart(entry, index <= knownCommitIndex(server)));
+  });
+  return markup`<g>${hidden > 0 && textPart({ x: left, y: y + 4 }, `+${hidden}`, { colour: SOFT })}</g><g>${slips}</g>`;
+}
+
+/**
+ * Say what a server has, in words.
+ * @param {Server} server
+ * @param {boolean} namesAllEntries otherwise, only the orders are named
+ */
+export function spokenLog(server, namesAllEntries) {
+  const entries = Object.entries(server.log).filter(([, entry]) => namesAllEntries || entry.customer);
+  const phrases = entries.map(([index, entry]) => {
+    const isCommitted = Number(index) <= knownCommitIndex(server);
+    if (!namesAllEntries) return `${entry.customer}’s order`;
+    const what = entry.customer ? `${entry.customer}’s order` : entryLines(entry).join(" ");
+    return `${index}: ${what}, term ${entry.term}${isCommitted ? ", committed" : ""}`;
+  });
+  const latest = server.latest?.customer ? [`${server.latest.customer}’s order`] : [];
+  return (phrases.length ? phrases : latest).join(namesAllEntries ? "; " : ", ") || "no orders";
+}
+
+/** @param {Entry} entry */
+function widthOf({ customer, kind }) {
+  return customer || kind === "configuration" ? WIDTHS.withSign : WIDTHS.plain;
+}
+
+/**
+ * @param {Entry} entry
+ * @param {boolean} isCommitted
+ */
+function slipPart(entry, isCommitted) {
+  const width = widthOf(entry);
+  const hasSign = width === WIDTHS.withSign;
+  const sign = entry.customer
+    ? placedPart({ x: -6, y: 1.5, scale: 0.24 }, facePart(entry.customer))
+    : textPart({ x: -6, y: 4.5 }, "C", { weight: BOLD, anchor: "middle" });
+  return markup`
+    <g data-hue=${hueOf(entry.term)}>
+      ${slipPaperPart(width, SLIP_HEIGHT, isCommitted)}<g>${hasSign && sign}</g>
+      ${textPart({ x: hasSign ? 10 : 0, y: 4.5 }, String(entry.term), { anchor: "middle", room: hasSign ? 12 : 15 })}
+    </g>`;
+}

@@ -1,0 +1,131 @@
+/** What the game draws over the stage: the seams of the floor, the arrow of a hint, and the bubble of a tip. */
+
+import { ACCENT, placedPart, strokePart } from "../art/pen.js";
+import { ARROW_TIP } from "../art/signs.js";
+import { linesOf } from "../art/text.js";
+import { markup } from "../common/dom.js";
+import { clamp } from "../common/numbers.js";
+import { isCut } from "../run/cluster.js";
+import { boxAround, centreOf, grown, headingOf, nearestIn, pathThrough } from "../stage/geometry.js";
+import { Space } from "../stage/space.js";
+import { Tear } from "../stage/tear.js";
+import { BUTTON_HEIGHT } from "./plan.js";
+
+const TIP = { widths: [230, 180], padding: 11, fontSize: 13.5, lineHeight: 18, reach: 200 };
+const CHOICE_WIDTH = 176;
+
+/**
+ * The paths of the tears that each layout could get, by their sides.
+ * @type {WeakMap<Layout, Map<string, string>>}
+ */
+const tearPaths = new WeakMap();
+
+/**
+ * Return the style that puts an element over a box of the picture. In a very narrow window, the picture is scaled.
+ * @param {Box} box
+ * @param {Arrangement} arrangement
+ */
+export function boxStyle({ left, top, right, bottom }, { layout: { width }, height }) {
+  const across = (/** @type {number} */ length) => `${(100 * length / width).toFixed(3)}%`;
+  const down = (/** @type {number} */ length) => `${(100 * length / height).toFixed(3)}%`;
+  return `left: ${across(left)}; top: ${down(top)}; width: ${across(right - left)}; height: ${down(bottom - top)}`;
+}
+
+/**
+ * Return the style that puts a list of moves beside its button.
+ * @param {Box} button
+ * @param {number} count of the moves
+ * @param {Arrangement} arrangement
+ */
+export function choiceStyle(button, count, arrangement) {
+  const height = count * (BUTTON_HEIGHT + 4) + 10;
+  const fitsAtRight = button.right + CHOICE_WIDTH + 8 <= arrangement.layout.width;
+  const left = fitsAtRight ? button.right + 4 : Math.max(2, button.left - CHOICE_WIDTH - 4);
+  const top = clamp(centreOf(button).y - height / 2, 2, arrangement.height - height - 2);
+  return boxStyle({ left, top, right: left + CHOICE_WIDTH, bottom: top + height }, arrangement);
+}
+
+/**
+ * Describe the lines along which the floor can tear, the cables that can be cut, and the tear that is about to be made.
+ * @param {GameState} state
+ * @param {Layout} layout
+ * @param {string[][] | undefined} sides of that tear
+ */
+export function seamsPart({ level, moves, scene }, layout, sides) {
+  if (layout.kind === "hall") return null;
+  const cables = moves.filter(({ kind, names: [a, b] }) => kind === "cut" && !isCut(scene.frame, a, b));
+  const wires = cables.map(({ names: [a, b] }) => pathThrough(layout.routes.between(a, b).points));
+  const hasSeams = !layout.tear && !level.tools.includes("cut");
+  return markup`
+    <path class="rl-game-cable" d=${wires.join("")} />
+    <path class="rl-game-seam" d=${hasSeams ? tearPath(layout, level.servers.map((id) => [id])) : ""} />
+    <path class="rl-game-preview" d=${sides ? tearPath(layout, sides) : ""} />`;
+}
+
+/**
+ * @param {Layout} layout
+ * @param {string[][]} sides
+ */
+function tearPath(layout, sides) {
+  const paths = tearPaths.get(layout) ?? new Map();
+  tearPaths.set(layout, paths);
+  const key = JSON.stringify(sides);
+  if (!paths.has(key)) {
+    paths.set(key, new Tear(sides, layout.stations ?? new Map(), layout.floor).lines.map(pathThrough).join(""));
+  }
+  return paths.get(key);
+}
+
+/**
+ * Describe an arrow from one box to another.
+ * @param {Box} from
+ * @param {Box} to
+ */
+export function arrowPart(from, to) {
+  const [start, end] = [nearestIn(from, centreOf(to)), nearestIn(grown(to, 4), centreOf(from))];
+  return markup`
+    <path class="rl-game-trail" d=${pathThrough([start, end])} />
+    ${placedPart({ ...end, turn: headingOf(start, end), scale: 1.6 }, strokePart(ARROW_TIP, ACCENT, 2.2))}`;
+}
+
+/**
+ * Describe a tip's bubble, with a line to what it is about. It covers as little as possible, and never takes a tap.
+ * @param {Tip} tip
+ * @param {Handle[]} handles
+ * @param {Arrangement} arrangement
+ */
+export function tipPart({ text, at }, handles, arrangement) {
+  const target = /** @type {Handle} */ (handles.find(({ key }) => key === at)).box;
+  const box = placeOfTip(text, target, handles, arrangement);
+  const start = nearestIn(grown(box, -8), centreOf(target));
+  return markup`
+    <svg class="rl-art rl-game-marks" viewBox="0 0 ${arrangement.layout.width} ${arrangement.height}" aria-hidden="true">
+      ${strokePart(pathThrough([start, nearestIn(target, start)]), ACCENT, 2.5)}
+    </svg>
+    <p class="rl-game-tip" style=${boxStyle(box, arrangement)}>${text}</p>`;
+}
+
+/**
+ * Find room for a tip: where it covers nothing, or else no handle, or else at least not its target.
+ * @param {string} text
+ * @param {Box} target
+ * @param {Handle[]} handles
+ * @param {Arrangement} arrangement
+ */
+function placeOfTip(text, target, handles, { layout, space, height }) {
+  const bounds = { left: 4, top: 2, right: layout.width - 4, bottom: height - 2 };
+  const sizes = TIP.widths.map((width) => {
+    const lines = linesOf(text, width - 2 * TIP.padding - 6, { size: TIP.fontSize, weight: 500 });
+    return { width, height: lines.length * TIP.lineHeight + 16 };
+  });
+  const aroundTarget = grown(target, 12);
+  const boxes = handles.map(({ box }) => grown(box, 3));
+  const buttons = handles.filter(({ kind }) => kind !== "customer").map(({ box }) => box);
+  for (const taken of [[...space.taken, ...boxes], boxes, buttons, []]) {
+    for (const size of sizes) {
+      const centre = new Space(bounds, [aroundTarget, ...taken]).takeNearest(size, centreOf(target), TIP.reach);
+      if (centre) return boxAround(centre, size.width, size.height);
+    }
+  }
+  return boxAround(centreOf(bounds), sizes[0].width, sizes[0].height);
+}

@@ -1,0 +1,170 @@
+/** The words and buttons around the picture: the task above it, and the caption and the moves below it. */
+
+import { markup } from "../common/dom.js";
+import { iconPart } from "../common/icons.js";
+import { counted } from "../common/words.js";
+import { signPart } from "./signs.js";
+
+/**
+ * What the panels show, and what their buttons do.
+ * @typedef {object} Panel
+ * @property {GameState} state
+ * @property {Scene | undefined} scene the one on the stage
+ * @property {boolean} isSettled whether the film has ended
+ * @property {string} remark
+ * @property {string} note a sentence from the widget's owner
+ * @property {(request: GameRequest) => void} request
+ * @property {() => void} openMap
+ * @property {() => void} skip ends the film
+ */
+
+/** @param {GameState} state */
+export function isRematch({ phase }) {
+  return phase === "turning point" || phase === "rematch over";
+}
+
+/** @param {GameLevel} level */
+function rematchName({ rule }) {
+  return rule ? "with the rule" : "with Raft";
+}
+
+/**
+ * Describe the title, the score, the goal and the missing rule.
+ * @param {Panel} panel
+ */
+export function taskPart({ state, openMap }) {
+  const { level, line } = state;
+  const { number, title, par, rule } = level;
+  const mapButton = markup`<button class="rl-button" click=${openMap}>${signPart("map")}Levels</button>`;
+  const ruleWords = rule && `${isRematch(state) ? "Rule is on" : "Missing rule"}: ${rule.name} (${rule.section})`;
+  return markup`
+    <div class="rl-game-top">
+      ${number !== null && mapButton}
+      <h3>${number !== null && markup`<span>Level ${number}</span>`} ${title}</h3>
+      <p class="rl-game-score">
+        <b>${counted(line.length, "move")}</b>
+        ${par !== null && markup`<span title="Par is the fewest moves that win.">par ${par}</span>`}
+      </p>
+    </div>
+    <div class="rl-game-task">
+      <p class="rl-game-goal">${isRematch(state) ? `Your moves again, ${rematchName(level)}.` : level.goal}</p>
+      <p class="rl-game-flaw">
+        ${isRematch(state) ? level.remedy : level.flaw} ${
+    ruleWords && markup`<span class="rl-game-rule">${ruleWords}</span>`
+  }
+      </p>
+    </div>`;
+}
+
+/**
+ * Describe what has happened.
+ * @param {Panel} panel
+ */
+export function captionPart({ state, scene, isSettled, remark, note }) {
+  const { phase, headline, text, obstacle, hint, line } = state;
+  const isPlaying = phase === "playing";
+  if (!isSettled) {
+    return markup`<p class="rl-headline">${scene?.words ?? (isRematch(state) ? "" : `${line.at(-1)?.text} …`)}</p>`;
+  }
+  const deadEnd = isPlaying && obstacle && `Dead end: ${obstacle} Undo, or start again.`;
+  return markup`
+    <p class="rl-headline">${headline}</p>
+    <p class="rl-game-text">${text}</p>
+    <p class="rl-game-result">${phase === "won" && resultWords(state)}</p>
+    <p class="rl-game-remark">${remark || deadEnd}</p>
+    <p class="rl-game-note">${note}</p>
+    <p class="rl-game-hint">${isPlaying && hint && `Hint: ${hint}`}</p>`;
+}
+
+/** @param {GameState} state */
+function resultWords({ line, level: { par } }) {
+  const moves = counted(line.length, "move");
+  if (par === null) return `You won in ${moves}.`;
+  return line.length <= par
+    ? `★ You won in ${moves}. That is par: nobody can do it in fewer.`
+    : `You needed ${moves}. It can be done in ${par}.`;
+}
+
+/**
+ * Describe the buttons beside the caption.
+ * @param {Panel} panel
+ */
+export function buttonsPart(panel) {
+  const { state, isSettled, request, openMap, skip } = panel;
+  const { level, levels, line, phase, obstacle, advice } = state;
+  /** @type {(words: string, act: GameRequest | (() => void), look?: {isMain?: boolean, isOff?: boolean}) => Content[]} */
+  const button = (words, act, { isMain = false, isOff = false } = {}) => {
+    const click = typeof act === "function" ? act : () => request(act);
+    return markup`
+      <button key=${words} class=${["rl-button", isMain && "rl-primary"]} aria-disabled=${isOff} click=${click}>
+        ${words === "Undo" && signPart("undo")}${words}
+      </button>`;
+  };
+  const isOurs = level.number !== null;
+  const next = levels[levels.findIndex(({ number }) => number === level.number) + 1];
+  const onwards = (/** @type {boolean} */ isMain) => {
+    return next
+      ? button("Next level", { do: "open", level: next.number }, { isMain })
+      : button("All levels", openMap, { isMain });
+  };
+  const again = button("Start again", { do: "start again" }, { isOff: line.length === 0 });
+  if (isRematch(state) && !isSettled) return [button("Skip", skip)];
+  if (phase === "turning point") return [button("Go on", { do: "finish rematch" }, { isMain: true }), onwards(false)];
+  if (phase === "rematch over") return [onwards(true), button("Watch again", { do: "rematch" }), again];
+  if (phase === "ending") return [button("All levels", openMap, { isMain: true }), again];
+  if (phase === "won" && isSettled && isOurs) {
+    return [button(`Now ${rematchName(level)}`, { do: "rematch" }, { isMain: true }), onwards(false), again];
+  }
+  const mustUndo = isSettled && Boolean(obstacle || advice?.undo);
+  return [
+    button("Undo", { do: "undo" }, { isMain: mustUndo, isOff: line.length === 0 }),
+    again,
+    isOurs && button("Hint", { do: "hint" }),
+    isOurs && level.par === null && button("Give up", { do: "give up" }),
+  ];
+}
+
+/**
+ * Describe the places at which the last move can pause.
+ * @param {Panel} panel
+ */
+export function pausesPart({ state, request }) {
+  const { level, phase, pauses: { left, stops, chosen }, advice, moves, line } = state;
+  if (!level.pauses || phase !== "playing") return null;
+  const isAdvised = advice !== null && line.at(-1)?.text === advice.move;
+  const buttons = [...stops, null].map((hops) => {
+    const label = hops === null ? "Let all messages arrive" : `Pause after ${counted(hops, "hop")}`;
+    return markup`
+      <button key=${String(hops)} class="rl-button" aria-label=${label} title=${label} aria-pressed=${
+      String(hops === chosen)
+    }
+        data-hops=${String(hops)} data-pointed=${isAdvised && hops !== null && hops === advice.pause}
+        click=${() => request({ do: "pause", hops })}>${hops ?? "end"}</button>`;
+  });
+  const canGoOn = moves.some(({ kind, refusal }) => kind === "go on" && !refusal);
+  const goOn = markup`<button class="rl-button" data-move="go on" click=${() =>
+    request({ do: "move", move: "go on" })}>Go on</button>`;
+  const words = stops.length ? "Pause this move after hop" : `${counted(left, "pause")} left`;
+  return markup`
+    <div class="rl-game-pauses" role="group" aria-label="Pauses">
+      <span>${iconPart("pause")}${words}</span><div>${stops.length > 0 && buttons}</div>${canGoOn && goOn}
+    </div>`;
+}
+
+/**
+ * Describe the player's moves. In a rematch, the present one is marked, and impossible ones are struck out.
+ * @param {Panel} panel
+ */
+export function linePart({ state, scene, isSettled }) {
+  const present = isRematch(state) && (!isSettled || state.phase === "turning point") ? scene?.move : undefined;
+  const items = state.line.map(({ text, refusal }, number) => {
+    const isStruck = refusal !== "" && number <= (present ?? Infinity);
+    return markup`
+      <li aria-current=${number === present && "step"} data-ahead=${number > (present ?? Infinity)} title=${
+      isStruck && refusal
+    }>
+        ${isStruck ? markup`<s>${text}</s> not possible` : text}
+      </li>`;
+  });
+  return markup`<ol class="rl-game-line" aria-label="Your moves">${items}</ol>`;
+}

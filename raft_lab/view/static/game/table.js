@@ -1,0 +1,380 @@
+/** The picture in which the player makes moves: the lab's stage, with the game's handles lying over it. */
+
+import { placedPart } from "../art/pen.js";
+import { facePart } from "../art/people.js";
+import { fill, make, markup, uniqueId } from "../common/dom.js";
+import { consume, horizontalDirection, verticalDirection } from "../common/keyboard.js";
+import { wrappingAt } from "../common/numbers.js";
+import { roleWords } from "../run/cluster.js";
+import { centreOf, contains, distance, grown, pathThrough } from "../stage/geometry.js";
+import { Stage } from "../stage/stage.js";
+import { followDrag, serversLeftOf } from "./dragging.js";
+import { choiceWords, handlesOf, sidesOf } from "./handles.js";
+import { logPart, spokenLog } from "./logs.js";
+import { arrowPart, boxStyle, choiceStyle, seamsPart, tipPart } from "./marks.js";
+import { Planner, showsLogs } from "./plan.js";
+import { Projector } from "./projector.js";
+import { signPart } from "./signs.js";
+import { noteMove, tipFor } from "./tips.js";
+
+/** A shorter drag across the floor tears nothing. */
+const SHORTEST_TEAR = 50;
+/** How far beside a card a customer can be dropped. */
+const DROP_MARGIN = 24;
+
+/**
+ * What the table needs from the game around it.
+ * @typedef {object} Host
+ * @property {GameState} state
+ * @property {import("./memory.js").Memory} memory
+ * @property {(request: GameRequest) => void} request
+ * @property {(words: string) => void} say shows a remark below the picture
+ * @property {() => void} repaint
+ */
+
+export class Table {
+  #overlay = make("div", {
+    class: "rl-game-overlay",
+    role: "group",
+    "aria-label": "The shop: customers, servers and tools",
+  });
+  #clipId = uniqueId("rl-game-floor");
+  /** @type {Handle[]} */
+  #handles = [];
+  /** @type {Tip | undefined} */
+  #tip;
+  /** The key of the customer who is about to be sent, or of the button whose moves are on offer. */
+  #chosen = "";
+  /**
+   * The drag in progress: of a customer, or across the floor.
+   * @type {{path: Point[], customer?: Handle} | undefined}
+   */
+  #drag;
+  /**
+   * The tear that the pointer or the focus is about to make.
+   * @type {GameMove | undefined}
+   */
+  #previewed;
+
+  /** @param {Host} host */
+  constructor(host) {
+    this.host = host;
+    this.planner = new Planner(host.state.level);
+    this.stage = new Stage(() => {}, {
+      planOf: (situation) => this.planner.plan(situation),
+      onShown: () => this.paint(),
+    });
+    this.stage.element.inert = true; // the handles speak for it
+    this.projector = new Projector(this.stage, () => host.repaint());
+    this.element = make("div", { class: "rl-game-table" }, this.stage.element, this.#overlay);
+    this.#overlay.addEventListener("keydown", (event) => this.#onKey(event));
+  }
+
+  close() {
+    this.projector.stop();
+    this.stage.close();
+  }
+
+  /** Give the focus to the first handle. Return whether there is one. */
+  focus() {
+    const first = this.#overlay.querySelector("button");
+    first?.focus({ preventScroll: true });
+    return first !== null;
+  }
+
+  /** Forget a customer or a button that the player has chosen. */
+  letGo() {
+    this.#chosen = "";
+    this.#previewed = undefined;
+  }
+
+  // Painting
+
+  paint() {
+    const { arrangement } = this.stage;
+    const { scene, isPlaying } = this.projector;
+    if (!arrangement || !scene) return;
+    const { state, memory } = this.host;
+    const { layout, height } = arrangement;
+    const isOpen = state.phase === "playing";
+    const positionOf = (/** @type {string} */ id) => this.stage.positionOf(id);
+    const all = handlesOf({ state, arrangement, planner: this.planner, positionOf });
+    this.#handles = isOpen ? all : [];
+    this.#tip = isPlaying ? undefined : tipFor(state, this.#handles, memory);
+    const chosen = this.#handles.find(({ key }) => key === this.#chosen);
+    const hasLogs = showsLogs(state.level) && layout.kind !== "hall";
+    const { left, top, right, bottom } = layout.floor;
+    fill(this.#overlay)`
+      <div class="rl-game-floor" style=${boxStyle(layout.floor, arrangement)} hidden=${
+      layout.kind === "hall" && !isPlaying
+    }
+        data-tearable=${isOpen} pointerdown=${(event) => this.#pressFloor(event)} click=${(event) =>
+      this.#tapFloor(event)} />
+      <svg class="rl-art rl-game-marks" viewBox="0 0 ${layout.width} ${height}" aria-hidden="true">
+        <clipPath id=${this.#clipId}><rect x=${left} y=${top} width=${right - left} height=${
+      bottom - top
+    } rx="40" /></clipPath>
+        <g clip-path="url(#${this.#clipId})">${isOpen && seamsPart(state, layout, this.#previewedSides())}</g>
+        <g>${hasLogs && [...layout.seats].map(([id, seat]) => logPart(scene.frame.servers[id], seat))}</g>
+        <g>${this.#advicePart()}</g>
+      </svg>
+      <div class="rl-game-handles">${this.#handles.map((handle) => this.#handlePart(handle, arrangement, chosen))}</div>
+      <div>${chosen && chosen.kind !== "customer" && this.#choicePart(chosen, arrangement)}</div>
+      <div role="status">${this.#tip && !chosen && !this.#drag && tipPart(this.#tip, this.#handles, arrangement)}</div>
+      <svg class="rl-art rl-game-marks" viewBox="0 0 ${layout.width} ${height}" aria-hidden="true">${this.#dragPart()}</svg>
+      <ul class="rl-game-unseen">${
+      !isOpen && all.filter(({ isBare }) => isBare).map((one) => markup`<li>${this.#labelOf(one)}</li>`)
+    }</ul>`;
+  }
+
+  /**
+   * @param {Handle} handle
+   * @param {Arrangement} arrangement
+   * @param {Handle | undefined} chosen
+   */
+  #handlePart(handle, arrangement, chosen) {
+    const { key, kind, word, moves, isBare } = handle;
+    const customer = this.#drag?.customer ?? (chosen?.kind === "customer" ? chosen : undefined);
+    const send = kind === "server" ? customer?.moves.find(({ names }) => names[1] === key) : undefined;
+    const isChoice = kind !== "customer" && moves.length > 1;
+    const preview = (/** @type {boolean} */ isOn) => () => this.#preview(isOn && !isChoice ? moves[0] : undefined);
+    return markup`
+      <button key=${key} class=${["rl-game-handle", isBare && "rl-bare"]} style=${boxStyle(handle.box, arrangement)}
+        aria-label=${send ? `Send ${customer?.key} to ${this.#labelOf(handle)}` : this.#labelOf(handle)}
+        aria-pressed=${kind === "customer" && String(handle === chosen)} aria-expanded=${
+      isChoice && String(handle === chosen)
+    }
+        data-key=${key} data-kind=${kind} data-move=${kind !== "customer" && moves.length === 1 && moves[0].text}
+        data-customer=${kind === "customer" && key} data-place=${kind === "server" && key}
+        data-idle=${moves.length > 0 && moves.every(({ refusal }) => refusal)} data-inviting=${send?.refusal === ""}
+        data-pointed=${!customer && this.#isPointedAt(handle)} click=${(event) => this.#tap(handle, event)}
+        pointerdown=${(event) => kind === "customer" && this.#pressCustomer(handle, event)}
+        pointerenter=${(event) => event.pointerType === "mouse" && preview(true)()} pointerleave=${preview(false)}>
+        ${!isBare && kind !== "late" && signPart(kind)}${word}
+      </button>`;
+  }
+
+  /** @param {Handle} handle */
+  #labelOf({ key, kind, label }) {
+    if (kind !== "server") return label;
+    const { level, scene: { frame, remarks } } = this.host.state;
+    const server = frame.servers[key];
+    const cutOff = level.servers.filter((other) => frame.cuts[`${key}>${other}`]);
+    return [
+      `${key}, ${roleWords(frame, key)}${server.term ? ` in term ${server.term}` : ""}.`,
+      `Records: ${spokenLog(server, showsLogs(level))}.`,
+      remarks?.[key].includes("disk") && "Not all of them are on its disk.",
+      cutOff.length > 0 && `It cannot reach ${cutOff.join(" or ")}.`,
+    ].filter(Boolean).join(" ");
+  }
+
+  /** Return the advised move, unless the player must undo or pause first. */
+  #advisedMove() {
+    const { advice, moves, line } = this.host.state;
+    const isMade = advice?.pause !== null && line.at(-1)?.text === advice?.move &&
+      this.host.state.pauses.stops.length > 0;
+    return advice && !advice.undo && !isMade ? moves.find(({ text }) => text === advice.move) : undefined;
+  }
+
+  /** @param {Handle} handle */
+  #isPointedAt({ key, moves }) {
+    const advised = this.#advisedMove();
+    if (advised?.kind === "tear") {
+      return moves.includes(advised) && (key === "cable" || key === `tear ${advised.names[0]}`);
+    }
+    return advised ? moves.includes(advised) : this.#tip?.at === key;
+  }
+
+  #advicePart() {
+    const advised = this.#advisedMove();
+    if (advised?.kind !== "send") return null;
+    const [from, to] = advised.names.map((name) => this.#handles.find(({ key }) => key === name));
+    return from && to && arrowPart(from.box, to.box);
+  }
+
+  /**
+   * Describe the moves of a button that has several.
+   * @param {Handle} handle
+   * @param {Arrangement} arrangement
+   */
+  #choicePart({ key, label, moves, box }, arrangement) {
+    const id = key.slice(key.lastIndexOf(" ") + 1);
+    const buttons = moves.map((move) => {
+      return markup`
+        <button class="rl-button" data-move=${move.text} data-pointed=${move === this.#advisedMove()}
+          click=${() => this.#make(move)} pointerenter=${() => this.#preview(move)} focus=${() => this.#preview(move)}>
+          ${choiceWords(this.host.state.level, move, id)}
+        </button>`;
+    });
+    const style = choiceStyle(box, moves.length, arrangement);
+    return markup`<div class="rl-game-choice" role="group" aria-label=${label} style=${style}>${buttons}</div>`;
+  }
+
+  #dragPart() {
+    if (!this.#drag) return null;
+    const { path, customer } = this.#drag;
+    if (!customer) return markup`<path class="rl-game-stroke" d=${pathThrough(path)} />`;
+    const end = path[path.length - 1];
+    return markup`
+      <path class="rl-game-trail" d=${pathThrough([centreOf(customer.box), end])} />
+      ${placedPart({ x: end.x, y: end.y - 14, scale: 0.9 }, facePart(customer.key, "happy"))}`;
+  }
+
+  /** @param {GameMove | undefined} move */
+  #preview(move) {
+    const tear = move?.kind === "tear" && !move.refusal ? move : undefined;
+    if (tear === this.#previewed) return;
+    this.#previewed = tear;
+    this.paint();
+  }
+
+  #previewedSides() {
+    const tear = this.#previewed;
+    return tear && sidesOf(this.host.state.level, tear, tear.names[0]);
+  }
+
+  // Taps and keys
+
+  /** @param {GameMove} move */
+  #make(move) {
+    const opener = this.#overlay.querySelector(".rl-game-choice:focus-within") ? this.#chosen : "";
+    this.letGo();
+    if (!move.refusal) noteMove(this.host.memory, this.#tip, move);
+    this.projector.finish();
+    this.host.request({ do: "move", move: move.text }); // if it is not possible, the answer says why
+    if (opener) this.#focusOn(opener);
+    this.paint();
+  }
+
+  /**
+   * @param {Handle} handle
+   * @param {MouseEvent} event
+   */
+  #tap(handle, event) {
+    const { key, kind, moves } = handle;
+    const isByKeyboard = event.detail === 0;
+    if (kind === "server") return this.#tapServer(handle);
+    if (kind !== "customer" && moves.length === 1) return this.#make(moves[0]);
+    this.projector.finish();
+    const possible = moves.filter(({ refusal }) => !refusal);
+    const hasOneReason = kind === "customer" && moves.every(({ refusal }) => refusal && refusal === moves[0].refusal);
+    if (hasOneReason) return this.#make(moves[0]);
+    this.#chosen = this.#chosen === key ? "" : key;
+    this.host.say(this.#chosen && kind === "customer" ? `Now choose a server for ${key}.` : "");
+    if (!this.#chosen || !isByKeyboard) return;
+    if (kind === "customer") this.#focusOn((possible[0] ?? moves[0]).names[1]);
+    /** @type {HTMLElement} */ else (this.#overlay.querySelector(".rl-game-choice button")).focus();
+  }
+
+  /**
+   * Send the chosen customer to a server. If there is none, describe the server.
+   * @param {Handle} server
+   */
+  #tapServer(server) {
+    const customer = this.#handles.find(({ key, kind }) => key === this.#chosen && kind === "customer");
+    const move = customer?.moves.find(({ names }) => names[1] === server.key);
+    if (move) return this.#make(move);
+    this.letGo();
+    this.host.say(this.#labelOf(server));
+  }
+
+  /**
+   * While a film plays, pause it if that is allowed, and otherwise skip it. At other times, a tap on the tear joins it.
+   * @param {MouseEvent} event
+   */
+  #tapFloor(event) {
+    const { phase, pauses, moves } = this.host.state;
+    const { isPlaying, hops } = this.projector;
+    if (isPlaying && phase !== "turning point" && phase !== "rematch over" && pauses.stops.includes(hops)) {
+      this.projector.stop();
+      return this.host.request({ do: "pause", hops });
+    }
+    if (isPlaying) return this.projector.finish();
+    const join = moves.find(({ kind }) => kind === "join");
+    const isOnTear = this.stage.arrangement?.layout.tear?.isNear(this.#pointOf(event), 22);
+    if (phase === "playing" && join && isOnTear && !this.#chosen) return this.#make(join);
+    this.letGo();
+    this.host.say("");
+  }
+
+  /** @param {KeyboardEvent} event */
+  #onKey(event) {
+    const direction = horizontalDirection(event) || verticalDirection(event);
+    if (event.key === "Escape" && this.#chosen) {
+      consume(event);
+      this.#focusOn(this.#chosen);
+      this.letGo();
+      this.host.say("");
+    } else if (direction) {
+      consume(event);
+      const target = /** @type {HTMLButtonElement} */ (event.target);
+      const isSending = target.matches("[data-place]") && this.#chosen !== "";
+      const stops = [...target.parentElement?.querySelectorAll(isSending ? "button[data-place]" : "button") ?? []];
+      /** @type {HTMLElement | undefined} */ (wrappingAt(stops, stops.indexOf(target) + direction))?.focus();
+    }
+  }
+
+  /** @param {string} key */
+  #focusOn(key) {
+    /** @type {HTMLElement | null} */ (this.#overlay.querySelector(`[data-key="${CSS.escape(key)}"]`))?.focus();
+  }
+
+  // Drags
+
+  /** @param {MouseEvent} event */
+  #pointOf({ clientX, clientY }) {
+    const { left, top, width } = this.#overlay.getBoundingClientRect();
+    const scale = (this.stage.arrangement?.layout.width ?? width) / width;
+    return { x: (clientX - left) * scale, y: (clientY - top) * scale };
+  }
+
+  /**
+   * @param {PointerEvent} press
+   * @param {Handle | undefined} customer
+   * @param {(path: Point[]) => GameMove | undefined} moveOf returns the move that a path makes
+   * @param {string} advice what to say if it makes none
+   */
+  #follow(press, customer, moveOf, advice) {
+    followDrag(press, {
+      pointOf: (event) => this.#pointOf(event),
+      onMove: (path) => {
+        this.#drag = { path, customer };
+        this.#previewed = customer ? undefined : moveOf(path);
+        this.paint();
+      },
+      onEnd: (path) => {
+        this.#drag = undefined;
+        const move = path && moveOf(path);
+        if (move) return this.#make(move);
+        this.letGo();
+        this.host.say(path ? advice : "");
+      },
+    });
+  }
+
+  /**
+   * @param {Handle} customer
+   * @param {PointerEvent} press
+   */
+  #pressCustomer(customer, press) {
+    this.#follow(press, customer, (path) => {
+      const isUnder = (/** @type {Handle} */ { kind, box }) =>
+        kind === "server" && contains(grown(box, DROP_MARGIN), path[path.length - 1]);
+      const server = this.#handles.find(isUnder);
+      return customer.moves.find(({ names }) => names[1] === server?.key);
+    }, `Drop ${customer.key} on a server.`);
+  }
+
+  /** @param {PointerEvent} press */
+  #pressFloor(press) {
+    const { state } = this.host;
+    const seats = this.stage.arrangement?.layout.seats;
+    if (state.phase !== "playing" || !seats) return;
+    this.#follow(press, undefined, (path) => {
+      const side = serversLeftOf(path, seats);
+      if (distance(path[0], path[path.length - 1]) < SHORTEST_TEAR || side.length === 0) return undefined;
+      const tears = state.moves.filter(({ kind }) => kind === "tear");
+      return tears.find((tear) => sidesOf(state.level, tear, side[0])[0].join() === side.toSorted().join());
+    }, "To tear the floor, drag a line between the servers.");
+  }
+}

@@ -1,0 +1,86 @@
+/** The types of the game. Fields in snake_case are named in view/game/. */
+
+/** All that the game shows. */
+interface GameState {
+  /** It grows with each answer. */
+  serial: number;
+  /** The levels on the map, in the order of play. It is empty for a level that is not one of ours. */
+  levels: LevelOnMap[];
+  /** Whether the player has not asked for a certain level, so that the map can come first. */
+  may_open_map: boolean;
+  level: GameLevel;
+  phase: "playing" | "won" | "turning point" | "rematch over" | "ending";
+  headline: string;
+  text: string;
+  /** The present picture. */
+  scene: Scene;
+  /** The scenes that lead to it, with itself as the last. It is empty if the request has not changed the picture. */
+  film: Scene[];
+  /** The player's moves. After a rematch, `refusal` says why one was not possible. */
+  line: { text: string; refusal: string }[];
+  moves: GameMove[];
+  /** How many pauses are left, after which hops the last move can pause, and after which it does. */
+  pauses: { left: number; stops: number[]; chosen: number | null };
+  /** Why the level cannot be won any more, or "". */
+  obstacle: string;
+  hint: string;
+  /** The move that the hint is about, and how many moves to undo first. */
+  advice: { undo: number; move: string; pause: number | null } | null;
+  /** Why the request was refused, or "". */
+  refusal: string;
+}
+
+type LevelOnMap = { number: number; title: string; par: number | null; is_for_visitors: boolean; remedy: string };
+
+/** See `Level`, `Words` and `Board` in raft_lab/game. */
+interface GameLevel {
+  /** It is null for a level that is not one of ours. */
+  number: number | null;
+  title: string;
+  flaw: string;
+  moral: string;
+  remedy: string;
+  goal: string;
+  rule: { name: string; section: string } | null;
+  par: number | null;
+  is_for_visitors: boolean;
+  servers: string[];
+  customers: string[];
+  tools: string[];
+  pauses: number;
+}
+
+/** `names` are the servers and the customer in its text. `refusal` says why it is not possible now, or is "". */
+type GameMove = { text: string; kind: string; names: string[]; refusal: string };
+
+/** The picture after one hop. */
+interface Scene extends Omit<Moment, "before"> {
+  /** What became of the messages of the scene before. */
+  arrivals: Deed[];
+  /** In a rematch, the number of its move, from 0, and the words to show meanwhile. */
+  move?: number;
+  words?: string;
+}
+
+type GameRequest =
+  | { do: "move"; move: string }
+  | { do: "pause"; hops: number | null }
+  | { do: "open"; level: number }
+  | { do: "undo" | "start again" | "hint" | "rematch" | "finish rematch" | "give up" | "back" };
+
+/** A button in the picture. If it has several moves, the player chooses one. */
+interface Handle {
+  key: string;
+  kind: string;
+  /** The word on it, or "". */
+  word: string;
+  /** What screen readers call it. */
+  label: string;
+  box: Box;
+  moves: GameMove[];
+  /** Whether the stage already draws something there, so that the button itself is invisible. */
+  isBare?: boolean;
+}
+
+/** A sentence or two that explain a control or a mark, and the key of the handle to point at. */
+type Tip = { name: string; text: string; at: string };

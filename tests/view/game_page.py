@@ -1,0 +1,117 @@
+"""A page with one game, whose requests a real session answers, without Jupyter."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from raft_lab.game import Level
+from raft_lab.view import assets
+from raft_lab.view.game.session import GameSession
+from view.lab_page import DARK, LIGHT
+
+_ADDRESS = "http://localhost/game"  # only a page with an address has a storage. No request leaves the browser
+_PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+<style>{style}</style><body style="margin: 0"><div id="game"></div><script>
+async function start(code, shown) {{
+  const listeners = [];
+  window.waiting = 0;
+  window.model = {{
+    get: (name) => ({{ shown }})[name],
+    on: (_, listener) => listeners.push(listener),
+    off() {{}},
+    async send(request) {{
+      waiting += 1;
+      shown = JSON.parse(await answer(request));
+      for (const listener of listeners) listener();
+      waiting -= 1;
+    }},
+  }};
+  const module = await import(URL.createObjectURL(new Blob([code], {{ type: "text/javascript" }})));
+  module.default.render({{ model, el: document.getElementById("game") }});
+}}
+</script>"""
+
+
+class GamePage:
+    """A page on which tests play like a person."""
+
+    def __init__(self, page: Any, *, is_dark: bool = False, has_touch: bool = False) -> None:
+        self.page = page
+        self.has_touch = has_touch
+        self.troubles: list[str] = []
+        self.session = GameSession()
+        html = _PAGE.format(style=assets.styles("game") + (DARK if is_dark else LIGHT))
+        page.on("pageerror", lambda error: self.troubles.append(str(error)))
+        page.route(_ADDRESS, lambda route: route.fulfill(content_type="text/html", body=html))
+        page.expose_function("answer", lambda request: json.dumps(self.session.answer(request)))
+
+    def open(self, level: int | Level | None = None, line: str = "") -> None:
+        """Load the page with a new session, as after a restart of the kernel."""
+        self.session = GameSession(level, line)
+        self.page.goto(_ADDRESS)
+        arguments = [assets.bundle("game/game.js"), json.dumps(self.session.state())]
+        self.page.evaluate("([code, shown]) => start(code, JSON.parse(shown))", arguments)
+
+    def settle(self) -> None:
+        """Wait until all requests are answered, and the film has ended."""
+        self.page.wait_for_function("waiting === 0 && !document.querySelector('[data-phase=moving]')")
+
+    def tap(self, selector: str) -> None:
+        """Tap or click an element, and wait for the result."""
+        element = self.page.locator(selector)
+        if self.has_touch:
+            element.tap()
+        else:
+            element.click()
+        self.settle()
+
+    def press(self, name: str) -> None:
+        """Press the button with these words on it."""
+        self.tap(f"button:visible:text-is('{name}')")
+
+    def make(self, line: str) -> None:
+        """Make moves with the handles in the picture."""
+        for choice in self.session.play.referee.notation.line(line):
+            text = str(choice.move)
+            first, *_, last = text.split()[:3] * 2
+            if choice.move.kind == "send":
+                self.tap(f"[data-customer={first}]")
+                self.tap(f"[data-place={last}]")
+            else:
+                if self.page.locator(f"[data-move='{text}']").count() == 0:  # its button offers a choice
+                    server = first if choice.move.kind == "dismiss" else text.split()[1]
+                    self.tap(f"[data-key='{choice.move.kind} {server}']")
+                self.tap(f"[data-move='{text}']")
+            if choice.pause is not None:
+                self.tap(f"[data-hops='{choice.pause}']")
+
+    def centre(self, selector: str) -> tuple[float, float]:
+        """Return the middle of an element in the window."""
+        box = self.page.locator(selector).bounding_box()
+        return box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
+
+    def drag(self, start: tuple[float, float], end: tuple[float, float]) -> None:
+        """Drag with the mouse or with a finger."""
+        if self.has_touch:
+            self._swipe(start, end)
+        else:
+            self.page.mouse.move(*start)
+            self.page.mouse.down()
+            self.page.mouse.move(*end, steps=5)
+            self.page.mouse.up()
+        self.settle()
+
+    def _swipe(self, start: tuple[float, float], end: tuple[float, float]) -> None:
+        tools = self.page.context.new_cdp_session(self.page)
+        for tenth in range(11):
+            x, y = (one + (other - one) * tenth / 10 for one, other in zip(start, end, strict=True))
+            kind = "touchMove" if tenth else "touchStart"
+            tools.send("Input.dispatchTouchEvent", {"type": kind, "touchPoints": [{"x": x, "y": y}]})
+        tools.send("Input.dispatchTouchEvent", {"type": "touchEnd", "touchPoints": []})
+        tools.detach()
+
+    @property
+    def caption(self) -> str:
+        """The words below the picture."""
+        return str(self.page.locator(".rl-game-caption").inner_text())
