@@ -262,8 +262,8 @@ export class Table {
     this.#chosen = this.#chosen === key ? "" : key;
     this.host.say(this.#chosen && kind === "customer" ? `Now choose a server for ${key}.` : "");
     if (!this.#chosen || !isByKeyboard) return;
-    if (kind === "customer") this.#focusOn((possible[0] ?? moves[0]).names[1]);
-    /** @type {HTMLElement} */ else (this.#overlay.querySelector(".rl-game-choice button")).focus();
+    if (kind === "customer") return this.#focusOn((possible[0] ?? moves[0]).names[1]);
+    /** @type {HTMLElement} */ (this.#overlay.querySelector(".rl-game-choice button")).focus();
   }
 
   /**
