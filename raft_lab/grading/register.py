@@ -11,6 +11,7 @@ from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
+from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.catalog import modules
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.programs.level_mixes import LEVELS
@@ -69,6 +70,11 @@ class Course:
         """The names of the lessons that can be assigned: ours that have tasks, and then the instructor's."""
         ours = [task.lesson for task in self.tasks.values() if task.is_ours]
         return list(dict.fromkeys([*ours, *self.handouts]))
+
+    @property
+    def questions(self) -> set[str]:
+        """The names of the multiple-choice questions."""
+        return {name for name, task in self.tasks.items() if isinstance(task.exercise, Choice)}
 
     def tasks_of(self, lesson: str) -> list[Task]:
         """Return the tasks of the lesson with this name."""

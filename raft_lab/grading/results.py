@@ -16,7 +16,6 @@ from typing import Any, NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable, read_whole, write_whole
 from raft_lab.base.values import Value
-from raft_lab.course.exercises.choice import Choice
 from raft_lab.grading.register import OURS, Course
 from raft_lab.grading.tables import as_csv
 
@@ -175,7 +174,7 @@ class Result(Value):
         Args:
             course: the course that has the exercises.
         """
-        questions = {name for name, task in course.tasks.items() if isinstance(task.exercise, Choice)}
+        questions = course.questions
         tests = [
             {
                 "name": f"{course.title_of(mark.exercise)} ({mark.exercise})",
@@ -260,14 +259,14 @@ class Results(Value):
         return as_csv(rows)
 
     def to_check(self) -> list[str]:
-        """Return a line that names the answers whose notebooks show a better result, or nothing."""
-        answers = []
+        """Return lines that name the answers whose notebooks show a better result, and unclear answers to questions."""
+        answers: dict[str, list[str]] = defaultdict(list)
         for mistake, students in self.mistakes(to_check=True).items():
             if mistake.exercise != UNREAD:
-                answers += [f"{student} ({mistake.exercise})" for student in students]
-        if not answers:
-            return []
-        return [f"Look at these answers, because the notebook shows a better result: {', '.join(answers)}."]
+                is_question = mistake.exercise in self.course.questions
+                reason = "it is unclear what they choose" if is_question else "the notebook shows a better result"
+                answers[reason] += [f"{student} ({mistake.exercise})" for student in students]
+        return [f"Look at these answers, because {reason}: {', '.join(names)}." for reason, names in answers.items()]
 
     def mistakes(self, to_check: bool = False) -> dict[Mistake, list[str]]:
         """Return the students who made each mistake.

@@ -8,6 +8,7 @@ from raft_lab.grading.forms import Cell
 from raft_lab.grading.marking import grade_answer
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import Course
+from raft_lab.grading.results import Result, Results
 from raft_lab.grading.submission import Submission
 
 CHOICE = Choice(("none", "one", "two"), points=2)
@@ -46,6 +47,11 @@ def test_files_with_different_answers_earn_nothing_unless_the_latest_counts():
     files = file('answer = "A"', handed_in="2026-10-01"), file('answer = "B"', handed_in="2026-10-02")
     assert (mark_for(*files).points, mark_for(*files).needs_a_look()) == (0, True)
     assert mark_for(*files, latest=True).points == 2
+
+
+def test_the_summary_says_why_an_answer_needs_a_look():
+    results = Results((Result("ada", "key", (mark_for(file("answer = B")),)),), COURSE)
+    assert results.to_check() == ["Look at these answers, because it is unclear what they choose: ada (four)."]
 
 
 def test_the_notebooks_check_says_whether_the_grader_can_read_an_answer():

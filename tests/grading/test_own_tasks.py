@@ -9,6 +9,7 @@ import pickle
 import shlex
 import shutil
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import nbformat
@@ -19,6 +20,7 @@ from grading.own_tasks import EXAMPLE, LESSONS, blocks, filled_in, hand_in, kern
 from grading.test_nbgrader import GENERATE, nbgrader, run
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
+from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.grading import grade, grader, known_names
 from raft_lab.grading.assign import assign
@@ -29,6 +31,7 @@ from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.own.loading import course_of
 from raft_lab.grading.register import GRADED, OURS, POINTS
 from raft_lab.grading.results import Result
+from raft_lab.grading.shown import shows_a_result
 from raft_lab.grading.submission import Submission
 
 pytestmark = [
@@ -157,7 +160,9 @@ def test_what_students_get_does_not_depend_on_the_right_answers(term, tmp_path):
     other = EXAMPLE.replace('right="One"', 'right="Two"').replace(
         'right=["Its term", "Its vote"]', 'right=["Who leads"]'
     )
-    other = other.replace("longest_first", "in_order").replace("cluster.run(50)", "cluster.run(70)")
+    other = other.replace("longest_first", "in_order").replace(
+        '"S3")\n    cluster.run(100)', '"S3")\n    cluster.run(120)'
+    )
     assert course_of(write_example(tmp_path, other)).handouts == course_of(term / "my_tasks.py").handouts
 
 
@@ -208,6 +213,17 @@ def test_a_task_that_was_made_with_nbgrader_alone_is_named(tmp_path):
     hand_in(tmp_path / "ada" / "a.ipynb", {"cells": [{"cell_type": "markdown", "metadata": metadata, "source": "…"}]})
     [result] = grade(tmp_path, exercises=["tally"], progress=False).results
     assert result.remarks == ("Not graded, because the grader does not know these tasks: essay.",)
+
+
+def test_a_tick_for_one_task_says_nothing_about_another_with_the_same_praise(term):
+    course = course_of(term / "my_tasks.py")
+    twin = replace(course.tasks["majority"], name="twin", cell="own-twin-answer")
+    course = replace(course, tasks={**course.tasks, "twin": twin})
+    cell = Cell(("own-majority-answer",), "", "✓ It finds the last entry on a majority.", (Record("majority", "1"),))
+    assert [shows_a_result(task, Notebook(HOMEWORK, (cell,)), course) for task in (course.tasks["majority"], twin)] == [
+        True,
+        False,
+    ]
 
 
 def test_changed_tasks_are_graded_again_and_unchanged_ones_are_not(term, tmp_path, monkeypatch):

@@ -55,7 +55,10 @@ def _has_line(node: ast.stmt, line: int) -> bool:
 
 
 def _needed_by(variables: Collection[str], statements: Sequence[ast.stmt]) -> list[ast.stmt]:
-    """Return the statements on which these variables depend, in order."""
+    """Return the statements on which these variables depend, in order.
+
+    A statement that only calls methods of raft_lab's objects is left out, because it may try a solution.
+    """
     slicer = Slicer(ours=())
     slicer.add(0, statements)
     all_of_them = ast.Tuple([ast.Name(name, ast.Load()) for name in variables], ast.Load())

@@ -12,7 +12,8 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.course.exercises.checking import without_records
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.exercise import Exercise
-from raft_lab.course.exercises.puzzle import RunExercise
+from raft_lab.course.exercises.puzzle import Puzzle, RunExercise
+from raft_lab.course.homework import Declaration
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.answer_cells import solved
 from raft_lab.grading.drafts import handed_out
@@ -39,6 +40,7 @@ def try_out(own: OwnCourse, lessons: Collection[str], seed: int, say: Callable[[
     checked = [task for task in tasks if not isinstance(task.exercise, Choice)]
     for task in checked:
         with blaming(own.path, own.declarations[task.name].line, f"{task.name}: "), without_records():
+            _refuse_another_start(task, own.declarations[task.name])
             _try_as_in_a_notebook(task, course, seed)
             _try_wrong_answers(task, course, own.declarations[task.name].wrong)
             _refuse_leak(task, own)
@@ -60,6 +62,16 @@ def _in_a_line(task: Task) -> str:
     if isinstance(task.exercise, Exercise) and not task.is_ours:
         line += f", compared with Raft in {task.exercise.compares:,} small situations"
     return line
+
+
+def _refuse_another_start(task: Task, declaration: Declaration) -> None:
+    """Check that a puzzle begins for the students where it does in the instructor's file."""
+    if not (isinstance(task.exercise, RunExercise) and isinstance(declaration.check, Puzzle)):
+        return
+    if task.exercise.puzzle.begin().world != declaration.check.begin().world:
+        raise RaftLabError(
+            "the puzzle would begin elsewhere for the students. Make the whole cluster inside `begin`, without chance"
+        )
 
 
 def _try_as_in_a_notebook(task: Task, course: Course, seed: int) -> None:
@@ -85,13 +97,12 @@ def _try_wrong_answers(task: Task, course: Course, wrong: Sequence[str]) -> None
 
 
 def _answer_in(cell: str, task: Task, kind: str) -> Any:
-    """Run an answer's cell, between the import in its first line and the check in its last one."""
+    """Run an answer's cell, without the import of its check and the call in its last line."""
     file = f"<{kind} of {task.name}>"
     names = {"__name__": "__main__", task.called: task.exercise}
     linecache.cache[file] = (len(cell), None, cell.splitlines(keepends=True), file)  # for error messages
     try:
-        *statements, _ = ast.parse(cell, file).body
-        definitions = [node for node in statements if getattr(node, "module", "") != task.module]
+        *definitions, _ = ast.parse(cell.removeprefix(f"from {task.module} import {task.called}"), file).body
         exec(compile(ast.Module(definitions, []), file, "exec", dont_inherit=True), names)  # noqa: S102
         return names[task.defines]
     except SyntaxError as error:
