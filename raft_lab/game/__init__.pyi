@@ -1,5 +1,5 @@
 from .board import Board as Board
-from .level import Level as Level
+from .level import Level as Level, Words as Words
 from .levels import LEVELS as LEVELS
 from .moves import MoveRefused as MoveRefused
 from .play import Play as Play

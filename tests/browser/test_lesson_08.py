@@ -25,16 +25,9 @@ def test_a_student_breaks_a_rule_finds_the_step_and_hides_a_bug(page: Page, jupy
 
     expect(lesson.cell("l8-test").locator(".jp-OutputArea")).to_contain_text("40 seats sold, 0 problems")
 
-    lab = lesson.lab_in("l8-first-ask")
-    for move in ("Let S1 time out", "Let S2 time out", "Send Ben to S1", "Send Cleo to S2"):
-        lab.root.get_by_role("button", name=move, exact=True).click(timeout=60_000)
-    expect(lab.root).to_contain_text("SOLD TWICE", timeout=60_000)
     expect(lesson.cell("l8-first-lab")).to_contain_text("breaks Election Safety in 6 steps.")
     expect(lesson.cell("l8-first-lab")).to_contain_text("SOLD TWICE")
     expect(lesson.cell("l8-room-ravi")).to_contain_text("found nothing")
-
-    lesson.expect_wrong_guess("l8-room-ask", "A second term", "A crash")
-    expect(lesson.lab_in("l8-room-ask").root).to_contain_text("SOLD TWICE")
 
     search = lesson.cell("l8-deep-run")
     expect(search).to_contain_text("SOLD TWICE")
@@ -42,6 +35,7 @@ def test_a_student_breaks_a_rule_finds_the_step_and_hides_a_bug(page: Page, jupy
     expect(search).to_contain_text("by counting copies")
 
     expect(lesson.cell("l8-fuzz-run")).to_contain_text("Random run 152 sells a seat twice.")
+    expect(lesson.cell("l8-game-run").locator(".rl-game")).to_contain_text("The whole of Raft")
     lesson.expect_wrong_guess("l8-lacks-ask", "Yes, this is Leader Completeness", "No: an old leader")
 
     bugs = lesson.cell("l8-find-lab")

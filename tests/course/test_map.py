@@ -46,7 +46,7 @@ def test_it_has_every_lesson_and_every_graded_exercise():
 
 
 def test_every_lesson_can_be_finished():
-    assert [stop.number for stop in outline.stops() if not stop.items] == []
+    assert [stop.number for stop in outline.stops() if not (stop.items or stop.is_optional)] == []
 
 
 def test_every_exercise_and_puzzle_is_in_its_lesson():
@@ -90,6 +90,19 @@ class TestWhereToContinue:
         finish(*(stop.number for stop in outline.stops()))
         assert course_map().summary.headline == "You have finished the course."
         assert "continue here" not in course_map()._repr_html_()
+
+    def test_the_game_is_linked_but_is_never_the_place_to_continue(self, monkeypatch):
+        finish("00", "01", "02", but=["tally"])
+        monkeypatch.setenv("JPY_SESSION_NAME", "lessons/12-sell-seat-14-twice.ipynb")
+        assert "12-sell-seat-14-twice.ipynb" in links()
+        assert course_map().summary.current.stop.number == "03"
+
+
+def test_the_course_can_be_finished_in_a_folder_without_the_game(tmp_path):
+    numbers = [stop.number for stop in outline.stops() if not stop.is_optional]
+    with new_kernel(copy_lessons(tmp_path, *numbers)):
+        finish(*numbers)
+        assert course_map().summary.headline == "You have finished the course."
 
 
 def test_lessons_that_were_not_assigned_have_no_link_and_do_not_count(tmp_path):

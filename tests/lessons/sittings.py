@@ -6,12 +6,14 @@ import nbformat
 
 from lessons.cells import LESSONS, with_its_scenes
 from raft_lab.course.questions import question
+from raft_lab.game import LEVELS
 from raft_lab.grading.register import GRADED, called
 
 LAB = re.compile(r"\.lab\(|\b(?:Lab|BoxOffice|PutRoute|LogReading|Mailer|ElectorsLab|Demo)\(")
 WORDS_A_MINUTE = 180
 LAB_MINUTES = 1.5  # to step through a run
 PUZZLE_MINUTES = 3  # to build one
+LEVEL_MINUTES = 3  # to play a level of the game
 QUESTION_MINUTES = 0.5  # to think, beyond reading the question, its answers and one explanation
 LINE_MINUTES = 0.1  # to read a line of code, and look at its result
 POINT_MINUTES = 2.5
@@ -27,11 +29,19 @@ def minutes(cell):
         return total
     total += LINE_MINUTES * sum(bool(line.strip()) and "import " not in line for line in cell.source.splitlines())
     total += LAB_MINUTES * len(LAB.findall(source))
-    total += PUZZLE_MINUTES * len(re.findall(r"\.play\(|review\(", source))
+    total += PUZZLE_MINUTES * len(re.findall(r"(?<!raft_lab)\.play\(|review\(", source))
+    total += LEVEL_MINUTES * _levels_played(source)
     for asked in map(question, re.findall(r'(?:ask|question|review)\("(\d\d-[\w-]+)"', source)):
         words = [asked.text, *(option.text for option in asked.options), asked.options[0].because]
         total += QUESTION_MINUTES + _reading(" ".join(words))
     return total
+
+
+def _levels_played(source):
+    """Count the level that a cell opens. If it opens the whole game, count the levels for visitors."""
+    if "raft_lab.play()" in source:
+        return sum(level.is_for_visitors for level in LEVELS)
+    return source.count("raft_lab.play(")
 
 
 def _is_solved_in(cell, task):

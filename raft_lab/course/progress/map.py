@@ -48,7 +48,7 @@ def course_map() -> CourseMap:
     addresses = [places.address_of_lesson(stop.notebook) for stop in stops]
     # If no lesson is found, this notebook is a renamed copy, or a preview. Then no lesson is more absent than another.
     cards = [_card(stop, address, any(addresses)) for stop, address in zip(stops, addresses, strict=True)]
-    return CourseMap(cards, _summary(cards))
+    return CourseMap(cards, _summary([card for card in cards if not card.stop.is_optional]))
 
 
 def _card(stop: Stop, address: str, has_other_lessons: bool) -> Card:

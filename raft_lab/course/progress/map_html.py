@@ -80,6 +80,8 @@ class Summary(Value):
 
 def draw(cards: Sequence[Card], summary: Summary) -> str:
     """Return the map. It has four columns if there is room for them."""
+    extras = "".join(_extra(card) for card in cards if card.stop.is_optional and not card.is_absent)
+    cards = [card for card in cards if not card.stop.is_optional]
     # The path between two cards is dark once the first of them is finished. It has no piece at either end.
     wires = [_wire("transparent"), *(_wire(_WIRE if card.is_finished else _FAINT_WIRE) for card in cards[:-1])]
     wires.append(_wire("transparent"))
@@ -91,7 +93,7 @@ def draw(cards: Sequence[Card], summary: Summary) -> str:
     return (
         f'<div class="raft-lab-map" style="{look.FRAME}">'
         f'<div tabindex="0" style="display:flex;flex-wrap:wrap;{floor}">'
-        f"{''.join(places)}{_own_raft(*summary.handlers)}</div>"
+        f"{''.join(places)}{_own_raft(*summary.handlers)}{extras}</div>"
         f"{_band(summary)}</div>"
     )
 
@@ -143,6 +145,22 @@ def _foot(card: Card) -> str:
         '<div style="display:flex;flex-wrap:wrap;align-items:center;justify-content:space-between;gap:2px 4px;'
         f'padding:6px 9px 7px"><span style="display:flex;gap:2px">{signs}</span>'
         f'<span style="{look.QUIET};white-space:nowrap">{facts}</span></div>'
+    )
+
+
+def _extra(card: Card) -> str:
+    """Return an optional lesson. It is not on the path, so it gets a strip below the others."""
+    stop = card.stop
+    title = f'<b style="font-weight:800">{stop.number}</b> {escape(stop.title)}{"&nbsp;›" if card.address else ""}'
+    style = (
+        "display:flex;flex:1 1 100%;flex-wrap:wrap;align-items:baseline;gap:2px 14px;margin:14px 1.25% 0;"
+        f"padding:5px 9px;border:2px solid {look.LINE};border-radius:11px;{look.PAPER}"
+    )
+    return (
+        f'<div style="{style}"><span style="font-weight:600">'
+        f"{look.link(card.address, title, 'color:inherit;text-decoration:none')}</span>"
+        f'<span style="flex:1 1 200px">{escape(stop.question)}</span>'
+        f'<span style="{look.QUIET}">optional · {stop.minutes} min</span></div>'
     )
 
 

@@ -52,6 +52,7 @@ class Stop(Value):
         question: what it is about.
         minutes: about how long it takes.
         items: what can earn a tick in it.
+        is_optional: whether the course can be finished without it.
     """
 
     notebook: str
@@ -59,6 +60,7 @@ class Stop(Value):
     question: str
     minutes: int
     items: tuple[Item, ...]
+    is_optional: bool = False
 
     @property
     def number(self) -> str:
@@ -90,7 +92,8 @@ def stops() -> tuple[Stop, ...]:
     for notebook, table in _tables().items():
         graded = [_graded(task) for task in tasks if task.lesson == notebook]
         items = (*_listed(notebook, "goals"), *_listed(notebook, "puzzles"), *graded)
-        found.append(Stop(notebook, table["title"], table["question"], minutes[notebook], items))
+        is_optional = table.get("optional", False)
+        found.append(Stop(notebook, table["title"], table["question"], minutes[notebook], items, is_optional))
     return tuple(found)
 
 

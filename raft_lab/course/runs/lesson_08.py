@@ -1,9 +1,8 @@
-"""The runs that answer the questions of lesson 08. Those that break Raft are found by `explore`, as in the lesson."""
+"""The runs of lesson 08. Those that break Raft are found by `explore`, as in the lesson."""
 
 from raft_lab import Cluster, explore
 from raft_lab.sim import ActionRefused
 from raft_lab.sim.scenarios import Director
-from raft_lab.sim.shop.harms import TWO_TICKETS
 
 
 def play_until_broken(cluster: Cluster, invariant: str, **bounds: int) -> None:
@@ -13,12 +12,6 @@ def play_until_broken(cluster: Cluster, invariant: str, **bounds: int) -> None:
         raise ActionRefused(f"no run within these bounds breaks {invariant}")
     for action in found.actions:
         cluster.perform(action)
-
-
-def a_vote_is_forgotten(cluster: Cluster) -> None:
-    """S3 votes for S1, crashes, and votes for S2. Then each leader sells seat 14."""
-    play_until_broken(cluster, "Election Safety", term=1, crashes=1)
-    play_until_broken(cluster, TWO_TICKETS, term=1)
 
 
 def an_old_leader_falls_behind(cluster: Cluster) -> None:

@@ -1,8 +1,7 @@
 """The scenes of lesson 08, and the situations from which its searches start."""
 
-from functools import partial
-
-from raft_lab import Cluster, Server, Shop, without
+import raft_lab
+from raft_lab import Cluster, Server, Shop
 from raft_lab.course import question
 from raft_lab.course.figure_8 import with_three_servers
 from raft_lab.course.lessons.lesson_08.suspects import SUSPECT_SHOPS
@@ -11,68 +10,19 @@ from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.harms import TWO_TICKETS
 from raft_lab.view.lab import Lab
-from raft_lab.view.tours import Move, Tour
+from raft_lab.view.widget import Widget
 
 # Labs
 
 
-def patch_1() -> Lab:
-    """Lead you through a run in which servers that vote for every candidate sell seat 14 twice."""
-    moves = (
-        Move(
-            text="The shop has just started. *Click S1* to let its election timeout run out first.",
-            label="Let S1 time out",
-            run=partial(_win_with_s3, "S1"),
-            at="S1",
-            watch="S3 votes for S1. The messages to S2 are lost.",
-        ),
-        Move(
-            text="S1 leads term 1 with S3’s vote, and S2 has heard nothing. *Click S2* to let it ask S3, too.",
-            label="Let S2 time out",
-            run=partial(_win_with_s3, "S2"),
-            at="S2",
-            watch="S3 has already voted in term 1. Watch what the patch makes it do.",
-        ),
-        Move(
-            text="“Two leaders, so what?” says Ravi. Show him. *Click Ben* to send him to S1.",
-            label="Send Ben to S1",
-            run=partial(_buy_with_s3, "Ben", "S1"),
-            at="Ben",
-            watch="S1 and S3 are a majority.",
-        ),
-        Move(
-            text="Ben has his ticket. *Click Cleo* to send her to S2.",
-            label="Send Cleo to S2",
-            run=partial(_buy_with_s3, "Cleo", "S2"),
-            at="Cleo",
-            watch="S3 already has an entry 2 from term 1, so it tells S2 that it has Cleo’s order.",
-        ),
-    )
-    ending = (
-        "Both orders are entry 2 of term 1, so *S3 could not tell them apart*, and confirmed both. "
-        "Ravi withdraws the patch."
-    )
-    cluster = Cluster(3, server=without(Shop, "one vote per term"))
-    return cluster.lab(show="ring", goal=Tour("Cheat a customer with Ravi’s patch", moves, ending))
+def patch_1() -> Widget:
+    """Open the level of the game whose servers vote for every candidate. Older copies of the lesson call this."""
+    return raft_lab.play(10)
 
 
-def _win_with_s3(candidate: str, cluster: Cluster) -> None:
-    """Let a server win with S3's vote, while the other candidate hears nothing of it."""
-    rival = "S2" if candidate == "S1" else "S1"
-    cluster.timeout(candidate)
-    Director(cluster).lose_to(rival).ask(candidate, "S3", "RequestVote")
-
-
-def _buy_with_s3(customer: str, leader: str, cluster: Cluster) -> None:
-    """Let a leader sell seat 14 with S3's help, while the other leader hears nothing of it."""
-    director = Director(cluster).lose_all(lambda message: "S3" not in (message.src, message.dst))
-    director.ask(leader, "S3").order(customer, 14, leader).ask(leader, "S3")
-
-
-def patch_2() -> Lab:
-    """Show three new servers that keep their votes in memory, and ask what a search must be allowed to do."""
-    cluster = Cluster(3, server=without(Shop, "durable vote"))
-    return cluster.lab(show="logs", ask=question("08-room"), speed=2)
+def patch_2() -> Widget:
+    """Open the level of the game whose servers keep their votes in memory. Older copies of the lesson call this."""
+    return raft_lab.play(11)
 
 
 def ravis_check() -> Lab:

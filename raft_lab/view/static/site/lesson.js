@@ -8,6 +8,8 @@ const POLL_EVERY_MS = 200;
 /** A window that is narrower than this many pixels has no room for JupyterLab's side bars. */
 const PHONE_WIDTH = 640;
 const LESSON_FILE = /^\d\d-[\w-]+\.ipynb$/;
+/** The tag of a cell that should not wait for the cells above it, such as a level of the game. */
+const RUNS_ALONE = "runs-alone";
 
 const [page] = findAll("main");
 const [statusLine] = findAll("#state");
@@ -106,7 +108,7 @@ function showChart(el) {
 // The notebook
 
 /**
- * Open the notebook at a cell, and run it after those above it that have not run yet.
+ * Open the notebook at a cell, and run it after those above it that have not run yet, unless it runs alone.
  * @param {string | undefined} cellId
  */
 async function runUpTo(cellId) {
@@ -122,8 +124,14 @@ async function runUpTo(cellId) {
   await notebook.scrollToItem(index, "start");
   await waitFor(() => sessionContext.session?.kernel?.status === "idle");
 
-  statusLine.textContent = "Python is running the cells up to this one.";
-  await runCells(app, notebook, index);
+  if (notebook.widgets[index].model.getMetadata("tags")?.includes(RUNS_ALONE)) {
+    statusLine.textContent = "Python is running this cell.";
+    notebook.activeCellIndex = index;
+    await app.commands.execute("notebook:run-cell");
+  } else {
+    statusLine.textContent = "Python is running the cells up to this one.";
+    await runCells(app, notebook, index);
+  }
   await Promise.all([notebook.scrollToItem(index, "start"), context.save()]);
   statusLine.textContent = "Run a cell with ▶ or Shift+Enter. Your work stays in this browser.";
 }
