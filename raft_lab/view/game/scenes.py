@@ -2,15 +2,18 @@
 
 from collections import Counter
 from collections.abc import Sequence
+from dataclasses import replace
 
 from raft_lab.game.level import Level
+from raft_lab.game.play import Made
 from raft_lab.game.story import orders_of
 from raft_lab.raft import State
 from raft_lab.raft.messages import RequestVoteReply
 from raft_lab.raft.state import Candidate
 from raft_lab.sim import Step, actions
+from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.harms import harms
-from raft_lab.sim.shop.orders import ANY, Order
+from raft_lab.sim.shop.orders import ANY, FREE, SOLD, Order, owners
 from raft_lab.view.lab import frames
 from raft_lab.view.payload import Json
 
@@ -29,9 +32,13 @@ def still(level: Level, step: Step) -> Json:
     }
 
 
-def film(level: Level, hops: Sequence[Sequence[Step]]) -> list[Json]:
-    """Return a scene for each hop that has steps."""
-    return [_after_hop(level, hop) for hop in hops if hop]
+def film(level: Level, made: Made) -> list[Json]:
+    """Return a scene for each hop of a move. A restart also gets one in which its server is down."""
+    scenes = []
+    for number, hop in enumerate(made.hops):
+        crashes = [[step] for step in hop if isinstance(step.action, actions.Crash)]
+        scenes += [{**_after_hop(level, steps), "hop": number} for steps in (*crashes, hop) if steps]
+    return scenes or [still(level, made.end)]
 
 
 def _after_hop(level: Level, hop: Sequence[Step]) -> Json:
@@ -64,27 +71,45 @@ def _frame(level: Level, step: Step) -> Json:
     if not harms(step.world):  # a broken invariant would look like a win
         frame.pop("disaster", None)
     for server in frame["servers"].values():
-        server["timer"] = _NO_TIMER
-        server.pop("durable_index", None)  # a lab would say "writes to disk", but these disks wait until they must
+        _simplify_server(server, level, is_raft=not has_backup(step.world.behaviour))
     for message in frame["messages"].values():
         message |= _HALFWAY
         if level.is_for_visitors and "cargo" in message:
             message["label"] = "I lead now" if message["cargo"]["main"]["kind"] == "no-op" else "news"
     shown = frame.get("clients", {})
     frame["clients"] = {
-        order.customer: _customer(level, shown[order.customer], order, rank)
+        order.customer: {**_customer(level, shown[order.customer], order, step), "rank": rank}
         for rank, order in enumerate(level.board.customers)
         if order.customer in shown
     }
     return frame
 
 
-def _customer(level: Level, client: Json, order: Order, rank: int) -> Json:
-    """Return a lab's client with what only the board knows: the customer's place, and what they will ask for."""
-    customer = {**client, "rank": rank}
+def _simplify_server(server: Json, level: Level, is_raft: bool) -> None:
+    """Take from a lab's server what the game has no use for, or what `_remark` says better."""
+    server["timer"] = _NO_TIMER
+    server.pop("durable_index", None)  # a lab would say "writes to disk", but these disks wait until they must
+    if is_raft:  # the card would show a sale that the log has lost
+        server.pop("latest", None)
+        server.pop("machine", None)
+    if level.is_for_visitors:
+        server.pop("reads", None)
+    for entry in server["log"].values():
+        if entry["kind"] == "command" and "customer" not in entry:
+            entry["kind"] = "session"  # a card shows only commands
+
+
+def _customer(level: Level, client: Json, order: Order, step: Step) -> Json:
+    """Return a lab's client with what only the board knows: what the customer is going to ask for."""
+    customer = dict(client)
     if client["state"] == "idle":
         customer |= {"request": str(order), "words": _wish(order)}
-    if level.is_for_visitors and "copies" in client:
+    elif order.kind == "ask" and client["answer"] in (FREE, SOLD):
+        customer["words"] = f"hears “{client['answer']}” at {client['server']}"
+    are_disks_behind = any(state.on_disk.log != state.log for state in step.world.servers.values())
+    if client["state"] == "refused" or are_disks_behind:  # a count is about disks, but the cards show memory
+        customer.pop("copies", None)
+    if level.is_for_visitors and "copies" in customer:
         customer["copies"] = {**client["copies"], "why": ""}  # the reasons speak of entries and commits
     return customer
 
@@ -97,11 +122,13 @@ def _wish(order: Order) -> str:
 
 def _remark(level: Level, state: State, step: Step) -> str:
     """Say what a card does not show. It has room for only the latest order, or for a candidate's votes."""
-    if state.on_disk.log != state.log:
+    orders = Counter(orders_of(state, step.world))
+    if orders - Counter(orders_of(replace(state, log=state.on_disk.log), step.world)):
         return "not on disk yet"
     if not level.is_for_visitors:  # these levels show whole logs
         return ""
-    orders = Counter(orders_of(state, step.world))
+    if not orders and owners(state.machine.data):
+        return "but recalls a sale"
     if orders.total() <= 1 and not isinstance(state.role, Candidate):
         return ""
     names = [name if count == 1 else f"{name} × {count}" for name, count in orders.items()]

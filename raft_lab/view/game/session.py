@@ -15,6 +15,7 @@ from raft_lab.game.play import Play
 from raft_lab.game.rematch import Rematch
 from raft_lab.sim.shop.customers import Status
 from raft_lab.view.game import acts, controls
+from raft_lab.view.lab.clients import MOST_CLIENTS
 from raft_lab.view.payload import Json, error_text
 
 
@@ -26,7 +27,7 @@ class GameSession:
 
         {"do": "move", "move": "tear S1"}    {"do": "pause", "hops": 2}    {"do": "pause", "hops": None}
         {"do": "undo"}    {"do": "start again"}    {"do": "hint"}    {"do": "open", "level": 3}
-        {"do": "rematch"}    {"do": "finish rematch"}    {"do": "give up"}    {"do": "back"}
+        {"do": "rematch"}    {"do": "finish rematch"}    {"do": "give up"}
 
     Args:
         level: a level, or the number of one of `LEVELS`. Without it, the browser shows the map or level 0.
@@ -37,7 +38,7 @@ class GameSession:
 
     Raises:
         TypeError: `level` is neither a number nor a `Level`.
-        ValueError: there is no level with this number.
+        ValueError: there is no level with this number, or the level has more than six customers.
         MoveRefused: a move of `line` is not possible.
 
     Example:
@@ -82,6 +83,7 @@ class GameSession:
                 "moves": controls.encode_moves(play),
                 "pauses": controls.encode_pauses(play),
                 "obstacle": play.obstacle,
+                "is_harmless": not (self._rematch.play if self._rematch else play).harms,
                 "hint": self._hint,
                 "advice": self._advice,
                 "refusal": "",
@@ -125,8 +127,6 @@ class GameSession:
             case {"do": "start again"}:
                 play.start_again()
                 self._show_position()
-            case {"do": "back"}:
-                self._show_position()
             case {"do": "hint"} if has_extras:
                 self._give_hint()
             case {"do": "open", "level": int(number)} if has_extras:
@@ -134,7 +134,7 @@ class GameSession:
             case {"do": "rematch"} if has_extras and play.won:
                 self._rematch = Rematch(play)
                 self._act = acts.until_turning_point(self._rematch)
-            case {"do": "finish rematch"} if self._rematch:
+            case {"do": "finish rematch"} if self._rematch and self._act.phase == "turning point":
                 self._act = acts.until_end(self._rematch)
             case {"do": "give up"} if self._is_unwinnable:
                 self._act = acts.ending(play)
@@ -189,11 +189,11 @@ class GameSession:
         elif pause is None:
             self._hint = f"Try “{move}”. From here, you can win with {_moves(advice.moves_left)}."
         else:
-            self._hint = f"Try “{move}”, and then pause it at {pause}."
+            self._hint = f"Try “{move}”, and then pause it after hop {pause}."
 
     def _line(self) -> list[Json]:
-        """Return the player's moves. Once a rematch is over, each says why it was not possible, or ""."""
-        if self._rematch and self._act.phase == "rematch over":
+        """Return the player's moves. In a rematch, each says why it is not possible, or ""."""
+        if self._rematch:
             return [{"text": str(choice), "refusal": refusal} for choice, _, refusal in self._rematch.moves]
         return [{"text": str(made), "refusal": ""} for made in self.play.made]
 
@@ -204,6 +204,8 @@ def _moves(count: int) -> str:
 
 def _level_of(level: object) -> Level:
     if isinstance(level, Level):
+        if len(level.board.customers) > MOST_CLIENTS:
+            raise ValueError(f"the picture has room for {MOST_CLIENTS} customers, not {len(level.board.customers)}")
         return level
     if not isinstance(level, int) or isinstance(level, bool):
         raise TypeError(f"the level is a number such as 3, or a raft_lab.game.Level, not {level!r:.100}")

@@ -66,7 +66,7 @@ def play(level: int | Level | None = None, line: str = "") -> Game:
 
     Raises:
         TypeError: `level` is neither a number nor a `Level`.
-        ValueError: there is no level with this number.
+        ValueError: there is no level with this number, or the level has more than six customers.
         MoveRefused: a move of `line` is not possible.
 
     Example:

@@ -201,7 +201,7 @@ interface Server {
 interface Entry {
   term: number;
   text: string;
-  /** "command", "no-op" or "configuration". */
+  /** "command", "no-op" or "configuration". In the game, an entry that opens a session is a "session". */
   kind: string;
   /** For a command, the two lines of its slip: "Ben" and "seat 14", or "/lock" and "= pod-a". The second can be "". */
   lines?: string[];

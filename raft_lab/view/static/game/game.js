@@ -4,11 +4,12 @@ import { fill, make, markup, setData, setVisible } from "../common/dom.js";
 import { keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
 import { isDisconnected, listenTo } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
+import { bringIntoView } from "../common/scrolling.js";
 import { copyStylesIntoShadowRoot, followTheme } from "../common/theme.js";
 import { copyButton, Drawer } from "../lab/drawer.js";
 import { mapPart } from "./map.js";
 import { Memory } from "./memory.js";
-import { buttonsPart, captionPart, isRematch, linePart, pausesPart, taskPart } from "./panels.js";
+import { buttonsPart, captionPart, endingPart, isRematch, linePart, pausesPart, taskPart } from "./panels.js";
 import { Table } from "./table.js";
 
 const ANSWER_WITHIN_MS = 4000;
@@ -33,8 +34,6 @@ class Game {
   #remark = "";
   #showsMap = false;
   #answerTimer = 0;
-  /** Whether this view has sent the request that the next state answers. */
-  #hasAsked = false;
 
   /**
    * @param {Model} model
@@ -56,6 +55,7 @@ class Game {
     ];
     this.repaint();
     this.table.projector.show(this.state.scene);
+    bringIntoView(this.root);
   }
 
   close() {
@@ -74,7 +74,6 @@ class Game {
     if (this.model.comm_live === false || isDisconnected(this.root)) return this.#complain(noKernel);
     clearTimeout(this.#answerTimer);
     this.#answerTimer = setTimeout(() => this.#complain(NO_ANSWER), ANSWER_WITHIN_MS);
-    this.#hasAsked = true;
     try {
       this.model.send(request);
     } catch {
@@ -102,32 +101,36 @@ class Game {
     const isOtherLevel = state.level.number !== this.state.level.number;
     const { number } = state.level;
     const isOver = state.phase === "won" || state.phase === "ending";
-    if (number !== null && isOver && this.#hasAsked) this.memory.noteWin(number, state.line.length);
+    if (number !== null && isOver) this.memory.noteWin(number, state.line.length);
     this.state = state;
     this.#remark = state.refusal;
     this.#showsMap = false;
     if (isOtherLevel) {
       this.table.close();
       this.table = new Table(this);
+      this.repaint(); // the stage must be on the page to know its width
     }
-    if (state.film.length) this.table.letGo();
-    this.repaint(); // the stage must be on the page to know its width
-    if (state.film.length) this.table.projector.play(state.film);
-    else if (isOtherLevel) this.table.projector.show(state.scene);
-    else this.table.projector.finish();
+    if (state.film.length) {
+      this.table.letGo();
+      this.table.projector.play(state.film);
+    } else {
+      this.table.projector.finish();
+      this.repaint();
+    }
   }
 
   repaint() {
     const { state, table, root } = this;
     const hadFocus = root.matches(":focus-within");
     const { scene, isPlaying } = table.projector;
-    const isSettled = !isPlaying &&
-      (scene === undefined || state.film.length === 0 || scene === state.film.at(-1) || scene === state.scene);
+    const isSettled = !isPlaying;
+    table.paint();
     const panel = {
       state,
       scene,
       isSettled,
       remark: this.#remark,
+      tip: table.tipWithoutRoom,
       note: this.model.get("note") ?? "",
       request: (/** @type {GameRequest} */ request) => this.request(request),
       openMap: () => this.#showMap(true),
@@ -143,14 +146,14 @@ class Game {
     fill(root)`
       <div class="rl-game-map" hidden=${!this.#showsMap}>${this.#showsMap && this.#mapPart()}</div>
       <div class="rl-game-level" hidden=${this.#showsMap}>
-        ${taskPart(panel)}${table.element}
+        ${taskPart(panel)}
+        <div class="rl-game-scene">${table.element}${endingPart(panel)}</div>
         <div class="rl-game-band">
           <div class="rl-game-caption" role="status" aria-busy=${!isSettled}>${captionPart(panel)}</div>
           <div class="rl-game-buttons">${buttonsPart(panel)}</div>
         </div>
         <div class="rl-game-foot">${linePart(panel)}<div>${pausesPart(panel)}</div>${this.#drawer.element}</div>
       </div>`;
-    table.paint();
     this.#drawer.update();
     setVisible(this.#drawer.element, !this.#isOurs || state.line.length > 0);
     if (hadFocus) this.#keepFocus(isSettled);

@@ -5,6 +5,7 @@ import { isCut } from "../run/cluster.js";
 import { figureBox } from "../stage/clients.js";
 import { between, boxAround, centreOf, distance, grown, spread, unionOf } from "../stage/geometry.js";
 import { cardAndHat, pointOn } from "../stage/routes.js";
+import { footprintOf } from "../stage/seating.js";
 import { Space } from "../stage/space.js";
 import { BUTTON_HEIGHT, kindsAtServer } from "./plan.js";
 
@@ -44,9 +45,11 @@ export function handlesOf(setting) {
       isBare: true,
     };
   });
-  const atServers = state.level.servers.flatMap((id) => [cardHandle(layout, id), ...buttonsOfServer(setting, id)]);
-  if (layout.kind === "hall") return [...customers, ...atServers, cableInHall(setting)];
+  const atServers = state.level.servers.flatMap((
+    id,
+  ) => [cardHandle(state.scene.frame, layout, id), ...buttonsOfServer(setting, id)]);
   const letters = letterHandles(setting);
+  if (layout.kind === "hall") return [...customers, ...atServers, ...letters, cableInHall(setting)];
   const taken = [...layout.stations?.keys() ?? []].flatMap((id) => layout.routes.boxes.get(id) ?? []);
   const space = new Space(layout.floor, [
     ...taken,
@@ -88,12 +91,16 @@ export function choiceWords(level, move, id) {
 }
 
 /**
+ * @param {Frame} frame
  * @param {Layout} layout
  * @param {string} id
  * @returns {Handle}
  */
-function cardHandle({ seats, card }, id) {
-  const box = grown(unionOf(cardAndHat(/** @type {Point} */ (seats.get(id)), card)), 4);
+function cardHandle({ servers }, { seats, card }, id) {
+  const seat = /** @type {Point} */ (seats.get(id));
+  const plain = grown(unionOf(cardAndHat(seat, card)), 4);
+  const hasAwning = ["leader", "primary"].includes(servers[id].role);
+  const box = hasAwning ? { ...footprintOf(seat, card), bottom: plain.bottom } : plain;
   return { key: id, kind: "server", word: "", label: id, box, moves: [], isBare: true };
 }
 
@@ -115,6 +122,7 @@ function buttonsOfServer({ state, arrangement: { layout }, planner }, id) {
       const [own, other] = sidesOf(state.level, move, id);
       return own.length <= other.length;
     });
+    if (moves.length === 0) return [];
     return [{ key: `${kind} ${id}`, kind, word: WORDS[kind], label: labelOf(kind, id), box: boxes[index], moves }];
   });
 }
@@ -209,6 +217,7 @@ function joinHandles({ state, arrangement: { layout }, positionOf }, space) {
  * @returns {Handle[]}
  */
 function cableHandles({ state, arrangement: { layout } }, space) {
+  if (layout.tear && state.level.is_for_visitors) return []; // beside stuck messages, they would crowd the tear
   const size = { width: BUTTON_HEIGHT, height: BUTTON_HEIGHT };
   return movesOf(state, "cut").map((move) => {
     const [a, b] = move.names;

@@ -1,16 +1,17 @@
 /** Each server's log, as a row of small slips below its card. */
 
-import { placedPart, SOFT } from "../art/pen.js";
+import { centredPath, placedPart, shapePart } from "../art/pen.js";
 import { facePart } from "../art/people.js";
 import { entryLines, slipPaperPart } from "../art/slips.js";
 import { BOLD, textPart } from "../art/text.js";
 import { markup } from "../common/dom.js";
 import { hueOf } from "../common/theme.js";
 import { knownCommitIndex } from "../run/cluster.js";
+import { FULL_CARD } from "../stage/seating.js";
 import { logBoxAt } from "./plan.js";
 
 const SLIP_HEIGHT = 22;
-const WIDTHS = { plain: 19, withSign: 34, count: 24 };
+const WIDTHS = { plain: 16, withSign: 31, count: 22, most: 170 };
 const GAP = 2;
 
 /**
@@ -19,20 +20,26 @@ const GAP = 2;
  * @param {Point} seat
  */
 export function logPart(server, seat) {
-  const { left, right, top } = logBoxAt(seat);
+  const { top } = logBoxAt(seat);
   const entries = Object.entries(server.log).map(([index, entry]) => ({ index: Number(index), entry }));
   const widthOfAll = (/** @type {typeof entries} */ some) =>
     some.reduce((sum, { entry }) => sum + widthOf(entry) + GAP, 0);
   let hidden = 0;
-  while (widthOfAll(entries.slice(hidden)) + (hidden ? WIDTHS.count : 0) > right - left + 8) hidden += 1;
-  const y = top + 2 + SLIP_HEIGHT / 2;
-  const start = left + (hidden ? WIDTHS.count : 0);
+  while (widthOfAll(entries.slice(hidden)) + (hidden ? WIDTHS.count : 0) > WIDTHS.most) hidden += 1;
+  const y = top + 1 + SLIP_HEIGHT / 2;
   const shown = entries.slice(hidden);
+  const width = Math.max(FULL_CARD.width - 4, widthOfAll(shown) - GAP + (hidden ? WIDTHS.count : 0));
+  const left = seat.x - width / 2;
+  const start = left + (hidden ? WIDTHS.count : 0);
+  const tray = placedPart(
+    { x: seat.x, y },
+    shapePart(centredPath(width + 4, SLIP_HEIGHT + 4, 8), "var(--rl-lip)", "none"),
+  );
   const slips = shown.map(({ index, entry }, position) => {
     const x = start + widthOfAll(shown.slice(0, position)) + widthOf(entry) / 2;
     return placedPart({ x, y }, slipPart(entry, index <= knownCommitIndex(server)));
   });
-  return markup`<g>${hidden > 0 && textPart({ x: left, y: y + 4 }, `+${hidden}`, { colour: SOFT })}</g><g>${slips}</g>`;
+  return markup`${tray}<g>${hidden > 0 && textPart({ x: left, y: y + 4 }, `+${hidden}`)}</g><g>${slips}</g>`;
 }
 
 /**
@@ -65,11 +72,11 @@ function slipPart(entry, isCommitted) {
   const width = widthOf(entry);
   const hasSign = width === WIDTHS.withSign;
   const sign = entry.customer
-    ? placedPart({ x: -6, y: 1.5, scale: 0.24 }, facePart(entry.customer))
+    ? placedPart({ x: -5, y: 1.5, scale: 0.23 }, facePart(entry.customer))
     : textPart({ x: -6, y: 4.5 }, "C", { weight: BOLD, anchor: "middle" });
   return markup`
     <g data-hue=${hueOf(entry.term)}>
       ${slipPaperPart(width, SLIP_HEIGHT, isCommitted)}<g>${hasSign && sign}</g>
-      ${textPart({ x: hasSign ? 10 : 0, y: 4.5 }, String(entry.term), { anchor: "middle", room: hasSign ? 12 : 15 })}
+      ${textPart({ x: hasSign ? 9 : 0, y: 4.5 }, String(entry.term), { anchor: "middle", room: 13 })}
     </g>`;
 }

@@ -6,12 +6,12 @@ import { linesOf } from "../art/text.js";
 import { markup } from "../common/dom.js";
 import { clamp } from "../common/numbers.js";
 import { isCut } from "../run/cluster.js";
-import { boxAround, centreOf, grown, headingOf, nearestIn, pathThrough } from "../stage/geometry.js";
+import { boxAround, centreOf, grown, headingOf, intersect, nearestIn, pathThrough } from "../stage/geometry.js";
 import { Space } from "../stage/space.js";
 import { Tear } from "../stage/tear.js";
 import { BUTTON_HEIGHT } from "./plan.js";
 
-const TIP = { widths: [230, 180], padding: 11, fontSize: 13.5, lineHeight: 18, reach: 200 };
+const TIP = { widths: [240, 200, 160], longestLine: 36, padding: 11, fontSize: 13.5, lineHeight: 18, reach: 216 };
 const CHOICE_WIDTH = 176;
 
 /**
@@ -89,24 +89,26 @@ export function arrowPart(from, to) {
 }
 
 /**
- * Describe a tip's bubble, with a line to what it is about. It covers as little as possible, and never takes a tap.
+ * Describe a tip's bubble, with a line to what it is about. Return null if it would cover something.
  * @param {Tip} tip
  * @param {Handle[]} handles
  * @param {Arrangement} arrangement
  */
 export function tipPart({ text, at }, handles, arrangement) {
-  const target = /** @type {Handle} */ (handles.find(({ key }) => key === at)).box;
-  const box = placeOfTip(text, target, handles, arrangement);
+  const target = handles.find(({ key }) => key === at)?.box;
+  const box = target && placeOfTip(text, target, handles, arrangement);
+  if (!box) return null;
   const start = nearestIn(grown(box, -8), centreOf(target));
+  const { layout: { width }, height } = arrangement;
   return markup`
-    <svg class="rl-art rl-game-marks" viewBox="0 0 ${arrangement.layout.width} ${arrangement.height}" aria-hidden="true">
+    <svg class="rl-art rl-game-marks" viewBox="0 0 ${width} ${height}" aria-hidden="true">
       ${strokePart(pathThrough([start, nearestIn(target, start)]), ACCENT, 2.5)}
     </svg>
     <p class="rl-game-tip" style=${boxStyle(box, arrangement)}>${text}</p>`;
 }
 
 /**
- * Find room for a tip: where it covers nothing, or else no handle, or else at least not its target.
+ * Find free room for a tip, close to its target.
  * @param {string} text
  * @param {Box} target
  * @param {Handle[]} handles
@@ -114,18 +116,14 @@ export function tipPart({ text, at }, handles, arrangement) {
  */
 function placeOfTip(text, target, handles, { layout, space, height }) {
   const bounds = { left: 4, top: 2, right: layout.width - 4, bottom: height - 2 };
-  const sizes = TIP.widths.map((width) => {
+  const taken = [grown(target, 10), ...space.taken, ...handles.map(({ box }) => grown(box, 3))];
+  for (const width of TIP.widths) {
     const lines = linesOf(text, width - 2 * TIP.padding - 6, { size: TIP.fontSize, weight: 500 });
-    return { width, height: lines.length * TIP.lineHeight + 16 };
-  });
-  const aroundTarget = grown(target, 12);
-  const boxes = handles.map(({ box }) => grown(box, 3));
-  const buttons = handles.filter(({ kind }) => kind !== "customer").map(({ box }) => box);
-  for (const taken of [[...space.taken, ...boxes], boxes, buttons, []]) {
-    for (const size of sizes) {
-      const centre = new Space(bounds, [aroundTarget, ...taken]).takeNearest(size, centreOf(target), TIP.reach);
-      if (centre) return boxAround(centre, size.width, size.height);
-    }
+    const size = { width, height: lines.length * TIP.lineHeight + 16 };
+    const boxAt = (/** @type {Point} */ centre) => boxAround(centre, size.width, size.height);
+    const isClose = (/** @type {Point} */ centre) => intersect(boxAt(centre), grown(target, TIP.longestLine));
+    const centre = new Space(bounds, taken).takeNearest(size, centreOf(target), TIP.reach, isClose);
+    if (centre) return boxAt(centre);
   }
-  return boxAround(centreOf(bounds), sizes[0].width, sizes[0].height);
+  return undefined;
 }

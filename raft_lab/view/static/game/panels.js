@@ -12,6 +12,7 @@ import { signPart } from "./signs.js";
  * @property {Scene | undefined} scene the one on the stage
  * @property {boolean} isSettled whether the film has ended
  * @property {string} remark
+ * @property {string} tip one for which the picture has no room, or ""
  * @property {string} note a sentence from the widget's owner
  * @property {(request: GameRequest) => void} request
  * @property {() => void} openMap
@@ -26,6 +27,14 @@ export function isRematch({ phase }) {
 /** @param {GameLevel} level */
 function rematchName({ rule }) {
   return rule ? "with the rule" : "with Raft";
+}
+
+/** @param {GameLevel} level */
+function rematchWords({ rule }) {
+  const change = rule
+    ? "This time, no rule is missing."
+    : "This time, the servers follow Raft, a set of rules for agreeing.";
+  return `${change} The replay stops where that makes a difference.`;
 }
 
 /**
@@ -47,12 +56,11 @@ export function taskPart({ state, openMap }) {
       </p>
     </div>
     <div class="rl-game-task">
-      <p class="rl-game-goal">${isRematch(state) ? `Your moves again, ${rematchName(level)}.` : level.goal}</p>
-      <p class="rl-game-flaw">
-        ${isRematch(state) ? level.remedy : level.flaw} ${
-    ruleWords && markup`<span class="rl-game-rule">${ruleWords}</span>`
-  }
-      </p>
+      <p class="rl-game-goal">${
+    isRematch(state) ? `Your moves again, ${rematchName(level)}` : `Goal: ${level.goal}`
+  }</p>
+      <p class="rl-game-flaw">${isRematch(state) ? rematchWords(level) : level.flaw}</p>
+      <p class="rl-game-rule">${ruleWords}</p>
     </div>`;
 }
 
@@ -60,28 +68,43 @@ export function taskPart({ state, openMap }) {
  * Describe what has happened.
  * @param {Panel} panel
  */
-export function captionPart({ state, scene, isSettled, remark, note }) {
-  const { phase, headline, text, obstacle, hint, line } = state;
+export function captionPart({ state, scene, isSettled, remark, tip, note }) {
+  if (!isSettled) return markup`<p class="rl-headline">${scene?.words}</p>`;
+  const { phase, headline, text, obstacle, advice } = state;
   const isPlaying = phase === "playing";
-  if (!isSettled) {
-    return markup`<p class="rl-headline">${scene?.words ?? (isRematch(state) ? "" : `${line.at(-1)?.text} …`)}</p>`;
-  }
   const deadEnd = isPlaying && obstacle && `Dead end: ${obstacle} Undo, or start again.`;
+  const hint = isPlaying && state.hint && (advice || !deadEnd) && `Hint: ${state.hint}`;
+  const story = markup`<p class="rl-headline">${headline}</p><p>${text}</p>`;
   return markup`
-    <p class="rl-headline">${headline}</p>
-    <p class="rl-game-text">${text}</p>
-    <p class="rl-game-result">${phase === "won" && resultWords(state)}</p>
-    <p class="rl-game-remark">${remark || deadEnd}</p>
+    <div>${remark ? markup`<p class="rl-headline rl-game-remark">${remark}</p>` : story}</div>
+    <p class="rl-game-result">${resultWords(state)}</p>
+    <p class="rl-game-remark">${!advice && deadEnd}</p>
     <p class="rl-game-note">${note}</p>
-    <p class="rl-game-hint">${isPlaying && hint && `Hint: ${hint}`}</p>`;
+    <p class="rl-game-hint">${hint || tip}</p>`;
+}
+
+/**
+ * Describe the end of the level that cannot be won: the rules whose absence won the earlier levels.
+ * @param {Panel} panel
+ */
+export function endingPart({ state: { phase, levels }, isSettled }) {
+  if (phase !== "ending" || !isSettled) return null;
+  const remedies = levels.filter(({ is_for_visitors, remedy }) => is_for_visitors && remedy);
+  return markup`
+    <div class="rl-game-ending">
+      <p><b>Every trick meets a rule</b></p>
+      <ul>${remedies.map(({ number, remedy }) => markup`<li><span>Level ${number}</span>${remedy}</li>`)}</ul>
+    </div>`;
 }
 
 /** @param {GameState} state */
-function resultWords({ line, level: { par } }) {
+function resultWords({ phase, is_harmless, line, level: { par } }) {
+  if (phase === "rematch over" && is_harmless) return "✓ The same moves, and no customer is cheated.";
+  if (phase !== "won") return "";
   const moves = counted(line.length, "move");
   if (par === null) return `You won in ${moves}.`;
   return line.length <= par
-    ? `★ You won in ${moves}. That is par: nobody can do it in fewer.`
+    ? `★ You won in ${moves}. That is par: no win is shorter.`
     : `You needed ${moves}. It can be done in ${par}.`;
 }
 
@@ -141,10 +164,11 @@ export function pausesPart({ state, request }) {
         data-hops=${String(hops)} data-pointed=${isAdvised && hops !== null && hops === advice.pause}
         click=${() => request({ do: "pause", hops })}>${hops ?? "end"}</button>`;
   });
-  const canGoOn = moves.some(({ kind, refusal }) => kind === "go on" && !refusal);
+  const isPaused = moves.some(({ kind, refusal }) => kind === "go on" && !refusal);
+  const canGoOn = isPaused && (stops.length === 0 || advice?.move === "go on"); // otherwise, "end" does it for free
   const goOn = markup`<button class="rl-button" data-move="go on" click=${() =>
     request({ do: "move", move: "go on" })}>Go on</button>`;
-  const words = stops.length ? "Pause this move after hop" : `${counted(left, "pause")} left`;
+  const words = stops.length ? "Pause after hop" : `${counted(left, "pause")} left`;
   return markup`
     <div class="rl-game-pauses" role="group" aria-label="Pauses">
       <span>${iconPart("pause")}${words}</span><div>${stops.length > 0 && buttons}</div>${canGoOn && goOn}

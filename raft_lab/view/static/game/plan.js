@@ -5,7 +5,7 @@
 
 import { clamp } from "../common/numbers.js";
 import { unionOf } from "../stage/geometry.js";
-import { hallPlan } from "../stage/hall.js";
+import { hallPlan, standsInHall } from "../stage/hall.js";
 import { footprintOf, FULL_CARD, seatingOrder } from "../stage/seating.js";
 import { byRank, isWaiting, standInStrip, standsInWing, STRIP_HEIGHT, WING_WIDTH } from "../stage/stands.js";
 
@@ -73,7 +73,7 @@ export class Planner {
    */
   plan(situation) {
     const { ids, width, partition } = situation;
-    if (ids.length === 2) return hallPlan(situation);
+    if (ids.length === 2) return { ...hallPlan(situation), standsOf: standsOfCustomersInHall };
     const wingCount = this.#wingsThatFit(ids.length, width);
     const roomLeft = wingCount > 0 ? WING_WIDTH : MARGIN.side;
     const roomRight = wingCount > 1 ? WING_WIDTH : MARGIN.side;
@@ -245,14 +245,7 @@ function columnsOfStrip(width) {
  */
 function standsOfCustomers(visitors, { floor, width, height, wingCount }) {
   const customers = byRank(visitors);
-  if (!wingCount) {
-    const columns = Math.min(customers.length, columnsOfStrip(width));
-    return customers.map((customer, index) => {
-      const left = index % columns * width / columns + 4;
-      const room = { left, right: left + width / columns - 8, top: 4 + Math.floor(index / columns) * STRIP_HEIGHT };
-      return { ...standInStrip({ ...customer, copies: undefined }, room), hasNoArrow: true };
-    });
-  }
+  if (!wingCount) return standsInRows(customers, width, 4);
   const atRight = customers.filter(({ rank }) => wingCount === 2 && rank % 2 === 1);
   const atLeft = customers.filter((customer) => !atRight.includes(customer));
   return [
@@ -272,5 +265,33 @@ function withFewCounts(customers) {
   return customers.map((customer) => {
     const { copies } = customer;
     return { ...customer, copies: copies && customer === counted ? { ...copies, why: "" } : undefined };
+  });
+}
+
+/**
+ * Place the first two customers beside the seat, and any others below the hall.
+ * @param {Visitor[]} visitors
+ * @param {Layout} layout
+ */
+function standsOfCustomersInHall(visitors, layout) {
+  const customers = byRank(visitors);
+  return [
+    ...standsInHall(customers.slice(0, 2), layout),
+    ...standsInRows(customers.slice(2), layout.width, layout.height),
+  ];
+}
+
+/**
+ * @param {Visitor[]} customers
+ * @param {number} width of the stage
+ * @param {number} top
+ * @returns {Stand[]}
+ */
+function standsInRows(customers, width, top) {
+  const columns = Math.min(customers.length, columnsOfStrip(width));
+  return customers.map((customer, index) => {
+    const left = index % columns * width / columns + 4;
+    const room = { left, right: left + width / columns - 20, top: top + Math.floor(index / columns) * STRIP_HEIGHT };
+    return { ...standInStrip({ ...customer, copies: undefined }, room), hasNoArrow: true };
   });
 }

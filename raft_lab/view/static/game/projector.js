@@ -1,10 +1,11 @@
 /** Play the scenes of a move on the stage, hop by hop. */
 
 import { prefersReducedMotion } from "../common/theme.js";
+import { play } from "../stage/animations.js";
 
 /** How long messages take from the middle of their way to its end. */
 const ARRIVAL_MS = 170;
-/** How long a scene stays: usually, if a customer gets news in it, and before the next move of a rematch. */
+/** How long a scene stays: usually, if something important happens in it, and before the next move of a rematch. */
 const STAY_MS = { hop: 270, news: 620, move: 950 };
 
 export class Projector {
@@ -16,16 +17,10 @@ export class Projector {
    * @type {Scene | undefined}
    */
   scene;
-  /** How many hops of the film have been shown, after its first scene. */
-  hops = 0;
 
-  /**
-   * @param {import("../stage/stage.js").Stage} stage
-   * @param {() => void} onScene is called after each new scene
-   */
-  constructor(stage, onScene) {
+  /** @param {import("../stage/stage.js").Stage} stage */
+  constructor(stage) {
     this.stage = stage;
-    this.onScene = onScene;
   }
 
   get isPlaying() {
@@ -40,7 +35,6 @@ export class Projector {
     this.stop();
     this.scene = scene;
     this.stage.show(scene);
-    this.onScene();
   }
 
   /**
@@ -48,10 +42,14 @@ export class Projector {
    * @param {Scene[]} film
    */
   play(film) {
-    this.finish();
     if (prefersReducedMotion()) return this.show(film[film.length - 1]);
+    const skipped = this.#film.at(-1);
+    this.stop();
     this.#film = [...film];
-    this.hops = -1;
+    if (skipped) {
+      this.scene = skipped;
+      this.stage.show(skipped);
+    }
     this.#showNext();
   }
 
@@ -71,16 +69,20 @@ export class Projector {
     const before = this.scene?.frame;
     const follows = scene.step.verb !== "start";
     this.scene = scene;
-    this.hops += 1;
     // A card would show the votes of a new leader in place of its records, for as long as the scene stays.
     const keepsBefore = follows && (this.isPlaying || !hasNewLeader(before, scene.frame));
     this.stage.show({ ...scene, before: keepsBefore ? before : undefined }, { animate: follows });
-    if (this.isPlaying) this.#timer = setTimeout(() => this.#letArrive(), stayMs(before, scene, this.#film[0]));
-    this.onScene();
+    if (!this.isPlaying) return;
+    const hasTornSlip = this.stage.picture.querySelector(".rl-torn") !== null;
+    const waitMs = Math.max(stayMs(before, scene, this.#film[0]), hasTornSlip ? STAY_MS.move : 0);
+    this.#timer = setTimeout(() => this.#letArrive(), waitMs);
   }
 
   #letArrive() {
     const { arrivals } = this.#film[0];
+    for (const label of this.stage.picture.querySelectorAll(".rl-message-label")) {
+      play(label, [{ opacity: 0 }, { opacity: 0 }], 2 * ARRIVAL_MS);
+    }
     this.stage.arriveTogether(arrivals, ARRIVAL_MS);
     this.#timer = setTimeout(() => this.#showNext(), arrivals.length ? ARRIVAL_MS : 0);
   }
@@ -100,7 +102,8 @@ function hasNewLeader(before, { servers }) {
  * @param {Scene} next
  */
 function stayMs(before, scene, next) {
-  if (next.move !== scene.move) return STAY_MS.move;
+  if (next.move !== scene.move) return scene.words ? STAY_MS.move : STAY_MS.news;
+  if (scene.step.verb === "crash") return STAY_MS.news;
   const clients = Object.entries(scene.frame.clients ?? {});
   const hasAnswer = clients.some(([name, { answer }]) => answer && answer !== before?.clients?.[name]?.answer);
   return hasAnswer || hasNewLeader(before, scene.frame) ? STAY_MS.news : STAY_MS.hop;

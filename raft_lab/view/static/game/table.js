@@ -29,7 +29,7 @@ const DROP_MARGIN = 24;
  * @property {import("./memory.js").Memory} memory
  * @property {(request: GameRequest) => void} request
  * @property {(words: string) => void} say shows a remark below the picture
- * @property {() => void} repaint
+ * @property {() => void} repaint paints all of the game, the table included
  */
 
 export class Table {
@@ -43,6 +43,8 @@ export class Table {
   #handles = [];
   /** @type {Tip | undefined} */
   #tip;
+  /** The text of the present tip if the picture has no room for it, or "". */
+  tipWithoutRoom = "";
   /** The key of the customer who is about to be sent, or of the button whose moves are on offer. */
   #chosen = "";
   /**
@@ -62,10 +64,10 @@ export class Table {
     this.planner = new Planner(host.state.level);
     this.stage = new Stage(() => {}, {
       planOf: (situation) => this.planner.plan(situation),
-      onShown: () => this.paint(),
+      onShown: () => host.repaint(),
     });
     this.stage.element.inert = true; // the handles speak for it
-    this.projector = new Projector(this.stage, () => host.repaint());
+    this.projector = new Projector(this.stage);
     this.element = make("div", { class: "rl-game-table" }, this.stage.element, this.#overlay);
     this.#overlay.addEventListener("keydown", (event) => this.#onKey(event));
   }
@@ -101,6 +103,8 @@ export class Table {
     const all = handlesOf({ state, arrangement, planner: this.planner, positionOf });
     this.#handles = isOpen ? all : [];
     this.#tip = isPlaying ? undefined : tipFor(state, this.#handles, memory);
+    const bubble = this.#tip && tipPart(this.#tip, this.#handles, arrangement);
+    this.tipWithoutRoom = bubble ? "" : this.#tip?.text ?? "";
     const chosen = this.#handles.find(({ key }) => key === this.#chosen);
     const hasLogs = showsLogs(state.level) && layout.kind !== "hall";
     const { left, top, right, bottom } = layout.floor;
@@ -120,7 +124,7 @@ export class Table {
       </svg>
       <div class="rl-game-handles">${this.#handles.map((handle) => this.#handlePart(handle, arrangement, chosen))}</div>
       <div>${chosen && chosen.kind !== "customer" && this.#choicePart(chosen, arrangement)}</div>
-      <div role="status">${this.#tip && !chosen && !this.#drag && tipPart(this.#tip, this.#handles, arrangement)}</div>
+      <div role="status">${!chosen && !this.#drag && bubble}</div>
       <svg class="rl-art rl-game-marks" viewBox="0 0 ${layout.width} ${height}" aria-hidden="true">${this.#dragPart()}</svg>
       <ul class="rl-game-unseen">${
       !isOpen && all.filter(({ isBare }) => isBare).map((one) => markup`<li>${this.#labelOf(one)}</li>`)
@@ -284,8 +288,9 @@ export class Table {
    */
   #tapFloor(event) {
     const { phase, pauses, moves } = this.host.state;
-    const { isPlaying, hops } = this.projector;
-    if (isPlaying && phase !== "turning point" && phase !== "rematch over" && pauses.stops.includes(hops)) {
+    const { isPlaying, scene } = this.projector;
+    const hops = scene?.hop ?? -1;
+    if (isPlaying && phase === "playing" && pauses.stops.includes(hops)) {
       this.projector.stop();
       return this.host.request({ do: "pause", hops });
     }

@@ -3,7 +3,10 @@
 import { showsLogs } from "./plan.js";
 
 /** These tips stay until the player has made such a move. The others go with the next move of any kind. */
-const UNTIL_TRIED = new Map([["send", "send"], ["takeover", "timer"]]);
+const UNTIL_TRIED = new Map([["cable", "tear"], ["send", "send"], ["takeover", "timer"], ["tear", "tear"], [
+  "election",
+  "timer",
+]]);
 
 /**
  * Return the first tip that fits the picture, and that the player has not seen.
@@ -14,8 +17,14 @@ const UNTIL_TRIED = new Map([["send", "send"], ["takeover", "timer"]]);
  */
 export function tipFor(state, handles, memory) {
   if (state.phase !== "playing" || state.obstacle || state.advice) return undefined;
-  const tips = [...aboutFirstMoves(state, handles), ...aboutTools(state, handles), ...aboutMarks(state)];
-  return tips.find(({ name, at }) => !memory.hasSeen(name) && handles.some(({ key }) => key === at));
+  const tips = [
+    ...aboutFirstMoves(state, handles),
+    ...aboutTools(handles),
+    ...aboutUsualMoves(state, handles),
+    ...aboutMarks(state),
+  ];
+  const targets = [...handles.map(({ key }) => key), ...state.pauses.stops.length ? ["pauses"] : []];
+  return tips.find(({ name, at }) => !memory.hasSeen(name) && targets.includes(at));
 }
 
 /**
@@ -52,18 +61,10 @@ function firstServer({ scene }, fits) {
  */
 function aboutFirstMoves(state, handles) {
   const customer = keyOfFirst(handles, "customer");
-  const follower = firstServer(state, ({ role }) => role === "follower");
-  const election = {
-    name: "election",
-    text:
-      "Tap a follower’s timer, and it asks the others to elect it. It needs the votes of more than half of all servers.",
-    at: `timer ${follower}`,
-  };
-  const needsNoElection = state.level.customers.length === 1;
   return [
     {
       name: "cable",
-      text: "You control the network. Tap the scissors to cut the cable.",
+      text: "You control the network between these two servers. Tap the scissors to cut their cable.",
       at: keyOfFirst(handles, "cable"),
     },
     {
@@ -73,15 +74,35 @@ function aboutFirstMoves(state, handles) {
     },
     {
       name: "takeover",
-      text: "You control time, too. Tap here, and the backup’s timer runs out.",
+      text: "You control time, too. Tap the backup’s timer to let it run out.",
       at: `timer ${firstServer(state, ({ role }) => role === "backup")}`,
     },
+  ];
+}
+
+/**
+ * @param {Handle[]} handles
+ * @returns {Tip[]}
+ */
+function aboutTools(handles) {
+  const texts = {
+    restart: "Tap “restart”, and a server crashes and comes back. It keeps only what is on its disk.",
+    cut: "Scissors cut one cable. Both servers still reach the others. A new cut or tear repairs the old one.",
+    dismiss: "With “dismiss”, a leader removes a server from its list of voters.",
+    "move house": "With “move”, a leader replaces the other voters with the learners.",
+  };
+  return [
+    ...Object.entries(texts).map(([kind, text]) => ({ name: kind, text, at: keyOfFirst(handles, kind) })),
     {
-      name: "tear",
-      text: "The floor is the network, and no message can cross a tear. Drag across it, or tap “cut off”.",
-      at: keyOfFirst(handles, "tear"),
+      name: "late",
+      text: "A message in a ring is stuck. Once its way is clear, tap it to deliver it late.",
+      at: handles.find(({ kind }) => kind === "late")?.key ?? "",
     },
-    ...needsNoElection ? [] : [election],
+    {
+      name: "pause",
+      text: "Messages travel in hops. Tap a number below to stop them early. Your next move then comes first.",
+      at: "pauses",
+    },
   ];
 }
 
@@ -90,19 +111,25 @@ function aboutFirstMoves(state, handles) {
  * @param {Handle[]} handles
  * @returns {Tip[]}
  */
-function aboutTools(state, handles) {
-  const stuck = handles.find(({ kind }) => kind === "late")?.key ?? "";
-  const someoneWasSent = Object.values(state.scene.frame.clients ?? {}).some(({ server }) => server);
-  const texts = {
-    restart: "A server that restarts keeps only what is on its disk.",
-    cut: "Scissors cut one cable. Both servers still reach the others. A new cut or tear repairs the old one.",
-    dismiss: "A leader can remove a server from its list of voters.",
-    "move house": "A leader can replace the other voters with the two learners.",
-  };
+function aboutUsualMoves(state, handles) {
+  const customers = state.scene.frame.clients ?? {};
+  const someoneWasSent = Object.values(customers).some(({ server }) => server);
+  const waiting = keyOfFirst(handles.filter(({ key }) => customers[key]?.server), "customer");
+  const needsElection = state.level.customers.length > 1;
   return [
-    ...Object.entries(texts).map(([kind, text]) => ({ name: kind, text, at: keyOfFirst(handles, kind) })),
-    { name: "late", text: "This message is stuck. Once its way is clear, tap it to deliver it late.", at: stuck },
-    { name: "join", text: "Tap the tear to join the floor again.", at: someoneWasSent ? "join" : "" },
+    {
+      name: "tear",
+      text: "The floor is the network. To tear it, tap “cut off”, or drag along a dashed line.",
+      at: state.level.tools.includes("cut") ? "" : keyOfFirst(handles, "tear"),
+    },
+    { name: "join", text: "When you want to repair the network, tap “join”.", at: someoneWasSent ? "join" : "" },
+    { name: "again", text: `${waiting} has no answer yet, so you can send ${waiting} again.`, at: waiting },
+    {
+      name: "election",
+      text:
+        "Tap a follower’s timer, and it asks to be elected. It needs more than half of all votes to become the leader.",
+      at: needsElection ? `timer ${firstServer(state, ({ role }) => role === "follower")}` : "",
+    },
   ];
 }
 
@@ -118,8 +145,17 @@ function aboutMarks(state) {
   const leader = firstServer(state, ({ role }) => role === "leader");
   if (showsLogs(state.level)) {
     const text =
-      "Below each card is its log. A slip shows its entry’s term, and is solid once the server knows that it is committed.";
-    return [{ name: "logs", text, at: leader }];
+      "Below each card is its log. A slip shows its term. It is dashed until the server knows that it is committed.";
+    const hasConfiguration = (/** @type {Server} */ { log }) =>
+      Object.values(log).some(({ kind }) => kind === "configuration");
+    return [
+      { name: "logs", text, at: leader },
+      {
+        name: "configuration",
+        text: "A slip with a C is a configuration: a new list of members.",
+        at: firstServer(state, hasConfiguration),
+      },
+    ];
   }
   return [
     {
@@ -129,7 +165,7 @@ function aboutMarks(state) {
     },
     {
       name: "open order",
-      text: "A dashed order is in this server’s records, but the server does not know yet whether it counts.",
+      text: "A dashed order is in a server’s records, but that server does not know yet whether it counts.",
       at: firstServer(state, hasOpenOrder),
     },
     {

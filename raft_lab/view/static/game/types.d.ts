@@ -16,13 +16,15 @@ interface GameState {
   scene: Scene;
   /** The scenes that lead to it, with itself as the last. It is empty if the request has not changed the picture. */
   film: Scene[];
-  /** The player's moves. After a rematch, `refusal` says why one was not possible. */
+  /** The player's moves. In a rematch, `refusal` says why one is not possible. */
   line: { text: string; refusal: string }[];
   moves: GameMove[];
   /** How many pauses are left, after which hops the last move can pause, and after which it does. */
   pauses: { left: number; stops: number[]; chosen: number | null };
   /** Why the level cannot be won any more, or "". */
   obstacle: string;
+  /** Whether no customer is cheated at the end of the moves, or of their rematch. */
+  is_harmless: boolean;
   hint: string;
   /** The move that the hint is about, and how many moves to undo first. */
   advice: { undo: number; move: string; pause: number | null } | null;
@@ -57,8 +59,11 @@ type GameMove = { text: string; kind: string; names: string[]; refusal: string }
 interface Scene extends Omit<Moment, "before"> {
   /** What became of the messages of the scene before. */
   arrivals: Deed[];
-  /** In a rematch, the number of its move, from 0, and the words to show meanwhile. */
+  /** How many hops of its move have passed. */
+  hop?: number;
+  /** In a rematch, the number of its move, from 0. */
   move?: number;
+  /** What to say while the film plays. */
   words?: string;
 }
 
@@ -66,7 +71,7 @@ type GameRequest =
   | { do: "move"; move: string }
   | { do: "pause"; hops: number | null }
   | { do: "open"; level: number }
-  | { do: "undo" | "start again" | "hint" | "rematch" | "finish rematch" | "give up" | "back" };
+  | { do: "undo" | "start again" | "hint" | "rematch" | "finish rematch" | "give up" };
 
 /** A button in the picture. If it has several moves, the player chooses one. */
 interface Handle {
@@ -82,5 +87,5 @@ interface Handle {
   isBare?: boolean;
 }
 
-/** A sentence or two that explain a control or a mark, and the key of the handle to point at. */
+/** A sentence or two that explain a control or a mark, and the key of the handle to point at, or "pauses". */
 type Tip = { name: string; text: string; at: string };

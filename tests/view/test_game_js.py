@@ -1,0 +1,195 @@
+"""The game in a browser, played with the mouse, with a finger and with the keyboard."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from itertools import combinations
+from typing import Any
+
+import pytest
+from axe_playwright_python.sync_playwright import Axe
+
+from raft_lab.game import LEVELS, Level
+from view.game_page import GamePage
+
+TALLEST = 680  # what a notebook's window shows on a laptop
+BOXES_OF_HANDLES = """() => [...document.querySelectorAll(".rl-game-handle")].map((handle) => {
+  const { left, top, right, bottom } = handle.getBoundingClientRect();
+  return { key: handle.dataset.key, left, top, right, bottom, isBare: handle.matches(".rl-bare") };
+})"""
+NewGame = Callable[..., GamePage]
+
+
+@pytest.fixture
+def new_game(browser: Any) -> Iterator[NewGame]:
+    """Open a page in a browser that remembers nothing."""
+    games: list[GamePage] = []
+
+    def new(width: int = 1000, *, has_touch: bool = False, is_dark: bool = False, moves: bool = False) -> GamePage:
+        motion = "no-preference" if moves else "reduce"
+        page = browser.new_page(viewport={"width": width, "height": 700}, has_touch=has_touch, reduced_motion=motion)
+        games.append(GamePage(page, is_dark=is_dark, has_touch=has_touch))
+        return games[-1]
+
+    yield new
+    for game in games:
+        game.page.close()
+        assert game.troubles == []
+
+
+def check_layout(game: GamePage, width: int) -> None:
+    """Check that the game fits, and that each handle is large enough, on screen, and clear of the other buttons."""
+    boxes = game.page.evaluate(BOXES_OF_HANDLES)
+    for box in boxes:
+        assert min(box["right"] - box["left"], box["bottom"] - box["top"]) > 43.5, box
+        assert box["left"] > -8 and box["right"] < width + 8, box  # noqa: PT018
+    for one, other in combinations([box for box in boxes if not box["isBare"]], 2):
+        across = min(one["right"], other["right"]) - max(one["left"], other["left"])
+        down = min(one["bottom"], other["bottom"]) - max(one["top"], other["top"])
+        assert min(across, down) < 6, (one["key"], other["key"])
+    assert game.page.evaluate("document.documentElement.scrollWidth") <= width
+    if width >= 1000:
+        assert game.page.locator(".rl-game").bounding_box()["height"] <= TALLEST, game.caption
+
+
+def win(game: GamePage, level: Level, width: int) -> None:
+    game.open(level.number)
+    for _ in level.words.hints:
+        game.press("Hint")
+    for move in level.solution.split(","):
+        check_layout(game, width)
+        game.make(move)
+    assert game.session.play.line == level.solution
+    assert level.words.moral in game.caption
+    game.tap(".rl-primary")
+    check_layout(game, width)
+    assert level.words.remedy in game.caption
+
+
+@pytest.mark.parametrize(("number", "width"), [(0, 390), (6, 390), (7, 1000), (10, 1000), (13, 1000)])
+def test_each_tool_wins_a_level(new_game: NewGame, number: int, width: int) -> None:
+    win(new_game(width, has_touch=width < 500), LEVELS[number], width)
+
+
+@pytest.mark.repetition
+@pytest.mark.parametrize("width", [1000, 900, 700, 390])
+def test_every_level_can_be_won_in_the_picture(new_game: NewGame, width: int) -> None:
+    game = new_game(width, has_touch=width < 500)
+    for level in LEVELS[:-1]:
+        win(game, level, width)
+
+
+@pytest.mark.parametrize("has_touch", [False, True])
+def test_drags_tear_the_floor_and_send_a_customer(new_game: NewGame, has_touch: bool) -> None:
+    game = new_game(has_touch=has_touch)
+    game.open(3)
+    (left, low), (_, high), (right, _) = (game.centre(f"[data-place=S{number}]") for number in (1, 2, 3))
+    game.drag((left, (low + high) / 2), (right, (low + high) / 2))
+    game.drag(game.centre("[data-customer=Ben]"), game.centre("[data-place=S1]"))
+    game.drag(game.centre("[data-customer=Cleo]"), (right, high))
+    assert "Drop Cleo on a server." in game.caption
+    assert game.session.play.line == "tear S2, Ben to S1"
+
+
+def test_a_finger_scrolls_the_page_from_the_floor_but_not_from_a_customer(new_game: NewGame) -> None:
+    game = new_game(390, has_touch=True)
+    game.open(3)
+    x, y = game.centre("[data-customer=Ben]")
+    game.drag((x, y), (x, y - 120))
+    assert game.page.evaluate("scrollY") == 0
+    x, y = game.centre("[data-place=S2]")
+    game.drag((x - 130, y + 60), (x - 130, y - 120))
+    game.page.wait_for_function("scrollY > 0")
+    assert game.session.play.line == ""
+
+
+def test_the_keyboard_alone_wins_and_goes_on_to_the_next_level(new_game: NewGame) -> None:
+    game = new_game()
+    game.open(0)
+    # The handles are in this order: Ben, Cleo, S1, its timer, S2, its timer, the cable.
+    keys = "Tab Tab ArrowLeft Enter  ArrowRight Enter Enter  Tab Tab Tab Space  " + "ArrowLeft " * 4
+    for key in (keys + "Enter ArrowRight Enter  Enter Enter Enter").split():
+        game.page.keyboard.press(key)
+        game.settle()
+    assert game.session.play.level is LEVELS[1]
+    assert game.page.locator(".rl-game:focus-within").count() == 1
+
+
+def test_an_impossible_move_costs_nothing_and_a_dead_end_offers_undo(new_game: NewGame) -> None:
+    game = new_game()
+    game.open(3)
+    game.make("Ben to S2")
+    assert "S2 is not in charge" in game.caption
+    assert game.session.play.line == ""
+    game.make("Ben to S1, Cleo to S1")
+    assert "Dead end" in game.caption
+    assert game.page.locator(".rl-primary").inner_text() == "Undo"
+
+
+def test_a_move_during_the_film_is_made_and_a_tap_on_the_floor_pauses(new_game: NewGame) -> None:
+    game = new_game(moves=True)
+    game.open(12)
+    game.page.clock.install()
+    game.page.clock.pause_at(game.page.evaluate("Date.now()") / 1000 + 60)
+    for move in ("timer S2", "timer S3"):
+        game.page.click(f"[data-move='{move}']")
+        game.page.locator(".rl-game-line li", has_text=move).wait_for()
+    game.page.clock.run_for(500)
+    game.page.click(".rl-game-floor", position={"x": 60, "y": 60})
+    game.page.locator("[data-hops='1'][aria-pressed=true]").wait_for()
+    assert game.session.play.line == "timer S2, timer S3 pause 1"
+
+
+def test_results_and_tips_outlast_the_session(new_game: NewGame) -> None:
+    game = new_game()
+    game.open()
+    assert "scissors" in game.page.locator(".rl-game-tip").inner_text()
+    game.make(LEVELS[0].solution)
+    game.open()
+    assert "won at par" in game.page.locator("[data-level='0']").inner_text()
+    game.tap("[data-level='0']")
+    assert game.page.locator(".rl-stage").is_visible()
+    assert game.page.locator(".rl-game-tip").count() == 0
+
+
+def test_the_game_works_without_a_storage(new_game: NewGame) -> None:
+    game = new_game()
+    game.page.add_init_script("Object.defineProperty(window, 'localStorage', { get() { throw new Error('no'); } })")
+    game.open(0, "tear S1, Ben to S1, timer S2")
+    game.make("Cleo to S2")
+    game.press("Levels")
+    assert "won at par" in game.page.locator("[data-level='0']").inner_text()
+
+
+def test_without_python_a_tap_says_what_to_do(new_game: NewGame) -> None:
+    game = new_game()
+    game.open(3)
+    game.page.evaluate("() => { model.send = () => { throw new Error('There is no kernel.'); }; }")
+    game.make("tear S1")
+    assert "The game needs Python." in game.caption
+
+
+def test_a_level_of_ones_own_shows_its_line_and_no_extras(new_game: NewGame) -> None:
+    game = new_game()
+    game.open(replace(LEVELS[3], number=None, solution=""), "tear S2, Ben to S1")
+    assert game.page.locator(".rl-game-code code").inner_text() == "tear S2, Ben to S1"
+    assert game.page.locator(".rl-button:visible").all_inner_texts() == ["Undo", "Start again", "Copy"]
+    check_layout(game, 1000)
+
+
+@pytest.mark.parametrize("is_dark", [False, True])
+def test_axe_finds_nothing_serious(new_game: NewGame, is_dark: bool) -> None:
+    game = new_game(is_dark=is_dark)
+
+    def findings() -> list[tuple[str, str]]:
+        violations = Axe().run(game.page, context=".rl-game", options={"resultTypes": ["violations"]}).response
+        serious = [broken for broken in violations["violations"] if broken["impact"] in ("serious", "critical")]
+        return [(broken["id"], node["html"][:160]) for broken in serious for node in broken["nodes"]]
+
+    game.open(12, "tear S2, Ben to S1, tear S1, timer S3 pause 2")
+    assert findings() == []
+    game.make("Noor to S3")
+    assert findings() == []
+    game.press("Levels")
+    assert findings() == []

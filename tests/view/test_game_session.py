@@ -1,0 +1,187 @@
+"""The game's session: what it answers to each request of the browser."""
+
+import json
+import random
+from dataclasses import replace
+from typing import Any
+
+import pytest
+
+import raft_lab
+from raft_lab.game import LEVELS, Board, Level, MoveRefused, Play
+from raft_lab.sim.shop.orders import Order
+from raft_lab.view.game.session import GameSession
+from raft_lab.view.lab import frames
+from view.test_sessions import result_in_a_new_process
+
+WINNABLE = [level for level in LEVELS if level.par]
+SECRET = replace(LEVELS[3], number=None, solution="")
+
+
+def move(session: GameSession, text: str) -> dict[str, Any]:
+    return session.answer({"do": "move", "move": text})
+
+
+def test_a_session_needs_no_library_for_widgets() -> None:
+    script = """
+from raft_lab.view.game.session import GameSession
+result = GameSession(0).answer({"do": "move", "move": "tear S1"})
+"""
+    assert result_in_a_new_process(script)["line"] == [{"text": "tear S1", "refusal": ""}]
+
+
+@pytest.mark.parametrize("level", WINNABLE, ids=lambda level: level.number)
+def test_only_the_winning_move_shows_a_disaster_and_the_rematch_has_none(level: Level) -> None:
+    session = GameSession(level.number)
+    *earlier, last = [move(session, text) for text in level.solution.split(",")]
+    assert not [scene for state in earlier for scene in state["film"] if "disaster" in scene["frame"]]
+    assert (last["phase"], last["text"]) == ("won", level.words.moral)
+    assert set(last["scene"]["frame"]["disaster"]["victims"]) == set(session.play.harms[0].victims)
+
+    states = [session.answer({"do": "rematch"})]
+    assert states[0]["headline"] == level.words.remedy
+    if states[0]["phase"] == "turning point":
+        states.append(session.answer({"do": "finish rematch"}))
+    assert (states[-1]["phase"], states[-1]["is_harmless"], states[-1]["refusal"]) == ("rematch over", True, "")
+    assert not [scene for state in states for scene in state["film"] if "disaster" in scene["frame"]]
+
+
+@pytest.mark.parametrize("level", LEVELS, ids=lambda level: level.number)
+def test_random_moves_show_every_customer_with_the_right_tickets(level: Level) -> None:
+    session, chance = GameSession(level), random.Random(level.number)
+    for _ in range(15):
+        if session.play.won:
+            break
+        state = json.loads(json.dumps(move(session, str(chance.choice(session.play.possible)))))
+        assert state["refusal"] == ""
+        diary = session.play.position.customers
+        tickets = {name: sorted(ticket.seat for ticket in diary.tickets(name)) for name in diary.visits}
+        assert {
+            name: sorted(client["tickets"]) for name, client in state["scene"]["frame"]["clients"].items()
+        } == tickets
+
+
+def test_a_lab_keeps_the_customers_who_have_not_ordered_yet() -> None:
+    play = Play(LEVELS[2], "Ben to S1")
+    assert frames.Recording(play.cluster).steps()
+    assert frames.frame(play.step)["clients"]["Noor"]["state"] == "idle"
+
+
+def test_all_messages_of_a_hop_arrive_in_one_scene() -> None:
+    ordered, copied, confirmed = move(GameSession(3), "Ben to S1")["film"]
+    assert {arrival["message"] for arrival in copied["arrivals"]} == set(ordered["frame"]["messages"])
+    assert len(copied["arrivals"]) == 2
+    assert confirmed["frame"]["clients"]["Ben"]["tickets"] == ["14"]
+
+
+def test_a_card_does_not_show_a_sale_that_its_log_has_lost() -> None:
+    scene = GameSession(3, "tear S2, Ben to S1, join, timer S2").state()["scene"]
+    assert not {"machine", "latest"} & set(scene["frame"]["servers"]["S1"])
+    assert scene["remarks"] == {"S1": "but recalls a sale", "S2": "", "S3": ""}
+
+
+def test_only_orders_are_said_to_be_missing_from_a_disk() -> None:
+    assert GameSession(4, "Ben to S1").state()["scene"]["remarks"]["S2"] == "not on disk yet"
+    assert GameSession(4, "timer S2").state()["scene"]["remarks"]["S3"] == ""
+
+
+@pytest.mark.parametrize(
+    "request_",
+    [
+        {"do": "move", "move": "join"},
+        {"do": "move", "move": "fly"},
+        {"do": "pause", "hops": 1},
+        {"do": "open", "level": 17},
+        {"do": "rematch"},
+        {"do": "finish rematch"},
+        {"do": "give up"},
+        "undo",
+    ],
+    ids=str,
+)
+def test_a_refused_request_says_why_and_changes_nothing(request_: object) -> None:
+    session = GameSession(3, "Ben to S1")
+    before, after = session.state(), session.answer(request_)
+    assert after["refusal"]
+    assert {**after, "refusal": "", "serial": 0} == before
+
+
+def test_a_pause_can_be_moved_and_taken_back_for_free() -> None:
+    session = GameSession(10, "timer S2")
+    assert session.state()["pauses"] == {"left": 1, "stops": [0, 1, 2, 3], "chosen": None}
+    assert session.answer({"do": "pause", "hops": 2})["pauses"] == {"left": 0, "stops": [0, 1, 2, 3], "chosen": 2}
+    assert session.answer({"do": "pause", "hops": 0})["line"][0]["text"] == "timer S2 pause 0"
+    assert session.answer({"do": "pause", "hops": None})["pauses"]["left"] == 1
+    assert session.play.line == "timer S2"
+
+
+def test_the_levels_own_hints_come_first_and_then_advice_leads_to_a_win() -> None:
+    session = GameSession(10, "Ben to S1, Cleo to S1")
+    assert tuple(session.answer({"do": "hint"})["hint"] for _ in range(2)) == LEVELS[10].words.hints
+    while not session.play.won:
+        advice = session.answer({"do": "hint"})["advice"]
+        for _ in range(advice["undo"]):
+            session.answer({"do": "undo"})
+        state = move(session, advice["move"])
+        if advice["pause"] is not None:
+            assert advice["undo"] or state["advice"] == advice  # it stays until the move is paused
+            state = session.answer({"do": "pause", "hops": advice["pause"]})
+        assert state["advice"] is None
+
+
+def test_the_last_level_ends_when_the_player_gives_up_or_every_customer_has_an_answer() -> None:
+    given_up = GameSession(16, "tear S1, restart S2, restart S3").answer({"do": "give up"})
+    assert given_up["phase"] == "ending"
+    assert given_up["text"].startswith("The shop has survived 1 tear and 2 restarts. No customer was cheated.")
+    assert move(GameSession(16, "Ben to S1, Cleo to S1, Dan to S1"), "Noor to S1")["phase"] == "ending"
+
+
+def test_a_level_of_ones_own_has_no_map_hints_or_rematch() -> None:
+    session = GameSession(SECRET, LEVELS[3].solution)
+    state = session.state()
+    assert (state["levels"], state["level"]["number"], state["phase"]) == ([], None, "won")
+    for request in ({"do": "hint"}, {"do": "rematch"}, {"do": "open", "level": 3}):
+        assert session.answer(request)["refusal"]
+
+
+def test_the_browser_gets_no_solution() -> None:
+    assert LEVELS[3].solution not in json.dumps(GameSession(3).state())
+
+
+def test_a_listener_hears_of_each_change_until_it_stops() -> None:
+    game = raft_lab.play(3)
+    lines: list[str] = []
+    stop = game.on_change(lambda play: lines.append(play.line))
+    for request in (
+        {"do": "move", "move": "tear S2"},
+        {"do": "move", "move": "tear S2"},
+        {"do": "hint"},
+        {"do": "undo"},
+    ):
+        game._handle_custom_msg(request, [])
+    stop()
+    game._handle_custom_msg({"do": "move", "move": "tear S1"}, [])
+    assert lines == ["tear S2", ""]
+    assert game.shown["line"][0]["text"] == game.play.line == "tear S1"
+    game.close()
+
+
+def test_a_place_without_widgets_gets_the_goal_the_moves_and_a_picture() -> None:
+    game = raft_lab.play(3, "tear S2")
+    data, _ = game._repr_mimebundle_()
+    assert LEVELS[3].goal.text in data["text/plain"]
+    assert "Moves: tear S2" in data["text/plain"]
+    assert data["image/svg+xml"].startswith("<svg")
+    game.close()
+
+
+def test_wrong_arguments_are_explained() -> None:
+    with pytest.raises(ValueError, match="there is no level -1; the levels are 0 to 16"):
+        raft_lab.play(-1)
+    with pytest.raises(TypeError, match="the level is a number such as 3"):
+        raft_lab.play("3")
+    with pytest.raises(MoveRefused, match="Move 1, 'join', is not possible"):
+        raft_lab.play(3, "join")
+    crowd = Board(customers=tuple(Order("buy", "14", name) for name in "ABCDEFG"))
+    with pytest.raises(ValueError, match="room for 6 customers"):
+        raft_lab.play(replace(LEVELS[16], board=crowd))
