@@ -6,11 +6,12 @@ from collections.abc import Callable
 
 from playwright.sync_api import Page, expect
 
+from browser.jupyter import Jupyter
 from browser.notebook import Notebook
 
 
 def test_a_level_is_played_with_mouse_and_keyboard_and_stays_in_the_saved_notebook(
-    open_notebook: Callable[..., Notebook], page: Page
+    open_notebook: Callable[..., Notebook], page: Page, jupyter: Jupyter
 ) -> None:
     notebook = open_notebook("import raft_lab\ngame = raft_lab.play(1)\ngame")
     moves = page.locator(".rl-game-line li")
@@ -32,7 +33,7 @@ def test_a_level_is_played_with_mouse_and_keyboard_and_stays_in_the_saved_notebo
     assert notebook.value("game.play.line") == "tear S1, Ben to S1, join, Ben to S1"
 
     notebook.save()
-    notebook.jupyter.stop_kernels()
+    jupyter.stop_kernels()
     notebook.reload()
     expect(page.locator(".rl-game[data-won]")).to_contain_text("One order. Two payments.")
     page.get_by_role("button", name="Start again").click()

@@ -142,6 +142,7 @@ class Game {
       won: isWon,
       disaster: isWon && state.scene.frame.disaster !== undefined,
       rematch: isRematch(state),
+      own: !this.#isOurs,
     });
     fill(root)`
       <div class="rl-game-map" hidden=${!this.#showsMap}>${this.#showsMap && this.#mapPart()}</div>
@@ -197,7 +198,9 @@ class Game {
     const text = this.#isOurs ? code : line;
     return markup`
       <p class="rl-quiet">${this.#isOurs && "Run this in a cell to see each single message of your moves."}</p>
-      <div><code>${text}</code>${copyButton("Copy", text, "code")}<span role="status" class="rl-quiet" /></div>`;
+      <div><code>${text || "Your moves appear here."}</code>${
+      copyButton("Copy", text, "code")
+    }<span role="status" class="rl-quiet" /></div>`;
   }
 }
 
