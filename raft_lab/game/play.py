@@ -2,6 +2,7 @@
 
 from typing import NamedTuple
 
+from raft_lab.game.dead_ends import settled_sale
 from raft_lab.game.level import Level, check_level
 from raft_lab.game.moves import Move, MoveRefused
 from raft_lab.game.notation import MOST_MOVES, Choice, line_of
@@ -125,7 +126,8 @@ class Play:
     @property
     def obstacle(self) -> str:
         """Why this attempt cannot be won any more, if there is an obvious reason. '' does not mean that it can."""
-        return self.level.goal.obstacle(self.position)
+        level, at = self.level, self.position
+        return settled_sale(level.board, level.goal, at) or level.goal.obstacle(at)
 
     def make(self, move: str | Move | Choice) -> Made:
         """Make a move, and let its messages travel.

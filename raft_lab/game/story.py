@@ -90,10 +90,7 @@ class _Story:
                 else:
                     yield f"{wish} at {server} {'again' if earlier.server == server else 'this time'}."
             case moves.Restart(server):
-                yield f"{server} restarts with what is on its disk."
-                vote = self.before.servers[server].voted_for
-                if vote and self.after.servers[server].voted_for is None:
-                    yield f"It has forgotten its vote for {'itself' if vote == server else vote}."
+                yield from self._restart(server)
             case moves.Dismiss(server, voter):
                 yield self._change(server, f"dismiss {voter}", f"{server} begins to count without {voter}.")
             case moves.MoveHouse(server):
@@ -123,6 +120,14 @@ class _Story:
         if len(receivers) < len(self.before.servers) - 1:
             return f"{leader} sends its news only to {names(receivers)}."
         return f"{leader} sends its news to the {'others' if len(receivers) > 1 else 'other server'}."
+
+    def _restart(self, server: str) -> Iterator[str]:
+        before, after = self.before.servers[server], self.after.servers[server]
+        yield f"{server} restarts with what is on its disk."
+        if before.voted_for and after.voted_for is None:
+            yield f"It has forgotten its vote for {'itself' if before.voted_for == server else before.voted_for}."
+        if kept := [f"{customer}'s" for customer in dict.fromkeys(orders_of(after, self.after))]:
+            yield f"It still has {names(kept)} order."
 
     def _change(self, server: str, wish: str, if_accepted: str) -> str:
         reply = self.made.steps[0].transition.reply

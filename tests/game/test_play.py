@@ -136,8 +136,8 @@ def test_a_customer_whose_server_restarts_can_try_again():
 @pytest.mark.parametrize(
     ("level", "line", "obstacle"),
     [
-        (0, "Ben to S1", ""),
-        (0, "Ben to S1, Cleo to S1", "Cleo has got an answer, and will not come again."),
+        (0, "tear S1, Ben to S1", ""),
+        (0, "tear S1, Ben to S1, Cleo to S1", "Cleo has got an answer, and will not come again."),
         (1, "Ben to S1", "Ben has got an answer, and will not come again."),
         (2, "Noor to S1", "Noor has got an answer, and will not come again."),
         (2, "tear S1, timer S2, Ben to S2, Noor to S1", ""),

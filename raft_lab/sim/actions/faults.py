@@ -1,7 +1,7 @@
 """Crashes, broken links and slow links, and how they are repaired."""
 
 from dataclasses import replace
-from typing import Any, ClassVar
+from typing import Any
 
 from raft_lab.raft import state as events
 from raft_lab.sim.actions.action import Action, Braces, OnServer
@@ -27,7 +27,9 @@ class Crash(OnServer):
 class Restart(OnServer):
     """The server starts again from what is on its disk."""
 
-    causes: ClassVar[type[events.Event]] = events.Restart
+    @property
+    def event(self) -> events.Event:
+        return events.Restart()
 
     def refusal(self, world: World) -> str | None:
         world.server(self.server)  # raises if there is no such server
