@@ -22,7 +22,7 @@ from raft_lab import RaftLabError
 from raft_lab.website import story
 from raft_lab.website.publishing import publish
 from raft_lab.website.wheel import build_wheel
-from website.lessons import count_pythons, run_lesson, served
+from website.lessons import CELLS, count_pythons, run_lesson, served
 from website.pyodide import assemble
 
 LESSONS = Path(__file__).parents[2] / "lessons"
@@ -45,7 +45,7 @@ needs_jupyterlite = pytest.mark.skipif(
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("site")
-    publish(LESSONS, folder / "site", ["00", "06"], assemble(folder / "pyodide"), "ada/course")
+    publish(LESSONS, folder / "site", ["00", "06", "12"], assemble(folder / "pyodide"), "ada/course")
     return folder / "site"
 
 
@@ -176,6 +176,20 @@ def test_two_lessons_run_with_one_python_at_a_time_and_then_offline(site, browse
     assert cells[-1]["source"] == MY_ANSWER
     assert [cell for cell in cells if cell["error"] or not cell["ran"]] == []
     assert pythons == [1, 1, 1]
+
+
+@needs_jupyterlite
+@pytest.mark.repetition
+def test_a_click_on_a_recorded_game_starts_python_for_that_cell_alone(address, browser):
+    with browser.new_context() as context:
+        page = context.new_page()
+        page.goto(f"{address}12-sell-seat-14-twice.html")
+        page.locator('#l12-own-run [data-move="timer S2"]').click()
+        page.get_by_role("status").filter(has_text="Run a cell with ▶").wait_for(timeout=180_000)
+        notebook = page.frames[1]
+        notebook.locator('[data-move="timer S2"]').click()
+        expect(notebook.locator(".rl-game")).to_contain_text("1 move", timeout=60_000)
+        assert sum(cell["ran"] for cell in notebook.evaluate(CELLS)) == 1
 
 
 def test_the_wheel_needs_only_what_the_first_cell_needs(tmp_path):

@@ -8,8 +8,8 @@ const POLL_EVERY_MS = 200;
 /** A window that is narrower than this many pixels has no room for JupyterLab's side bars. */
 const PHONE_WIDTH = 640;
 const LESSON_FILE = /^\d\d-[\w-]+\.ipynb$/;
-/** The tag of a cell that should not wait for the cells above it, such as a level of the game. */
-const RUNS_ALONE = "runs-alone";
+/** The tag of a cell that opens the game. It needs Python for every move, but none of the cells above it. */
+const GAME_TAG = "game";
 
 const [page] = findAll("main");
 const [statusLine] = findAll("#state");
@@ -108,7 +108,7 @@ function showChart(el) {
 // The notebook
 
 /**
- * Open the notebook at a cell, and run it after those above it that have not run yet, unless it runs alone.
+ * Open the notebook at a cell, and run it after those above it that have not run yet, unless it opens the game.
  * @param {string | undefined} cellId
  */
 async function runUpTo(cellId) {
@@ -124,8 +124,8 @@ async function runUpTo(cellId) {
   await notebook.scrollToItem(index, "start");
   await waitFor(() => sessionContext.session?.kernel?.status === "idle");
 
-  if (notebook.widgets[index].model.getMetadata("tags")?.includes(RUNS_ALONE)) {
-    statusLine.textContent = "Python is running this cell.";
+  if (notebook.widgets[index].model.getMetadata("tags")?.includes(GAME_TAG)) {
+    statusLine.textContent = "Python is opening the game.";
     notebook.activeCellIndex = index;
     await app.commands.execute("notebook:run-cell");
   } else {
@@ -134,6 +134,17 @@ async function runUpTo(cellId) {
   }
   await Promise.all([notebook.scrollToItem(index, "start"), context.save()]);
   statusLine.textContent = "Run a cell with ▶ or Shift+Enter. Your work stays in this browser.";
+}
+
+/**
+ * Start Python when the reader tries to play a recorded game.
+ * @param {HTMLElement} el
+ */
+function startPythonOnClick(el) {
+  el.addEventListener("click", (event) => {
+    event.stopPropagation();
+    runUpTo(el.dataset.game);
+  }, { capture: true });
 }
 
 /**
@@ -220,5 +231,6 @@ function setNotebookVisible(isVisible) {
 findAll("[data-widget]").forEach(showWidget);
 findAll("[data-chart]").forEach(showChart);
 for (const button of findAll("[data-cell]")) button.onclick = () => runUpTo(button.dataset.cell);
+findAll("[data-game]").forEach(startPythonOnClick);
 backButton.onclick = () => history.back();
 addEventListener("popstate", () => setNotebookVisible(false));
