@@ -43,7 +43,7 @@ def check_layout(game: GamePage, width: int) -> None:
     boxes = game.page.evaluate(BOXES_OF_HANDLES)
     for box in boxes:
         assert min(box["right"] - box["left"], box["bottom"] - box["top"]) > 43.5, box
-        assert box["left"] > -8 and box["right"] < width + 8, box  # noqa: PT018
+        assert -8 < box["left"] < box["right"] < width + 8, box
     for one, other in combinations([box for box in boxes if not box["isBare"]], 2):
         across = min(one["right"], other["right"]) - max(one["left"], other["left"])
         down = min(one["bottom"], other["bottom"]) - max(one["top"], other["top"])
@@ -67,7 +67,7 @@ def win(game: GamePage, level: Level, width: int) -> None:
     assert level.words.remedy in game.caption
 
 
-@pytest.mark.parametrize(("number", "width"), [(0, 390), (6, 390), (7, 1000), (10, 1000), (13, 1000)])
+@pytest.mark.parametrize(("number", "width"), [(6, 390), (7, 1000), (10, 1000), (13, 1000)])
 def test_each_tool_wins_a_level(new_game: NewGame, number: int, width: int) -> None:
     win(new_game(width, has_touch=width < 500), LEVELS[number], width)
 
@@ -99,9 +99,24 @@ def test_a_finger_scrolls_the_page_from_the_floor_but_not_from_a_customer(new_ga
     game.drag((x, y), (x, y - 120))
     assert game.page.evaluate("scrollY") == 0
     x, y = game.centre("[data-place=S2]")
-    game.drag((x - 130, y + 60), (x - 130, y - 120))
+    game.drag((x - 110, y - 20), (x - 110, y - 180))
     game.page.wait_for_function("scrollY > 0")
     assert game.session.play.line == ""
+
+
+def test_a_finger_that_begins_on_a_seam_tears_the_floor_in_any_direction(new_game: NewGame) -> None:
+    game = new_game(390, has_touch=True)
+    game.open(3)
+    (left, low), (right, _) = game.centre("[data-place=S1]"), game.centre("[data-place=S3]")
+    game.drag(((left + right) / 2, low), (left + 20, low - 200))
+    assert (game.session.play.line, game.page.evaluate("scrollY")) == ("tear S1", 0)
+
+
+def test_on_a_phone_the_next_level_begins_with_its_goal_in_sight(new_game: NewGame) -> None:
+    game = new_game(390, has_touch=True)
+    game.open(1, LEVELS[1].solution)
+    game.press("Next level")
+    assert game.page.locator(".rl-game-goal").bounding_box()["y"] > 0
 
 
 def test_the_keyboard_alone_wins_and_goes_on_to_the_next_level(new_game: NewGame) -> None:
@@ -122,7 +137,7 @@ def test_an_impossible_move_costs_nothing_and_a_dead_end_offers_undo(new_game: N
     game.make("Ben to S2")
     assert "S2 is not in charge" in game.caption
     assert game.session.play.line == ""
-    game.make("Ben to S1, Cleo to S1")
+    game.make("Ben to S1")
     assert "Dead end" in game.caption
     assert game.page.locator(".rl-primary").inner_text() == "Undo"
 
@@ -168,6 +183,8 @@ def test_without_python_a_tap_says_what_to_do(new_game: NewGame) -> None:
     game.page.evaluate("() => { model.send = () => { throw new Error('There is no kernel.'); }; }")
     game.make("tear S1")
     assert "The game needs Python." in game.caption
+    game.make("Ben to S1")
+    assert "Drag Ben" in game.page.locator(".rl-game-tip").inner_text()  # it has not been learned
 
 
 def test_a_level_of_ones_own_shows_its_line_and_no_extras(new_game: NewGame) -> None:
@@ -178,7 +195,7 @@ def test_a_level_of_ones_own_shows_its_line_and_no_extras(new_game: NewGame) -> 
     check_layout(game, 1000)
 
 
-@pytest.mark.parametrize("is_dark", [False, True])
+@pytest.mark.parametrize("is_dark", [False, pytest.param(True, marks=pytest.mark.repetition)])
 def test_axe_finds_nothing_serious(new_game: NewGame, is_dark: bool) -> None:
     game = new_game(is_dark=is_dark)
 

@@ -64,7 +64,13 @@ def test_random_moves_show_every_customer_with_the_right_tickets(level: Level) -
 def test_a_lab_keeps_the_customers_who_have_not_ordered_yet() -> None:
     play = Play(LEVELS[2], "Ben to S1")
     assert frames.Recording(play.cluster).steps()
-    assert frames.frame(play.step)["clients"]["Noor"]["state"] == "idle"
+    assert frames.frame(play.step)["clients"]["Noor"]["words"] == "has not asked yet"
+
+
+def test_a_harm_that_is_not_the_goal_gets_no_stamp() -> None:
+    session = GameSession(replace(LEVELS[3], goal=LEVELS[1].goal), LEVELS[3].solution)
+    assert session.play.harms
+    assert "disaster" not in session.state()["scene"]["frame"]
 
 
 def test_all_messages_of_a_hop_arrive_in_one_scene() -> None:

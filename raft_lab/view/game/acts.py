@@ -39,6 +39,8 @@ def after_move(play: Play, *, is_new: bool = False) -> Act:
     film = scenes.film(level, play.made[-1]) if is_new else [scenes.still(level, play.step)]
     film = [{**scene, "words": first} for scene in film]
     if not play.won:
+        for scene in film:
+            scene["frame"].pop("disaster", None)  # a harm that is not the goal would look like a win
         return Act("playing", film, first, " ".join(others))
     if disaster := film[-1]["frame"].get("disaster"):
         return Act("won", film, disaster["headline"], level.words.moral or disaster["reason"])

@@ -86,7 +86,7 @@ def _encode_idle(name: str, story: Story) -> Json:
         "state": "idle",
         "answer": "",
         "tickets": [],
-        "words": f"wants seat {WANTED_SEAT}",
+        "words": "has not asked yet" if name in story.expected else f"wants seat {WANTED_SEAT}",
         "index": 0,
         "term": 0,
     }

@@ -15,7 +15,7 @@ import { Table } from "./table.js";
 const ANSWER_WITHIN_MS = 4000;
 const NO_ANSWER = "Python has not answered yet. If no other cell is running, run this cell again.";
 const NO_KERNEL = "The game needs Python. To play, run this cell.";
-const ONLY_A_PAGE = "The game needs Python. To play, run this lesson.";
+const ONLY_A_PAGE = "The game needs Python. To play, choose “Run it yourself”.";
 
 class Game {
   memory = new Memory();
@@ -34,6 +34,8 @@ class Game {
   #remark = "";
   #showsMap = false;
   #answerTimer = 0;
+  /** Whether the player has asked this view for a level or a rematch, whose beginning must come into sight. */
+  #awaitsNewStart = false;
 
   /**
    * @param {Model} model
@@ -46,6 +48,9 @@ class Game {
     this.table = new Table(this);
     this.#showsMap = this.state.may_open_map && !this.memory.isNewcomer;
     this.#drawer.element.open = !this.#isOurs;
+    this.#drawer.element.addEventListener("toggle", () => {
+      if (this.#isOurs) this.#drawer.element.scrollIntoView({ block: "nearest" });
+    });
     container.append(this.root);
     leaveWithShiftEnter(this.root);
     this.root.addEventListener("keydown", keepFromNotebook);
@@ -68,17 +73,28 @@ class Game {
     return this.state.level.number !== null;
   }
 
-  /** @param {GameRequest} request */
+  /**
+   * Send a request to Python. If there is no connection, say so instead.
+   * @param {GameRequest} request
+   * @returns {boolean} whether it was sent
+   */
   request(request) {
-    const noKernel = this.model.get("options")?.recording ? ONLY_A_PAGE : NO_KERNEL;
-    if (this.model.comm_live === false || isDisconnected(this.root)) return this.#complain(noKernel);
     clearTimeout(this.#answerTimer);
-    this.#answerTimer = setTimeout(() => this.#complain(NO_ANSWER), ANSWER_WITHIN_MS);
+    this.#awaitsNewStart = request.do === "open" || request.do === "rematch";
+    const wasSent = this.#send(request);
+    if (wasSent) this.#answerTimer = setTimeout(() => this.#complain(NO_ANSWER), ANSWER_WITHIN_MS);
+    else this.#complain(this.model.get("options")?.recording ? ONLY_A_PAGE : NO_KERNEL);
+    return wasSent;
+  }
+
+  /** @param {GameRequest} request */
+  #send(request) {
+    if (this.model.comm_live === false || isDisconnected(this.root)) return false;
     try {
       this.model.send(request);
+      return true;
     } catch {
-      clearTimeout(this.#answerTimer);
-      this.#complain(noKernel);
+      return false; // the connection is closed
     }
   }
 
@@ -117,6 +133,13 @@ class Game {
       this.table.projector.finish();
       this.repaint();
     }
+    if (this.#awaitsNewStart) this.#scrollToTop();
+    this.#awaitsNewStart = false;
+  }
+
+  /** Show the whole game or, if the window is too low for it, its beginning. */
+  #scrollToTop() {
+    this.root.scrollIntoView({ block: this.root.clientHeight > innerHeight ? "start" : "nearest" });
   }
 
   repaint() {
@@ -167,9 +190,9 @@ class Game {
   #keepFocus(isSettled) {
     const focused = this.root.querySelector(":focus");
     if (focused?.checkVisibility()) return;
-    const main = this.#showsMap ? "[data-next], .rl-game-tile" : ".rl-game-buttons .rl-primary";
-    const button =
-      /** @type {HTMLElement | null} */ (this.root.querySelector("[data-next]") ?? this.root.querySelector(main));
+    const main = this.#showsMap ? ".rl-game-tile" : ".rl-game-buttons .rl-primary";
+    /** @type {HTMLElement | null} */
+    const button = this.root.querySelector("[data-next]") ?? this.root.querySelector(main);
     if (isSettled && button) button.focus({ preventScroll: true });
     else if (!isSettled || !this.table.focus()) this.root.focus({ preventScroll: true });
   }
@@ -187,7 +210,7 @@ class Game {
     const back = markup`<button class="rl-button" click=${() =>
       this.#showMap(false)}>Back to level ${level.number}</button>`;
     return markup`
-      <div class="rl-game-top"><h3>Sell seat 14 twice</h3>${!may_open_map && back}</div>
+      <div class="rl-game-top"><p class="rl-game-title">Sell seat 14 twice</p>${!may_open_map && back}</div>
       ${mapPart(levels, this.memory, (number) => this.request({ do: "open", level: number }))}`;
   }
 

@@ -1,13 +1,14 @@
 /** The buttons that lie over the picture: which there are, where they are, and which moves they make. */
 
 import { listed } from "../common/words.js";
-import { isCut } from "../run/cluster.js";
+import { isCut, roleWords } from "../run/cluster.js";
 import { figureBox } from "../stage/clients.js";
 import { between, boxAround, centreOf, distance, grown, spread, unionOf } from "../stage/geometry.js";
 import { cardAndHat, pointOn } from "../stage/routes.js";
 import { footprintOf } from "../stage/seating.js";
 import { Space } from "../stage/space.js";
-import { BUTTON_HEIGHT, kindsAtServer } from "./plan.js";
+import { spokenLog } from "./logs.js";
+import { BUTTON_HEIGHT, kindsAtServer, showsLogs } from "./plan.js";
 
 /** @type {Record<string, string>} */
 const WORDS = { timer: "timer", tear: "cut off", restart: "restart", dismiss: "dismiss", "move house": "move" };
@@ -47,7 +48,7 @@ export function handlesOf(setting) {
   });
   const atServers = state.level.servers.flatMap((
     id,
-  ) => [cardHandle(state.scene.frame, layout, id), ...buttonsOfServer(setting, id)]);
+  ) => [cardHandle(state, layout, id), ...buttonsOfServer(setting, id)]);
   const letters = letterHandles(setting);
   if (layout.kind === "hall") return [...customers, ...atServers, ...letters, cableInHall(setting)];
   const taken = [...layout.stations?.keys() ?? []].flatMap((id) => layout.routes.boxes.get(id) ?? []);
@@ -91,17 +92,35 @@ export function choiceWords(level, move, id) {
 }
 
 /**
- * @param {Frame} frame
+ * @param {GameState} state
  * @param {Layout} layout
  * @param {string} id
  * @returns {Handle}
  */
-function cardHandle({ servers }, { seats, card }, id) {
+function cardHandle(state, { seats, card }, id) {
   const seat = /** @type {Point} */ (seats.get(id));
   const plain = grown(unionOf(cardAndHat(seat, card)), 4);
-  const hasAwning = ["leader", "primary"].includes(servers[id].role);
+  const hasAwning = ["leader", "primary"].includes(state.scene.frame.servers[id].role);
   const box = hasAwning ? { ...footprintOf(seat, card), bottom: plain.bottom } : plain;
-  return { key: id, kind: "server", word: "", label: id, box, moves: [], isBare: true };
+  return { key: id, kind: "server", word: "", label: serverWords(state, id), box, moves: [], isBare: true };
+}
+
+/**
+ * Describe a server in full sentences: for a screen reader, and for a player who taps it.
+ * @param {GameState} state
+ * @param {string} id
+ */
+function serverWords({ level, scene: { frame, remarks } }, id) {
+  const server = frame.servers[id];
+  const unreachable = level.servers.filter((other) => isCut(frame, id, other));
+  const hasLostSale = remarks?.[id].includes("recalls");
+  return [
+    `${id}, ${roleWords(frame, id)}${server.term ? ` in term ${server.term}` : ""}.`,
+    `Its records: ${spokenLog(server, showsLogs(level))}.`,
+    hasLostSale && "It still recalls a sale that its records have lost.",
+    remarks?.[id].includes("disk") && "Not all orders are on its disk.",
+    unreachable.length > 0 && `It cannot reach ${unreachable.join(" or ")}.`,
+  ].filter(Boolean).join(" ");
 }
 
 /**

@@ -5,21 +5,23 @@ import { facePart } from "../art/people.js";
 import { entryLines, slipPaperPart } from "../art/slips.js";
 import { BOLD, textPart } from "../art/text.js";
 import { markup } from "../common/dom.js";
+import { clamp } from "../common/numbers.js";
 import { hueOf } from "../common/theme.js";
 import { knownCommitIndex } from "../run/cluster.js";
 import { FULL_CARD } from "../stage/seating.js";
 import { logBoxAt } from "./plan.js";
 
 const SLIP_HEIGHT = 22;
-const WIDTHS = { plain: 16, withSign: 31, count: 22, most: 170 };
-const GAP = 2;
+const WIDTHS = { plain: 15, withSign: 31, count: 22, most: 178 };
+const GAP = 1;
 
 /**
  * Describe the end of a log, as far as it has room. Each slip shows its term, and an order also shows its customer.
  * @param {Server} server
  * @param {Point} seat
+ * @param {number} stageWidth
  */
-export function logPart(server, seat) {
+export function logPart(server, seat, stageWidth) {
   const { top } = logBoxAt(seat);
   const entries = Object.entries(server.log).map(([index, entry]) => ({ index: Number(index), entry }));
   const widthOfAll = (/** @type {typeof entries} */ some) =>
@@ -29,10 +31,10 @@ export function logPart(server, seat) {
   const y = top + 1 + SLIP_HEIGHT / 2;
   const shown = entries.slice(hidden);
   const width = Math.max(FULL_CARD.width - 4, widthOfAll(shown) - GAP + (hidden ? WIDTHS.count : 0));
-  const left = seat.x - width / 2;
+  const left = clamp(seat.x - width / 2, 4, stageWidth - width - 4);
   const start = left + (hidden ? WIDTHS.count : 0);
   const tray = placedPart(
-    { x: seat.x, y },
+    { x: left + width / 2, y },
     shapePart(centredPath(width + 4, SLIP_HEIGHT + 4, 8), "var(--rl-lip)", "none"),
   );
   const slips = shown.map(({ index, entry }, position) => {

@@ -15,10 +15,10 @@ const TIP = { widths: [240, 200, 160], longestLine: 36, padding: 11, fontSize: 1
 const CHOICE_WIDTH = 176;
 
 /**
- * The paths of the tears that each layout could get, by their sides.
- * @type {WeakMap<Layout, Map<string, string>>}
+ * The tears that each layout could get, by their sides.
+ * @type {WeakMap<Layout, Map<string, Tear>>}
  */
-const tearPaths = new WeakMap();
+const possibleTears = new WeakMap();
 
 /**
  * Return the style that puts an element over a box of the picture. In a very narrow window, the picture is scaled.
@@ -55,25 +55,34 @@ export function seamsPart({ level, moves, scene }, layout, sides) {
   if (layout.kind === "hall") return null;
   const cables = moves.filter(({ kind, names: [a, b] }) => kind === "cut" && !isCut(scene.frame, a, b));
   const wires = cables.map(({ names: [a, b] }) => pathThrough(layout.routes.between(a, b).points));
-  const hasSeams = !layout.tear && !level.tools.includes("cut");
+  const pathOf = (/** @type {Tear | undefined} */ tear) => tear?.lines.map(pathThrough).join("") ?? "";
   return markup`
     <path class="rl-game-cable" d=${wires.join("")} />
-    <path class="rl-game-seam" d=${hasSeams ? tearPath(layout, level.servers.map((id) => [id])) : ""} />
-    <path class="rl-game-preview" d=${sides ? tearPath(layout, sides) : ""} />`;
+    <path class="rl-game-seam" d=${pathOf(seamsOf(level, layout))} />
+    <path class="rl-game-preview" d=${pathOf(sides && tearBetween(sides, layout))} />`;
 }
 
 /**
+ * Return the dashed lines between all servers. A floor has none while it is torn, or if it shows cables to cut.
+ * @param {GameLevel} level
  * @param {Layout} layout
- * @param {string[][]} sides
  */
-function tearPath(layout, sides) {
-  const paths = tearPaths.get(layout) ?? new Map();
-  tearPaths.set(layout, paths);
+export function seamsOf({ servers, tools }, layout) {
+  const hasSeams = layout.kind === "floor" && !layout.tear && !tools.includes("cut");
+  return hasSeams ? tearBetween(servers.map((id) => [id]), layout) : undefined;
+}
+
+/**
+ * @param {string[][]} sides
+ * @param {Layout} layout
+ * @returns {Tear}
+ */
+function tearBetween(sides, layout) {
+  const tears = possibleTears.get(layout) ?? new Map();
+  possibleTears.set(layout, tears);
   const key = JSON.stringify(sides);
-  if (!paths.has(key)) {
-    paths.set(key, new Tear(sides, layout.stations ?? new Map(), layout.floor).lines.map(pathThrough).join(""));
-  }
-  return paths.get(key);
+  if (!tears.has(key)) tears.set(key, new Tear(sides, layout.stations ?? new Map(), layout.floor));
+  return tears.get(key);
 }
 
 /**

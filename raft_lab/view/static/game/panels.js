@@ -49,7 +49,7 @@ export function taskPart({ state, openMap }) {
   return markup`
     <div class="rl-game-top">
       ${number !== null && mapButton}
-      <h3>${number !== null && markup`<span>Level ${number}</span>`} ${title}</h3>
+      <p class="rl-game-title">${number !== null && markup`<span>Level ${number}</span>`} ${title}</p>
       <p class="rl-game-score">
         <b>${counted(line.length, "move")}</b>
         ${par !== null && markup`<span title="Par is the fewest moves that win.">par ${par}</span>`}

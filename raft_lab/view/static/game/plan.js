@@ -3,7 +3,7 @@
  * is always drawn, in the same place.
  */
 
-import { clamp } from "../common/numbers.js";
+import { clamp, interpolate } from "../common/numbers.js";
 import { unionOf } from "../stage/geometry.js";
 import { hallPlan, standsInHall } from "../stage/hall.js";
 import { footprintOf, FULL_CARD, seatingOrder } from "../stage/seating.js";
@@ -20,7 +20,7 @@ const WIDEST_FLOOR = 760;
 /** The room between two stations, one below the other, for a tear and its messages. */
 const AISLE = 44;
 /** How wide a floor must be for its ring, by the number of servers. */
-const NARROWEST_RINGS = new Map([[3, 440], [4, 620], [5, 680]]);
+const NARROWEST_RINGS = new Map([[3, 440], [4, 620], [5, 660]]);
 
 /**
  * A card with all that belongs to it. `side` says where its buttons are, and `perRow` how many are side by side.
@@ -152,8 +152,9 @@ export class Planner {
     const { perRow, halfWidth, down } = this.#rowBelow((right - left) / 2 - 2);
     const inset = Math.max(halfWidth, Math.min(halfWidth + 24, (right - left) * 0.16));
     const upperY = top + this.reach.up;
-    const isNarrow = right - left < 480;
-    const lowestY = upperY + this.reach.down + this.reach.up + (isNarrow ? AISLE : 0) - (isNarrow ? 0 : 20);
+    // The wider the floor, the more of the tear's room is beside the upper card, and the less must be below it.
+    const aisle = interpolate(AISLE, -20, clamp((right - left - 370) / 100, 0, 1));
+    const lowestY = upperY + this.reach.down + aisle + this.reach.up;
     const y = Math.max(bottom - down, lowestY);
     const columns = this.buttonCount > 2 ? 2 : 1;
     const rightmost = right - FULL_CARD.width / 2 - 12 - columns * (this.buttonWidth + GAP);
@@ -200,7 +201,7 @@ export class Planner {
     return Array.from({ length: count }, (_, index) => {
       const isAtRight = index > 0 && index <= count - rows;
       const row = isAtRight ? index - 1 : (count - index) % count;
-      const y = top + this.reach.up + row * (this.reach.up + down + AISLE / 2);
+      const y = top + this.reach.up + row * (this.reach.up + down + AISLE);
       return { seat: { x: isAtRight ? right - halfWidth : left + halfWidth, y }, side: "below", perRow };
     });
   }

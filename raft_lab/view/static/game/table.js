@@ -5,13 +5,12 @@ import { facePart } from "../art/people.js";
 import { fill, make, markup, uniqueId } from "../common/dom.js";
 import { consume, horizontalDirection, verticalDirection } from "../common/keyboard.js";
 import { wrappingAt } from "../common/numbers.js";
-import { roleWords } from "../run/cluster.js";
 import { centreOf, contains, distance, grown, pathThrough } from "../stage/geometry.js";
 import { Stage } from "../stage/stage.js";
 import { followDrag, serversLeftOf } from "./dragging.js";
 import { choiceWords, handlesOf, sidesOf } from "./handles.js";
-import { logPart, spokenLog } from "./logs.js";
-import { arrowPart, boxStyle, choiceStyle, seamsPart, tipPart } from "./marks.js";
+import { logPart } from "./logs.js";
+import { arrowPart, boxStyle, choiceStyle, seamsOf, seamsPart, tipPart } from "./marks.js";
 import { Planner, showsLogs } from "./plan.js";
 import { Projector } from "./projector.js";
 import { signPart } from "./signs.js";
@@ -21,13 +20,15 @@ import { noteMove, tipFor } from "./tips.js";
 const SHORTEST_TEAR = 50;
 /** How far beside a card a customer can be dropped. */
 const DROP_MARGIN = 24;
+/** How far from the middle of a tear or a seam a finger still hits it. */
+const LINE_REACH = 22;
 
 /**
  * What the table needs from the game around it.
  * @typedef {object} Host
  * @property {GameState} state
  * @property {import("./memory.js").Memory} memory
- * @property {(request: GameRequest) => void} request
+ * @property {(request: GameRequest) => boolean} request sends it, and returns whether that worked
  * @property {(words: string) => void} say shows a remark below the picture
  * @property {() => void} repaint paints all of the game, the table included
  */
@@ -112,14 +113,14 @@ export class Table {
       <div class="rl-game-floor" style=${boxStyle(layout.floor, arrangement)} hidden=${
       layout.kind === "hall" && !isPlaying
     }
-        data-tearable=${isOpen} pointerdown=${(event) => this.#pressFloor(event)} click=${(event) =>
-      this.#tapFloor(event)} />
+        data-tearable=${isOpen} touchstart=${(event) => this.#touchFloor(event)} pointerdown=${(event) =>
+      this.#pressFloor(event)} click=${(event) => this.#tapFloor(event)} />
       <svg class="rl-art rl-game-marks" viewBox="0 0 ${layout.width} ${height}" aria-hidden="true">
         <clipPath id=${this.#clipId}><rect x=${left} y=${top} width=${right - left} height=${
       bottom - top
     } rx="40" /></clipPath>
         <g clip-path="url(#${this.#clipId})">${isOpen && seamsPart(state, layout, this.#previewedSides())}</g>
-        <g>${hasLogs && [...layout.seats].map(([id, seat]) => logPart(scene.frame.servers[id], seat))}</g>
+        <g>${hasLogs && [...layout.seats].map(([id, seat]) => logPart(scene.frame.servers[id], seat, layout.width))}</g>
         <g>${this.#advicePart()}</g>
       </svg>
       <div class="rl-game-handles">${this.#handles.map((handle) => this.#handlePart(handle, arrangement, chosen))}</div>
@@ -127,7 +128,7 @@ export class Table {
       <div role="status">${!chosen && !this.#drag && bubble}</div>
       <svg class="rl-art rl-game-marks" viewBox="0 0 ${layout.width} ${height}" aria-hidden="true">${this.#dragPart()}</svg>
       <ul class="rl-game-unseen">${
-      !isOpen && all.filter(({ isBare }) => isBare).map((one) => markup`<li>${this.#labelOf(one)}</li>`)
+      !isOpen && all.filter(({ isBare }) => isBare).map((one) => markup`<li>${one.label}</li>`)
     }</ul>`;
   }
 
@@ -144,11 +145,13 @@ export class Table {
     const preview = (/** @type {boolean} */ isOn) => () => this.#preview(isOn && !isChoice ? moves[0] : undefined);
     return markup`
       <button key=${key} class=${["rl-game-handle", isBare && "rl-bare"]} style=${boxStyle(handle.box, arrangement)}
-        aria-label=${send ? `Send ${customer?.key} to ${this.#labelOf(handle)}` : this.#labelOf(handle)}
+        aria-label=${send ? `Send ${customer?.key} to ${handle.label}` : handle.label}
         aria-pressed=${kind === "customer" && String(handle === chosen)} aria-expanded=${
       isChoice && String(handle === chosen)
     }
-        data-key=${key} data-kind=${kind} data-move=${kind !== "customer" && moves.length === 1 && moves[0].text}
+        title=${!isBare && !word && handle.label} data-key=${key} data-kind=${kind} data-move=${
+      kind !== "customer" && moves.length === 1 && moves[0].text
+    }
         data-customer=${kind === "customer" && key} data-place=${kind === "server" && key}
         data-idle=${moves.length > 0 && moves.every(({ refusal }) => refusal)} data-inviting=${send?.refusal === ""}
         data-pointed=${!customer && this.#isPointedAt(handle)} click=${(event) => this.#tap(handle, event)}
@@ -156,20 +159,6 @@ export class Table {
         pointerenter=${(event) => event.pointerType === "mouse" && preview(true)()} pointerleave=${preview(false)}>
         ${!isBare && kind !== "late" && signPart(kind)}${word}
       </button>`;
-  }
-
-  /** @param {Handle} handle */
-  #labelOf({ key, kind, label }) {
-    if (kind !== "server") return label;
-    const { level, scene: { frame, remarks } } = this.host.state;
-    const server = frame.servers[key];
-    const cutOff = level.servers.filter((other) => frame.cuts[`${key}>${other}`]);
-    return [
-      `${key}, ${roleWords(frame, key)}${server.term ? ` in term ${server.term}` : ""}.`,
-      `Records: ${spokenLog(server, showsLogs(level))}.`,
-      remarks?.[key].includes("disk") && "Not all of them are on its disk.",
-      cutOff.length > 0 && `It cannot reach ${cutOff.join(" or ")}.`,
-    ].filter(Boolean).join(" ");
   }
 
   /** Return the advised move, unless the player must undo or pause first. */
@@ -243,9 +232,10 @@ export class Table {
   #make(move) {
     const opener = this.#overlay.querySelector(".rl-game-choice:focus-within") ? this.#chosen : "";
     this.letGo();
-    if (!move.refusal) noteMove(this.host.memory, this.#tip, move);
+    const tip = this.#tip;
     this.projector.finish();
-    this.host.request({ do: "move", move: move.text }); // if it is not possible, the answer says why
+    const wasSent = this.host.request({ do: "move", move: move.text }); // if it is not possible, the answer says why
+    if (wasSent && !move.refusal) noteMove(this.host.memory, tip, move);
     if (opener) this.#focusOn(opener);
     this.paint();
   }
@@ -279,7 +269,7 @@ export class Table {
     const move = customer?.moves.find(({ names }) => names[1] === server.key);
     if (move) return this.#make(move);
     this.letGo();
-    this.host.say(this.#labelOf(server));
+    this.host.say(server.label);
   }
 
   /**
@@ -296,7 +286,7 @@ export class Table {
     }
     if (isPlaying) return this.projector.finish();
     const join = moves.find(({ kind }) => kind === "join");
-    const isOnTear = this.stage.arrangement?.layout.tear?.isNear(this.#pointOf(event), 22);
+    const isOnTear = this.stage.arrangement?.layout.tear?.isNear(this.#pointOf(event), LINE_REACH);
     if (phase === "playing" && join && isOnTear && !this.#chosen) return this.#make(join);
     this.letGo();
     this.host.say("");
@@ -326,7 +316,7 @@ export class Table {
 
   // Drags
 
-  /** @param {MouseEvent} event */
+  /** @param {MouseEvent | Touch} event */
   #pointOf({ clientX, clientY }) {
     const { left, top, width } = this.#overlay.getBoundingClientRect();
     const scale = (this.stage.arrangement?.layout.width ?? width) / width;
@@ -368,6 +358,17 @@ export class Table {
       const server = this.#handles.find(isUnder);
       return customer.moves.find(({ names }) => names[1] === server?.key);
     }, `Drop ${customer.key} on a server.`);
+  }
+
+  /**
+   * Let a finger follow a seam in any direction. Elsewhere on the floor, a finger that moves up or down scrolls the page.
+   * @param {TouchEvent} event
+   */
+  #touchFloor(event) {
+    const { phase, level } = this.host.state;
+    const layout = this.stage.arrangement?.layout;
+    if (phase !== "playing" || this.projector.isPlaying || !layout || event.touches.length > 1) return;
+    if (seamsOf(level, layout)?.isNear(this.#pointOf(event.touches[0]), LINE_REACH)) event.preventDefault();
   }
 
   /** @param {PointerEvent} press */

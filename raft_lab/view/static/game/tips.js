@@ -69,7 +69,9 @@ function aboutFirstMoves(state, handles) {
     },
     {
       name: "send",
-      text: `Drag ${customer} to a server with a crown. Or tap ${customer}, and then the server.`,
+      text: state.level.number === null
+        ? "To send any customer, drag them to a server with a crown. Or tap them, and then the server."
+        : `Drag ${customer} to a server with a crown. Or tap ${customer}, and then the server.`,
       at: customer,
     },
     {
@@ -115,12 +117,13 @@ function aboutUsualMoves(state, handles) {
   const customers = state.scene.frame.clients ?? {};
   const someoneWasSent = Object.values(customers).some(({ server }) => server);
   const waiting = keyOfFirst(handles.filter(({ key }) => customers[key]?.server), "customer");
+  const hasSeams = !state.level.tools.includes("cut") && Object.keys(state.scene.frame.cuts).length === 0;
   const needsElection = state.level.customers.length > 1;
   return [
     {
       name: "tear",
       text: "The floor is the network. To tear it, tap “cut off”, or drag along a dashed line.",
-      at: state.level.tools.includes("cut") ? "" : keyOfFirst(handles, "tear"),
+      at: hasSeams ? keyOfFirst(handles, "tear") : "",
     },
     { name: "join", text: "When you want to repair the network, tap “join”.", at: someoneWasSent ? "join" : "" },
     { name: "again", text: `${waiting} has no answer yet, so you can send ${waiting} again.`, at: waiting },
