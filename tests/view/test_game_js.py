@@ -156,6 +156,16 @@ def test_a_move_during_the_film_is_made_and_a_tap_on_the_floor_pauses(new_game: 
     assert game.session.play.line == "timer S2, timer S3 pause 1"
 
 
+def test_a_player_who_gives_up_at_once_can_start_again(new_game: NewGame) -> None:
+    game = new_game()
+    game.open(16)
+    game.press("Give up")
+    assert LEVELS[3].words.remedy in game.page.locator(".rl-game-ending").inner_text()
+    game.press("Start again")
+    game.make("tear S1, Ben to S1, timer S2")
+    check_layout(game, 1000)
+
+
 def test_results_and_tips_outlast_the_session(new_game: NewGame) -> None:
     game = new_game()
     game.open()

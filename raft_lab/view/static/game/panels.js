@@ -130,7 +130,7 @@ export function buttonsPart(panel) {
       ? button("Next level", { do: "open", level: next.number }, { isMain })
       : button("All levels", openMap, { isMain });
   };
-  const again = button("Start again", { do: "start again" }, { isOff: line.length === 0 });
+  const again = button("Start again", { do: "start again" }, { isOff: line.length === 0 && phase !== "ending" });
   if (isRematch(state) && !isSettled) return [button("Skip", skip)];
   if (phase === "turning point") return [button("Go on", { do: "finish rematch" }, { isMain: true }), onwards(false)];
   if (phase === "rematch over") return [onwards(true), button("Watch again", { do: "rematch" }), again];
