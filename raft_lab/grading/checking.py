@@ -96,7 +96,8 @@ class AnswerChecker:
                 raise
             except Exception as error:  # an error in the check must not affect other marks
                 refuse_shortage(error)
-                return self.refused(f"The check itself failed, which is a bug in raft_lab: {error!r}"[:300])
+                culprit = "raft_lab" if self.task.is_ours else "the instructor's task"
+                return self.refused(f"The check itself failed, which is a bug in {culprit}: {error!r}"[:300])
 
     def _mark_in(self, sandbox: Sandbox, number: int) -> Mark:
         reply = self._load(sandbox, number, describe=True)

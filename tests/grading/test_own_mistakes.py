@@ -70,6 +70,18 @@ MISTAKES = {
     "a missing notebook": ("my-elections", "gone", "LECTURE =", "there is no file"),
     "a place for no task": ('"split-vote"', '"split"', "LECTURE =", "a cell says 'TASK: split-vote'"),
     "points for no task": ('"tally": 2.5', '"taly": 2.5', "POINTS", "did you mean 'tally'?"),
+    "points under another name": ("POINTS =", "Points =", "Points =", "call it POINTS"),
+    "points twice": ("POINTS =", "POINTS = {'tally': 1}\nPOINTS  =", "POINTS  =", "replaces the earlier POINTS"),
+    "two lessons in one variable": ("LECTURE", "HOMEWORK", 'HOMEWORK = Homework("elec', "replaces the earlier"),
+    "a function with two names": ('("stored_on_majority"', '("stored"', MAJORITY, "use one name"),
+    "a case that returns False": ('f"{call}, but no majority has that entry."', "False", MAJORITY, "returns False"),
+    "a case that returns True": ('    return ""', "    return True", MAJORITY, "a case returns True"),
+    "a typo that no answer reaches": ("{call}, which", "{cal}, which", "{cal}", "uses cal, which is not defined"),
+    "an unknown action": ("budget=4", "budget=4, forbidden={'crashes'}", "HOMEWORK.puzzle(", "did you mean 'crash'?"),
+    "a text as actions": ("budget=4", "budget=4, forbidden='crash'", "HOMEWORK.puzzle(", "must be a set"),
+    "a start after step 0": ("Cluster.at(cluster.world)", "cluster", "HOMEWORK.puzzle(", "at step 0"),
+    "a cluster as begin": ("begin=s1_leads", "begin=s1_leads()", "HOMEWORK.puzzle(", "must be a function"),
+    "a milestone without ever": ("ever(s3_leads)", "s3_leads", "HOMEWORK.puzzle(", "Put it into ever"),
     "points below 0": ('"tally": 2.5', '"tally": -1', "POINTS", "a number above 0"),
 }
 
@@ -138,7 +150,7 @@ def test_a_notebook_with_a_solution_for_nbgrader_is_refused(tmp_path):
 
 def test_a_file_without_tasks_or_among_the_students_files_is_refused(tmp_path):
     (tmp_path / "students").mkdir()
-    tasks = write_example(tmp_path / "students", "Points = {'tally': 1}")
+    tasks = write_example(tmp_path / "students", "marks = {'tally': 1}")
     with pytest.raises(RaftLabError, match="neither a variable with a Homework, nor POINTS"):
         course_of(tasks)
     with pytest.raises(RaftLabError, match="students get that folder"):

@@ -5,8 +5,9 @@ students' notebooks, the grader and the sandbox all use this module, so they giv
 
     loading.py          reads the file, and makes the course; start here
     declared.py         runs the file, and finds the mistakes in its declarations
+    slips.py            finds the slips that Python accepts, such as a misspelled action
     checks_module.py    writes the module with the checks
     notebook.py         writes the notebook
     modules.py          runs code as a module
-    trial.py            tries each solution and each draft before a lesson is handed out
+    trial.py            tries each solution and each draft before a lesson is handed out or graded
 """

@@ -1,11 +1,12 @@
 """Write the module from which the students' notebook imports the checks of an instructor's lesson.
 
 Nothing is removed from the instructor's file, because a secret could be overlooked that way. Instead, the module starts
-empty, and gets only the statements that this lesson's checks depend on, without comments. No declaration is ever among
-them. The list of tasks at its end is written from their public parts.
+empty, and gets only the statements that this lesson's checks depend on, without comments and docstrings. No
+declaration is ever among them. The list of tasks at its end is written from their public parts.
 """
 
 import ast
+import copy
 from collections.abc import Collection, Iterator, Sequence
 
 from raft_lab.course.exercises.allowed import LIBRARIES
@@ -39,8 +40,27 @@ def checks_of(homework: Homework, declared: Declared, path: str, code: str) -> s
     statements = _needed_by([task.variable for task in tasks if task.variable], _without_declarations(code, declared))
     _refuse_other_libraries(statements, path)
     _refuse_solutions_of_puzzles(statements, declared, path)
-    paragraphs = [FIRST_LINE_OF_CHECKS, *map(ast.unparse, statements), _IMPORTS, "\n".join(_list_of(homework, tasks))]
+    paragraphs = [
+        FIRST_LINE_OF_CHECKS,
+        *map(_without_notes, statements),
+        _IMPORTS,
+        "\n".join(_list_of(homework, tasks)),
+    ]
     return "\n\n".join(paragraphs) + "\n"
+
+
+def _without_notes(statement: ast.stmt) -> str:
+    """Return a statement's code without docstrings, and without other texts that serve as comments."""
+    bare = copy.deepcopy(statement)
+    for node in ast.walk(bare):
+        for field, block in ast.iter_fields(node):
+            if isinstance(block, list) and any(map(_is_note, block)):
+                setattr(node, field, [part for part in block if not _is_note(part)] or [ast.Pass()])
+    return ast.unparse(bare)
+
+
+def _is_note(node: object) -> bool:
+    return isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant) and isinstance(node.value.value, str)
 
 
 def _without_declarations(code: str, declared: Declared) -> list[ast.stmt]:

@@ -2,22 +2,24 @@
 
 import ast
 import contextlib
-import difflib
 import math
 import traceback
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from pathlib import Path
 from types import ModuleType
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.exercises.function import FunctionExercise
 from raft_lab.course.exercises.puzzle import Puzzle
 from raft_lab.course.homework import Declaration, Homework
 from raft_lab.course.lessons.declaration import task_of
 from raft_lab.grading.answer_cells import BEGIN, END, split
 from raft_lab.grading.drafts import lessons_folder
 from raft_lab.grading.own.modules import run_as_module
+from raft_lab.grading.own.slips import advice_on, misnamed_points, overwritten_in, refuse_odd_puzzle
 from raft_lab.grading.register import OURS
 
 _COLUMNS = {"student", "points", "total", "remarks", "unread", "notebook"}  # in the tables of results
@@ -71,6 +73,9 @@ def declared_in(path: str, code: str) -> Declared:
     """
     with blaming(path):
         module = run_as_module("raft_lab_own_tasks", code, path)
+    if variable := overwritten_in(code):
+        what = f"this replaces the earlier {variable.id}. Give each lesson its own variable, and write POINTS once"
+        raise MistakeInTasks.at(path, variable.lineno, what)
     found = dict.fromkeys(value for value in vars(module).values() if isinstance(value, Homework))
     lessons: dict[Homework, tuple[OwnTask, ...]] = {}
     for homework in found:
@@ -83,7 +88,9 @@ def declared_in(path: str, code: str) -> Declared:
                 _refuse_clashes(task, homework, lessons)
             lessons[homework] += (task,)
     names = [task.declared.name for tasks in lessons.values() for task in tasks]
-    with blaming(path, _line_of_points(code)):
+    if misnamed := misnamed_points(code, vars(module), [*OURS.points, *names]):
+        raise MistakeInTasks.at(path, line_of_name(misnamed, code), f"{misnamed} has no effect; call it POINTS")
+    with blaming(path, line_of_name("POINTS", code)):
         points = _checked_points(getattr(module, "POINTS", {}), [*OURS.points, *names])
     if not (lessons or points):
         raise MistakeInTasks.at(path, 0, "it has neither a variable with a Homework, nor POINTS")
@@ -102,12 +109,23 @@ def blaming(path: str, line: int = 0, prefix: str = "") -> Iterator[None]:
         what = str(error) if isinstance(error, RaftLabError) else f"{type(error).__name__}: {error}"
         if isinstance(error, SyntaxError) and error.filename == path:
             lines, what = [error.lineno], f"SyntaxError: {error.msg}"
+        if isinstance(error, ModuleNotFoundError) and _is_beside(path, error.name or ""):
+            what = f"your tasks must be in one file, so they cannot import {error.name}. Move its code into this file"
         raise MistakeInTasks.at(path, (lines and lines[-1]) or line, prefix + what) from error
 
 
+def _is_beside(path: str, module: str) -> bool:
+    folder = Path(path).parent
+    return bool(module) and ((folder / f"{module}.py").is_file() or (folder / module).is_dir())
+
+
 def _refuse_taken_name(homework: Homework, earlier: Mapping[Homework, object]) -> None:
-    taken = {path.stem for path in lessons_folder().glob("*.ipynb")} | {other.name for other in earlier}
-    if homework.name in taken:
+    for file in lessons_folder().glob("*.ipynb"):
+        if file.stem == homework.name:
+            raise RaftLabError(
+                f"there is already a lesson {file}; choose another name, or move that file if it is yours"
+            )
+    if any(other.name == homework.name for other in earlier):
         raise RaftLabError(f"there is already a lesson {homework.name!r}; choose another name")
     if not (homework.declarations or homework.notebook):
         raise RaftLabError(f"the lesson {homework.name!r} has neither tasks nor a notebook")
@@ -124,12 +142,16 @@ def _own_task(declaration: Declaration, module: ModuleType) -> OwnTask:
         )
     variable = _variable_with(check, module)
     if isinstance(check, Puzzle):
+        refuse_odd_puzzle(check)
         defines = f"run_{identifier}"
         return OwnTask(
             declaration, variable, f"{variable}_RUN", defines, f"{defines} = {_line_of(declaration, check)!r}"
         )
     draft = "\n".join(line.rstrip() for line in declaration.draft.splitlines())
-    return OwnTask(replace(declaration, draft=draft), variable, variable, _defined_by(draft), str(declaration.solution))
+    defines = _defined_by(draft)
+    if isinstance(check, FunctionExercise) and check.name != defines:
+        raise RaftLabError(f"the draft defines {defines}, but the check calls it {check.name!r}; use one name")
+    return OwnTask(replace(declaration, draft=draft), variable, variable, defines, str(declaration.solution))
 
 
 def _variable_with(check: object, module: ModuleType) -> str:
@@ -190,8 +212,7 @@ def _checked_points(points: object, known: list[str]) -> dict[str, float]:
         raise RaftLabError('POINTS must be a dict, such as {"request-vote": 8}')
     for name, value in points.items():
         if name not in known:
-            similar = difflib.get_close_matches(str(name), known, n=1)
-            advice = f"did you mean {similar[0]!r}?" if similar else f"the tasks are {', '.join(known)}"
+            advice = advice_on(name, known, "tasks")
             raise RaftLabError(f"POINTS has {name!r}, but there is no such task; {advice}")
         _refuse_odd_points(value)
     return {name: float(value) for name, value in points.items()}
@@ -202,6 +223,7 @@ def _refuse_odd_points(points: object) -> None:
         raise RaftLabError(f"points must be a number above 0, not {points!r}")
 
 
-def _line_of_points(code: str) -> int:
+def line_of_name(variable: str, code: str) -> int:
+    """Return the first line of the code that uses a variable, or 0."""
     names = (node for node in ast.walk(ast.parse(code)) if isinstance(node, ast.Name))
-    return next((name.lineno for name in names if name.id == "POINTS"), 0)
+    return min((name.lineno for name in names if name.id == variable), default=0)

@@ -13,9 +13,10 @@ from raft_lab.base.values import FrozenMap, Value
 from raft_lab.course.homework import Declaration, Homework
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.own.checks_module import checks_of, module_of
-from raft_lab.grading.own.declared import Declared, MistakeInTasks, blaming, declared_in
+from raft_lab.grading.own.declared import Declared, MistakeInTasks, blaming, declared_in, line_of_name
 from raft_lab.grading.own.modules import run_as_module
 from raft_lab.grading.own.notebook import notebook_of
+from raft_lab.grading.own.slips import undefined_in
 from raft_lab.grading.register import OURS, Course, Handout
 
 
@@ -95,7 +96,7 @@ def _course_from(files: _Files, declared: Declared) -> OwnCourse:
     handouts, checks = {}, {}
     for homework, own_tasks in declared.lessons.items():
         handout = handouts[homework.name] = _handout(homework, declared, files)
-        checks[homework.name], public_tasks = _imported(handout, homework, files.path)
+        checks[homework.name], public_tasks = _imported(handout, homework, files)
         for public, own in zip(public_tasks, own_tasks, strict=True):
             tasks[public.name] = replace(public, solution=own.solution, explanation=own.declared.explanation)
     level_points = dict(OURS.level_points)
@@ -119,7 +120,7 @@ def _handout(homework: Homework, declared: Declared, files: _Files) -> Handout:
     return Handout(notebook, module, checks_of(homework, declared, files.path, files.code))
 
 
-def _imported(handout: Handout, homework: Homework, path: str) -> tuple[dict[str, object], list[Task]]:
+def _imported(handout: Handout, homework: Homework, files: _Files) -> tuple[dict[str, object], list[Task]]:
     """Run a lesson's module as a student's notebook will. Return its names, and its tasks."""
     try:
         module = run_as_module(handout.module, handout.checks)
@@ -128,6 +129,10 @@ def _imported(handout: Handout, homework: Homework, path: str) -> tuple[dict[str
             f"the checks of {homework.name} do not work without the rest of your file ({type(error).__name__}: "
             f"{error}). Define each check in statements of its own, without other files"
         )
-        raise MistakeInTasks.at(path, homework.line, what) from error
+        raise MistakeInTasks.at(files.path, homework.line, what) from error
+    if name := undefined_in(handout.checks, vars(module)):
+        raise MistakeInTasks.at(
+            files.path, line_of_name(name, files.code), f"a check uses {name}, which is not defined"
+        )
     lesson = vars(module).pop("__lesson__")  # only a student's kernel needs it, to record answers
     return vars(module), lesson.tasks

@@ -10,6 +10,7 @@ from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.puzzle import Puzzle
 from raft_lab.course.homework import Homework
 from raft_lab.grading.answer_cells import BEGIN, END
+from raft_lab.grading.choices import line_with_options
 from raft_lab.grading.nbgrader_cells import Json, code_cell, markdown_cell, nbgrader_metadata
 from raft_lab.grading.own.declared import OwnTask
 
@@ -89,6 +90,7 @@ def _cells_of(task: OwnTask, module: str, points: float) -> list[Json]:
     elif isinstance(check, Choice):
         options = "\n".join(f"- **{letter}:** {option}" for letter, option in check.by_letter.items())
         paragraphs += [options, check.instruction]
+        importing += f"\n\n{line_with_options(task.defines, check)}"
         cells = [_answer_cell(task, [importing, f'{BEGIN}\n{task.defines} = ""\n{END}'])]
     else:
         cells = [_answer_cell(task, [importing, declared.draft])]

@@ -1,10 +1,11 @@
-"""Try an instructor's tasks before they are handed out: each solution passes, no draft does, and nothing leaks."""
+"""Try an instructor's tasks before they are handed out or graded: solutions pass, drafts fail, and nothing leaks."""
 
 import ast
 import linecache
 import os
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from types import FunctionType
 from typing import Any
 
@@ -12,7 +13,9 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.course.exercises.checking import without_records
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.exercise import Exercise
+from raft_lab.course.exercises.function import Case, FunctionExercise
 from raft_lab.course.exercises.puzzle import Puzzle, RunExercise
+from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.homework import Declaration
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.answer_cells import solved
@@ -21,7 +24,7 @@ from raft_lab.grading.forms import Cell
 from raft_lab.grading.marking import grade_answer
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.own.declared import blaming
-from raft_lab.grading.own.loading import OwnCourse
+from raft_lab.grading.own.loading import OwnCourse, read_tasks
 from raft_lab.grading.register import Course
 from raft_lab.grading.submission import Submission
 
@@ -41,8 +44,8 @@ def try_out(own: OwnCourse, lessons: Collection[str], seed: int, say: Callable[[
     for task in checked:
         with blaming(own.path, own.declarations[task.name].line, f"{task.name}: "), without_records():
             _refuse_another_start(task, own.declarations[task.name])
-            _try_as_in_a_notebook(task, course, seed)
-            _try_wrong_answers(task, course, own.declarations[task.name].wrong)
+            _try_as_in_a_notebook(task, course, {0, seed})
+            _try_wrong_answers(task, course, own.declarations[task.name].wrong, {0, seed})
             _refuse_leak(task, own)
             if isinstance(task.exercise, RunExercise) and _is_solved_by_the_clock(task.exercise):
                 line = own.declarations[task.name].line
@@ -54,6 +57,23 @@ def try_out(own: OwnCourse, lessons: Collection[str], seed: int, say: Callable[[
     for task in course.tasks.values():
         if task.lesson in lessons and (not task.is_ours or task.other_points is not None):
             say(_in_a_line(task))
+
+
+def try_before_grading(file: str | os.PathLike[str] | Course | None, names: Collection[str], seed: int) -> None:
+    """Try the checks of these tasks again, because their file may have changed since they were handed out.
+
+    If `file` is not the name of a file of tasks, there is nothing to try.
+
+    Raises:
+        MistakeInTasks: a check refuses its solution, or accepts its draft. Its grades would be wrong.
+    """
+    if file is None or isinstance(file, Course):
+        return
+    own = read_tasks(file)
+    for name, declaration in own.declarations.items():
+        if name in names and not isinstance(declaration.check, Choice):
+            with blaming(own.path, declaration.line, f"{name}: "), without_records():
+                _try_as_in_a_notebook(own.course.tasks[name], own.course, {seed})
 
 
 def _in_a_line(task: Task) -> str:
@@ -74,26 +94,54 @@ def _refuse_another_start(task: Task, declaration: Declaration) -> None:
         )
 
 
-def _try_as_in_a_notebook(task: Task, course: Course, seed: int) -> None:
+def _try_as_in_a_notebook(task: Task, course: Course, seeds: Collection[int]) -> None:
     cell = handed_out(task.name, course).answer_cell
     solution = _answer_in(solved(task, cell), task, "solution")
-    for tried_seed in sorted({0, seed}):
-        verdict = task.exercise.check(solution, seed=tried_seed)
+    for seed in sorted(seeds):
+        verdict = _verdict_on(solution, task, seed)
         if not verdict.passed:
-            raise RaftLabError(f"the solution does not pass with the seed {tried_seed}:\n{verdict}")
+            raise RaftLabError(f"the solution does not pass with the seed {seed}:\n{verdict}")
     if isinstance(task.exercise, RunExercise):
         puzzle = task.exercise.puzzle
         if puzzle.check(puzzle.begin()).solved:
             raise RaftLabError("the puzzle is already solved when it begins")
-    elif task.exercise.check(_answer_in(cell, task, "draft")).passed:
+        return
+    draft = _answer_in(cell, task, "draft")
+    if any(_verdict_on(draft, task, seed).passed for seed in seeds):
         raise RaftLabError("the draft already passes. Leave more to the students, or let the check try more")
 
 
-def _try_wrong_answers(task: Task, course: Course, wrong: Sequence[str]) -> None:
+def _try_wrong_answers(task: Task, course: Course, wrong: Sequence[str], seeds: Collection[int]) -> None:
     for number, code in enumerate(wrong, 1):
         cell = solved(replace(task, solution=code), handed_out(task.name, course).answer_cell)
-        if task.exercise.check(_answer_in(cell, task, f"wrong answer {number}")).passed:
-            raise RaftLabError(f"the wrong answer {number} passes. Let the check try more")
+        answer = _answer_in(cell, task, f"wrong answer {number}")
+        for seed in sorted(seeds):
+            if _verdict_on(answer, task, seed).passed:
+                raise RaftLabError(f"the wrong answer {number} passes with the seed {seed}. Let the check try more")
+
+
+def _verdict_on(answer: Any, task: Task, seed: int) -> Verdict:
+    """Check an answer. Refuse a case that returns something other than a text, since False would count as right."""
+    exercise = task.exercise
+    if not isinstance(exercise, FunctionExercise):
+        return exercise.check(answer, seed=seed)
+    odd_results: list[object] = []
+
+    def watched(case: Case, function: Callable[..., Any]) -> str:
+        result: object = case(function)
+        if not isinstance(result, str | None):
+            odd_results.append(result)
+        return result if isinstance(result, str) else ""
+
+    def watched_cases(seed: int) -> Iterator[Case]:
+        return (partial(watched, case) for case in exercise.cases(seed))
+
+    verdict = replace(exercise, cases=watched_cases).check(answer, seed=seed)
+    if odd_results:
+        raise RaftLabError(
+            f'a case returns {odd_results[0]!r:.60}. It must return a sentence that says what is wrong, or ""'
+        )
+    return verdict
 
 
 def _answer_in(cell: str, task: Task, kind: str) -> Any:
