@@ -23,6 +23,7 @@ from raft_lab.grading.deadlines import extensions, in_time, local_time, missing_
 from raft_lab.grading.folders import Folders
 from raft_lab.grading.grader import grade, known_names
 from raft_lab.grading.own.loading import course_of
+from raft_lab.grading.own.trial import try_before_grading
 from raft_lab.grading.programs import unprotected_programs
 from raft_lab.grading.register import LEVEL_OF, Course
 from raft_lab.grading.reports import student_page, write_gradescope, write_reports
@@ -42,6 +43,7 @@ def run(options: argparse.Namespace) -> int:
     _check_options(options)
     course = course_of(options.tasks)
     exercises = known_names(_requested_exercises(options, course), course)
+    try_before_grading(options.tasks, exercises, options.seed)
     saved_results = _folder_for_saved_results(options)
     _check_outputs(options, saved_results)
     roster = _read_roster(options)

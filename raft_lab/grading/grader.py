@@ -18,6 +18,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.grading.marking import grade_answer
 from raft_lab.grading.names import file_name
 from raft_lab.grading.own.loading import course_of
+from raft_lab.grading.own.trial import try_before_grading
 from raft_lab.grading.register import Course
 from raft_lab.grading.result_keys import key_of
 from raft_lab.grading.results import Mark, Result, Results
@@ -72,6 +73,7 @@ def grade(
 
     course = course_of(tasks)
     names = known_names(exercises, course)
+    try_before_grading(tasks, names, seed)
     everyone = _submissions(folder if handed_in is None else handed_in, student, course)
     collector = _Collector(everyone, names, seed, keep, course)
     to_grade = [submission for submission in everyone if submission.student not in collector.finished]
