@@ -1,12 +1,13 @@
-"""`raft-lab assign`: create the notebooks for students, and the source notebooks for nbgrader."""
+"""`raft-lab assign`: create the notebooks for students, and the source notebooks for nbgrader, or a quiz."""
 
 import argparse
 from pathlib import Path
 
+from raft_lab.base.errors import RaftLabError
 from raft_lab.base.terminal import own_command
 from raft_lab.cli.argument_types import Commands, add_tasks_option, lesson_numbers
 from raft_lab.cli.lessons import original_lessons
-from raft_lab.cli.output import say
+from raft_lab.cli.output import refuse_to_overwrite, say
 
 
 def add_command(commands: Commands) -> None:
@@ -37,6 +38,10 @@ def add_command(commands: Commands) -> None:
         "--seed", type=int, default=0, metavar="N", help="the seed for graded checks; students do not see it"
     )
     parser.add_argument(
+        "--quiz", action="store_true", help="instead of lessons, make a quiz in which each student has other puzzles"
+    )
+    parser.add_argument("--roster", type=Path, metavar="CLASS.csv", help="the class list for --quiz")
+    parser.add_argument(
         "--no-instructors-page", action="store_true", help="not needed: students never get for-instructors.md"
     )
 
@@ -45,12 +50,37 @@ def run(options: argparse.Namespace) -> int:
     """Write the notebooks, and say how to grade them later."""
     from raft_lab.grading.assign import assign
 
+    if options.quiz or options.roster:
+        return _assign_quiz(options)
     files = assign(original_lessons(), options.out, options.lessons, options.seed, tasks=options.tasks, say=say)
     count = sum(file.is_relative_to(options.out / "source") for file in files if file.suffix == ".ipynb")
     lessons = "lessons" if count > 1 else "lesson"
     for_students = options.out / "students"
     say(f"{count} {lessons} with exercises: students' copies in {for_students}, nbgrader's in {options.out}.")
     say(f"To grade the submissions: {_grade_command(options)}")
+    return 0
+
+
+def _assign_quiz(options: argparse.Namespace) -> int:
+    from raft_lab.grading.class_list import ClassList
+    from raft_lab.grading.quiz.handing_out import HANDOUT, KEY, SHEETS, assign_quiz
+    from raft_lab.grading.quiz.secret import FILE_NAME
+
+    if not (options.quiz and options.roster):
+        raise RaftLabError("a quiz needs both --quiz and --roster CLASS.csv")
+    if options.lessons or options.tasks or options.seed:
+        raise RaftLabError("--quiz makes its own puzzles and its own secret: leave out --lessons, --tasks and --seed")
+    out = options.out
+    for written in (HANDOUT, KEY):
+        refuse_to_overwrite(options.roster, out / written)
+    sheets = assign_quiz(ClassList(options.roster), out, progress=True)
+
+    new = sum(sheet.is_new for sheet in sheets)
+    say(f"Sheets in {out / SHEETS}: {len(sheets)}, of which {new} {'is' if new == 1 else 'are'} new.")
+    say(f"Give each student only their own sheet. {out / HANDOUT} says who gets which.")
+    say(f"Keep {out / KEY} and {out / FILE_NAME} private. Without the secret, you cannot grade the quiz.")
+    words = ["--quiz", out, "--roster", options.roster, "--out", "grades.csv", "--reports", "reports/"]
+    say(f"To grade the submissions: {own_command('grade', 'SUBMISSIONS', *words)}")
     return 0
 
 

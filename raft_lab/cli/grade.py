@@ -25,6 +25,8 @@ from raft_lab.grading.grader import grade, known_names
 from raft_lab.grading.own.loading import course_of
 from raft_lab.grading.own.trial import try_before_grading
 from raft_lab.grading.programs import unprotected_programs
+from raft_lab.grading.quiz.marking import QUIZ, grade_quiz
+from raft_lab.grading.quiz.secret import read_secret
 from raft_lab.grading.register import LEVEL_OF, Course
 from raft_lab.grading.reports import student_page, write_gradescope, write_reports
 from raft_lab.grading.results import Results
@@ -35,17 +37,45 @@ from raft_lab.grading.submission import Submission, refuse_packed_class, submiss
 from raft_lab.grading.unknown_tasks import unknown_tasks_of_class
 
 _BYTE_ORDER_MARK = "\ufeff"
+_NOT_FOR_A_QUIZ = ("tasks", "exercises", "lessons", "program", "levels", "seed", "group_work", "keep", "dask")
 
 
 def run(options: argparse.Namespace) -> int:
     """Grade the submissions, write the requested files, and print a summary."""
     # Grading can take hours, so everything that can be checked is checked first.
     _check_options(options)
+    if options.quiz:
+        return _run_quiz(options)
     course = course_of(options.tasks)
     exercises = known_names(_requested_exercises(options, course), course)
     try_before_grading(options.tasks, exercises, options.seed)
     saved_results = _folder_for_saved_results(options)
     _check_outputs(options, saved_results)
+    on_time, roster, remarks = _collect(options, course)
+    results, missing_limits = _grade_all(on_time, exercises, course, saved_results, options)
+    if missing_limits:
+        remarks.append(_warning_about_sandbox(missing_limits, options))
+    _publish(results, roster, remarks, options)
+    return 0
+
+
+def _run_quiz(options: argparse.Namespace) -> int:
+    """Grade a quiz. That takes seconds, so it needs neither workers nor saved results."""
+    if not options.roster:
+        raise RaftLabError("--quiz needs --roster CLASS.csv, to check that each student has handed in their own sheet")
+    for name in _NOT_FOR_A_QUIZ:
+        if getattr(options, name):
+            raise RaftLabError(f"--{name.replace('_', '-')} does not apply to a quiz; leave it out")
+    secret = read_secret(options.quiz)
+    _check_outputs(options, saved_results=None)
+    on_time, roster, remarks = _collect(options, QUIZ)
+    assert roster is not None
+    _publish(grade_quiz(on_time, secret, roster, progress=options.student is None), roster, remarks, options)
+    return 0
+
+
+def _collect(options: argparse.Namespace, course: Course) -> tuple[list[Submission], Roster | None, list[str]]:
+    """Return the submissions with their late files marked, the class list, and remarks for the instructor."""
     roster = _read_roster(options)
     if options.corrections:
         corrected(Results((), course), options.corrections)  # this finds mistakes in the file
@@ -59,20 +89,14 @@ def run(options: argparse.Namespace) -> int:
     remarks += unknown_tasks_of_class(handed_in, course)
     if not options.student:
         sys.stderr.writelines(f"{remark}\n" for remark in remarks)  # now, so that the instructor can still stop it
-
-    on_time = [in_time(submission, deadline, roster, options.latest) for submission in handed_in]
-    results, missing_limits = _grade_all(on_time, exercises, course, saved_results, options)
-    if missing_limits:
-        remarks.append(_warning_about_sandbox(missing_limits, options))
-    _publish(results, roster, remarks, options)
-    return 0
+    return [in_time(submission, deadline, roster, options.latest) for submission in handed_in], roster, remarks
 
 
 # --- Options ---
 
 
 def _check_options(options: argparse.Namespace) -> None:
-    if os.name != "posix" and not options.dask:
+    if os.name != "posix" and not (options.dask or options.quiz):
         raise RaftLabError(NOT_HERE)
     if not _outputs(options):
         raise RaftLabError("choose what to write: --out grades.csv, --reports FOLDER, --failures or --gradescope")
@@ -122,7 +146,7 @@ def _check_outputs(options: argparse.Namespace, saved_results: Path | None) -> N
 
 
 def _refuse_same_file_twice(options: argparse.Namespace) -> None:
-    inputs = _given(options.roster, options.corrections, options.tasks)
+    inputs = _given(options.roster, options.corrections, options.tasks, options.quiz)
     if options.folder.is_file():  # the submissions are a zip file or a single notebook
         inputs.append(options.folder)
     files = _output_files(options) + inputs

@@ -18,6 +18,8 @@ any sandbox.
 With --program, it grades students' own Rafts instead of notebooks. These may also use threads, read their own files,
 and write in their working directories.
 
+With --quiz, it replays the moves on the sheets of a quiz. No code runs, so this also works on Windows.
+
 Results are saved immediately. You can stop the command at any time. If you start it again, it continues from there and
 grades only new submissions. A grade depends only on the answer, the seed, your tasks and the version of raft_lab."""
 
@@ -30,6 +32,7 @@ examples:
   raft-lab grade submissions/ --out grades.csv --roster class.csv --gradebook "Homework 1.csv"
   raft-lab grade submissions/ --out grades.csv --deadline 2026-10-05T23:59
   raft-lab grade submissions/ --out grades.csv --tasks my_tasks.py --lessons homework-1
+  raft-lab grade submissions/ --out grades.csv --quiz quiz-1/ --roster class.csv
   raft-lab grade submissions/ --out grades.csv --dask tcp://scheduler:8786
   raft-lab grade submissions/ --out grades.csv --program raft.py --program my-raft --levels 1,2,3
   raft-lab grade /autograder/submission --student me --lessons 01 --seed 20260901 --gradescope /autograder/results"""
@@ -97,6 +100,12 @@ def add_command(commands: Commands) -> None:
         "--keep", type=Path, metavar="FOLDER", help="where to keep results between runs (default: next to the output)"
     )
     add_tasks_option(parser)
+    parser.add_argument(
+        "--quiz",
+        type=Path,
+        metavar="FOLDER",
+        help="grade the quiz that `assign --quiz` has made in this folder, or whose secret is in this file",
+    )
     parser.add_argument("--exercises", metavar="A,B", help="the exercises to grade, by name (default: all)")
     parser.add_argument(
         "--lessons",

@@ -43,6 +43,10 @@ Grading
     shown.py            the results that a notebook's saved output shows
     records/            how a check in a notebook records the answer that passed
 
+Quizzes
+
+    quiz/               personal puzzles: handing them out, and replaying the students' moves
+
 Results
 
     results.py          marks and results, and their tables and files

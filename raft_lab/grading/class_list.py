@@ -117,6 +117,16 @@ class ClassList:
         """Return the cells of a row by the titles of their columns."""
         return dict(zip(self.titles, row, strict=True))
 
+    def own_ids(self, student: str) -> list[str]:
+        """Return the IDs and addresses that only this student can have, in the form in which they are compared.
+
+        Unlike those in `people`, they depend neither on other students' rows nor on the order of the columns.
+        """
+        columns = [column for column in self.id_columns if _OWN_IDS.fullmatch(self.header[column])]
+        columns.sort(key=lambda column: plain(self.header[column]))
+        cells = (normalize("NFKC", restored_text(self.rows[student][column])) for column in columns)
+        return [comparable_id(cell) for cell in cells if _is_an_id(cell)]
+
     def _with_restored_ids(self, row: Row) -> Row:
         return [restored_id(cell) if column in self.id_columns else cell for column, cell in enumerate(row)]
 
@@ -157,7 +167,7 @@ class ClassList:
         owners: dict[str, str] = {}
         for row in rows:
             value = row[column]
-            if plain(value) in _NO_ID or _ROUNDED.search(value):  # a placeholder, or a damaged number
+            if not _is_an_id(value):
                 continue
             name = self._person_in(row).name
             first_owner = owners.setdefault(comparable_id(value), name)
@@ -203,6 +213,11 @@ class ClassList:
 def comparable_id(id: str) -> str:
     """Return an ID in the form in which it is compared. Spreadsheets drop the zeros with which long numbers begin."""
     return id.lstrip("0") if re.fullmatch(r"\d{4,}", id) else id.casefold()
+
+
+def _is_an_id(cell: str) -> bool:
+    """Return whether a cell has neither a placeholder nor a number that a spreadsheet has rounded."""
+    return plain(cell) not in _NO_ID and not _ROUNDED.search(cell)
 
 
 def _groups_in(cell: str) -> list[str]:

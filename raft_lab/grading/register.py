@@ -7,7 +7,7 @@ courses with an instructor's tasks, too.
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field
 from importlib import import_module
-from typing import Any
+from typing import Any, ClassVar
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
@@ -46,6 +46,7 @@ class Course:
         handouts: the instructor's own lessons, by name.
         version: a text that changes with the instructor's files; '' if there are none.
         recipe: makes the same course again in another process, since checks cannot be pickled. `OURS` needs none.
+        is_quiz: whether it has the personal puzzles of `quiz/` instead of tasks.
     """
 
     tasks: Mapping[str, Task]
@@ -53,6 +54,7 @@ class Course:
     handouts: Mapping[str, Handout] = field(default_factory=dict)
     version: str = ""
     recipe: Callable[[], "Course"] | None = None
+    is_quiz: ClassVar[bool] = False
 
     def __reduce__(self) -> str | tuple[Any, ...]:
         return (self.recipe, ()) if self.recipe else "OURS"

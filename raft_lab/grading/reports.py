@@ -44,6 +44,7 @@ def student_page(result: Result, course: Course = OURS) -> str:
     body = _TEMPLATES.get_template("student.html").render(
         result=result,
         title_of=course.title_of,
+        is_quiz=course.is_quiz,
         explained=explained,
         run_numbers={exercise: number for number, exercise in enumerate(runs)},
         asides_of=_asides_of,
@@ -76,6 +77,7 @@ def class_page(results: Results, links: Mapping[str, str]) -> str:
         submission_count=sum(1 for result in results.results if result.has_submission),
         has_left_out_lessons=counted is not results,
         left_out=LEFT_OUT,
+        is_quiz=results.course.is_quiz,
         title_of=results.course.title_of,
         to_check=[result for result in counted.results if _needs_a_look(result)],
         same_answers=same_answers(counted),

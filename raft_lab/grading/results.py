@@ -56,7 +56,7 @@ class Mark(Value):
         notebook: the file that contains the answer.
         started: False if the answer is missing, or is still the draft that students get.
         corrected: how and why the instructor changed the points.
-        shown: a remark that the notebook's saved output shows a better result.
+        shown: a remark that the notebook's saved output shows a better result, or that a quiz's sheet is doubtful.
         code: the answer's code without the student's names and layout; see `sandbox/fingerprint.py`.
         source: the code that was graded, or the answer's cell if no answer was found.
         checked: if the notebook shows a better result, the code that earned it, as far as that is known.
@@ -263,10 +263,16 @@ class Results(Value):
         answers: dict[str, list[str]] = defaultdict(list)
         for mistake, students in self.mistakes(to_check=True).items():
             if mistake.exercise != UNREAD:
-                is_question = mistake.exercise in self.course.questions
-                reason = "it is unclear what they choose" if is_question else "the notebook shows a better result"
+                reason = self._reason_to_check(mistake.exercise)
                 answers[reason] += [f"{student} ({mistake.exercise})" for student in students]
         return [f"Look at these answers, because {reason}: {', '.join(names)}." for reason, names in answers.items()]
+
+    def _reason_to_check(self, exercise: str) -> str:
+        if self.course.is_quiz:
+            return "the sheet was changed or may not be the student's own"
+        if exercise in self.course.questions:
+            return "it is unclear what they choose"
+        return "the notebook shows a better result"
 
     def mistakes(self, to_check: bool = False) -> dict[Mistake, list[str]]:
         """Return the students who made each mistake.
@@ -325,7 +331,7 @@ def _mistakes_in(result: Result, only_to_check: bool) -> Iterator[Mistake]:
     for reason in result.unread:
         yield Mistake(UNREAD, reason, _NO_LAYER)
     for mark in result.marks:
-        if mark.passed:
+        if mark.passed and not only_to_check:
             continue
         if mark.summary in result.unread:  # the unreadable notebook is already listed above
             continue

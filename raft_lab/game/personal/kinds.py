@@ -51,11 +51,7 @@ _THREE_BUYERS = (BEN, CLEO, DAN)
 _BUYERS_OF_ANY_SEAT = (Order("buy", ANY, "Ben"), Order("buy", ANY, "Cleo"))
 
 _WITH_ALL_RULES = (
-    Kind(
-        "erased-order",
-        Board(customers=_THREE_BUYERS),
-        ((What.TICKET, What.ERASED), (What.SOLD_OUT, What.ERASED)),
-    ),
+    Kind("erased-order", Board(customers=_THREE_BUYERS), ((What.TICKET, What.ERASED), (What.SOLD_OUT, What.ERASED))),
     Kind("old-leader", Board(), ((What.TICKET, What.REPLACED), (What.SOLD_OUT, What.REPLACED))),
 )
 _MISLEADING = (
@@ -75,7 +71,6 @@ _SELLING_TWICE = (
     Kind("longest-log", Board(without=("later term before longer log",), customers=_THREE_BUYERS), (_TWO_TICKETS,)),
     Kind("unchecked-log", Board(without=("log consistency check",)), (_TWO_TICKETS,)),
     Kind("two-changes", Board(without=("one change at a time",), tools=("dismiss",)), (_TWO_TICKETS,)),
-    Kind("lazy-disk", Board(without=("disk before answer",), rules=("slow disk",), tools=("restart",)), (_TWO_TICKETS,)),
 )
 
 TOPICS = (

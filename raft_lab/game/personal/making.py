@@ -24,7 +24,7 @@ BEST_ODDS = Fraction(1, 1000)
 
 _HISTORY_LENGTHS = range(3, 9)
 _STARTS_PER_KIND = 8  # then the dice choose the kind again. With fewer, the kinds that are easy to find would prevail
-_STARTS_PER_SEARCHER = 20  # then its memory is freed
+_STARTS_PER_SEARCHER = 60  # then its memory is freed
 
 
 class Solved(NamedTuple):
@@ -50,6 +50,12 @@ class PuzzleMaker:
             for _ in range(_STARTS_PER_KIND):
                 if fitting := self._try_a_start(kind, dice):
                     return dice.choose(fitting)
+
+    def solve(self, puzzle: PersonalPuzzle) -> Solved:
+        """Return a `puzzle` that was made earlier with its solution. That takes a single search."""
+        searcher = self._searcher_for(puzzle.kind)
+        way = searcher.goals_at(MOVES, searcher.referee.start(puzzle.prepared))[puzzle.goal.facts]
+        return Solved(puzzle, line_of(way.line), way.odds)
 
     def _try_a_start(self, kind: Kind, dice: Dice) -> list[Solved]:
         """Return the puzzles of the right difficulty that begin in one random start."""
@@ -85,8 +91,8 @@ def _random_start(referee: Referee, dice: Dice) -> tuple[str, Position]:
 
 
 def _leaves_work_for_the_player(at: Position) -> bool:
-    """Return whether no customer has an answer or has come twice, and one has not come at all."""
+    """Return whether a customer has yet to come, and all others wait after their first visit."""
     diary = at.customers
-    if any(visit.status is Status.ANSWERED for visit in diary.all_visits()):
+    if any(visit.status is not Status.WAITING for visit in diary.all_visits()):
         return False
     return bool(diary.expected) and all(len(visits) <= 1 for visits in diary.visits.values())

@@ -11,7 +11,6 @@ from raft_lab.game.personal.facts import AllOf, Fact, What
 from raft_lab.game.personal.kinds import KINDS, Kind
 from raft_lab.game.position import Position
 from raft_lab.game.referee import Referee
-from raft_lab.sim.shop.customers import Status
 
 MOVES = 4
 """How many moves each puzzle needs, and allows."""
@@ -45,10 +44,10 @@ class PersonalPuzzle(NamedTuple):
         facts = tuple(Fact(What(what), customer, server) for what, customer, server in fields)
         return cls(KINDS[kind], prepared, AllOf(facts))
 
-    def level(self, title: str, referee: Referee | None = None) -> Level:
-        """Return the puzzle as a level with this `title`. A `referee` of its board saves time if it is shared."""
+    def level(self, title: str) -> Level:
+        """Return the puzzle as a level with this `title`."""
         board = self.kind.board
-        referee = referee or Referee(board)
+        referee = Referee(board)
         start = " ".join(_situation(referee, referee.start(self.prepared)))
         flaws = (level.words.flaw for level in LEVELS if board.without and level.board.without == board.without)
         words = Words(title, flaw=next(flaws, _NO_FLAW), start=start)
@@ -56,7 +55,7 @@ class PersonalPuzzle(NamedTuple):
 
 
 def _situation(referee: Referee, at: Position) -> Iterator[str]:
-    """Yield sentences about the network, the leaders and the customers who have already come."""
+    """Yield sentences about the network, the leaders and the customers who have come. None of them has an answer."""
     for move in referee.moves:
         if isinstance(move, Tear) and move.links == at.cuts:
             yield f"{names(move.side)} is cut off."
@@ -66,7 +65,4 @@ def _situation(referee: Referee, at: Position) -> Iterator[str]:
     else:
         yield f"{leaders[0]} believes that it leads." if leaders else "No server leads."
     for visit in at.customers.all_visits():
-        if visit.status is Status.WAITING:
-            yield f"{visit.customer} waits at {visit.server}."
-        elif visit.status is Status.CUT_OFF:
-            yield f"{visit.customer} ordered at {visit.server}, which restarted before it answered."
+        yield f"{visit.customer} waits at {visit.server}."

@@ -1,0 +1,106 @@
+"""The cell of a quiz's puzzle. It records the student's moves in its output, where the grader finds them.
+
+The record reaches the output in the same two ways as that of a lesson's puzzle; see `exercises/puzzle_lab.py`.
+"""
+
+from IPython.display import DisplayHandle
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.course.exercises.record import Record
+from raft_lab.course.progress import folder, notebooks
+from raft_lab.course.quiz.codes import PuzzleCode, codes_in, task_name, title_of
+from raft_lab.game.level import Level
+from raft_lab.game.moves import MoveRefused
+from raft_lab.game.personal.puzzle import MOVES
+from raft_lab.game.play import Play
+from raft_lab.view.game.widget import Game
+
+_SOLVED = "✓ Solved. Save the notebook to keep your solution."
+_WAS_SOLVED = "✓ Your earlier solution still counts."
+_TOO_LONG = f"This does not count yet: only {MOVES} moves are allowed. Start again, and find a shorter way."
+_NO_MOVES_LEFT = f"Your {MOVES} moves are used up. Undo some, or start again."
+_RULE = f"Reach the goal in at most {MOVES} moves. Undoing is free."
+_DAMAGED = "this puzzle's code was changed. Undo the change with Ctrl+Z, or ask for your sheet again"
+
+_solutions: dict[PuzzleCode, str] = {}  # running a cell again clears its output, which may not have been saved
+
+
+def quiz_puzzle(*, code: str, moves: str = "") -> Game:
+    """Play one puzzle of a quiz that your instructor has handed out. Save the notebook to keep your moves.
+
+    Once you have solved the puzzle, your solution counts, even if you play on or run the cell again.
+
+    Args:
+        code: the puzzle, as it is on your sheet. Do not change it.
+        moves: moves to begin with, separated by commas. They count like moves in the picture.
+
+    Raises:
+        RaftLabError: the code is damaged, or one of the moves is not possible.
+    """
+    try:
+        (found,) = codes_in(str(code))
+        puzzle = found.puzzle()
+        level = puzzle.level(title_of(found.place))
+    except (ValueError, MoveRefused):
+        raise RaftLabError(_DAMAGED) from None
+    return _QuizGame(found, level, moves)
+
+
+class _QuizGame(Game):
+    """A game that records its solution, or else its latest attempt."""
+
+    def __init__(self, code: PuzzleCode, level: Level, moves: str) -> None:
+        self._code = code
+        self._solution = _earlier_solution(code, level)
+        super().__init__(level, moves or self._solution)
+        self._invisible_output = DisplayHandle()  # type: ignore[no-untyped-call]
+        self._judge(self.play)
+        if folder.beside_the_notebooks():  # outside of a notebook, there is no output
+            self._invisible_output.display(self._as_output(), raw=True)  # type: ignore[no-untyped-call]
+        self.on_change(self._record)
+
+    def _judge(self, play: Play) -> None:
+        """Keep the moves if they solve the puzzle, and tell the student what counts."""
+        if _counts(play):
+            self._solution = _solutions[self._code] = play.line
+            self.note = _SOLVED
+        elif self._solution:
+            self.note = _WAS_SOLVED
+        elif play.won:
+            self.note = _TOO_LONG
+        else:
+            self.note = _NO_MOVES_LEFT if len(play.made) >= MOVES else _RULE
+
+    def _record(self, play: Play) -> None:
+        self._judge(play)
+        if folder.beside_the_notebooks():
+            self._invisible_output.update(self._as_output(), raw=True)  # type: ignore[no-untyped-call]
+        self._redraw()
+
+    def _record_html(self) -> str:
+        line = self._solution or self.play.line
+        return Record(task_name(self._code.place), repr(line)).html() if line else ""
+
+    def _as_output(self) -> dict[str, str]:
+        return {"text/html": self._record_html(), "text/plain": ""}
+
+    def _redraw(self) -> None:
+        with self.hold_sync():  # the browser must never have a picture without the record
+            super()._redraw()
+            self.still = {**self.still, "text/html": self.still["text/html"] + self._record_html()}
+
+
+def _counts(play: Play) -> bool:
+    return play.won and len(play.made) <= MOVES
+
+
+def _earlier_solution(code: PuzzleCode, level: Level) -> str:
+    """Return the solution that this kernel has seen, or the one in the notebook as it was last saved, or ''."""
+    if code in _solutions:
+        return _solutions[code]
+    notebook = folder.running_notebook()
+    record = notebooks.recorded_in(notebook).get(task_name(code.place)) if notebook else None
+    try:
+        return record.line if record and _counts(Play(level, record.line)) else ""
+    except MoveRefused:
+        return ""

@@ -1,0 +1,55 @@
+"""Find the codes and the moves in a notebook that was handed in. Its cells are read as text, and never run."""
+
+import re
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from raft_lab.course.quiz.codes import PuzzleCode, codes_in, task_name
+from raft_lab.grading.forms import Cell
+from raft_lab.grading.notebooks import Notebook
+
+_QUOTES = "\"'“”„‘’"  # editors on phones turn straight quotes into curly ones
+_COMMENT = re.compile(r"#.*")
+_TYPED = re.compile(r"\bmoves\s*=(?P<moves>[^=]*?)(?:\bcode\s*=|\)|\Z)")
+_NOT_PART_OF_A_MOVE = re.compile(rf"[{_QUOTES}()\[\]]")
+
+
+class Answer(NamedTuple):
+    """What one notebook has for one puzzle.
+
+    Attributes:
+        notebook: that notebook.
+        codes: the codes in its cells. An unchanged sheet has one.
+        lines: the different lines of moves: those that the game has recorded, and then those that were typed.
+    """
+
+    notebook: Notebook
+    codes: list[PuzzleCode]
+    lines: list[str]
+
+
+def answer_in(notebook: Notebook, place: int) -> Answer | None:
+    """Return what a notebook has for the puzzle with this number, or None if it has no trace of it."""
+    task = task_name(place)
+    cells = [cell for cell in notebook.cells if _codes_of(cell, place) or _has_lost_its_code(cell, task)]
+    recorded = [record.line for cell in notebook.cells for record in cell.records if record.task == task]
+    if not cells and not recorded:
+        return None
+    codes = [code for cell in cells for code in _codes_of(cell, place)]
+    lines = [*recorded, *(line for cell in cells for line in _typed_in(cell.source))]
+    return Answer(notebook, list(dict.fromkeys(codes)), list(dict.fromkeys(filter(None, lines))))
+
+
+def _codes_of(cell: Cell, place: int) -> list[PuzzleCode]:
+    return [code for code in codes_in(cell.source) if code.place == place]
+
+
+def _has_lost_its_code(cell: Cell, task: str) -> bool:
+    return task in cell.names and not codes_in(cell.source)
+
+
+def _typed_in(source: str) -> Iterator[str]:
+    """Yield what follows `moves=` in a cell. A student who cannot run the cell may well get its quotes wrong."""
+    for found in _TYPED.finditer(_COMMENT.sub("", source)):
+        text = _NOT_PART_OF_A_MOVE.sub("", found["moves"]).replace("\\n", "\n").strip(", \t\r\n")
+        yield text.encode(errors="replace").decode()  # half of a surrogate pair could not be written into a report

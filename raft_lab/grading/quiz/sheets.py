@@ -1,0 +1,90 @@
+"""A student's sheet: a notebook with the rules of the quiz, and a text and a cell for each puzzle."""
+
+import json
+import re
+from collections.abc import Sequence
+
+from raft_lab.course.quiz.codes import PuzzleCode, task_name, title_of
+from raft_lab.game.level import Level
+from raft_lab.game.personal.puzzle import MOVES
+from raft_lab.grading.nbgrader_cells import code_cell, markdown_cell
+
+NAME = "raft-quiz"
+"""The name of the work, with which each sheet's file name ends."""
+
+POINTS = 3.0
+"""What each puzzle is worth."""
+
+_INTRODUCTION = """\
+# Raft quiz for {name}
+
+If this is not your name, ask for your own sheet. Everyone has other puzzles, and only yours earn you points.
+
+1. Run each cell with **Shift+Enter**, and play in its picture.
+2. Reach the goal in **at most {moves} moves**. You can undo moves and start again as often as you like.
+3. **Save the notebook**, and hand in this file. Each solved puzzle earns {points:g} points.
+
+<details><summary>The moves, and how to type them</summary>
+
+| move | what it does |
+|---|---|
+| `tear S1` | Cuts S1 off from the others. A new tear replaces the old one. |
+| `join` | Repairs the tear. |
+| `timer S2` | Lets the timer of S2 run out. A leader sends heartbeats, and any other server starts an election. |
+| `Ben to S1` | Sends a customer to a server that believes that it leads. The customer waits there for an answer. |
+| `S1 dismisses S2` | Asks the leader S1 to remove the voter S2. Only some puzzles allow this. |
+
+There is no clock. After each move, all messages arrive, unless they are lost at the tear.
+
+If the picture does not work, type your moves into the cell, as in `moves="tear S1, timer S2"`. Typed moves count even
+if you cannot run the cell.
+
+</details>"""
+
+_CELL = """\
+from raft_lab.course import quiz_puzzle
+
+quiz_puzzle(
+    moves="",
+    code="{code}",
+)"""
+
+_ENDING = "**Save the notebook now**, with Ctrl+S or ⌘S. Do not clear its outputs: they contain your moves."
+
+_METADATA = {
+    "kernelspec": {"display_name": "Python 3 (ipykernel)", "language": "python", "name": "python3"},
+    "language_info": {"name": "python"},
+}
+
+
+def sheet(name: str, codes: Sequence[PuzzleCode]) -> str:
+    """Return the notebook of the student with this `name`, as JSON."""
+    introduction = _INTRODUCTION.format(name=_as_plain_markdown(name), moves=MOVES, points=POINTS)
+    cells = [markdown_cell("quiz-introduction", introduction)]
+    for code in codes:
+        task = task_name(code.place)
+        level = code.puzzle().level(title_of(code.place))
+        cells.append(markdown_cell(f"{task}-text", _text_of(level)))
+        cells.append(code_cell(task, _CELL.format(code=code), {"deletable": False}))
+    cells.append(markdown_cell("quiz-ending", _ENDING))
+    notebook = {"cells": cells, "metadata": _METADATA, "nbformat": 4, "nbformat_minor": 5}
+    return json.dumps(notebook, indent=1, ensure_ascii=False) + "\n"
+
+
+def about_the_servers(level: Level) -> str:
+    """Return which rule is off, and what that means."""
+    if level.missing_rule is None:
+        return level.words.flaw
+    return f"The rule “{level.missing_rule.name}” is off. {level.words.flaw}"
+
+
+def _text_of(level: Level) -> str:
+    return (
+        f"## {level.words.title}\n\n{about_the_servers(level)}\n\n"
+        f"**Start.** {level.words.start}\n\n**Goal, in at most {MOVES} moves.** {level.goal.text}"
+    )
+
+
+def _as_plain_markdown(text: str) -> str:
+    """Replace the characters that Markdown, HTML or a formula would interpret."""
+    return re.sub(r"[\\`*_\[\]<>&$#~|]", lambda found: f"&#{ord(found[0])};", text)
