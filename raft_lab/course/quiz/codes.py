@@ -16,9 +16,9 @@ VERSION = 1
 PLACES = range(1, len(TOPICS) + 1)
 """The numbers of the puzzles on a sheet."""
 
-_CODE = re.compile(
-    rf"quiz{VERSION}-([1-{PLACES[-1]}])-(\w{{1,40}})-(\w{{1,40}})-(\w{{1,40}})-([\w=-]{{1,1000}})", re.ASCII
-)
+_TAG = r"(\w{1,40})"
+_BASE_64 = r"([\w=-]{1,1000})"
+_CODE = re.compile(rf"quiz{VERSION}-([1-{PLACES[-1]}])-{_TAG}-{_TAG}-{_TAG}-{_BASE_64}", re.ASCII)
 
 
 def task_name(place: int) -> str:

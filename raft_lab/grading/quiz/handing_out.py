@@ -121,11 +121,11 @@ def _sheets_in(folder: Path, secret: Secret) -> Iterator[tuple[Path, list[Puzzle
 
 
 def _file_names(class_list: ClassList) -> dict[str, str]:
-    """Return the beginning of each student's file name. The grader recognizes it if the file is handed back as it is."""
+    """Return the beginning of each student's file name. The grader recognizes it when the file comes back."""
     namesakes = Counter(plain(person.name) for person in class_list.people.values())
     names = {}
     for student, person in class_list.people.items():
-        name = _NOT_IN_FILE_NAMES.sub(" ", person.name).strip(". ")
+        name = " ".join(_NOT_IN_FILE_NAMES.sub(" ", person.name).split()).lstrip(".")
         name = name.encode()[:_LONGEST_NAME_BYTES].decode(errors="ignore")
         needs_id = namesakes[plain(person.name)] > 1 or not plain(name) or name != person.name
         if needs_id and (ids := class_list.own_ids(student)):
