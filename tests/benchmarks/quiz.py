@@ -63,10 +63,8 @@ def grade(folder: Path, sheets: list[Sheet]) -> None:
 def trick_of(solved: Solved) -> tuple[str, str]:
     """Return the kind and the solution, with servers and customers numbered in the order in which they appear."""
     numbers: dict[str, int] = {}
-    names = r"S\d|Ben|Cleo|Dan"
-    return solved.puzzle.kind.name, re.sub(
-        names, lambda name: f"#{numbers.setdefault(name[0], len(numbers))}", solved.solution
-    )
+    line = re.sub(r"S\d|Ben|Cleo|Dan", lambda name: f"#{numbers.setdefault(name[0], len(numbers))}", solved.solution)
+    return solved.puzzle.kind.name, line
 
 
 def cheat(sheets: list[Sheet]) -> None:

@@ -1,6 +1,6 @@
 """What the goal of a personal puzzle can ask for. A goal is met when all of its facts are true at once."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from enum import StrEnum
 from typing import NamedTuple
 
@@ -23,25 +23,31 @@ class What(StrEnum):
     REPLACED = "replaced"
 
 
-_CLAUSES = {
-    What.TICKET: "{customer} gets a ticket from {server}",
-    What.SOLD_OUT: "{customer} hears “sold out” from {server}",
-    What.STALE: "{customer} asks {server} after seat 14 was sold, but hears that it is free",
-    What.PAID_TWICE: "{customer} pays twice for one order, and gets a ticket from {server}",
-    What.ERASED: "{customer}'s order is erased from every log that had it",
-    What.REPLACED: "{server} still believes that it leads, although another server leads a later term",
+_TASKS = {
+    What.TICKET: "get {customer} a ticket from {server}",
+    What.SOLD_OUT: "let {server} tell {customer} “sold out”",
+    What.STALE: "let {server} tell {customer} that seat 14 is free after its sale",
+    What.PAID_TWICE: "make {customer} pay twice, with a ticket from {server}",
+    What.ERASED: "erase {customer}'s order from all logs",
+    What.REPLACED: "end with two leaders, {server} in the older term",
 }
 
 
 class Fact(NamedTuple):
-    """Something that is true of a customer, of a server, or of both. The one that does not matter is ''."""
+    """Something that is true of a customer, of a server, or of both. It prints as the task to make it true.
+
+    Attributes:
+        what: its kind.
+        customer: the customer, or '' if it is only about a server.
+        server: the server, or '' if it is only about a customer.
+    """
 
     what: What
     customer: str = ""
     server: str = ""
 
     def __str__(self) -> str:
-        return _CLAUSES[self.what].format(customer=self.customer, server=self.server)
+        return _TASKS[self.what].format(customer=self.customer, server=self.server)
 
     def needs_the_player(self, start: Position) -> bool:
         """Return whether a customer must still be sent. If so, no clock can make this true, however long it runs."""
@@ -52,6 +58,12 @@ class Fact(NamedTuple):
 
 
 Facts = tuple[Fact, ...]
+
+
+def instruction(facts: Iterable[Fact]) -> str:
+    """Return a sentence that asks for these facts."""
+    text = ", and ".join(map(str, facts))
+    return f"{text[0].upper()}{text[1:]}."
 
 
 def facts_in(diary: Customers, states: list[State]) -> Iterator[Fact]:
@@ -88,8 +100,7 @@ class AllOf(Value):
     @property
     def text(self) -> str:
         """The goal as an instruction."""
-        sentences = " ".join(f"{fact}." for fact in self.facts)
-        return f"Make this happen: {sentences}" if len(self.facts) == 1 else f"Make both true at once: {sentences}"
+        return instruction(self.facts)
 
     def missing(self, at: Position) -> list[Fact]:
         """Return the facts that are not true in this position."""
@@ -106,5 +117,5 @@ class AllOf(Value):
             if fact.customer and fact.server:
                 visits = at.customers.visits[fact.customer]
                 if visits and all(visit.status is Status.ANSWERED for visit in visits):
-                    return f"{fact.customer} has gone home, and the goal needs another answer or another server."
+                    return f"{fact.customer} will not come again, and the goal needs another answer or another server."
         return ""

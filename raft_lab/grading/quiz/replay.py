@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from raft_lab.course.quiz.codes import task_name, title_of
 from raft_lab.game.moves import MoveRefused
+from raft_lab.game.personal.facts import instruction
 from raft_lab.game.personal.puzzle import MOVES, PersonalPuzzle
 from raft_lab.game.play import Play
 from raft_lab.game.story import tell
@@ -54,8 +55,8 @@ def replayed(puzzle: PersonalPuzzle, place: int, line: str) -> Mark:
     if refused:
         return replace(mark, summary=IMPOSSIBLE, found=refused)
     if not play.won:
-        missing = " ".join(f"{fact}." for fact in puzzle.goal.missing(play.position))
-        return replace(mark, summary=NOT_REACHED, found=f"After move {len(play.made)}, this is not true: {missing}")
+        missing = instruction(puzzle.goal.missing(play.position))
+        return replace(mark, summary=NOT_REACHED, found=f"After the last move, this was still to do: {missing}")
     if len(play.made) > MOVES:
         return replace(mark, summary=TOO_LONG, found=f"The goal is reached only after move {len(play.made)}.")
     return replace(mark, points=POINTS, passed=True, summary=SOLVED)

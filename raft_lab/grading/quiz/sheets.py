@@ -18,7 +18,7 @@ POINTS = 3.0
 _INTRODUCTION = """\
 # Raft quiz for {name}
 
-If this is not your name, ask for your own sheet. Everyone has other puzzles, and only yours earn you points.
+If this is not your name, ask for your own sheet. Each student has different puzzles, and only yours earn you points.
 
 1. Run each cell with **Shift+Enter**, and play in its picture.
 2. Reach the goal in **at most {moves} moves**. You can undo moves and start again as often as you like.
@@ -28,7 +28,7 @@ If this is not your name, ask for your own sheet. Everyone has other puzzles, an
 
 | move | what it does |
 |---|---|
-| `tear S1` | Cuts S1 off from the others. A new tear replaces the old one. |
+| `tear S1` | Cuts S1 off from the others (the button “cut off”). A new tear replaces the old one. |
 | `join` | Repairs the tear. |
 | `timer S2` | Lets the timer of S2 run out. A leader sends heartbeats, and any other server starts an election. |
 | `Ben to S1` | Sends a customer to a server that believes that it leads. The customer waits there for an answer. |
