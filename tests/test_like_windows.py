@@ -76,6 +76,18 @@ def test_a_command_runs(command: str, said: str, code: int, folder: Path) -> Non
     assert process.returncode == code
 
 
+def test_a_quiz_is_made_and_graded(folder: Path) -> None:
+    (folder / "class.csv").write_text("Name\nŁukasz Núñez\n", encoding="utf-8")
+    commands = {
+        "assign quiz --quiz --roster class.csv": "1, of which 1 is new",
+        "grade quiz/students --quiz quiz --roster class.csv --reports reports": "quiz-puzzle-3: 0 of 1 passed",
+    }
+    for command, said in commands.items():
+        process = started(COMMAND, *command.split(), folder=folder)
+        output, errors = process.communicate(timeout=120)
+        assert said in output, errors
+
+
 @pytest.mark.skipif(os.name == "nt", reason="Windows cannot send Ctrl-C to one process")
 def test_a_cluster_is_served_until_ctrl_c() -> None:
     process = started(COMMAND, "serve", "etcd", "--port", "0", "--servers", "1")

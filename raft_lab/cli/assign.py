@@ -73,7 +73,10 @@ def _assign_quiz(options: argparse.Namespace) -> int:
     out = options.out
     for written in (HANDOUT, KEY):
         refuse_to_overwrite(options.roster, out / written)
-    sheets = assign_quiz(ClassList(options.roster), out, progress=True)
+    try:
+        sheets = assign_quiz(ClassList(options.roster), out, progress=True)
+    except KeyboardInterrupt:
+        raise KeyboardInterrupt("; finished sheets are kept, and the same command continues from there") from None
 
     new = sum(sheet.is_new for sheet in sheets)
     say(f"Sheets in {out / SHEETS}: {len(sheets)}, of which {new} {'is' if new == 1 else 'are'} new.")

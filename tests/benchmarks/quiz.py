@@ -81,9 +81,8 @@ def cheat(sheets: list[Sheet]) -> None:
         sum(is_solved_by(own.puzzle, copied.solution) for own, copied in zip(one.puzzles, other.puzzles, strict=True))
         for one, other in permutations(sheets, 2)
     ]
-    print(
-        f"another student's moves earn {mean(earned) / 3:.2%}; pairs by puzzles solved: {sorted(Counter(earned).items())}"
-    )
+    print(f"another student's moves earn {mean(earned) / 3:.2%}")
+    print(f"pairs of students by the number of puzzles that copying solves: {sorted(Counter(earned).items())}")
 
     everything = [solved for sheet in sheets for solved in sheet.puzzles]
     odds = [solved.odds for solved in everything]

@@ -11,6 +11,7 @@ from raft_lab.course.progress import folder, notebooks
 from raft_lab.course.quiz.codes import PuzzleCode, codes_in, task_name, title_of
 from raft_lab.game.level import Level
 from raft_lab.game.moves import MoveRefused
+from raft_lab.game.personal.facts import AllOf, instruction
 from raft_lab.game.personal.puzzle import MOVES
 from raft_lab.game.play import Play
 from raft_lab.view.game.widget import Game
@@ -18,7 +19,7 @@ from raft_lab.view.game.widget import Game
 _SOLVED = "✓ Solved. Save the notebook to keep your solution."
 _WAS_SOLVED = "✓ Your earlier solution still counts."
 _TOO_LONG = f"This does not count yet: only {MOVES} moves are allowed. Start again, and find a shorter way."
-_NO_MOVES_LEFT = f"Your {MOVES} moves are used up. Undo some, or start again."
+_NO_MOVES_LEFT = f"Not solved, and your {MOVES} moves are used up. Undo some, or start again."
 _RULE = f"Reach the goal in at most {MOVES} moves. Undoing is free."
 _DAMAGED = "this puzzle's code was changed. Undo the change with Ctrl+Z, or ask for your sheet again"
 
@@ -32,10 +33,11 @@ def quiz_puzzle(*, code: str, moves: str = "") -> Game:
 
     Args:
         code: the puzzle, as it is on your sheet. Do not change it.
-        moves: moves to begin with, separated by commas. They count like moves in the picture.
+        moves: moves to begin with, separated by commas. They count like moves in the picture. If one of them is not
+            possible, the game says so.
 
     Raises:
-        RaftLabError: the code is damaged, or one of the moves is not possible.
+        RaftLabError: the code is damaged.
     """
     try:
         (found,) = codes_in(str(code))
@@ -43,18 +45,22 @@ def quiz_puzzle(*, code: str, moves: str = "") -> Game:
         level = puzzle.level(title_of(found.place))
     except (ValueError, MoveRefused):
         raise RaftLabError(_DAMAGED) from None
-    return _QuizGame(found, level, moves)
+    return _QuizGame(found, puzzle.goal, level, moves)
 
 
 class _QuizGame(Game):
     """A game that records its solution, or else its latest attempt."""
 
-    def __init__(self, code: PuzzleCode, level: Level, moves: str) -> None:
+    def __init__(self, code: PuzzleCode, goal: AllOf, level: Level, moves: str) -> None:
         self._code = code
+        self._goal = goal
         self._solution = _earlier_solution(code, level)
-        super().__init__(level, moves or self._solution)
+        refusal = _refusal_of(moves, level)  # an error would leave the cell without its record
+        super().__init__(level, moves if moves and not refusal else self._solution)
         self._invisible_output = DisplayHandle()  # type: ignore[no-untyped-call]
         self._judge(self.play)
+        if refusal:
+            self.note = f"The moves in the cell were not made. {refusal} {self.note}"
         if folder.beside_the_notebooks():  # outside of a notebook, there is no output
             self._invisible_output.display(self._as_output(), raw=True)  # type: ignore[no-untyped-call]
         self.on_change(self._record)
@@ -68,8 +74,12 @@ class _QuizGame(Game):
             self.note = _WAS_SOLVED
         elif play.won:
             self.note = _TOO_LONG
+        elif len(play.made) >= MOVES:
+            self.note = _NO_MOVES_LEFT
+        elif play.made:  # the picture may already show a cheated customer, although the goal asks for more
+            self.note = f"Still to do: {instruction(self._goal.missing(play.position))}"
         else:
-            self.note = _NO_MOVES_LEFT if len(play.made) >= MOVES else _RULE
+            self.note = _RULE
 
     def _record(self, play: Play) -> None:
         self._judge(play)
@@ -94,13 +104,21 @@ def _counts(play: Play) -> bool:
     return play.won and len(play.made) <= MOVES
 
 
+def _refusal_of(line: str, level: Level) -> str:
+    """Return why a line of moves cannot be made, or ''."""
+    try:
+        Play(level, line)
+    except MoveRefused as refusal:
+        return str(refusal)
+    return ""
+
+
 def _earlier_solution(code: PuzzleCode, level: Level) -> str:
     """Return the solution that this kernel has seen, or the one in the notebook as it was last saved, or ''."""
     if code in _solutions:
         return _solutions[code]
     notebook = folder.running_notebook()
     record = notebooks.recorded_in(notebook).get(task_name(code.place)) if notebook else None
-    try:
-        return record.line if record and _counts(Play(level, record.line)) else ""
-    except MoveRefused:
-        return ""
+    if record and not _refusal_of(record.line, level) and _counts(Play(level, record.line)):
+        return record.line
+    return ""

@@ -28,7 +28,7 @@ def task_name(place: int) -> str:
 
 def title_of(place: int) -> str:
     """Return the title of a puzzle, which is the same on all sheets."""
-    return f"Puzzle {place}: {TOPICS[place - 1].title}"
+    return f"Puzzle {place}. {TOPICS[place - 1].title}"
 
 
 class PuzzleCode(NamedTuple):

@@ -21,6 +21,7 @@ from raft_lab.game.personal.making import PuzzleMaker, Solved
 from raft_lab.grading.class_list import ClassList
 from raft_lab.grading.names import plain
 from raft_lab.grading.notebooks import read_notebook
+from raft_lab.grading.quiz.answers import answer_in
 from raft_lab.grading.quiz.owners import Owners
 from raft_lab.grading.quiz.secret import FILE_NAME, Secret, create_secret, read_secret, write_private
 from raft_lab.grading.quiz.sheets import NAME, sheet
@@ -33,6 +34,7 @@ MOST_STUDENTS = 5_000
 
 _FOR_EXCEL = "\ufeff"  # without this byte order mark, Excel misreads accents
 _NOT_IN_FILE_NAMES = re.compile(r'[<>:"/\\|?*\x00-\x1f]')  # on Windows
+_NOTEBOOKS = "[!.]*.ipynb"  # macOS leaves hidden files beside the real ones
 _LONGEST_NAME_BYTES = 120
 
 
@@ -63,8 +65,8 @@ def assign_quiz(class_list: ClassList, out: Path, progress: bool = False) -> lis
         progress: whether to show a progress bar.
 
     Raises:
-        RaftLabError: `out` cannot be written, or has other notebooks than the sheets of its secret, or the class list
-            is too long or does not tell two students apart.
+        RaftLabError: `out` cannot be written, or has other notebooks than the unplayed sheets of its secret, or the
+            class list is too long or does not tell two students apart.
     """
     from tqdm import tqdm
 
@@ -101,7 +103,7 @@ def _secret_in(out: Path) -> Secret:
     """Return the secret of a folder, which gets one if it has no notebooks yet."""
     file = out / FILE_NAME
     if not file.exists() or file.stat().st_size == 0:
-        if any((out / SHEETS).glob("*.ipynb")):
+        if any((out / SHEETS).glob(_NOTEBOOKS)):
             raise RaftLabError(
                 f"{out / SHEETS} has notebooks, but there is no {file}. Restore that file, or make the quiz in a "
                 "folder of its own"
@@ -113,10 +115,13 @@ def _secret_in(out: Path) -> Secret:
 
 def _sheets_in(folder: Path, secret: Secret) -> Iterator[tuple[Path, list[PuzzleCode]]]:
     """Yield the sheets that an earlier call has written, each with its codes."""
-    for file in sorted(folder.glob("*.ipynb")):
-        codes = [code for cell in read_notebook(file).cells for code in codes_in(cell.source)]
+    for file in sorted(folder.glob(_NOTEBOOKS)):
+        notebook = read_notebook(file)
+        codes = [code for cell in notebook.cells for code in codes_in(cell.source)]
         if [code.place for code in codes] != list(PLACES) or not all(map(secret.has_sealed, codes)):
             raise RaftLabError(f"{file} is not a sheet of this quiz, or was changed. Move it away, and try again")
+        if any(answer.lines for place in PLACES if (answer := answer_in(notebook, place))):
+            raise RaftLabError(f"{file} has moves in it, which may be a solution. Move it away, and try again")
         yield file, codes
 
 

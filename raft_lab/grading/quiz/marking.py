@@ -28,8 +28,9 @@ MOST_LINES = 10
 """How many different lines of one student are tried on one puzzle. More would reward guessing."""
 
 NOT_THERE = "Nothing that was handed in contains this puzzle."
-NOT_OWN = "This is not the student's own puzzle."
-CHANGED = "The puzzle's code was changed or removed. The moves were made in the puzzle that was handed out."
+NOT_OWN = "Only the student's own puzzle earns points."
+NOT_LISTED = "The submission matches no student on the class list, so it earns no points yet."
+CHANGED = "The puzzle's code was changed or removed. The grader used the puzzle that was handed out."
 OTHER_QUIZ = "The puzzle is from a quiz with another secret, or its code was changed."
 TOO_MANY = f"There are more than {MOST_LINES} lines of moves for this puzzle. Only the first {MOST_LINES} were tried."
 
@@ -175,7 +176,7 @@ class _Grader:
         doubts = self._doubts(answer, student)
         summary = NOT_OWN
         if student not in self._roster.rows:
-            summary = "The submission matches no student on the class list, so it earns no points yet."
+            summary = NOT_LISTED
             doubts = [doubt for doubt in doubts if doubt != CHANGED] or [summary]
         for code in filter(self._secret.has_sealed, answer.codes[:1]):
             is_solved = any(replayed(code.puzzle(), place, line).passed for line in answer.lines[:MOST_LINES])

@@ -30,7 +30,7 @@ def without_points(place: int, summary: str, started: bool = True) -> Mark:
 def replayed(puzzle: PersonalPuzzle, place: int, line: str) -> Mark:
     """Return the mark for a `line` of moves, which may be empty. Moves after the goal is reached do not matter."""
     level = puzzle.level(title_of(place))
-    situation = f"{about_the_servers(level)} {level.words.start}"
+    situation = f"{about_the_servers(level)} At the start: {level.words.start}"
     mark = replace(without_points(place, NO_MOVES), situation=situation, expected=level.goal.text)
     if not line:
         return replace(mark, started=False)

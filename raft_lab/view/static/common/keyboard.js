@@ -58,11 +58,13 @@ function operatesControl(key, control) {
 }
 
 /**
- * Keep a key from the notebook's shortcuts. Tab and Escape pass, so that users can leave the widget.
+ * Keep a key from the notebook's shortcuts. Tab and Escape pass, so that users can leave the widget. So does the
+ * shortcut that saves the notebook.
  * @param {KeyboardEvent} event
  */
 export function keepFromNotebook(event) {
-  if (event.key !== "Tab" && event.key !== "Escape") event.stopPropagation();
+  const saves = (event.ctrlKey || event.metaKey) && event.key.toLowerCase() === "s";
+  if (event.key !== "Tab" && event.key !== "Escape" && !saves) event.stopPropagation();
 }
 
 /**

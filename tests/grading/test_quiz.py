@@ -1,0 +1,354 @@
+"""An instructor hands out a quiz, students fill in their sheets in all sorts of ways, and the grader replays them."""
+
+import csv
+import json
+import os
+import re
+import shutil
+import unicodedata
+from pathlib import Path
+from typing import NamedTuple
+
+import pytest
+
+from grading.quizzes import SECRET, filled_in
+from raft_lab import RaftLabError
+from raft_lab.cli import main
+from raft_lab.course.quiz.codes import codes_in
+from raft_lab.game.personal.puzzle import PersonalPuzzle
+from raft_lab.grading.class_list import ClassList
+from raft_lab.grading.quiz import marking, replay
+from raft_lab.grading.quiz.handing_out import Sheet, assign_quiz
+from raft_lab.grading.quiz.owners import Owners
+from raft_lab.grading.quiz.secret import Secret, create_secret, read_secret
+from raft_lab.grading.quiz.sheets import NAME, sheet
+from raft_lab.grading.results import TOO_LATE, Mark
+from raft_lab.grading.roster import Roster
+from raft_lab.grading.submission import submissions
+
+pytestmark = pytest.mark.xdist_group("quiz")
+
+CLASS = "Name,Email\nAda Lovelace,ada@uni.edu\nKim Lee,kim@uni.edu\nKim Lee,lee@uni.edu\n"
+
+
+class Quiz(NamedTuple):
+    folder: Path
+    ada: Sheet
+    kim: Sheet
+    other_kim: Sheet
+
+
+@pytest.fixture(scope="module")
+def quiz(tmp_path_factory) -> Quiz:
+    folder = tmp_path_factory.mktemp("quiz")
+    (folder / "class.csv").write_text(CLASS, encoding="utf-8")
+    (folder / "secret.txt").write_text(SECRET, encoding="utf-8")
+    return Quiz(folder, *assign_quiz(ClassList(folder / "class.csv"), folder))
+
+
+def solutions(own: Sheet) -> list[str]:
+    return [solved.solution for solved in own.puzzles]
+
+
+def marks_in(folder: Path, quiz: Quiz) -> tuple[Mark, ...]:
+    """Return the marks of the first submission in a folder."""
+    roster = Roster(quiz.folder / "class.csv")
+    return marking.grade_quiz(submissions(folder, [NAME]), read_secret(quiz.folder), roster).results[0].marks
+
+
+def edit(file: Path, pattern: str, replacement: str) -> None:
+    text, count = re.subn(pattern, replacement, file.read_text(encoding="utf-8"), count=1)
+    assert count
+    file.write_text(text, encoding="utf-8")
+
+
+def grade(quiz: Quiz, folder: Path, *options: object) -> int:
+    words = ["grade", folder / "in", "--quiz", quiz.folder, "--out", folder / "grades.csv", *options]
+    if "--roster" not in options:
+        words += ["--roster", quiz.folder / "class.csv"]
+    return main(list(map(str, words)))
+
+
+def table(file: Path) -> list[dict[str, str]]:
+    return list(csv.DictReader(file.read_text(encoding="utf-8-sig").splitlines()))
+
+
+# --- Handing out ---
+
+
+def test_the_first_code_of_version_1_stays_as_it_is(quiz):
+    """If this fails, sheets that were handed out can no longer be graded. Raise `VERSION` in `codes.py`."""
+    code = codes_in(quiz.ada.file.read_text(encoding="utf-8"))[0]
+    assert code[:4] == (1, "8c82126d", "4fdb299ed1f60315", "7787a773e16a006af808")
+
+
+def test_a_sheet_states_the_moves_and_has_neither_a_solution_nor_the_secret(quiz):
+    text = quiz.ada.file.read_text(encoding="utf-8")
+    readable = text + " ".join(str(code.puzzle()) for code in codes_in(text))
+    assert text.count("at most 4 moves") == 4
+    assert not any(hidden in readable for hidden in [*solutions(quiz.ada), SECRET.split("-")[4]])
+
+
+def test_a_sheet_is_a_valid_notebook_whatever_the_name(quiz):
+    nbformat = pytest.importorskip("nbformat")
+    notebook = json.loads(sheet("<b>$x$ *Ada*", codes_in(quiz.ada.file.read_text(encoding="utf-8"))))
+    nbformat.validate(notebook)
+    assert not set("<>$*") & set(notebook["cells"][0]["source"][0])
+
+
+def test_the_instructor_gets_a_list_and_a_key(quiz):
+    assert table(quiz.folder / "handout.csv")[1] == {
+        "student": "Kim Lee (kim@uni.edu)",
+        "Email": "kim@uni.edu",
+        "file": "Kim Lee_kim@uni.edu_raft-quiz.ipynb",
+    }
+    assert [row["a solution"] for row in table(quiz.folder / "key.csv")][:3] == solutions(quiz.ada)
+
+
+def test_a_late_student_is_added_and_a_lost_sheet_comes_back_unchanged(quiz, tmp_path, capsys):
+    out = shutil.copytree(quiz.folder, tmp_path / "quiz")
+    (out / "students" / quiz.ada.file.name).unlink()
+    (tmp_path / "class.csv").write_text(CLASS.replace("\n", "\nLate: Comer?,late@uni.edu\n", 1), encoding="utf-8")
+
+    assert main(["assign", str(out), "--quiz", "--roster", str(tmp_path / "class.csv")]) == 0
+
+    assert "4, of which 2 are new" in capsys.readouterr().out
+    assert (out / "students" / quiz.ada.file.name).read_bytes() == quiz.ada.file.read_bytes()
+    assert (out / "students" / "Late Comer_late@uni.edu_raft-quiz.ipynb").exists()
+    assert table(out / "key.csv")[3:] == table(quiz.folder / "key.csv")
+
+
+@pytest.mark.parametrize(
+    ("first", "second"),
+    [
+        ("Name,Email\nZoë Ng,zoe@uni.edu", "E-mail;ID;Student\nx@uni.edu;1;Zoë Ng\nZOE@uni.edu ;2;Ng, Zoe"),
+        ("Name,ID\nZoë Ng,0040102", "ID,Name\n7,Bo Li\n40102.0,Zoë Ng"),
+        ("Name,ID,Login\nZoë Ng,40102,zng", "Login,ID,Name\nzng,40102,Zoë Ng"),
+        ("Name,School ID\nZoë Ng,9", "Name,School ID\nBo Li,9\nZoë Ng,9"),
+        ("Name\nZoë Ng", unicodedata.normalize("NFD", 'Name\r\nBo Li\r\n"NG,  Zoë"')),
+        ("Name\nZoë Ng", "Last name,First name\nNg,ZoÃ«"),
+    ],
+)
+def test_a_students_puzzles_do_not_depend_on_the_form_of_the_list_or_on_other_rows(first, second, tmp_path):
+    def tag_of_last_student(text: str) -> str:
+        (tmp_path / "class.csv").write_bytes(text.encode())
+        class_list = ClassList(tmp_path / "class.csv")
+        return Owners(class_list, Secret(b"key")).tag_of(list(class_list.people)[-1])
+
+    assert tag_of_last_student(first) == tag_of_last_student(second)
+
+
+def test_two_students_never_get_the_same_puzzles(tmp_path):
+    (tmp_path / "class.csv").write_text("Name\nZoë Ng\nNg Zoe", encoding="utf-8")
+    with pytest.raises(RaftLabError, match="would get the same puzzles"):
+        Owners(ClassList(tmp_path / "class.csv"), Secret(b"key"))
+
+
+def test_each_new_secret_is_different_and_private(tmp_path):
+    for name in ("one", "other"):
+        create_secret(tmp_path / name)
+    assert read_secret(tmp_path / "one").quiz_tag != read_secret(tmp_path / "other").quiz_tag
+    assert os.name == "nt" or (tmp_path / "one").stat().st_mode & 0o077 == 0
+
+
+def test_a_secret_survives_an_editor(quiz, tmp_path):
+    (tmp_path / "secret.txt").write_bytes(f"Quiz 1\r\n {SECRET.upper()} \r\n".encode("utf-16"))
+    assert read_secret(tmp_path).quiz_tag == read_secret(quiz.folder).quiz_tag
+
+
+@pytest.mark.parametrize(
+    ("text", "said"),
+    [
+        ("hunter2", "could be guessed"),
+        (SECRET.replace("6b1f", "6b1e"), "it was changed"),
+        (SECRET.replace("quiz-1", "quiz-2"), "another version"),
+    ],
+)
+def test_a_chosen_or_damaged_secret_is_refused(text, said, tmp_path):
+    (tmp_path / "secret.txt").write_text(text, encoding="utf-8")
+    with pytest.raises(RaftLabError, match=said):
+        read_secret(tmp_path)
+
+
+def test_sheets_whose_secret_is_lost_are_not_mixed_with_new_ones(quiz, tmp_path):
+    out = shutil.copytree(quiz.folder, tmp_path / "quiz")
+    (out / "secret.txt").unlink()
+    with pytest.raises(RaftLabError, match="Restore that file"):
+        assign_quiz(ClassList(out / "class.csv"), out)
+    create_secret(out / "secret.txt")
+    with pytest.raises(RaftLabError, match="is not a sheet of this quiz"):
+        assign_quiz(ClassList(out / "class.csv"), out)
+
+
+def test_a_sheet_that_the_instructor_has_played_is_not_handed_out(quiz, tmp_path):
+    out = shutil.copytree(quiz.folder, tmp_path / "quiz")
+    filled_in(quiz.ada.file, out / "students", solutions(quiz.ada))
+    with pytest.raises(RaftLabError, match="has moves in it"):
+        assign_quiz(ClassList(out / "class.csv"), out)
+
+
+@pytest.mark.parametrize(
+    ("command", "said"),
+    [
+        ("assign out --quiz", "needs both --quiz and --roster"),
+        ("assign out --quiz --roster class.csv --seed 7", "leave out --lessons, --tasks and --seed"),
+        ("grade in --out g.csv --quiz out", "--quiz needs --roster"),
+        ("grade in --out g.csv --quiz out --roster class.csv --group-work", "--group-work does not apply"),
+        ("grade in --out g.csv --quiz out --roster class.csv", "there is no file out"),
+        (f"grade in --out g.csv --quiz {SECRET} --roster class.csv", "never the secret itself"),
+    ],
+)
+def test_a_wrong_command_is_explained(command, said, tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    assert main(command.split()) == 1
+    errors = capsys.readouterr().err
+    assert said in errors
+    assert SECRET not in errors
+
+
+# --- Moves ---
+
+
+@pytest.mark.parametrize("typed", [False, True])
+def test_played_and_typed_solutions_count(quiz, tmp_path, typed):
+    filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada), typed=typed)
+    assert [(mark.points, mark.shown) for mark in marks_in(tmp_path, quiz)] == [(3, "")] * 3
+
+
+@pytest.mark.parametrize(
+    "form", ["moves = '{}',", "moves=“{}”,", "moves={},", 'moves="""\n{}\n""",  # done', 'moves=""{},', 'moves=["{}"]']
+)
+def test_typed_moves_count_even_if_the_cell_cannot_run(quiz, tmp_path, form):
+    file = filled_in(quiz.ada.file, tmp_path, ["", "", ""])
+    notebook = json.loads(file.read_text(encoding="utf-8"))
+    cell = notebook["cells"][2]
+    cell["source"] = "".join(cell["source"]).replace('moves="",', form.format(solutions(quiz.ada)[0].upper()))
+    file.write_text(json.dumps(notebook), encoding="utf-8")
+    assert marks_in(tmp_path, quiz)[0].passed
+
+
+def test_a_page_that_was_exported_from_the_sheet_counts(quiz, tmp_path):
+    nbconvert = pytest.importorskip("nbconvert")
+    file = filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada))
+    page, _ = nbconvert.HTMLExporter().from_filename(str(file))
+    file.unlink()
+    file.with_suffix(".html").write_text(page, encoding="utf-8")
+    assert [(mark.points, mark.shown) for mark in marks_in(tmp_path, quiz)] == [(3, "")] * 3
+
+
+@pytest.mark.parametrize(
+    ("line", "summary", "found"),
+    [
+        ("", replay.NO_MOVES, ""),
+        ("tear S1, Ben to S1", replay.NOT_REACHED, "this was still to do: Get Ben a ticket from S2."),
+        ("tear S1, Ben to S2", replay.IMPOSSIBLE, "Move 2, “Ben to S2”, is not possible. S2 is not in charge"),
+        ("tear S9", replay.UNREADABLE, "'tear S9' is not a move here"),
+        ("tear S1, join, tear S3, timer S2, Ben to S2", replay.TOO_LONG, "only after move 5"),
+        ("tear S1, tear S3, timer S2, Ben to S2, join", replay.SOLVED, ""),
+    ],
+)
+def test_a_mark_says_why(line, summary, found):
+    mark = replay.replayed(PersonalPuzzle.read("old-leader||ticket:Ben:S2"), 1, line)
+    assert (mark.summary, mark.passed) == (summary, summary == replay.SOLVED)
+    assert found in mark.found
+
+
+def test_many_guesses_are_not_all_tried(quiz, tmp_path):
+    for number in range(marking.MOST_LINES):
+        filled_in(quiz.ada.file, tmp_path, [f"guess {number}", "", ""], name=f"Ada Lovelace/{number}.ipynb")
+    filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada), name="Ada Lovelace/last.ipynb")
+    mark = marks_in(tmp_path, quiz)[0]
+    assert (mark.points, mark.shown) == (0, marking.TOO_MANY)
+
+
+# --- Sheets that are not as they were handed out ---
+
+
+def test_the_sheet_of_another_student_earns_nothing_and_is_named(quiz, tmp_path):
+    filled_in(quiz.kim.file, tmp_path, solutions(quiz.kim), name=quiz.other_kim.file.name)
+    for mark in marks_in(tmp_path, quiz):
+        assert mark.points == 0
+        assert "made for Kim Lee (kim@uni.edu). The moves solve that puzzle." in mark.shown
+
+
+def test_an_easier_puzzle_in_the_code_earns_nothing_and_is_named(quiz, tmp_path):
+    file = filled_in(quiz.ada.file, tmp_path, ["Ben to S1", "", ""])
+    easy = read_secret(quiz.folder).sealed(PersonalPuzzle.read("old-leader||ticket:Ben:S1"), "", 1)
+    edit(file, codes_in(file.read_text(encoding="utf-8"))[0].content, easy.content)
+    mark = marks_in(tmp_path, quiz)[0]
+    assert (mark.points, mark.shown, mark.expected) == (0, marking.CHANGED, quiz.ada.puzzles[0].puzzle.goal.text)
+
+
+def test_a_puzzle_without_its_code_is_made_again_from_the_secret(quiz, tmp_path):
+    edit(filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada)), r"quiz1-1-[\w=-]+", "oops")
+    mark = marks_in(tmp_path, quiz)[0]
+    assert (mark.points, mark.shown) == (3, marking.CHANGED)
+
+
+def test_a_puzzle_of_another_quiz_is_named(quiz, tmp_path):
+    edit(filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada)), r"quiz1-1-\w+", "quiz1-1-0123abcd")
+    assert [(mark.points, mark.shown) for mark in marks_in(tmp_path, quiz)][:2] == [(0, marking.OTHER_QUIZ), (3, "")]
+
+
+def test_a_submission_that_matches_nobody_says_whose_sheet_it_is(quiz, tmp_path):
+    filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada), name="countess.ipynb")
+    mark = marks_in(tmp_path, quiz)[0]
+    assert (mark.points, mark.summary) == (0, marking.NOT_LISTED)
+    assert "made for Ada Lovelace" in mark.shown
+
+
+def test_a_wrong_secret_or_class_list_stops_the_command(quiz, tmp_path, capsys):
+    filled_in(quiz.ada.file, tmp_path / "in", solutions(quiz.ada))
+    create_secret(tmp_path / "secret.txt")
+    assert grade(quiz, tmp_path, "--quiz", tmp_path) == 1
+    assert "made with another secret" in capsys.readouterr().err
+
+    (tmp_path / "names.csv").write_text("Name\nAda Lovelace", encoding="utf-8")
+    assert grade(quiz, tmp_path, "--roster", tmp_path / "names.csv") == 1
+    assert "the same email addresses or IDs" in capsys.readouterr().err
+    assert not (tmp_path / "grades.csv").exists()
+
+
+# --- Results ---
+
+
+def test_the_results_reach_the_table_the_reports_and_the_gradebook(quiz, tmp_path, capsys):
+    filled_in(quiz.ada.file, tmp_path / "in", [*solutions(quiz.ada)[:2], "<script>"])
+    edit(filled_in(quiz.kim.file, tmp_path / "in", solutions(quiz.kim)), r"quiz1-1-[\w=-]+", "")
+    (tmp_path / "in" / quiz.other_kim.file.name).write_text("{", encoding="utf-8")
+    (tmp_path / "fix.csv").write_text("student,task,points\nada@uni.edu,quiz-puzzle-3,1", encoding="utf-8")
+    outputs = ["--reports", tmp_path / "reports", "--gradebook", tmp_path / "Quiz.csv"]
+
+    assert grade(quiz, tmp_path, *outputs, "--corrections", tmp_path / "fix.csv") == 0
+
+    said = capsys.readouterr().out
+    assert "may not be the student's own: Kim Lee (kim@uni.edu) (quiz-puzzle-1)." in said
+    assert "could not be read: Kim Lee (lee@uni.edu)." in said
+    assert "does not know" not in said
+    assert [row["points"] for row in table(tmp_path / "grades.csv")] == ["7", "9", "0"]
+    assert [row["Quiz"] for row in table(tmp_path / "Quiz.csv")] == ["7", "9"]
+    report = (tmp_path / "reports" / "Ada Lovelace.html").read_text(encoding="utf-8")
+    assert all(text in report for text in ["Puzzle 2. Cheat one customer", "Your moves:", "“&lt;script&gt;”"])
+    assert SECRET.split("-")[4] not in report
+
+
+def test_a_download_is_graded_with_the_list_of_its_platform_and_a_deadline(quiz, tmp_path):
+    (tmp_path / "canvas.csv").write_text(
+        'Student,ID,SIS Login ID,Section\n"Lovelace, Ada",11,ADA@uni.edu,A\n"Lee, Kim",12,kim@uni.edu,A\n',
+        encoding="utf-8",
+    )
+    for own, name in [(quiz.ada, "lovelaceada_11_501"), (quiz.kim, "leekim_LATE_12_502")]:
+        filled_in(own.file, tmp_path / "in", solutions(own), name=f"{name}_{own.file.name}")
+    options = ["--roster", tmp_path / "canvas.csv", "--deadline", "2026-10-05T23:59", "--failures", tmp_path / "f.csv"]
+
+    assert grade(quiz, tmp_path, *options) == 0
+
+    assert [row["points"] for row in table(tmp_path / "grades.csv")] == ["9", "0"]
+    assert table(tmp_path / "f.csv")[0]["property or rule"] == TOO_LATE
+
+
+@pytest.mark.skipif(os.name != "posix", reason="lessons are graded on Linux or macOS")
+def test_a_sheet_among_the_homework_is_named(quiz, tmp_path, capsys):
+    filled_in(quiz.ada.file, tmp_path / "in", ["", "", ""])
+    main(["grade", str(tmp_path / "in"), "--out", str(tmp_path / "g.csv"), "--exercises", "tally", "--workers", "1"])
+    assert "To grade a quiz, add --quiz" in capsys.readouterr().out
