@@ -77,7 +77,7 @@ def test_a_command_runs(command: str, said: str, code: int, folder: Path) -> Non
 
 
 def test_a_quiz_is_made_and_graded(folder: Path) -> None:
-    (folder / "class.csv").write_text("Name\nŁukasz Núñez\n", encoding="utf-8")
+    (folder / "class.csv").write_text("Name\n?ukasz Núñez\n", encoding="utf-8")
     commands = {
         "assign quiz --quiz --roster class.csv": "1, of which 1 is new",
         "grade quiz/students --quiz quiz --roster class.csv --reports reports": "quiz-puzzle-3: 0 of 1 passed",
@@ -86,6 +86,7 @@ def test_a_quiz_is_made_and_graded(folder: Path) -> None:
         process = started(COMMAND, *command.split(), folder=folder)
         output, errors = process.communicate(timeout=120)
         assert said in output, errors
+    assert [file for file in folder.rglob("*") if "?" in file.name] == []
 
 
 @pytest.mark.skipif(os.name == "nt", reason="Windows cannot send Ctrl-C to one process")

@@ -1,6 +1,7 @@
 """Find the student's name in the names of files and folders."""
 
 import hashlib
+import os
 import re
 import unicodedata
 from collections.abc import Collection, Iterable, Sequence
@@ -60,6 +61,7 @@ _PLURAL = "(s|n)?"  # in English or German
 _NUMBER_OR_YEAR = r"(\d{0,3}|20\d\d)"
 _WORK = re.compile(rf"\w|({_DESCRIBING_WORK}|({_KINDS_OF_WORK}){_PLURAL})?{_NUMBER_OR_YEAR}")
 
+NOT_IN_NAMES_ON_WINDOWS = re.compile(r'[<>:"/\\|?*\x00-\x1f]')
 _LOST_LETTER = re.compile("[?\ufffd]")  # what a spreadsheet writes for a letter that it cannot save
 _LAST_ACCENT = "\u036f"  # the combining marks after this one are parts of letters, such as the vowel signs of Hindi
 
@@ -213,8 +215,9 @@ def resembles(listed: str, name: str) -> bool:
 def file_name(student: str) -> str:
     """Return the name for a student's files: the student's own name, if it is free and the system allows it."""
     is_free = student.casefold() != "index"  # index.html is the class page
-    if is_free and "/" not in student and len(student.encode()) <= 200:
+    forbidden = NOT_IN_NAMES_ON_WINDOWS if os.name == "nt" else re.compile("/")
+    if is_free and not forbidden.search(student) and len(student.encode()) <= 200:
         return student
-    beginning = student[:40].replace("/", "-")
+    beginning = forbidden.sub("-", student[:40])
     digest = hashlib.sha256(student.encode()).hexdigest()[:8]
     return f"{beginning}-{digest}"

@@ -6,7 +6,6 @@ OUT/key.csv                                  each puzzle with a solution
 OUT/secret.txt                               all puzzles follow from it
 """
 
-import re
 import sys
 from collections import Counter
 from collections.abc import Iterator
@@ -19,7 +18,7 @@ from raft_lab.course.quiz.codes import PLACES, PuzzleCode, codes_in, task_name, 
 from raft_lab.game.personal.kinds import TOPICS
 from raft_lab.game.personal.making import PuzzleMaker, Solved
 from raft_lab.grading.class_list import ClassList
-from raft_lab.grading.names import plain
+from raft_lab.grading.names import NOT_IN_NAMES_ON_WINDOWS, plain
 from raft_lab.grading.notebooks import read_notebook
 from raft_lab.grading.quiz.answers import answer_in
 from raft_lab.grading.quiz.owners import Owners
@@ -33,7 +32,6 @@ KEY = "key.csv"
 MOST_STUDENTS = 5_000
 
 _FOR_EXCEL = "\ufeff"  # without this byte order mark, Excel misreads accents
-_NOT_IN_FILE_NAMES = re.compile(r'[<>:"/\\|?*\x00-\x1f]')  # on Windows
 _NOTEBOOKS = "[!.]*.ipynb"  # macOS leaves hidden files beside the real ones
 _LONGEST_NAME_BYTES = 120
 
@@ -130,11 +128,11 @@ def _file_names(class_list: ClassList) -> dict[str, str]:
     namesakes = Counter(plain(person.name) for person in class_list.people.values())
     names = {}
     for student, person in class_list.people.items():
-        name = " ".join(_NOT_IN_FILE_NAMES.sub(" ", person.name).split()).lstrip(".")
+        name = " ".join(NOT_IN_NAMES_ON_WINDOWS.sub(" ", person.name).split()).lstrip(".")
         name = name.encode()[:_LONGEST_NAME_BYTES].decode(errors="ignore")
         needs_id = namesakes[plain(person.name)] > 1 or not plain(name) or name != person.name
         if needs_id and (ids := class_list.own_ids(student)):
-            name = f"{name}_{_NOT_IN_FILE_NAMES.sub('-', ids[0][:80])}".lstrip("_")
+            name = f"{name}_{NOT_IN_NAMES_ON_WINDOWS.sub('-', ids[0][:80])}".lstrip("_")
         names[student] = name
     return names
 

@@ -18,7 +18,7 @@ POINTS = 3.0
 _INTRODUCTION = """\
 # Raft quiz for {name}
 
-If this is not your name, ask for your own sheet. Each student has different puzzles, and only yours earn you points.
+If this is not your name, ask for your own sheet. These puzzles were made for you, and no others earn you points.
 
 1. Run each cell with **Shift+Enter**, and play in its picture.
 2. Reach the goal in **at most {moves} moves**. You can undo moves and start again as often as you like.
