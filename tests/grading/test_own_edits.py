@@ -5,8 +5,9 @@ import os
 import pytest
 
 from grading.own_tasks import EXAMPLE, LESSONS, write_example
-from raft_lab import RaftLabError
+from raft_lab import Cluster, RaftLabError
 from raft_lab.cli.dispatch import main
+from raft_lab.course import ever
 from raft_lab.grading import grade
 from raft_lab.grading.assign import assign
 from raft_lab.grading.forms import Cell, code_cells
@@ -83,6 +84,15 @@ def test_students_get_no_docstrings(tmp_path):
 def test_a_table_of_points_that_the_file_uses_may_have_any_name(tmp_path):
     code = "points = {'majority': 7}\n" + EXAMPLE.replace("points=3", "points=points['majority']")
     assert course_of(write_example(tmp_path, code.replace("POINTS =", "# "))).points["majority"] == 7
+
+
+def test_a_milestone_may_ask_for_an_entry_that_is_not_there_yet():
+    has_an_entry = ever(lambda world: world.servers["S1"].log.entry(1).term == 1)
+    cluster = Cluster(3)
+    assert not has_an_entry(cluster.history)
+    cluster.timeout("S1")
+    cluster.run(100)
+    assert has_an_entry(cluster.history)
 
 
 def test_a_module_beside_the_file_is_explained(tmp_path):

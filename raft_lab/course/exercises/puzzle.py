@@ -25,9 +25,17 @@ def ever(condition: Callable[[World], bool]) -> Callable[[Run], bool]:
     """Return a function that tells whether something was true at any step of a run.
 
     Args:
-        condition: tells whether it is true in one world.
+        condition: tells whether it is true in one world. If it asks for an entry that a log does not have, which
+            raises an `IndexError`, it counts as false in that world.
     """
-    return lambda run: any(condition(step.world) for step in run)
+
+    def is_true_in(world: World) -> bool:
+        try:
+            return condition(world)
+        except IndexError:  # students reach logs that the puzzle's author has never seen
+            return False
+
+    return lambda run: any(is_true_in(step.world) for step in run)
 
 
 def leaders(world: World) -> list[str]:
