@@ -35,6 +35,7 @@ If this is not your name, ask for your own sheet. These puzzles were made for yo
 | `S1 dismisses S2` | Asks the leader S1 to remove the voter S2. Only some puzzles allow this. |
 
 There is no clock. After each move, all messages arrive, unless they are lost at the tear.
+An order is erased if a server once had it in its log, and no server has it now.
 
 If the picture does not work, type your moves into the cell, as in `moves="tear S1, timer S2"`. Typed moves count even
 if you cannot run the cell.
