@@ -9,14 +9,16 @@ from collections.abc import Iterator
 from raft_lab.base.words import names
 from raft_lab.game import moves
 from raft_lab.game.play import Made, Play
+from raft_lab.game.reasons import why_no_ticket, why_no_vote
 from raft_lab.raft import Command, State
-from raft_lab.raft.messages import RequestVoteReply
+from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 from raft_lab.raft.state import Rejected
 from raft_lab.sim.actions import Deliver, Drop, Hold
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.customers import Status, Visit
 from raft_lab.sim.shop.orders import owners, shop_order_of
 from raft_lab.sim.shop.words import ShopVocabulary, question_answered, question_asked
+from raft_lab.sim.tape import Step
 from raft_lab.sim.world import World
 
 _WORDS = ShopVocabulary()
@@ -34,6 +36,38 @@ def tell(play: Play, made: Made) -> list[str]:
     story = _Story(made, is_for_visitors=play.level.is_for_visitors)
     parts = (story.beginning, story.elections, story.leaders, story.records, story.answers, story.still_on_the_way)
     return [sentence for part in parts for sentence in part()]
+
+
+def hop_names(made: Made) -> list[str]:
+    """Return a few words for the end of each hop of a move, such as "S2 has won". Hop 0 is the move itself."""
+    return ["nothing has arrived", *map(_hop_name, made.hops[1:])]
+
+
+def _hop_name(steps: tuple[Step, ...]) -> str:
+    """Name the most important thing that happens in one hop."""
+    assert steps[0].parent is not None
+    before, after = steps[0].parent.world, steps[-1].world
+    if told := after.customers.told_since(before.customers):
+        return f"{told[0].customer} has {'a ticket' if told[0].ticket else 'an answer'}"
+    if winners := [name for name in _leaders(after) if name not in _leaders(before)]:
+        return _verb(winners, "has won", "have won")
+    for customer in after.customers.visits:
+        had, has = (_holders(customer, world) for world in (before, after))
+        if new := [name for name in has if name not in had]:
+            return f"{_verb(new, 'has', 'have')} {customer}'s order"
+    arrived = [step.action.message for step in steps if isinstance(step.action, Deliver)]
+    sent = [message for step in steps for message in step.transition.sent]
+    if any(isinstance(message, RequestVote) for message in arrived):
+        return "voters have decided"
+    if any(isinstance(message, AppendEntriesReply) and not message.success for message in sent):
+        return "news refused"
+    if any(isinstance(message, AppendEntries) for message in arrived):
+        return "news received"
+    return "replies received" if arrived else "nothing arrives"
+
+
+def _holders(customer: str, world: World) -> list[str]:
+    return [name for name, state in world.servers.items() if customer in orders_of(state, world)]
 
 
 def orders_of(state: State, world: World) -> list[str]:
@@ -143,14 +177,23 @@ class _Story:
         for name, earlier in self.before.servers.items():
             if voters := sorted({reply.src for reply in replies if reply.dst == name and reply.vote_granted}):
                 yield f"{_verb(voters, 'votes', 'vote')} for {name}."
-            if refusers := sorted({reply.src for reply in replies if reply.dst == name and not reply.vote_granted}):
-                yield f"{_verb(refusers, 'refuses', 'refuse')} to vote for {name}."
+            yield from self._refused_votes(name)
             if name in winners:
                 yield f"{name} becomes the leader."
             elif (
                 self.is_raft and self.move == moves.Timer(name) and not (earlier.is_leader or self.made.position.flying)
             ):
                 yield f"{name} does not get enough votes."
+
+    def _refused_votes(self, candidate: str) -> Iterator[str]:
+        refusers: dict[str, set[str]] = {}  # by their reason
+        for step in self.made.steps:
+            for reply in step.transition.sent:
+                if isinstance(reply, RequestVoteReply) and reply.dst == candidate and not reply.vote_granted:
+                    refusers.setdefault(why_no_vote(step, self.is_for_visitors), set()).add(reply.src)
+        for reason, servers in refusers.items():
+            because = f": {reason}" if reason else ""
+            yield f"{_verb(sorted(servers), 'refuses', 'refuse')} to vote for {candidate}{because}."
 
     def _winners(self) -> set[str]:
         if not self.is_raft:
@@ -182,6 +225,8 @@ class _Story:
             order = f"{customer}'s order"
             if losers := [name for name in has if had[name][customer] and not has[name][customer]]:
                 yield f"{_verb(losers, 'loses', 'lose')} {order}."
+            if isinstance(self.move, moves.Late) and had[self.move.server][customer] and not losers:
+                yield f"{self.move.server} keeps {order}."
             if any(has[name][customer] > had[name][customer] for name in has):
                 yield _who_has(order, {name: orders[customer] for name, orders in has.items()})
 
@@ -193,12 +238,20 @@ class _Story:
             visit, earlier = diary.latest(customer), self.before.customers.latest(customer)
             if visit is None or any(one.status is Status.ANSWERED for one in visits):
                 continue
-            was_sent = isinstance(self.move, moves.Send) and self.move.order.customer == customer
-            if was_sent and visit.status is Status.WAITING:
-                why = f"{visit.server} cannot answer on its own" if self.are_all_lost else "There is no answer yet"
-                yield f"{why}, so {customer} waits."
+            if visit.status is Status.WAITING:
+                yield from self._waiting(visit)
             elif visit.status is Status.CUT_OFF and visit != earlier:
                 yield f"{customer} has lost the connection, and can try again."
+
+    def _waiting(self, visit: Visit) -> Iterator[str]:
+        """Say why a customer waits, if the move has sent them, or has prompted their server."""
+        why = why_no_ticket(visit, self.after)
+        if isinstance(self.move, moves.Send) and self.move.order.customer == visit.customer:
+            if self.are_all_lost:
+                why = f"{visit.server} cannot answer on its own"
+            yield f"{why or 'There is no answer yet'}, so {visit.customer} waits."
+        elif why and any(step.action and step.action.actor == visit.server for step in self.made.hops[0]):
+            yield f"{why}, so {visit.customer} still waits."
 
     def still_on_the_way(self) -> Iterator[str]:
         """Say which messages can still arrive."""
@@ -206,7 +259,7 @@ class _Story:
             if isinstance(step.action, Hold):
                 yield f"A message to {step.action.message.dst} gets stuck."
         if self.made.position.flying:
-            yield "The messages are paused. Your next move comes before they arrive."
+            yield "The other messages are paused until the next move."
 
 
 def _leaders(world: World) -> list[str]:

@@ -5,8 +5,8 @@ import re
 
 import pytest
 
-from raft_lab.game import LEVELS, Play
-from raft_lab.game.story import tell
+from raft_lab.game import LEVELS, Play, Rematch
+from raft_lab.game.story import hop_names, tell
 
 
 @pytest.mark.parametrize(
@@ -59,8 +59,8 @@ from raft_lab.game.story import tell
         (
             16,
             "tear S3, timer S2, timer S1, join, timer S3",
-            "S3's timer runs out, and it asks for votes. S1 and S2 refuse to vote for S3. "
-            "S3 does not get enough votes.",
+            "S3's timer runs out, and it asks for votes. "
+            "S1 and S2 refuse to vote for S3: S3 has missed a later election. S3 does not get enough votes.",
         ),
     ],
 )
@@ -99,3 +99,42 @@ def test_a_story_names_exactly_the_new_tickets_and_no_leader_that_is_none(level)
         assert set(re.findall(r"(\w+) gets h\w+ ticket for seat (\d+)", story)) == new
         for name in re.findall(r"(S\d) (?:is|are) no longer in charge", story):
             assert not play.cluster[name].is_leader
+
+
+@pytest.mark.parametrize(
+    ("level", "line", "sentence"),
+    [
+        (10, "cut S2-S3, timer S2, timer S3", "S1 refuses to vote for S3: S3's log is behind."),
+        (
+            12,
+            "timer S2 pause 0, timer S3",
+            "S1 and S2 refuse to vote for S3: a server votes only once in an election.",
+        ),
+        ,
+        (16, "tear S2, Ben to S1, join, timer S2", "S1 and S3 refuse to vote for S2: S2's records are behind."),
+    ],
+)
+def test_a_refused_vote_has_the_reason_that_these_servers_really_check(level, line, sentence):
+    play = Play(LEVELS[level], line)
+    assert sentence in tell(play, play.made[-1])
+
+
+@pytest.mark.parametrize(
+    ("level", "sentence"),
+    [
+        (7, "S1 needs more than half of S1, S2 and S3 to confirm the order, so Ben still waits."),
+        (13, "S2 keeps Ben's order."),
+        (14, "S1 does not count the copies of an order from an earlier term, so Ben still waits."),
+    ],
+)
+def test_the_story_of_a_turning_point_says_what_the_rule_prevents(level, sentence):
+    rematch = Rematch(Play(LEVELS[level], LEVELS[level].solution))
+    assert sentence in tell(rematch.play, rematch.moves[rematch.turning_point.move].made)
+
+
+def test_each_hop_is_named_by_what_has_just_happened():
+    election = Play(LEVELS[14], "timer S1").make("timer S1")
+    assert hop_names(election) == [
+        "nothing has arrived", "voters have decided", "S1 has won", "news refused", "replies received",
+        "S2 has Ben's order", "Ben has a ticket", "news received", "replies received",
+    ]  # fmt: skip
