@@ -105,12 +105,7 @@ def test_a_story_names_exactly_the_new_tickets_and_no_leader_that_is_none(level)
     ("level", "line", "sentence"),
     [
         (10, "cut S2-S3, timer S2, timer S3", "S1 refuses to vote for S3: S3's log is behind."),
-        (
-            12,
-            "timer S2 pause 0, timer S3",
-            "S1 and S2 refuse to vote for S3: a server votes only once in an election.",
-        ),
-        ,
+        (12, "timer S2 pause 0, timer S3", "S1 and S2 refuse to vote for S3: a server votes only once in an election."),
         (16, "tear S2, Ben to S1, join, timer S2", "S1 and S3 refuse to vote for S2: S2's records are behind."),
     ],
 )
