@@ -40,6 +40,7 @@ def test_only_the_winning_move_shows_a_disaster_and_the_rematch_has_none(level: 
 
     states = [session.answer({"do": "rematch"})]
     assert states[0]["headline"] == level.words.remedy
+    assert ("saying" in states[0]["scene"]) == (level.number in (1, 2, 3, 4))
     if states[0]["phase"] == "turning point":
         states.append(session.answer({"do": "finish rematch"}))
     assert (states[-1]["phase"], states[-1]["is_harmless"], states[-1]["refusal"]) == ("rematch over", True, "")
@@ -83,7 +84,9 @@ def test_all_messages_of_a_hop_arrive_in_one_scene() -> None:
 def test_a_card_does_not_show_a_sale_that_its_log_has_lost() -> None:
     scene = GameSession(3, "tear S2, Ben to S1, join, timer S2").state()["scene"]
     assert not {"machine", "latest"} & set(scene["frame"]["servers"]["S1"])
-    assert scene["remarks"] == {"S1": "but recalls a sale", "S2": "", "S3": ""}
+    assert "copies" not in scene["frame"]["clients"]["Ben"]  # he has his ticket, and waits for nothing
+    leading_again = GameSession(3, "tear S2, Ben to S1, join, timer S2, timer S1").state()["scene"]
+    assert leading_again["remarks"] == {"S1": "but recalls a sale", "S2": "", "S3": ""}
 
 
 def test_only_orders_are_said_to_be_missing_from_a_disk() -> None:
@@ -138,7 +141,7 @@ def test_the_levels_own_hints_come_first_and_then_advice_leads_to_a_win() -> Non
 def test_the_last_level_ends_when_the_player_gives_up_or_every_customer_has_an_answer() -> None:
     given_up = GameSession(16, "tear S1, restart S2, restart S3").answer({"do": "give up"})
     assert given_up["phase"] == "ending"
-    assert given_up["text"].startswith("The shop has survived 1 tear and 2 restarts. No customer was cheated.")
+    assert given_up["text"].startswith("After your 3 moves, no customer has been cheated.")
     assert move(GameSession(16, "Ben to S1, Cleo to S1, Dan to S1"), "Noor to S1")["phase"] == "ending"
 
 

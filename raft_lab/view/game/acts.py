@@ -1,17 +1,24 @@
 """What the game shows after each request: a film of one or more scenes, and the words below it."""
 
-from collections import Counter
 from typing import NamedTuple
 
-from raft_lab.base.words import names
 from raft_lab.game.level import Level
 from raft_lab.game.play import Play
 from raft_lab.game.rematch import Rematch
 from raft_lab.game.story import tell
+from raft_lab.sim.shop.orders import FREE
 from raft_lab.view.game import scenes
 from raft_lab.view.payload import Json
 
 MOST_MOVES_IN_FILM = 12  # a rematch skips the moves before these
+
+_SAYINGS = {
+    "session de-duplication": "I know this order. I will not charge for it again.",
+    "read-index round": "Am I still the leader? I must ask the others first.",
+    "election restriction": "No vote from me. Your records are behind mine.",
+    "disk before answer": "What I have confirmed is on my disk.",
+}
+"""What a server says at the turning point of a level for visitors, by the rule that makes the difference."""
 
 
 class Act(NamedTuple):
@@ -42,6 +49,9 @@ def after_move(play: Play, *, is_new: bool = False) -> Act:
         for scene in film:
             scene["frame"].pop("disaster", None)  # a harm that is not the goal would look like a win
         return Act("playing", film, first, " ".join(others))
+    for visit in play.position.customers.all_visits():
+        if visit.after_sale and visit.answer == FREE:
+            film[-1]["saying"] = {"server": visit.server, "text": f"Seat {visit.order.seat} is free!"}
     if disaster := film[-1]["frame"].get("disaster"):
         return Act("won", film, disaster["headline"], level.words.moral or disaster["reason"])
     return Act("won", film, "You have reached the goal.", level.words.moral or " ".join([first, *others]))
@@ -50,32 +60,21 @@ def after_move(play: Play, *, is_new: bool = False) -> Act:
 def _about_par(level: Level) -> str:
     if level.par is None:
         return "You can undo any move."
-    return f"The shortest win takes {_counted(level.par, 'move')}. That is called par. You can undo any move."
+    shortest = f"The shortest win takes {_moves(level.par)}."
+    return f"{shortest} That is called par. You can undo any move." if level.number == 0 else shortest
 
 
 def ending(play: Play) -> Act:
-    """Return the end of the level that cannot be won, with an account of what the shop has survived."""
-    kinds = Counter(made.choice.move.kind for made in play.made)
-    attacks = [
-        _counted(kinds["tear"], "tear"),
-        _counted(kinds["cut"], "cut cable"),
-        _counted(kinds["timer"], "timer"),
-        _counted(kinds["restart"], "restart"),
-        _counted(kinds["late"], "late message"),
-    ]
-    account = [attack for attack in attacks if attack]
-    survived = f"The shop has survived {names(account)}. " if account else ""
-    text = f"{survived}No customer was cheated. {play.level.words.moral}"
-    return Act("ending", [scenes.still(play.level, play.step)], "Raft wins.", text)
+    """Return the end of the level that cannot be won."""
+    survived = f"After your {_moves(len(play.made))}, no customer has been cheated. " if play.made else ""
+    return Act("ending", [scenes.still(play.level, play.step)], "Raft wins.", survived + play.level.words.moral)
 
 
-def _counted(count: int, noun: str) -> str:
-    if count == 0:
-        return ""
-    return f"1 {noun}" if count == 1 else f"{count} {noun}s"
+def _moves(count: int) -> str:
+    return "1 move" if count == 1 else f"{count} moves"
 
 
-def until_turning_point(rematch: Rematch) -> Act:
+def until_turning_point(rematch: Rematch, missing_rule: str) -> Act:
     """Return the rematch from its beginning to the end of the move in which the rule makes a difference."""
     play, point = rematch.play, rematch.turning_point
     if point is None:
@@ -83,6 +82,8 @@ def until_turning_point(rematch: Rematch) -> Act:
     film = _film_of_moves(rematch, range(point.move + 1))
     if point.step.action and point.step.action.actor:
         film[-1]["focus"] = {"server": point.step.action.actor}
+        if saying := _SAYINGS.get(missing_rule):
+            film[-1]["saying"] = {"server": point.step.action.actor, "text": saying}
     phase = "rematch over" if point.move == len(rematch.moves) - 1 else "turning point"
     return Act(phase, film, play.level.words.remedy, " ".join(_told(rematch, point.move)))
 

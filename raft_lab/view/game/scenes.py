@@ -107,7 +107,10 @@ def _customer(level: Level, client: Json, order: Order, step: Step) -> Json:
     elif order.kind == "ask" and client["answer"] in (FREE, SOLD):
         customer["words"] = f"hears “{client['answer']}” at {client['server']}"
     are_disks_behind = any(state.on_disk.log != state.log for state in step.world.servers.values())
-    if client["state"] == "refused" or are_disks_behind:  # a count is about disks, but the cards show memory
+    counts = client.get("copies", {}).get("counts", [])
+    is_in_vain = client["state"] == "served" and any(count["have"] < count["need"] for count in counts)
+    # Such counts would mislead: they are about disks while cards show memory, and "needs 2" suggests a wait.
+    if client["state"] == "refused" or are_disks_behind or is_in_vain:
         customer.pop("copies", None)
     if level.is_for_visitors and "copies" in customer:
         customer["copies"] = {**client["copies"], "why": ""}  # the reasons speak of entries and commits
@@ -127,8 +130,12 @@ def _remark(level: Level, state: State, step: Step) -> str:
         return "not on disk yet"
     if not level.is_for_visitors:  # these levels show whole logs
         return ""
-    if not orders and owners(state.machine.data):
+    if state.is_leader and not orders and owners(state.machine.data):  # it will answer "sold out"
         return "but recalls a sale"
+    if orders and "slow disk" in level.board.rules:
+        return "on disk"
+    if list(orders.values()) == [2]:
+        return f"{next(iter(orders))}’s order, twice"
     if orders.total() <= 1 and not isinstance(state.role, Candidate):
         return ""
     names = [name if count == 1 else f"{name} × {count}" for name, count in orders.items()]

@@ -52,6 +52,7 @@ class GameSession:
         self._lock = threading.RLock()  # JupyterLab sends requests on another thread while a cell runs
         self._listeners: list[Callable[[Play], object]] = []
         self._serial = 0
+        self._rematch: Rematch | None = None
         self._begin(Play(_level_of(0 if level is None else level), line))
         self._may_open_map = level is None and not line
 
@@ -117,9 +118,9 @@ class GameSession:
                 play.pause(hops)
                 self._show_position()
             case {"do": "pause", "hops": None} if play.made:
-                move = play.made[-1].choice.move
+                paused = play.made[-1].choice.move
                 play.undo()
-                play.make(move)
+                play.make(paused)
                 self._show_position()
             case {"do": "undo"}:
                 play.undo()
@@ -133,7 +134,8 @@ class GameSession:
                 self._begin(Play(_level_of(number)))
             case {"do": "rematch"} if has_extras and play.won:
                 self._rematch = Rematch(play)
-                self._act = acts.until_turning_point(self._rematch)
+                rule = play.level.missing_rule
+                self._act = acts.until_turning_point(self._rematch, rule.name if rule else "")
             case {"do": "finish rematch"} if self._rematch and self._act.phase == "turning point":
                 self._act = acts.until_end(self._rematch)
             case {"do": "give up"} if self._is_unwinnable:
@@ -150,7 +152,7 @@ class GameSession:
         self._show_position()
 
     def _show_position(self, *, is_new: bool = False) -> None:
-        self._rematch: Rematch | None = None
+        self._rematch = None
         if self._advice and not self._awaits_advised_pause():  # the level's own hints stay true, but advice does not
             self._hint, self._advice = "", None
         self._act = acts.after_move(self.play, is_new=is_new)
@@ -162,7 +164,7 @@ class GameSession:
         advice, made = self._advice, self.play.made
         if advice is None or advice["pause"] is None or len(made) != self._advised_after + 1:
             return False
-        return str(made[-1]) == advice["move"]
+        return str(made[-1]) == str(advice["move"])
 
     @property
     def _is_unwinnable(self) -> bool:

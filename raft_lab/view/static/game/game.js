@@ -166,6 +166,7 @@ class Game {
       disaster: isWon && state.scene.frame.disaster !== undefined,
       rematch: isRematch(state),
       own: !this.#isOurs,
+      plain: state.level.is_for_visitors,
     });
     fill(root)`
       <div class="rl-game-map" hidden=${!this.#showsMap}>${this.#showsMap && this.#mapPart()}</div>

@@ -131,7 +131,7 @@ function serverWords({ level, scene: { frame, remarks } }, id) {
 function buttonsOfServer({ state, arrangement: { layout }, planner }, id) {
   const isHall = layout.kind === "hall";
   const kinds = kindsAtServer(state.level).filter((kind) => !isHall || kind !== "tear");
-  const boxes = isHall ? buttonsInHall(state.scene.frame, layout, id, kinds.length) : planner.buttonsOf(layout, id);
+  const boxes = isHall ? buttonsInHall(layout, id, kinds.length) : planner.buttonsOf(layout, id);
   const leads = state.scene.frame.servers[id].role === "leader";
   return kinds.flatMap((kind, index) => {
     const isOnlyForLeaders = kind === "dismiss" || kind === "move house";
@@ -158,14 +158,13 @@ function labelOf(kind, id) {
 }
 
 /**
- * @param {Frame} frame
  * @param {Layout} layout
  * @param {string} id
  * @param {number} count
  */
-function buttonsInHall(frame, { seats, card }, id, count) {
+function buttonsInHall({ seats, card }, id, count) {
   const seat = /** @type {Point} */ (seats.get(id));
-  const y = seat.y + card.height / 2 * card.scale + 34 + (frame.servers[id].thought ? THOUGHT_HEIGHT : 10);
+  const y = seat.y + card.height / 2 * card.scale + 34 + THOUGHT_HEIGHT;
   const reach = (count - 1) * (WIDE_BUTTON.width + 3) / 2;
   return spread(seat.x - reach, seat.x + reach, count).map((x) =>
     boxAround({ x, y }, WIDE_BUTTON.width, BUTTON_HEIGHT)

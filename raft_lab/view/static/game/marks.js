@@ -1,8 +1,8 @@
 /** What the game draws over the stage: the seams of the floor, the arrow of a hint, and the bubble of a tip. */
 
-import { ACCENT, placedPart, strokePart } from "../art/pen.js";
+import { ACCENT, centredPath, PAPER, placedPart, shapePart, strokePart } from "../art/pen.js";
 import { ARROW_TIP } from "../art/signs.js";
-import { linesOf } from "../art/text.js";
+import { linesOf, textPart, textWidth } from "../art/text.js";
 import { markup } from "../common/dom.js";
 import { clamp } from "../common/numbers.js";
 import { isCut } from "../run/cluster.js";
@@ -98,22 +98,38 @@ export function arrowPart(from, to) {
 }
 
 /**
+ * Describe the stamp at the end of a rematch, if there is room for it.
+ * @param {Arrangement} arrangement
+ */
+export function safeStampPart({ layout, space }) {
+  const words = "NO HARM DONE";
+  const style = { size: 19, weight: 850, colour: ACCENT };
+  const size = { width: textWidth(words, style) + 26, height: 38 };
+  const room = { width: size.width + 8, height: size.height + 14 };
+  const place = new Space(space.bounds, space.taken).takeNearest(room, centreOf(layout.floor), 160);
+  return place && placedPart({ ...place, turn: -3 }, [
+    shapePart(centredPath(size.width, size.height, 9), PAPER, ACCENT, 3),
+    textPart({ x: 0, y: 7 }, words, { ...style, anchor: "middle" }),
+  ]);
+}
+
+/**
  * Describe a tip's bubble, with a line to what it is about. Return null if it would cover something.
  * @param {Tip} tip
  * @param {Handle[]} handles
  * @param {Arrangement} arrangement
  */
-export function tipPart({ text, at }, handles, arrangement) {
+export function tipPart({ text, at, isQuiet }, handles, arrangement) {
   const target = handles.find(({ key }) => key === at)?.box;
   const box = target && placeOfTip(text, target, handles, arrangement);
   if (!box) return null;
-  const start = nearestIn(grown(box, -8), centreOf(target));
+  const start = nearestIn(grown(box, -14), centreOf(target));
   const { layout: { width }, height } = arrangement;
   return markup`
     <svg class="rl-art rl-game-marks" viewBox="0 0 ${width} ${height}" aria-hidden="true">
       ${strokePart(pathThrough([start, nearestIn(target, start)]), ACCENT, 2.5)}
     </svg>
-    <p class="rl-game-tip" style=${boxStyle(box, arrangement)}>${text}</p>`;
+    <p class="rl-game-tip" data-quiet=${isQuiet} style=${boxStyle(box, arrangement)}>${text}</p>`;
 }
 
 /**
@@ -127,7 +143,7 @@ function placeOfTip(text, target, handles, { layout, space, height }) {
   const bounds = { left: 4, top: 2, right: layout.width - 4, bottom: height - 2 };
   const taken = [grown(target, 10), ...space.taken, ...handles.map(({ box }) => grown(box, 3))];
   for (const width of TIP.widths) {
-    const lines = linesOf(text, width - 2 * TIP.padding - 6, { size: TIP.fontSize, weight: 500 });
+    const lines = linesOf(text, width - 2 * TIP.padding - 8, { size: TIP.fontSize, weight: 500 });
     const size = { width, height: lines.length * TIP.lineHeight + 16 };
     const boxAt = (/** @type {Point} */ centre) => boxAround(centre, size.width, size.height);
     const isClose = (/** @type {Point} */ centre) => intersect(boxAt(centre), grown(target, TIP.longestLine));

@@ -29,6 +29,11 @@ function rematchName({ rule }) {
   return rule ? "with the rule" : "with Raft";
 }
 
+/** @param {string} section of the paper on Raft, unless it names the dissertation */
+function sourceOf(section) {
+  return section.startsWith("dissertation") ? section : `Raft paper, ${section}`;
+}
+
 /** @param {GameLevel} level */
 function rematchWords({ rule }) {
   const change = rule
@@ -45,7 +50,8 @@ export function taskPart({ state, openMap }) {
   const { level, line } = state;
   const { number, title, par, rule } = level;
   const mapButton = markup`<button class="rl-button" click=${openMap}>${signPart("map")}Levels</button>`;
-  const ruleWords = rule && `${isRematch(state) ? "Rule is on" : "Missing rule"}: ${rule.name} (${rule.section})`;
+  const ruleWords = rule &&
+    `${isRematch(state) ? "Rule is on" : "Missing rule"}: ${rule.name} (${sourceOf(rule.section)})`;
   return markup`
     <div class="rl-game-top">
       ${number !== null && mapButton}
@@ -92,7 +98,7 @@ export function endingPart({ state: { phase, levels }, isSettled }) {
   const remedies = levels.filter(({ is_for_visitors, remedy }) => is_for_visitors && remedy);
   return markup`
     <div class="rl-game-ending">
-      <p><b>Every trick meets a rule</b></p>
+      <p><b>The rules that stop the earlier tricks</b></p>
       <ul>${remedies.map(({ number, remedy }) => markup`<li><span>Level ${number}</span>${remedy}</li>`)}</ul>
     </div>`;
 }
@@ -154,6 +160,7 @@ export function buttonsPart(panel) {
 export function pausesPart({ state, request }) {
   const { level, phase, pauses: { left, stops, chosen }, advice, moves, line } = state;
   if (!level.pauses || phase !== "playing") return null;
+  if (level.is_for_visitors && stops.length === 0) return null; // a tip explains pauses when one is possible
   const isAdvised = advice !== null && line.at(-1)?.text === advice.move;
   const buttons = [...stops, null].map((hops) => {
     const label = hops === null ? "Let all messages arrive" : `Pause after ${counted(hops, "hop")}`;

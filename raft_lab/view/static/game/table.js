@@ -10,7 +10,7 @@ import { Stage } from "../stage/stage.js";
 import { followDrag, serversLeftOf } from "./dragging.js";
 import { choiceWords, handlesOf, sidesOf } from "./handles.js";
 import { logPart } from "./logs.js";
-import { arrowPart, boxStyle, choiceStyle, seamsOf, seamsPart, tipPart } from "./marks.js";
+import { arrowPart, boxStyle, choiceStyle, safeStampPart, seamsOf, seamsPart, tipPart } from "./marks.js";
 import { Planner, showsLogs } from "./plan.js";
 import { Projector } from "./projector.js";
 import { signPart } from "./signs.js";
@@ -104,7 +104,11 @@ export class Table {
     const all = handlesOf({ state, arrangement, planner: this.planner, positionOf });
     this.#handles = isOpen ? all : [];
     this.#tip = isPlaying ? undefined : tipFor(state, this.#handles, memory);
-    const bubble = this.#tip && tipPart(this.#tip, this.#handles, arrangement);
+    const { saying } = scene;
+    const speech = saying && { name: "", text: `“${saying.text}”`, at: saying.server, isQuiet: true };
+    const spoken = this.#tip ?? speech;
+    const bubble = spoken && tipPart(spoken, isOpen ? all : all.filter(({ isBare }) => isBare), arrangement);
+    const isSafe = state.phase === "rematch over" && state.is_harmless && !isPlaying && !bubble;
     this.tipWithoutRoom = bubble ? "" : this.#tip?.text ?? "";
     const chosen = this.#handles.find(({ key }) => key === this.#chosen);
     const hasLogs = showsLogs(state.level) && layout.kind !== "hall";
@@ -121,7 +125,7 @@ export class Table {
     } rx="40" /></clipPath>
         <g clip-path="url(#${this.#clipId})">${isOpen && seamsPart(state, layout, this.#previewedSides())}</g>
         <g>${hasLogs && [...layout.seats].map(([id, seat]) => logPart(scene.frame.servers[id], seat, layout.width))}</g>
-        <g>${this.#advicePart()}</g>
+        <g>${this.#advicePart()}</g><g>${isSafe && safeStampPart(arrangement)}</g>
       </svg>
       <div class="rl-game-handles">${this.#handles.map((handle) => this.#handlePart(handle, arrangement, chosen))}</div>
       <div>${chosen && chosen.kind !== "customer" && this.#choicePart(chosen, arrangement)}</div>
@@ -175,7 +179,7 @@ export class Table {
     if (advised?.kind === "tear") {
       return moves.includes(advised) && (key === "cable" || key === `tear ${advised.names[0]}`);
     }
-    return advised ? moves.includes(advised) : this.#tip?.at === key;
+    return advised ? moves.includes(advised) : this.#tip?.at === key && !this.#tip.isQuiet;
   }
 
   #advicePart() {

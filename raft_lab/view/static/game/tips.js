@@ -1,5 +1,7 @@
 /** The tips that teach each gesture and each mark of the picture, one at a time, when it first matters. */
 
+import { isCut } from "../run/cluster.js";
+import { isWaiting } from "../stage/stands.js";
 import { showsLogs } from "./plan.js";
 
 /** These tips stay until the player has made such a move. The others go with the next move of any kind. */
@@ -19,9 +21,9 @@ export function tipFor(state, handles, memory) {
   if (state.phase !== "playing" || state.obstacle || state.advice) return undefined;
   const tips = [
     ...aboutFirstMoves(state, handles),
-    ...aboutTools(handles),
+    ...aboutTools(state, handles),
     ...aboutUsualMoves(state, handles),
-    ...aboutMarks(state),
+    ...aboutMarks(state).map((tip) => ({ ...tip, isQuiet: true })),
   ];
   const targets = [...handles.map(({ key }) => key), ...state.pauses.stops.length ? ["pauses"] : []];
   return tips.find(({ name, at }) => !memory.hasSeen(name) && targets.includes(at));
@@ -82,19 +84,24 @@ function aboutFirstMoves(state, handles) {
   ];
 }
 
+/** @param {GameState} state */
+function hasSoldTicket({ scene }) {
+  return Object.values(scene.frame.clients ?? {}).some(({ tickets }) => tickets.length > 0);
+}
+
 /**
+ * @param {GameState} state
  * @param {Handle[]} handles
  * @returns {Tip[]}
  */
-function aboutTools(handles) {
+function aboutTools(state, handles) {
   const texts = {
-    restart: "Tap “restart”, and a server crashes and comes back. It keeps only what is on its disk.",
     cut: "Scissors cut one cable. Both servers still reach the others. A new cut or tear repairs the old one.",
-    dismiss: "With “dismiss”, a leader removes a server from its list of voters.",
+    dismiss: "With “dismiss”, a leader removes another server. From then on, it counts without that one.",
     "move house": "With “move”, a leader replaces the other voters with the learners.",
   };
+  const canRestartMatter = hasSoldTicket(state) || !state.level.is_for_visitors;
   return [
-    ...Object.entries(texts).map(([kind, text]) => ({ name: kind, text, at: keyOfFirst(handles, kind) })),
     {
       name: "late",
       text: "A message in a ring is stuck. Once its way is clear, tap it to deliver it late.",
@@ -105,33 +112,53 @@ function aboutTools(handles) {
       text: "Messages travel in hops. Tap a number below to stop them early. Your next move then comes first.",
       at: "pauses",
     },
+    {
+      name: "restart",
+      text: "Tap “restart”, and a server crashes and comes back. It keeps only what is on its disk.",
+      at: canRestartMatter ? `restart ${firstServer(state, ({ role }) => role === "follower")}` : "",
+    },
+    ...Object.entries(texts).map(([kind, text]) => ({
+      name: kind,
+      text,
+      at: keyOfFirst(handles, kind),
+      isQuiet: true,
+    })),
   ];
 }
 
 /**
+ * Return the tips about moves that all levels have. Each waits for a position in which its move makes sense.
  * @param {GameState} state
  * @param {Handle[]} handles
  * @returns {Tip[]}
  */
 function aboutUsualMoves(state, handles) {
-  const customers = state.scene.frame.clients ?? {};
+  const { level, scene: { frame } } = state;
+  const customers = frame.clients ?? {};
+  const isWhole = Object.keys(frame.cuts).length === 0;
+  const leader = firstServer(state, ({ role }) => role === "leader");
+  const isLeaderAlone = level.servers.every((id) => id === leader || isCut(frame, leader, id));
+  const needsElection = level.customers.length > 1 && (isLeaderAlone || isWhole && hasSoldTicket(state));
   const someoneWasSent = Object.values(customers).some(({ server }) => server);
-  const waiting = keyOfFirst(handles.filter(({ key }) => customers[key]?.server), "customer");
-  const hasSeams = !state.level.tools.includes("cut") && Object.keys(state.scene.frame.cuts).length === 0;
-  const needsElection = state.level.customers.length > 1;
+  const mayReturn = keyOfFirst(handles.filter(({ key }) => customers[key]?.server), "customer");
   return [
     {
       name: "tear",
       text: "The floor is the network. To tear it, tap “cut off”, or drag along a dashed line.",
-      at: hasSeams ? keyOfFirst(handles, "tear") : "",
+      at: isWhole && !level.tools.includes("cut") ? keyOfFirst(handles, "tear") : "",
     },
     { name: "join", text: "When you want to repair the network, tap “join”.", at: someoneWasSent ? "join" : "" },
-    { name: "again", text: `${waiting} has no answer yet, so you can send ${waiting} again.`, at: waiting },
+    { name: "again", text: `${mayReturn} has no answer yet, so you can send ${mayReturn} again.`, at: mayReturn },
     {
       name: "election",
       text:
         "Tap a follower’s timer, and it asks to be elected. It needs more than half of all votes to become the leader.",
       at: needsElection ? `timer ${firstServer(state, ({ role }) => role === "follower")}` : "",
+    },
+    {
+      name: "heartbeat",
+      text: "When a leader’s timer runs out, it sends the others what they lack.",
+      at: isWhole && Object.values(customers).some(isWaiting) ? `timer ${leader}` : "",
     },
   ];
 }
@@ -175,11 +202,6 @@ function aboutMarks(state) {
       name: "records",
       text: "Each card shows the latest order in that server’s records.",
       at: firstServer(state, hasOrder),
-    },
-    {
-      name: "heartbeat",
-      text: "When a leader’s timer runs out, it sends the others its news.",
-      at: `timer ${leader}`,
     },
   ];
 }

@@ -63,6 +63,8 @@ interface Scene extends Omit<Moment, "before"> {
   hop?: number;
   /** In a rematch, the number of its move, from 0. */
   move?: number;
+  /** What a server says in a speech bubble. */
+  saying?: { server: string; text: string };
   /** What to say while the film plays. */
   words?: string;
 }
@@ -88,4 +90,10 @@ interface Handle {
 }
 
 /** A sentence or two that explain a control or a mark, and the key of the handle to point at, or "pauses". */
-type Tip = { name: string; text: string; at: string };
+interface Tip {
+  name: string;
+  text: string;
+  at: string;
+  /** Whether it only tells something, and suggests no move. Its target then gets no ring. */
+  isQuiet?: boolean;
+}
