@@ -75,6 +75,8 @@ def page(request: pytest.FixtureRequest, jupyter: Jupyter) -> Iterator[Page]:
         page.on(event, listener)
     yield page
     close_notebooks(page)
+    if page.url.startswith("http"):  # the next test's player is a newcomer again
+        page.evaluate("localStorage.removeItem('raft-lab-game-1')")
     for event, listener in hear.items():
         page.remove_listener(event, listener)
     jupyter.stop_kernels()

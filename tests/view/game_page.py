@@ -84,7 +84,8 @@ class GamePage:
                     self.tap(f"[data-key='{choice.move.kind} {server}']")
                 self.tap(f"[data-move='{text}']")
             if choice.pause is not None:
-                self.tap(f"[data-hops='{choice.pause}']")
+                self.page.select_option(".rl-game-pauses select", str(choice.pause))
+                self.settle()
 
     def centre(self, selector: str) -> tuple[float, float]:
         """Return the middle of an element in the window."""

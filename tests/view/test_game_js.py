@@ -92,6 +92,20 @@ def test_drags_tear_the_floor_and_send_a_customer(new_game: NewGame, has_touch: 
     assert game.session.play.line == "tear S2, Ben to S1"
 
 
+def test_a_curved_drag_cuts_off_the_servers_that_it_goes_around(new_game: NewGame) -> None:
+    game = new_game()
+    game.open(7)
+    (left, high), (right, _), (_, low) = (game.centre(f"[data-place=S{number}]") for number in (2, 3, 4))
+    middle = (high + low) / 2 + 20
+    game.page.mouse.move(left - 120, high - 40)
+    game.page.mouse.down()
+    for corner in ((left - 110, middle), (right + 100, middle)):
+        game.page.mouse.move(*corner, steps=4)
+    game.page.mouse.up()
+    game.settle()
+    assert game.session.play.line == "tear S2 S3"
+
+
 def test_a_finger_scrolls_the_page_from_the_floor_but_not_from_a_customer(new_game: NewGame) -> None:
     game = new_game(390, has_touch=True)
     game.open(3)
@@ -152,7 +166,7 @@ def test_a_move_during_the_film_is_made_and_a_tap_on_the_floor_pauses(new_game: 
         game.page.locator(".rl-game-line li", has_text=move).wait_for()
     game.page.clock.run_for(500)
     game.page.click(".rl-game-floor", position={"x": 60, "y": 60})
-    game.page.locator("[data-hops='1'][aria-pressed=true]").wait_for()
+    game.page.locator(".rl-game-line li", has_text="pause").wait_for()
     assert game.session.play.line == "timer S2, timer S3 pause 1"
 
 

@@ -117,8 +117,10 @@ def test_a_refused_request_says_why_and_changes_nothing(request_: object) -> Non
 
 def test_a_pause_can_be_moved_and_taken_back_for_free() -> None:
     session = GameSession(10, "timer S2")
-    assert session.state()["pauses"] == {"left": 1, "stops": [0, 1, 2, 3], "chosen": None}
-    assert session.answer({"do": "pause", "hops": 2})["pauses"] == {"left": 0, "stops": [0, 1, 2, 3], "chosen": 2}
+    stops = session.state()["pauses"]["stops"]
+    assert [stop["hops"] for stop in stops] == [0, 1, 2, 3]
+    assert stops[2]["name"] == "S2 has won"
+    assert session.answer({"do": "pause", "hops": 2})["pauses"] == {"left": 0, "stops": stops, "chosen": 2}
     assert session.answer({"do": "pause", "hops": 0})["line"][0]["text"] == "timer S2 pause 0"
     assert session.answer({"do": "pause", "hops": None})["pauses"]["left"] == 1
     assert session.play.line == "timer S2"
@@ -143,6 +145,22 @@ def test_the_last_level_ends_when_the_player_gives_up_or_every_customer_has_an_a
     assert given_up["phase"] == "ending"
     assert given_up["text"].startswith("After your 3 moves, no customer has been cheated.")
     assert move(GameSession(16, "Ben to S1, Cleo to S1, Dan to S1"), "Noor to S1")["phase"] == "ending"
+
+
+def test_the_last_level_ticks_each_old_trick_and_no_honest_sale() -> None:
+    session = GameSession(16)
+    lines = [
+        "Ben to S1, timer S2, Cleo to S2, Noor to S2",
+        "tear S1, Dan to S1, join, Dan to S1",
+        LEVELS[2].solution,
+        "tear S2, Ben to S1, join, timer S2",
+        LEVELS[4].solution,
+    ]
+    for level, line in enumerate(lines):
+        session.answer({"do": "start again"})
+        *_, state = (move(session, text) for text in line.split(","))
+        assert [trick["level"] for trick in state["tricks"] if trick["is_stopped"]] == list(range(1, level + 1))
+        assert state["stopped"].endswith(LEVELS[level].words.remedy) if level else state["stopped"] == ""
 
 
 def test_a_level_of_ones_own_has_no_map_hints_or_rematch() -> None:

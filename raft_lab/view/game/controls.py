@@ -4,8 +4,9 @@ from raft_lab.game import moves
 from raft_lab.game.level import Level
 from raft_lab.game.levels import LEVELS
 from raft_lab.game.moves import Move, MoveRefused
-from raft_lab.game.notation import Choice
+from raft_lab.game.notation import Choice, line_of
 from raft_lab.game.play import Play
+from raft_lab.game.story import hop_names
 from raft_lab.view.payload import Json
 
 IN_ORDER_OF_PLAY = sorted(LEVELS, key=lambda level: not level.is_for_visitors)
@@ -74,16 +75,18 @@ def _names_in(move: Move) -> list[str]:
 
 
 def encode_pauses(play: Play) -> Json:
-    """Return how many pauses are left, after which hops the last move can pause, and after which it does."""
+    """Return how many pauses are left, where the last move can pause, and after how many hops it does."""
     pauses: Json = {"left": play.position.pauses_left, "stops": [], "chosen": None}
     if not play.made or not play.level.board.pauses:
         return pauses
     move, chosen = play.made[-1].choice
     before = play.made[-2].position if len(play.made) > 1 else play.referee.start(play.level.prepared)
-    for hops in range(len(play.referee.turn(before, Choice(move)).record)):
+    earlier = [made.choice for made in play.made[:-1]]
+    without_pause = play if chosen is None else Play(play.level, line_of([*earlier, Choice(move)]))
+    for hops, name in enumerate(hop_names(without_pause.made[-1])):
         try:
             play.referee.after(before, Choice(move, hops))
         except MoveRefused:
             continue
-        pauses["stops"].append(hops)
+        pauses["stops"].append({"hops": hops, "name": name})
     return {**pauses, "chosen": chosen}

@@ -15,6 +15,7 @@ from raft_lab.game.play import Play
 from raft_lab.game.rematch import Rematch
 from raft_lab.sim.shop.customers import Status
 from raft_lab.view.game import acts, controls
+from raft_lab.view.game.tricks import Tricks
 from raft_lab.view.lab.clients import MOST_CLIENTS
 from raft_lab.view.payload import Json, error_text
 
@@ -85,6 +86,8 @@ class GameSession:
                 "pauses": controls.encode_pauses(play),
                 "obstacle": play.obstacle,
                 "is_harmless": not (self._rematch.play if self._rematch else play).harms,
+                "tricks": self._tricks.checklist() if self._tricks else [],
+                "stopped": self._tricks.news() if self._tricks else "",
                 "hint": self._hint,
                 "advice": self._advice,
                 "refusal": "",
@@ -138,13 +141,15 @@ class GameSession:
                 self._act = acts.until_turning_point(self._rematch, rule.name if rule else "")
             case {"do": "finish rematch"} if self._rematch and self._act.phase == "turning point":
                 self._act = acts.until_end(self._rematch)
-            case {"do": "give up"} if self._is_unwinnable:
+            case {"do": "give up"} if self._tricks:
                 self._act = acts.ending(play)
             case _:
                 raise MoveRefused(f"The game cannot do that now: {request!r:.200}")
 
     def _begin(self, play: Play) -> None:
         self.play = play
+        is_unwinnable = controls.is_ours(play.level) and play.level.par is None
+        self._tricks = Tricks(play.level) if is_unwinnable else None
         self._hints_given = 0
         self._hint = ""
         self._advice: Json | None = None
@@ -156,8 +161,10 @@ class GameSession:
         if self._advice and not self._awaits_advised_pause():  # the level's own hints stay true, but advice does not
             self._hint, self._advice = "", None
         self._act = acts.after_move(self.play, is_new=is_new)
-        if self._is_unwinnable and self._have_all_answers:
-            self._act = acts.ending(self.play)._replace(film=self._act.film)
+        if self._tricks and not self.play.won:
+            self._tricks.look_at(self.play)
+            if self._have_all_answers:
+                self._act = acts.ending(self.play)._replace(film=self._act.film)
 
     def _awaits_advised_pause(self) -> bool:
         """Return whether the player has just made the advised move, and has yet to pause it."""
@@ -165,10 +172,6 @@ class GameSession:
         if advice is None or advice["pause"] is None or len(made) != self._advised_after + 1:
             return False
         return str(made[-1]) == str(advice["move"])
-
-    @property
-    def _is_unwinnable(self) -> bool:
-        return controls.is_ours(self.play.level) and self.play.level.par is None and not self.play.won
 
     @property
     def _have_all_answers(self) -> bool:

@@ -57,7 +57,10 @@ export function handlesOf(setting) {
     ...layout.covered ?? [],
     ...[...atServers, ...letters].map(({ box }) => box),
   ]);
-  return [...customers, ...atServers, ...letters, ...cableHandles(setting, space), ...joinHandles(setting, space)];
+  const cables = cableHandles(setting, space); // they stay on their cables, and the plan keeps messages away
+  const messages = Object.keys(state.scene.frame.messages).flatMap((id) => setting.positionOf(id) ?? []);
+  space.taken.push(...messages.map((position) => boxAround(position, 24)));
+  return [...customers, ...atServers, ...letters, ...cables, ...joinHandles(setting, space)];
 }
 
 /**
@@ -214,10 +217,9 @@ function joinHandle(state, place) {
  * @param {Setting} setting
  * @param {Space} space
  */
-function joinHandles({ state, arrangement: { layout }, positionOf }, space) {
+function joinHandles({ state, arrangement: { layout } }, space) {
   if (!layout.tear) return [];
-  const messages = Object.keys(state.scene.frame.messages).flatMap((id) => positionOf(id) ?? []);
-  space.taken.push(...messages.map((position) => boxAround(position, 24)));
+  space.taken.push(...(layout.reserved ?? []).map((box) => grown(box, 16))); // it must not seem to be a server's button
   const centre = centreOf(layout.floor);
   const places = layout.tear.lines.flatMap((line) => {
     return line.slice(1).flatMap((end, index) =>

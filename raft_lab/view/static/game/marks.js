@@ -7,6 +7,7 @@ import { markup } from "../common/dom.js";
 import { clamp } from "../common/numbers.js";
 import { isCut } from "../run/cluster.js";
 import { boxAround, centreOf, grown, headingOf, intersect, nearestIn, pathThrough } from "../stage/geometry.js";
+import { groundsOf } from "../stage/layout.js";
 import { Space } from "../stage/space.js";
 import { Tear } from "../stage/tear.js";
 import { BUTTON_HEIGHT } from "./plan.js";
@@ -81,7 +82,9 @@ function tearBetween(sides, layout) {
   const tears = possibleTears.get(layout) ?? new Map();
   possibleTears.set(layout, tears);
   const key = JSON.stringify(sides);
-  if (!tears.has(key)) tears.set(key, new Tear(sides, layout.stations ?? new Map(), layout.floor));
+  if (!tears.has(key)) {
+    tears.set(key, new Tear(sides, groundsOf(sides, layout.stations ?? new Map(), layout.routes), layout.floor));
+  }
   return tears.get(key);
 }
 

@@ -66,8 +66,16 @@ export function taskPart({ state, openMap }) {
     isRematch(state) ? `Your moves again, ${rematchName(level)}` : `Goal: ${level.goal}`
   }</p>
       <p class="rl-game-flaw">${isRematch(state) ? rematchWords(level) : level.flaw}</p>
-      <p class="rl-game-rule">${ruleWords}</p>
+      <p class="rl-game-rule">${state.tricks.length ? tricksPart(state) : ruleWords}</p>
     </div>`;
+}
+
+/** @param {GameState} state */
+function tricksPart({ tricks }) {
+  const boxes = tricks.map(({ level, is_stopped }) => {
+    return markup`<span class="rl-game-trick" data-stopped=${is_stopped}>${is_stopped && "✓ "}level ${level}</span>`;
+  });
+  return ["Tricks that Raft has stopped: ", boxes];
 }
 
 /**
@@ -86,7 +94,7 @@ export function captionPart({ state, scene, isSettled, remark, tip, note }) {
     <p class="rl-game-result">${resultWords(state)}</p>
     <p class="rl-game-remark">${!advice && deadEnd}</p>
     <p class="rl-game-note">${note}</p>
-    <p class="rl-game-hint">${hint || tip}</p>`;
+    <p class="rl-game-hint">${!state.stopped && (hint || tip)}</p>`;
 }
 
 /**
@@ -104,7 +112,8 @@ export function endingPart({ state: { phase, levels }, isSettled }) {
 }
 
 /** @param {GameState} state */
-function resultWords({ phase, is_harmless, line, level: { par } }) {
+function resultWords({ phase, is_harmless, stopped, line, level: { par } }) {
+  if (phase === "playing" && stopped) return `✓ ${stopped}`;
   if (phase === "rematch over" && is_harmless) return "✓ The same moves, and no customer is cheated.";
   if (phase !== "won") return "";
   const moves = counted(line.length, "move");
@@ -120,7 +129,7 @@ function resultWords({ phase, is_harmless, line, level: { par } }) {
  */
 export function buttonsPart(panel) {
   const { state, isSettled, request, openMap, skip } = panel;
-  const { level, levels, line, phase, obstacle, advice } = state;
+  const { level, levels, line, phase, obstacle, advice, tricks } = state;
   /** @type {(words: string, act: GameRequest | (() => void), look?: {isMain?: boolean, isOff?: boolean}) => Content[]} */
   const button = (words, act, { isMain = false, isOff = false } = {}) => {
     const click = typeof act === "function" ? act : () => request(act);
@@ -144,12 +153,13 @@ export function buttonsPart(panel) {
   if (phase === "won" && isSettled && isOurs) {
     return [button(`Now ${rematchName(level)}`, { do: "rematch" }, { isMain: true }), onwards(false), again];
   }
+  const hasTriedAll = tricks.every(({ is_stopped }) => is_stopped);
   const mustUndo = isSettled && Boolean(obstacle || advice?.undo);
   return [
     button("Undo", { do: "undo" }, { isMain: mustUndo, isOff: line.length === 0 }),
     again,
     isOurs && button("Hint", { do: "hint" }),
-    isOurs && level.par === null && button("Give up", { do: "give up" }),
+    tricks.length > 0 && button(hasTriedAll ? "Finish" : "Give up", { do: "give up" }, { isMain: hasTriedAll }),
   ];
 }
 
@@ -161,25 +171,22 @@ export function pausesPart({ state, request }) {
   const { level, phase, pauses: { left, stops, chosen }, advice, moves, line } = state;
   if (!level.pauses || phase !== "playing") return null;
   if (level.is_for_visitors && stops.length === 0) return null; // a tip explains pauses when one is possible
-  const isAdvised = advice !== null && line.at(-1)?.text === advice.move;
-  const buttons = [...stops, null].map((hops) => {
-    const label = hops === null ? "Let all messages arrive" : `Pause after ${counted(hops, "hop")}`;
-    return markup`
-      <button key=${String(hops)} class="rl-button" aria-label=${label} title=${label} aria-pressed=${
-      String(hops === chosen)
-    }
-        data-hops=${String(hops)} data-pointed=${isAdvised && hops !== null && hops === advice.pause}
-        click=${() => request({ do: "pause", hops })}>${hops ?? "end"}</button>`;
-  });
+  const isAdvised = advice !== null && advice.pause !== null && line.at(-1)?.text === advice.move;
+  const options = stops.map(({ hops, name }) => markup`<option value=${hops}>after hop ${hops}: ${name}</option>`);
+  const choose = (/** @type {string} */ value) => request({ do: "pause", hops: value === "" ? null : Number(value) });
+  const menu = markup`
+    <label>${iconPart("pause")}Pause
+      <select class="rl-speed" value=${chosen ?? ""} data-pointed=${isAdvised} change=${(event) =>
+    choose(event.target.value)}>
+        <option value="">no pause in this move</option>${options}
+      </select>
+    </label>`;
   const isPaused = moves.some(({ kind, refusal }) => kind === "go on" && !refusal);
-  const canGoOn = isPaused && (stops.length === 0 || advice?.move === "go on"); // otherwise, "end" does it for free
+  const canGoOn = isPaused && (stops.length === 0 || advice?.move === "go on"); // otherwise, "no pause" does it for free
   const goOn = markup`<button class="rl-button" data-move="go on" click=${() =>
     request({ do: "move", move: "go on" })}>Go on</button>`;
-  const words = stops.length ? "Pause after hop" : `${counted(left, "pause")} left`;
-  return markup`
-    <div class="rl-game-pauses" role="group" aria-label="Pauses">
-      <span>${iconPart("pause")}${words}</span><div>${stops.length > 0 && buttons}</div>${canGoOn && goOn}
-    </div>`;
+  const count = markup`<span>You have ${counted(left, "pause")} left.</span>`;
+  return markup`<div class="rl-game-pauses">${stops.length ? menu : count}${canGoOn && goOn}</div>`;
 }
 
 /**

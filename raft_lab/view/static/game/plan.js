@@ -4,7 +4,7 @@
  */
 
 import { clamp, interpolate } from "../common/numbers.js";
-import { unionOf } from "../stage/geometry.js";
+import { between, boxAround, unionOf } from "../stage/geometry.js";
 import { hallPlan, standsInHall } from "../stage/hall.js";
 import { footprintOf, FULL_CARD, seatingOrder } from "../stage/seating.js";
 import { byRank, isWaiting, standInStrip, standsInWing, STRIP_HEIGHT, WING_WIDTH } from "../stage/stands.js";
@@ -103,11 +103,21 @@ export class Planner {
       seats,
       wingCount,
       stations: covered,
-      reserved: [...buttons.values()].flat(),
+      reserved: [...[...buttons.values()].flat(), ...this.#roomForScissors([...seats.values()])],
       standsOf: standsOfCustomers,
       hasUnnamedTear: true,
       covered: this.logHeight ? [...seats.values()].map(logBoxAt) : [],
     };
+  }
+
+  /**
+   * Return the room halfway between each two servers, if their cable can be cut. Levels for visitors need it for the tear.
+   * @param {Point[]} seats
+   */
+  #roomForScissors(seats) {
+    if (!this.level.tools.includes("cut") || this.level.is_for_visitors) return [];
+    const middles = seats.flatMap((one, index) => seats.slice(index + 1).map((other) => between(one, other, 0.5)));
+    return middles.map((middle) => boxAround(middle, BUTTON_HEIGHT));
   }
 
   /**

@@ -7,7 +7,7 @@ import { consume, horizontalDirection, verticalDirection } from "../common/keybo
 import { wrappingAt } from "../common/numbers.js";
 import { centreOf, contains, distance, grown, pathThrough } from "../stage/geometry.js";
 import { Stage } from "../stage/stage.js";
-import { followDrag, serversLeftOf } from "./dragging.js";
+import { followDrag, sideOfFirstServer } from "./dragging.js";
 import { choiceWords, handlesOf, sidesOf } from "./handles.js";
 import { logPart } from "./logs.js";
 import { arrowPart, boxStyle, choiceStyle, safeStampPart, seamsOf, seamsPart, tipPart } from "./marks.js";
@@ -284,7 +284,7 @@ export class Table {
     const { phase, pauses, moves } = this.host.state;
     const { isPlaying, scene } = this.projector;
     const hops = scene?.hop ?? -1;
-    if (isPlaying && phase === "playing" && pauses.stops.includes(hops)) {
+    if (isPlaying && phase === "playing" && pauses.stops.some((stop) => stop.hops === hops)) {
       this.projector.stop();
       return this.host.request({ do: "pause", hops });
     }
@@ -381,8 +381,8 @@ export class Table {
     const seats = this.stage.arrangement?.layout.seats;
     if (state.phase !== "playing" || !seats) return;
     this.#follow(press, undefined, (path) => {
-      const side = serversLeftOf(path, seats);
-      if (distance(path[0], path[path.length - 1]) < SHORTEST_TEAR || side.length === 0) return undefined;
+      const side = sideOfFirstServer(path, seats);
+      if (distance(path[0], path[path.length - 1]) < SHORTEST_TEAR) return undefined;
       const tears = state.moves.filter(({ kind }) => kind === "tear");
       return tears.find((tear) => sidesOf(state.level, tear, side[0])[0].join() === side.toSorted().join());
     }, "To tear the floor, drag a line between the servers.");

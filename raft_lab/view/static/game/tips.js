@@ -109,7 +109,7 @@ function aboutTools(state, handles) {
     },
     {
       name: "pause",
-      text: "Messages travel in hops. Tap a number below to stop them early. Your next move then comes first.",
+      text: "With “Pause” below, you can rewind your last move and stop its messages. Your next move then comes first.",
       at: "pauses",
     },
     {

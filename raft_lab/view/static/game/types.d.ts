@@ -20,11 +20,15 @@ interface GameState {
   line: { text: string; refusal: string }[];
   moves: GameMove[];
   /** How many pauses are left, after which hops the last move can pause, and after which it does. */
-  pauses: { left: number; stops: number[]; chosen: number | null };
+  pauses: { left: number; stops: { hops: number; name: string }[]; chosen: number | null };
   /** Why the level cannot be won any more, or "". */
   obstacle: string;
   /** Whether no customer is cheated at the end of the moves, or of their rematch. */
   is_harmless: boolean;
+  /** In the level that cannot be won: the levels whose tricks the player can try, and what became of them. */
+  tricks: { level: number; is_stopped: boolean }[];
+  /** A sentence about the trick that the last move has tried, or "". */
+  stopped: string;
   hint: string;
   /** The move that the hint is about, and how many moves to undo first. */
   advice: { undo: number; move: string; pause: number | null } | null;

@@ -6,10 +6,10 @@
  */
 
 import { cableBetween } from "./cable.js";
-import { unionOf } from "./geometry.js";
+import { boxAround, spread, unionOf } from "./geometry.js";
 import { groupsPlan } from "./groups.js";
 import { hallPlan } from "./hall.js";
-import { cardAndHat, Routes } from "./routes.js";
+import { cardAndHat, pointOn, Routes } from "./routes.js";
 import { cardSizeFor, NARROWEST_RING, NOTES_HEIGHT, seatingOrder, seatsOnFloor } from "./seating.js";
 import { TOP_STRIP_HEIGHT, WING_WIDTH } from "./stands.js";
 import { partitionOf, Tear } from "./tear.js";
@@ -52,9 +52,25 @@ export function layoutOf(situation, plan) {
   const hasCable = ids.length === 2 && plan.kind !== "groups";
   if (hasCable) routes.lay(ids[0], ids[1], cableBetween([...seats.values()], card, floor));
 
-  const cards = plan.stations ?? new Map([...seats].map(([id, seat]) => [id, boxWithNotes(seat, card)]));
+  const cards = plan.stations
+    ? groundsOf(partition, plan.stations, routes)
+    : new Map([...seats].map(([id, seat]) => [id, boxWithNotes(seat, card)]));
   const isTorn = partition.length > 1 && !hasCable && !plan.mixesPartition;
   return { ...plan, width, routes, hasCable, tear: isTorn ? new Tear(partition, cards, floor) : undefined };
+}
+
+/**
+ * Return what a tear must keep off: each server's station, and the links that still work.
+ * @param {string[][]} groups
+ * @param {Map<string, Box>} stations
+ * @param {Routes} routes
+ * @returns {[id: string, box: Box][]}
+ */
+export function groundsOf(groups, stations, routes) {
+  const links = groups.flatMap((group) => group.flatMap((a, index) => group.slice(index + 1).map((b) => [a, b])));
+  /** @type {(link: string[], fraction: number) => [string, Box]} */
+  const pieceOf = ([a, b], fraction) => [a, boxAround(pointOn(routes.between(a, b), fraction), 16)];
+  return [...stations, ...links.flatMap((link) => spread(0.1, 0.9, 7).map((fraction) => pieceOf(link, fraction)))];
 }
 
 /**

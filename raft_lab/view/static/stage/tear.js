@@ -66,7 +66,7 @@ export class Tear {
 
   /**
    * @param {string[][]} groups at least two
-   * @param {Map<string, Box>} cards what each server's card covers
+   * @param {Iterable<[id: string, box: Box]>} cards what each server's card covers, and perhaps more that belongs to it
    * @param {Box} floor
    */
   constructor(groups, cards, floor) {
