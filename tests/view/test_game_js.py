@@ -208,7 +208,7 @@ def test_without_python_a_tap_says_what_to_do(new_game: NewGame) -> None:
     game.make("tear S1")
     assert "The game needs Python." in game.caption
     game.make("Ben to S1")
-    assert "Drag Ben" in game.page.locator(".rl-game-tip").inner_text()  # it has not been learned
+    assert "To send any customer" in game.page.locator(".rl-game-tip").inner_text()  # it has not been learned
 
 
 def test_a_level_of_ones_own_shows_its_line_and_no_extras(new_game: NewGame) -> None:

@@ -219,14 +219,16 @@ function joinHandle(state, place) {
  */
 function joinHandles({ state, arrangement: { layout } }, space) {
   if (!layout.tear) return [];
-  space.taken.push(...(layout.reserved ?? []).map((box) => grown(box, 16))); // it must not seem to be a server's button
+  // Right beside a server's buttons, it would seem to be one of them.
+  const apart = new Space(space.bounds, [...space.taken, ...(layout.reserved ?? []).map((box) => grown(box, 16))]);
   const centre = centreOf(layout.floor);
   const places = layout.tear.lines.flatMap((line) => {
     return line.slice(1).flatMap((end, index) =>
       spread(0, 1, 5).map((fraction) => between(line[index], end, fraction))
     );
   }).sort((a, b) => distance(a, centre) - distance(b, centre));
-  const place = space.takeFirst(WIDE_BUTTON, places) ?? space.takeNearest(WIDE_BUTTON, places[0], 160) ?? places[0];
+  const place = apart.takeFirst(WIDE_BUTTON, places) ?? space.takeFirst(WIDE_BUTTON, places) ??
+    space.takeNearest(WIDE_BUTTON, places[0], 240) ?? places[0];
   return [joinHandle(state, place)];
 }
 

@@ -37,7 +37,9 @@ export function tipFor(state, handles, memory) {
  */
 export function noteMove(memory, tip, move) {
   if (move.kind === "send") memory.noteSeen("send");
-  if (tip && (UNTIL_TRIED.get(tip.name) ?? move.kind) === move.kind) memory.noteSeen(tip.name);
+  if (!tip) return;
+  const awaited = tip.isQuiet ? undefined : UNTIL_TRIED.get(tip.name);
+  if (awaited === undefined || awaited === move.kind) memory.noteSeen(tip.name);
 }
 
 /**
@@ -63,6 +65,7 @@ function firstServer({ scene }, fits) {
  */
 function aboutFirstMoves(state, handles) {
   const customer = keyOfFirst(handles, "customer");
+  const isQuiet = state.level.number !== 0; // elsewhere, sending this customer now may be a mistake
   return [
     {
       name: "cable",
@@ -71,10 +74,11 @@ function aboutFirstMoves(state, handles) {
     },
     {
       name: "send",
-      text: state.level.number === null
+      text: isQuiet
         ? "To send any customer, drag them to a server with a crown. Or tap them, and then the server."
         : `Drag ${customer} to a server with a crown. Or tap ${customer}, and then the server.`,
       at: customer,
+      isQuiet,
     },
     {
       name: "takeover",
