@@ -14,11 +14,12 @@ import sys
 import tempfile
 import time
 from collections import Counter
+from collections.abc import Sequence
 from itertools import permutations
 from pathlib import Path
 from statistics import mean
 
-from game.cheating import is_solved_by, is_solved_by_the_clock
+from game.cheating import is_solved_by, is_solved_by_the_clock, with_other_names
 from grading.quizzes import SECRET, filled_in
 from raft_lab.cli import main
 from raft_lab.game.personal.making import Solved
@@ -67,6 +68,23 @@ def trick_of(solved: Solved) -> tuple[str, str]:
     return solved.puzzle.kind.name, line
 
 
+def cheat_sheets(column: Sequence[Solved]) -> dict[str, float]:
+    """Return the share of students whom each kind of cheat sheet serves. It is made from the others' solutions."""
+    served: Counter[str] = Counter()
+    for own in column:
+        lines = Counter(other.solution for other in column if other is not own)
+        tricks = Counter(with_other_names(line)[0] for line in lines.elements())
+        to_try = {
+            "five lines": [line for line, _ in lines.most_common(5)],
+            "all lines": list(lines),
+            "one trick": with_other_names(tricks.most_common(1)[0][0]),
+            "five tricks": [line for trick, _ in tricks.most_common(5) for line in with_other_names(trick)],
+        }
+        for name, candidates in to_try.items():
+            served[name] += any(is_solved_by(own.puzzle, line) for line in candidates)
+    return {name: count / len(column) for name, count in served.items()}
+
+
 def cheat(sheets: list[Sheet]) -> None:
     for place, column in enumerate(zip(*(sheet.puzzles for sheet in sheets), strict=True), start=1):
         lines = Counter(solved.solution for solved in column)
@@ -77,6 +95,7 @@ def cheat(sheets: list[Sheet]) -> None:
             f"the best single line solves {max(served.values()) / len(column):.1%}",
             flush=True,
         )
+        print("  a cheat sheet solves:", *(f"{name} {share:.1%};" for name, share in cheat_sheets(column).items()))
     earned = [
         sum(is_solved_by(own.puzzle, copied.solution) for own, copied in zip(one.puzzles, other.puzzles, strict=True))
         for one, other in permutations(sheets, 2)

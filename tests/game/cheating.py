@@ -1,7 +1,9 @@
 """Ways to solve a personal puzzle without understanding it. The tests and `benchmarks/quiz.py` try them."""
 
+import re
 from fractions import Fraction
 from functools import cache
+from itertools import permutations, product
 
 from raft_lab import Cluster
 from raft_lab.game import Play
@@ -27,6 +29,15 @@ def is_solved_by(puzzle: PersonalPuzzle, line: str) -> bool:
             return False
         at = referee.after(at, Choice(moves[text]))
     return puzzle.goal.is_met(at)
+
+
+@cache
+def with_other_names(line: str) -> list[str]:
+    """Return, in alphabetical order, all lines that differ from this one only in who plays which part."""
+    servers, buyers = ("S1", "S2", "S3"), ("Ben", "Cleo", "Dan")
+    template = re.sub("|".join(servers + buyers), r"{\g<0>}", line)
+    casts = product(permutations(servers), permutations(buyers))
+    return sorted({template.format_map(dict(zip(servers + buyers, one + other, strict=True))) for one, other in casts})
 
 
 def is_solved_by_the_clock(puzzle: PersonalPuzzle, joins: bool, seed: int) -> bool:
