@@ -63,7 +63,8 @@ def run(options: argparse.Namespace) -> int:
 
 def _assign_quiz(options: argparse.Namespace) -> int:
     from raft_lab.grading.class_list import ClassList
-    from raft_lab.grading.quiz.handing_out import HANDOUT, KEY, SHEETS, assign_quiz
+    from raft_lab.grading.quiz.handing_out import KEY, assign_quiz, sheets_of_others
+    from raft_lab.grading.quiz.owners import HANDOUT, SHEETS
     from raft_lab.grading.quiz.secret import FILE_NAME
 
     if not (options.quiz and options.roster):
@@ -80,6 +81,11 @@ def _assign_quiz(options: argparse.Namespace) -> int:
 
     new = sum(sheet.is_new for sheet in sheets)
     say(f"Sheets in {out / SHEETS}: {len(sheets)}, of which {new} {'is' if new == 1 else 'are'} new.")
+    if others := sheets_of_others(sheets, out):
+        say(
+            f"These sheets belong to nobody on this class list, so {HANDOUT} and {KEY} leave them out: "
+            f"{', '.join(file.name for file in others)}. If that is wrong, run the command again with the whole class."
+        )
     say(f"Give each student only their own sheet. {out / HANDOUT} says who gets which.")
     say(f"Keep {out / KEY} and {out / FILE_NAME} private. Without the secret, you cannot grade the quiz.")
     words = ["--quiz", out, "--roster", options.roster, "--out", "grades.csv", "--reports", "reports/"]

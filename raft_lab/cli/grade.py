@@ -26,6 +26,7 @@ from raft_lab.grading.own.loading import course_of
 from raft_lab.grading.own.trial import try_before_grading
 from raft_lab.grading.programs import unprotected_programs
 from raft_lab.grading.quiz.marking import QUIZ, grade_quiz
+from raft_lab.grading.quiz.owners import Owners
 from raft_lab.grading.quiz.secret import read_secret
 from raft_lab.grading.register import LEVEL_OF, Course
 from raft_lab.grading.reports import student_page, write_gradescope, write_reports
@@ -70,7 +71,9 @@ def _run_quiz(options: argparse.Namespace) -> int:
     _check_outputs(options, saved_results=None)
     on_time, roster, remarks = _collect(options, QUIZ)
     assert roster is not None
-    _publish(grade_quiz(on_time, secret, roster, progress=options.student is None), roster, remarks, options)
+    owners = Owners(roster, secret, options.quiz if options.quiz.is_dir() else options.quiz.parent)
+    results = grade_quiz(on_time, owners, roster, progress=options.student is None)
+    _publish(results, roster, [*remarks, *owners.remarks()], options)
     return 0
 
 

@@ -21,6 +21,7 @@ def summary(results: Results, unmatched: bool = False, lost: Collection[str] = (
         "1 submission." if count == 1 else f"{count} submissions.",
         *_about_uncounted_work(results),
         *_about_missing_work(results, unmatched, lost),
+        *_about_empty_sheets(results),
         *results.to_check(),
         *_about_exercises(results),
     ]
@@ -63,6 +64,17 @@ def _about_missing_work(results: Results, unmatched: bool, lost: Collection[str]
         yield f"No submission matches these students, but one of those named above may be theirs: {absent}."
     elif absent:
         yield f"These students handed in nothing: {absent}."
+
+
+def _about_empty_sheets(results: Results) -> Iterator[str]:
+    """Name the students whose quiz has no moves at all. They may well have played, and lost their moves."""
+    handed_in = filter(_has_submission, results.results)
+    empty = [result.student for result in handed_in if not any(mark.started or mark.corrected for mark in result.marks)]
+    if empty and results.course.is_quiz:
+        yield (
+            "These students handed in no moves. Perhaps they did not save, cleared the outputs, or chose the wrong "
+            f"file: {', '.join(empty)}."
+        )
 
 
 def _about_exercises(all_results: Results) -> Iterator[str]:

@@ -129,7 +129,8 @@ def _of_notebook(text: str) -> Iterator[Cell]:
         metadata = _mapping(cell.get("metadata"))
         nbgrader = _mapping(metadata.get("nbgrader"))
         # An answer's cell counts whatever its type is, since one key press turns it into Markdown.
-        if cell.get("cell_type") != "code" and not nbgrader.get("solution"):
+        is_an_answer = nbgrader.get("solution") or "quiz_puzzle(" in str(cell.get("source"))
+        if cell.get("cell_type") != "code" and not is_an_answer:
             continue
         code = _source_of(cell)
         ids = (cell.get("id"), metadata.get("id"), nbgrader.get("grade_id"))  # Colab stores the id in the metadata

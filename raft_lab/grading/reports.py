@@ -39,6 +39,7 @@ def student_page(result: Result, course: Course = OURS) -> str:
     """Return one student's report as HTML. The `course` has the titles of the tasks."""
     from raft_lab.view.lab import page
 
+    result = result.for_the_student(course)
     explained = [mark for mark in result.marks if mark.started or mark.notebook]  # including unchanged drafts
     runs = {mark.exercise: dict(mark.run) for mark in explained if mark.run is not None}
     body = _TEMPLATES.get_template("student.html").render(

@@ -56,7 +56,7 @@ class Mark(Value):
         notebook: the file that contains the answer.
         started: False if the answer is missing, or is still the draft that students get.
         corrected: how and why the instructor changed the points.
-        shown: a remark that the notebook's saved output shows a better result, or that a quiz's sheet is doubtful.
+        shown: a remark that the notebook's saved output shows a better result, or that a quiz's sheet needs a look.
         code: the answer's code without the student's names and layout; see `sandbox/fingerprint.py`.
         source: the code that was graded, or the answer's cell if no answer was found.
         checked: if the notebook shows a better result, the code that earned it, as far as that is known.
@@ -166,6 +166,12 @@ class Result(Value):
         except (Unreadable, ValueError, KeyError, TypeError, AttributeError) as error:
             raise RaftLabError(f"{path} does not contain grades, or is damaged: {error}"[:300]) from None
 
+    def for_the_student(self, course: Course) -> "Result":
+        """Return the result without what only the instructor may read. Remarks on a quiz can name other students."""
+        if not course.is_quiz:
+            return self
+        return replace(self, marks=tuple(replace(mark, shown="") for mark in self.marks))
+
     def gradescope(self, course: Course = OURS) -> str:
         """Return the result in the format of Gradescope's `results.json`, with one test for each exercise.
 
@@ -184,7 +190,7 @@ class Result(Value):
                 "output": _as_plain_text(mark),
                 "visibility": "after_published" if mark.exercise in questions else "visible",
             }
-            for mark in self.marks
+            for mark in self.for_the_student(course).marks
         ]
         text = "\n".join((*self.unread, *self.remarks))
         return json.dumps({"score": self.points, "output": text, "tests": tests}, indent=1, ensure_ascii=False) + "\n"
@@ -260,6 +266,8 @@ class Results(Value):
 
     def to_check(self) -> list[str]:
         """Return lines that name the answers whose notebooks show a better result, and unclear answers to questions."""
+        if self.course.is_quiz:
+            return self._sheets_to_check()
         answers: dict[str, list[str]] = defaultdict(list)
         for mistake, students in self.mistakes(to_check=True).items():
             if mistake.exercise != UNREAD:
@@ -267,9 +275,13 @@ class Results(Value):
                 answers[reason] += [f"{student} ({mistake.exercise})" for student in students]
         return [f"Look at these answers, because {reason}: {', '.join(names)}." for reason, names in answers.items()]
 
+    def _sheets_to_check(self) -> list[str]:
+        names = ", ".join(result.student for result in self.results if any(map(Mark.needs_a_look, result.marks)))
+        if not names:
+            return []
+        return [f"Look at the sheets of these students. The table and the class page say why: {names}."]
+
     def _reason_to_check(self, exercise: str) -> str:
-        if self.course.is_quiz:
-            return "the sheet was changed or may not be the student's own"
         if exercise in self.course.questions:
             return "it is unclear what they choose"
         return "the notebook shows a better result"
@@ -324,7 +336,8 @@ def _remarks_on(result: Result) -> str:
             remarks.append(f"{mark.exercise}: {remark}")
         elif not mark.started:
             remarks.append(f"{mark.exercise}: {NOT_STARTED}")
-    return "; ".join(remarks)
+    without_full_stops = [remark.removesuffix(".") for remark in remarks[:-1]]
+    return "; ".join(without_full_stops + remarks[-1:])
 
 
 def _mistakes_in(result: Result, only_to_check: bool) -> Iterator[Mistake]:

@@ -6,8 +6,9 @@ import pytest
 
 from raft_lab import RaftLabError
 from raft_lab.course import quiz_puzzle
-from raft_lab.course.exercises.record import records_in
+from raft_lab.course.exercises.record import Record, records_in
 from raft_lab.course.quiz import cell
+from raft_lab.course.quiz.lines import in_standard_form
 from raft_lab.game.personal.puzzle import PersonalPuzzle
 from raft_lab.grading.quiz.secret import Secret
 
@@ -67,6 +68,35 @@ def test_a_new_kernel_takes_a_solution_from_the_saved_notebook(saved, restored, 
     cell._solutions.clear()
     monkeypatch.setenv("JPY_SESSION_NAME", str(tmp_path / "quiz.ipynb"))
     assert quiz_puzzle(code=CODE).play.line == restored
+
+
+def test_an_attempt_in_a_copy_of_the_cell_does_not_hide_the_saved_solution(tmp_path, monkeypatch):
+    cells = [{"outputs": [Record("quiz-puzzle-1", repr(line)).html()]} for line in (SOLUTION, "timer S2")]
+    (tmp_path / "quiz.ipynb").write_text(json.dumps({"cells": cells}), encoding="utf-8")
+    monkeypatch.setenv("JPY_SESSION_NAME", str(tmp_path / "quiz.ipynb"))
+    assert quiz_puzzle(code=CODE).play.line == SOLUTION
+
+
+@pytest.mark.parametrize("moves", [f"{SOLUTION}, tear S1", "timer s2 ben -> s2"])
+def test_the_cell_accepts_the_same_lines_as_the_grader(moves):
+    assert quiz_puzzle(code=CODE, moves=moves).note.startswith("✓ Solved")
+
+
+@pytest.mark.parametrize(
+    "typed",
+    [
+        "1. Cut off S1\n2. send Dan to S2\n3. JOIN\n4. S2 dismisses S3.",
+        "tears1 dan→s2 join s2 dismiss s3",
+        "tear S 1 -> Dan to S2, then join and S2 dismisses S3",
+    ],
+)
+def test_usual_spellings_are_understood(typed):
+    assert in_standard_form(typed) == "tear S1, Dan to S2, join, S2 dismisses S3"
+
+
+@pytest.mark.parametrize("typed", ["tear S1 S2", "timer S12", "not tear S1", "S1 timer S2 timer", "joint", "?", ""])
+def test_other_words_are_never_dropped_or_guessed(typed):
+    assert in_standard_form(typed) == typed
 
 
 @pytest.mark.parametrize("code", ["", CODE[:-9], CODE.replace("quiz1-1", "quiz1-7")])

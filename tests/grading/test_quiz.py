@@ -53,7 +53,8 @@ def solutions(own: Sheet) -> list[str]:
 def marks_in(folder: Path, quiz: Quiz) -> tuple[Mark, ...]:
     """Return the marks of the first submission in a folder."""
     roster = Roster(quiz.folder / "class.csv")
-    return marking.grade_quiz(submissions(folder, [NAME]), read_secret(quiz.folder), roster).results[0].marks
+    owners = Owners(roster, read_secret(quiz.folder))
+    return marking.grade_quiz(submissions(folder, [NAME]), owners, roster).results[0].marks
 
 
 def edit(file: Path, pattern: str, replacement: str) -> None:
@@ -227,6 +228,33 @@ def test_typed_moves_count_even_if_the_cell_cannot_run(quiz, tmp_path, form):
     assert marks_in(tmp_path, quiz)[0].passed
 
 
+@pytest.mark.parametrize(
+    "retyped",
+    [
+        lambda line: line.replace("tear", "cut off").replace(" to ", " => "),
+        lambda line: " ".join(f"{number}) {move}" for number, move in enumerate(line.split(", "), start=1)),
+    ],
+)
+def test_typed_moves_count_in_other_spellings(quiz, tmp_path, retyped):
+    filled_in(quiz.ada.file, tmp_path, list(map(retyped, solutions(quiz.ada))), typed=True)
+    assert [(mark.points, mark.shown) for mark in marks_in(tmp_path, quiz)] == [(3, "")] * 3
+
+
+def test_typed_moves_count_in_a_cell_that_was_turned_into_markdown(quiz, tmp_path):
+    edit(filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada), typed=True), '"code"', '"markdown"')
+    assert marks_in(tmp_path, quiz)[0].passed
+
+
+def test_mistyped_moves_and_sheets_without_moves_are_named(quiz, tmp_path, capsys):
+    filled_in(quiz.ada.file, tmp_path / "in", ["timr S1", "", ""], typed=True)
+    filled_in(quiz.kim.file, tmp_path / "in", ["", "", ""])
+    assert grade(quiz, tmp_path) == 0
+    said = capsys.readouterr().out
+    assert "say why: Ada Lovelace." in said
+    assert "chose the wrong file: Kim Lee (kim@uni.edu)." in said
+    assert "what the student meant: “timr S1”; quiz-puzzle-2" in table(tmp_path / "grades.csv")[0]["remarks"]
+
+
 def test_a_page_that_was_exported_from_the_sheet_counts(quiz, tmp_path):
     nbconvert = pytest.importorskip("nbconvert")
     file = filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada))
@@ -271,6 +299,24 @@ def test_the_sheet_of_another_student_earns_nothing_and_is_named(quiz, tmp_path)
         assert "made for Kim Lee (kim@uni.edu). The moves solve that puzzle." in mark.shown
 
 
+def test_only_the_instructor_learns_whose_sheet_it_is(quiz, tmp_path):
+    filled_in(quiz.kim.file, tmp_path / "in", solutions(quiz.kim), name=quiz.ada.file.name)
+    assert grade(quiz, tmp_path, "--reports", tmp_path, "--gradescope", tmp_path) == 0
+    assert "made for Kim Lee" in (tmp_path / "index.html").read_text(encoding="utf-8")
+    for name in ("Ada Lovelace.html", "Ada Lovelace/results.json"):
+        text = (tmp_path / name).read_text(encoding="utf-8")
+        assert "from another sheet" in text
+        assert "kim@uni.edu" not in text
+
+
+def test_the_own_sheet_does_not_hide_that_of_another_student(quiz, tmp_path):
+    filled_in(quiz.ada.file, tmp_path / "in", solutions(quiz.ada))
+    filled_in(quiz.kim.file, tmp_path / "in", [solutions(quiz.kim)[0], "", ""], name="ada@uni.edu.ipynb")
+    assert grade(quiz, tmp_path) == 0
+    ada = table(tmp_path / "grades.csv")[0]
+    assert (ada["points"], ada["remarks"].count("made for Kim Lee")) == ("9", 3)
+
+
 def test_an_easier_puzzle_in_the_code_earns_nothing_and_is_named(quiz, tmp_path):
     file = filled_in(quiz.ada.file, tmp_path, ["Ben to S1", "", ""])
     easy = read_secret(quiz.folder).sealed(PersonalPuzzle.read("old-leader||ticket:Ben:S1"), "", 1)
@@ -279,14 +325,15 @@ def test_an_easier_puzzle_in_the_code_earns_nothing_and_is_named(quiz, tmp_path)
     assert (mark.points, mark.shown, mark.expected) == (0, marking.CHANGED, quiz.ada.puzzles[0].puzzle.goal.text)
 
 
-def test_a_puzzle_without_its_code_is_made_again_from_the_secret(quiz, tmp_path):
-    edit(filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada)), r"quiz1-1-[\w=-]+", "oops")
+@pytest.mark.parametrize(("pattern", "damaged"), [(r"quiz1-1-[\w=-]+", "oops"), ("quiz1-1-", "quiz1-1-x")])
+def test_a_puzzle_with_a_damaged_code_is_made_again_from_the_secret(quiz, tmp_path, pattern, damaged):
+    edit(filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada)), pattern, damaged)
     mark = marks_in(tmp_path, quiz)[0]
     assert (mark.points, mark.shown) == (3, marking.CHANGED)
 
 
 def test_a_puzzle_of_another_quiz_is_named(quiz, tmp_path):
-    edit(filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada)), r"quiz1-1-\w+", "quiz1-1-0123abcd")
+    edit(filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada)), r"quiz1-1-\w+-\w+", "quiz1-1-0123abcd-4567")
     assert [(mark.points, mark.shown) for mark in marks_in(tmp_path, quiz)][:2] == [(0, marking.OTHER_QUIZ), (3, "")]
 
 
@@ -303,10 +350,55 @@ def test_a_wrong_secret_or_class_list_stops_the_command(quiz, tmp_path, capsys):
     assert grade(quiz, tmp_path, "--quiz", tmp_path) == 1
     assert "made with another secret" in capsys.readouterr().err
 
-    (tmp_path / "names.csv").write_text("Name\nAda Lovelace", encoding="utf-8")
+    (tmp_path / "names.csv").write_text("Name\nBo Li", encoding="utf-8")
     assert grade(quiz, tmp_path, "--roster", tmp_path / "names.csv") == 1
     assert "the same email addresses or IDs" in capsys.readouterr().err
     assert not (tmp_path / "grades.csv").exists()
+
+
+def test_one_sheet_of_last_week_does_not_hide_that_the_secret_is_last_weeks(quiz, tmp_path, capsys):
+    for own in (quiz.ada, quiz.kim, quiz.other_kim):
+        file = filled_in(own.file, tmp_path / "in", solutions(own))
+        if own is not quiz.ada:
+            for place in "123":
+                edit(file, rf"quiz1-{place}-\w+-\w+", f"quiz1-{place}-0123abcd-4567")
+    assert grade(quiz, tmp_path) == 1
+    assert "2 of 3 submissions have only sheets that were made with another secret" in capsys.readouterr().err
+
+
+# --- Class lists that have changed ---
+
+
+def test_a_student_with_a_new_address_keeps_the_sheet_and_its_points(quiz, tmp_path, capsys):
+    out = shutil.copytree(quiz.folder, tmp_path / "quiz")
+    (out / "class.csv").write_text(CLASS.replace("ada@", "countess@"), encoding="utf-8")
+    assert not any(own.is_new for own in assign_quiz(ClassList(out / "class.csv"), out))
+    edit(filled_in(quiz.ada.file, tmp_path / "in", solutions(quiz.ada)), r"quiz1-1-[\w=-]+", "")
+
+    for folder in (quiz.folder, out):  # with the old handout, and with the new one
+        assert grade(quiz, tmp_path, "--quiz", folder, "--roster", out / "class.csv") == 0
+        assert table(tmp_path / "grades.csv")[0]["points"] == "9"
+        assert "in handout.csv identify them: Ada Lovelace." in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    "rows",
+    [
+        "Ada Lovelace,one@uni.edu\nAda Lovelace,other@uni.edu",
+        "Ada Lovelace,kim@uni.edu",  # this student already has a sheet
+    ],
+)
+def test_the_handout_never_gives_a_sheet_to_a_namesake(quiz, tmp_path, rows):
+    (tmp_path / "class.csv").write_text(f"Name,Email\n{rows}", encoding="utf-8")
+    owners = Owners(ClassList(tmp_path / "class.csv"), read_secret(quiz.folder), quiz.folder)
+    assert owners.student_with(codes_in(quiz.ada.file.read_text(encoding="utf-8"))[0].owner) is None
+
+
+def test_sheets_that_drop_out_of_the_key_are_named(quiz, tmp_path, capsys):
+    out = shutil.copytree(quiz.folder, tmp_path / "quiz")
+    (out / "class.csv").write_text(CLASS.replace("Ada Lovelace,ada@uni.edu\n", ""), encoding="utf-8")
+    assert main(["assign", str(out), "--quiz", "--roster", str(out / "class.csv")]) == 0
+    assert f"leave them out: {quiz.ada.file.name}." in capsys.readouterr().out
 
 
 # --- Results ---
@@ -322,7 +414,7 @@ def test_the_results_reach_the_table_the_reports_and_the_gradebook(quiz, tmp_pat
     assert grade(quiz, tmp_path, *outputs, "--corrections", tmp_path / "fix.csv") == 0
 
     said = capsys.readouterr().out
-    assert "may not be the student's own: Kim Lee (kim@uni.edu) (quiz-puzzle-1)." in said
+    assert "say why: Kim Lee (kim@uni.edu)." in said
     assert "could not be read: Kim Lee (lee@uni.edu)." in said
     assert "does not know" not in said
     assert [row["points"] for row in table(tmp_path / "grades.csv")] == ["7", "9", "0"]

@@ -59,7 +59,7 @@ def graded(**more: str) -> Results:
 
 def test_the_table_and_the_students_page_say_what_to_look_at() -> None:
     row = next(csv.DictReader(io.StringIO(graded().csv())))
-    assert row["remarks"] == "It came late.; request-vote: Look here."
+    assert row["remarks"] == "It came late; request-vote: Look here."
     page = student_page(graded().results[0])
     assert "Look here." in page
     assert "It came late." in page

@@ -1,1 +1,1 @@
-"""The student's side of a quiz: the code that carries a puzzle, and the cell that plays it. See `grading/quiz/`."""
+"""The student's side of a quiz: a puzzle's code, typed moves, and the cell that plays them. See `grading/quiz/`."""

@@ -6,9 +6,11 @@ The record reaches the output in the same two ways as that of a lesson's puzzle;
 from IPython.display import DisplayHandle
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.course.exercises.record import Record
-from raft_lab.course.progress import folder, notebooks
+from raft_lab.base.files import Unreadable, read_whole
+from raft_lab.course.exercises.record import Record, records_in
+from raft_lab.course.progress import folder
 from raft_lab.course.quiz.codes import PuzzleCode, codes_in, task_name, title_of
+from raft_lab.course.quiz.lines import in_standard_form, make_until_won
 from raft_lab.game.level import Level
 from raft_lab.game.moves import MoveRefused
 from raft_lab.game.personal.facts import AllOf, instruction
@@ -29,7 +31,8 @@ _solutions: dict[PuzzleCode, str] = {}  # running a cell again clears its output
 def quiz_puzzle(*, code: str, moves: str = "") -> Game:
     """Play one puzzle of a quiz that your instructor has handed out. Save the notebook to keep your moves.
 
-    Once you have solved the puzzle, your solution counts, even if you play on or run the cell again.
+    Once you have solved the puzzle, your solution counts, even if you play on or run the cell again. After a restart of
+    the kernel, Jupyter takes it from the saved notebook. Other editors do not, so check that it still says “Solved”.
 
     Args:
         code: the puzzle, as it is on your sheet. Do not change it.
@@ -55,8 +58,8 @@ class _QuizGame(Game):
         self._code = code
         self._goal = goal
         self._solution = _earlier_solution(code, level)
-        refusal = _refusal_of(moves, level)  # an error would leave the cell without its record
-        super().__init__(level, moves if moves and not refusal else self._solution)
+        typed, refusal = _tried(in_standard_form(moves), level)  # an error would leave the cell without its record
+        super().__init__(level, typed.line if typed.made and not refusal else self._solution)
         self._invisible_output = DisplayHandle()  # type: ignore[no-untyped-call]
         self._judge(self.play)
         if refusal:
@@ -104,21 +107,31 @@ def _counts(play: Play) -> bool:
     return play.won and len(play.made) <= MOVES
 
 
-def _refusal_of(line: str, level: Level) -> str:
-    """Return why a line of moves cannot be made, or ''."""
+def _tried(line: str, level: Level) -> tuple[Play, str]:
+    """Return an attempt with a line of moves, and why they could not all be made, or ''."""
+    play = Play(level)
     try:
-        Play(level, line)
+        make_until_won(play, play.referee.notation.line(line or ""))
     except MoveRefused as refusal:
-        return str(refusal)
-    return ""
+        return play, str(refusal)
+    return play, ""
 
 
 def _earlier_solution(code: PuzzleCode, level: Level) -> str:
-    """Return the solution that this kernel has seen, or the one in the notebook as it was last saved, or ''."""
+    """Return the solution that this kernel has seen, or one in the notebook as it was last saved, or ''."""
     if code in _solutions:
         return _solutions[code]
-    notebook = folder.running_notebook()
-    record = notebooks.recorded_in(notebook).get(task_name(code.place)) if notebook else None
-    if record and not _refusal_of(record.line, level) and _counts(Play(level, record.line)):
-        return record.line
+    for record in _saved_records():  # a copy of the cell has a record of its own
+        if record.task == task_name(code.place):
+            play, _ = _tried(record.line, level)
+            if _counts(play):
+                return play.line
     return ""
+
+
+def _saved_records() -> tuple[Record, ...]:
+    notebook = folder.running_notebook()
+    try:
+        return records_in(read_whole(notebook)) if notebook else ()
+    except (OSError, Unreadable):
+        return ()

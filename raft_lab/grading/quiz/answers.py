@@ -5,12 +5,16 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from raft_lab.course.quiz.codes import PuzzleCode, codes_in, task_name
+from raft_lab.course.quiz.lines import in_standard_form
 from raft_lab.grading.forms import Cell
 from raft_lab.grading.notebooks import Notebook
 
 _QUOTES = "\"'“”„‘’"  # editors on phones turn straight quotes into curly ones
 _COMMENT = re.compile(r"#.*")
-_TYPED = re.compile(r"\bmoves\s*=(?P<moves>[^=]*?)(?:\bcode\s*=|\)|\Z)")
+_END_OF_THE_CALL = rf"[{_QUOTES}\]],?\s{{0,20}}\)|^ {{0,20}}\)|\Z"  # other brackets may number the moves
+_TYPED = re.compile(
+    rf"\bmoves\s*=(?P<moves>.*?)(?=\b(?:code|moves)\s*=|{_END_OF_THE_CALL})", re.DOTALL | re.MULTILINE | re.IGNORECASE
+)
 _NOT_PART_OF_A_MOVE = re.compile(rf"[{_QUOTES}()\[\]]")
 
 
@@ -52,4 +56,5 @@ def _typed_in(source: str) -> Iterator[str]:
     """Yield what follows `moves=` in a cell. A student who cannot run the cell may well get its quotes wrong."""
     for found in _TYPED.finditer(_COMMENT.sub("", source)):
         text = _NOT_PART_OF_A_MOVE.sub("", found["moves"]).replace("\\n", "\n").strip(", \t\r\n")
-        yield text.encode(errors="replace").decode()  # half of a surrogate pair could not be written into a report
+        printable = text.encode(errors="replace").decode()  # a report cannot contain half of a surrogate pair
+        yield in_standard_form(printable)

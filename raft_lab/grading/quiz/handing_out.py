@@ -21,13 +21,11 @@ from raft_lab.grading.class_list import ClassList
 from raft_lab.grading.names import NOT_IN_NAMES_ON_WINDOWS, plain
 from raft_lab.grading.notebooks import read_notebook
 from raft_lab.grading.quiz.answers import answer_in
-from raft_lab.grading.quiz.owners import Owners
+from raft_lab.grading.quiz.owners import HANDOUT, SHEETS, Owners
 from raft_lab.grading.quiz.secret import FILE_NAME, Secret, create_secret, read_secret, write_private
 from raft_lab.grading.quiz.sheets import NAME, sheet
 from raft_lab.grading.tables import as_csv
 
-SHEETS = "students"
-HANDOUT = "handout.csv"
 KEY = "key.csv"
 MOST_STUDENTS = 5_000
 
@@ -72,7 +70,7 @@ def assign_quiz(class_list: ClassList, out: Path, progress: bool = False) -> lis
         raise RaftLabError(f"a quiz can have up to {MOST_STUDENTS:,} students; split the class list")
     refuse_unwritable(out / SHEETS, folder=True)
     secret = _secret_in(out)
-    owners = Owners(class_list, secret)
+    owners = Owners(class_list, secret, out)
     present = {owners.student_with(codes[0].owner): (file, codes) for file, codes in _sheets_in(out / SHEETS, secret)}
     names = _file_names(class_list)
     (out / SHEETS).mkdir(exist_ok=True)
@@ -95,6 +93,11 @@ def assign_quiz(class_list: ClassList, out: Path, progress: bool = False) -> lis
     write_whole(out / HANDOUT, _FOR_EXCEL + as_csv(_handout_rows(sheets, class_list)))
     write_private(out / KEY, _FOR_EXCEL + as_csv(_key_rows(sheets)))
     return sheets
+
+
+def sheets_of_others(sheets: list[Sheet], out: Path) -> list[Path]:
+    """Return the files in the folder of a quiz that were made for students who are no longer on the class list."""
+    return sorted(set((out / SHEETS).glob(_NOTEBOOKS)) - {own.file for own in sheets})
 
 
 def _secret_in(out: Path) -> Secret:

@@ -5,6 +5,7 @@ always gets a remark for the instructor.
 """
 
 import sys
+from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import ClassVar
@@ -16,8 +17,7 @@ from raft_lab.game.personal.making import PuzzleMaker
 from raft_lab.game.personal.puzzle import PersonalPuzzle
 from raft_lab.grading.quiz.answers import Answer, answer_in
 from raft_lab.grading.quiz.owners import Owners
-from raft_lab.grading.quiz.replay import replayed, without_points
-from raft_lab.grading.quiz.secret import Secret
+from raft_lab.grading.quiz.replay import UNREADABLE, replayed, without_points
 from raft_lab.grading.quiz.sheets import NAME, POINTS
 from raft_lab.grading.register import Course
 from raft_lab.grading.results import TOO_LATE, Mark, Result, Results
@@ -28,11 +28,12 @@ MOST_LINES = 10
 """How many different lines of one student are tried on one puzzle. More would reward guessing."""
 
 NOT_THERE = "Nothing that was handed in contains this puzzle."
-NOT_OWN = "Only the student's own puzzle earns points."
+NOT_OWN = "This puzzle is from another sheet. Only the student's own puzzle earns points."
 NOT_LISTED = "The submission matches no student on the class list, so it earns no points yet."
-CHANGED = "The puzzle's code was changed or removed. The grader used the puzzle that was handed out."
-OTHER_QUIZ = "The puzzle is from a quiz with another secret, or its code was changed."
+CHANGED = "The puzzle's code was changed or removed. Only the puzzle that was handed out counts."
+OTHER_QUIZ = "The submission has a puzzle from another quiz."
 TOO_MANY = f"There are more than {MOST_LINES} lines of moves for this puzzle. Only the first {MOST_LINES} were tried."
+MISTYPED = "The typed moves cannot be read, but you may see what the student meant: “{}”."
 
 _TITLES = {task_name(place): title_of(place) for place in PLACES}
 
@@ -57,33 +58,54 @@ class _Quiz(Course):
 QUIZ = _Quiz(tasks={})
 
 
-def grade_quiz(handed_in: Sequence[Submission], secret: Secret, roster: Roster, progress: bool = False) -> Results:
+def grade_quiz(handed_in: Sequence[Submission], owners: Owners, roster: Roster, progress: bool = False) -> Results:
     """Return the results of a quiz, under the names of the submissions.
 
     Args:
         handed_in: the submissions.
-        secret: the secret with which the quiz was made.
+        owners: knows the secret of the quiz, and whose sheet each is.
         roster: the class list, which says whose submission each is.
         progress: whether to show a progress bar.
 
     Raises:
-        RaftLabError: all sheets were made with another secret, or for students who are not on the class list.
+        RaftLabError: most submissions are from another quiz, or no sheet was made for a student on the class list.
     """
     from tqdm import tqdm
 
-    owners = Owners(roster, secret)
-    _refuse_another_quiz([code for submission in handed_in for code in _all_codes(submission)], secret, owners)
-    grader = _Grader(secret, roster, owners)
+    submissions = _one_for_each_student(handed_in, roster)
+    _refuse_another_quiz(submissions, owners)
+    grader = _Grader(roster, owners)
     interval_s = 0.1 if sys.stderr.isatty() else 60.0  # in a log, each update is a line
-    submissions = tqdm(handed_in, disable=not progress, unit=" sheets", mininterval=interval_s)
-    return Results(tuple(map(grader.result_of, submissions)), QUIZ)
+    counted = tqdm(submissions, disable=not progress, unit=" sheets", mininterval=interval_s)
+    return Results(tuple(map(grader.result_of, counted)), QUIZ)
 
 
-def _refuse_another_quiz(codes: list[PuzzleCode], secret: Secret, owners: Owners) -> None:
-    """Stop if no sheet fits the secret or the class list. That is the instructor's mistake, and not the students'."""
-    if codes and all(code.quiz != secret.quiz_tag for code in codes):
-        raise RaftLabError("these sheets were made with another secret. Give --quiz the folder of their own quiz")
-    sealed = [code for code in codes if secret.has_sealed(code)]
+def _one_for_each_student(handed_in: Sequence[Submission], roster: Roster) -> list[Submission]:
+    """Join what a student has handed in under different names, so that a good file cannot hide a doubtful one."""
+    by_student: defaultdict[str, list[Submission]] = defaultdict(list)
+    for submission in handed_in:
+        by_student[roster.listed_as(submission.student)].append(submission)
+    return [
+        replace(
+            parts[0],
+            notebooks=tuple(notebook for part in parts for notebook in part.notebooks),
+            remarks=tuple(remark for part in parts for remark in part.remarks),
+        )
+        for parts in by_student.values()
+    ]
+
+
+def _refuse_another_quiz(submissions: list[Submission], owners: Owners) -> None:
+    """Stop if the sheets do not fit the secret or the class list. That is the instructor's mistake."""
+    secret = owners.secret
+    sheets = [codes for codes in map(_all_codes, submissions) if codes]
+    strangers = sum(all(code.quiz != secret.quiz_tag for code in codes) for codes in sheets)
+    if strangers > len(sheets) / 2:  # a few students may have mixed up their files
+        raise RaftLabError(
+            f"{strangers} of {len(sheets)} submissions have only sheets that were made with another secret. Give "
+            "--quiz the folder of their own quiz. If the submissions are from several quizzes, grade each separately"
+        )
+    sealed = [code for codes in sheets for code in codes if secret.has_sealed(code)]
     if sealed and not any(owners.student_with(code.owner) for code in sealed):
         raise RaftLabError(
             "none of these sheets was made for a student on this class list. Use a list with the same email "
@@ -96,8 +118,8 @@ def _all_codes(submission: Submission) -> list[PuzzleCode]:
 
 
 class _Grader:
-    def __init__(self, secret: Secret, roster: Roster, owners: Owners) -> None:
-        self._secret = secret
+    def __init__(self, roster: Roster, owners: Owners) -> None:
+        self._secret = owners.secret
         self._roster = roster
         self._owners = owners
         self._maker = PuzzleMaker()
@@ -121,27 +143,27 @@ class _Grader:
 
         student = self._roster.listed_as(submission.student)
         own = [answer for answer in answers if self._may_be_own(answer, student)]
-        if not own:
-            return self._on_a_foreign_sheet(answers[0], place, student)
-        puzzle = self._own_puzzle(submission, place, student)
-        attempts = {line: answer.notebook.name for answer in own for line in answer.lines or [""]}
-        marks = (
-            replace(replayed(puzzle, place, line), notebook=file) for line, file in list(attempts.items())[:MOST_LINES]
-        )
-        best = max(marks, key=lambda mark: mark.points)
-        doubts = [doubt for answer in answers for doubt in self._doubts(answer, student)]
-        if len(attempts) > MOST_LINES:
-            doubts.append(TOO_MANY)
-        return replace(best, shown=" ".join(dict.fromkeys(doubts)), started=best.started or bool(doubts))
+        if own:
+            mark = _best_mark(self._own_puzzle(submission, place, student), place, own)
+        else:
+            mark = self._on_a_foreign_sheet(answers[0], place, student)
+        doubts = [doubt for answer in found for doubt in self._doubts(answer, student)]
+        unsaid = [doubt for doubt in dict.fromkeys(doubts) if doubt not in mark.shown]
+        shown = " ".join([mark.shown, *unsaid]).strip()
+        return replace(mark, shown=shown, started=mark.started or bool(shown))
 
     def _is_own(self, code: PuzzleCode, student: str) -> bool:
         return self._secret.has_sealed(code) and self._owners.student_with(code.owner) == student
 
     def _is_foreign(self, code: PuzzleCode, student: str) -> bool:
         """Return whether a code is from another quiz or from another student's sheet, and not merely damaged."""
-        if code.quiz != self._secret.quiz_tag:
-            return True
-        return self._secret.has_sealed(code) and not self._is_own(code, student)
+        if self._secret.has_sealed(code):
+            return not self._is_own(code, student)
+        return self._is_from_another_quiz(code)
+
+    def _is_from_another_quiz(self, code: PuzzleCode) -> bool:
+        """Both tags follow from the secret. If either one fits, the code is only damaged."""
+        return code.quiz != self._secret.quiz_tag and not self._owners.student_with(code.owner)
 
     def _may_be_own(self, answer: Answer, student: str) -> bool:
         if student not in self._roster.rows:
@@ -164,7 +186,7 @@ class _Grader:
         return [self._doubt(code, student) for code in answer.codes if not self._is_own(code, student)]
 
     def _doubt(self, code: PuzzleCode, student: str) -> str:
-        if code.quiz != self._secret.quiz_tag:
+        if self._is_from_another_quiz(code):
             return OTHER_QUIZ
         if not self._secret.has_sealed(code):
             return CHANGED
@@ -173,13 +195,25 @@ class _Grader:
 
     def _on_a_foreign_sheet(self, answer: Answer, place: int, student: str) -> Mark:
         """Return a mark without points that tells the instructor what the moves would earn on that sheet."""
-        doubts = self._doubts(answer, student)
-        summary = NOT_OWN
-        if student not in self._roster.rows:
-            summary = NOT_LISTED
-            doubts = [doubt for doubt in doubts if doubt != CHANGED] or [summary]
-        for code in filter(self._secret.has_sealed, answer.codes[:1]):
-            is_solved = any(replayed(code.puzzle(), place, line).passed for line in answer.lines[:MOST_LINES])
-            doubts.append("The moves solve that puzzle." if is_solved else "That puzzle is not solved.")
-        shown = " ".join(dict.fromkeys(doubts))
-        return replace(without_points(place, summary), shown=shown, notebook=answer.notebook.name)
+        is_listed = student in self._roster.rows
+        mark = without_points(place, NOT_OWN if is_listed else NOT_LISTED)
+        sealed = next(filter(self._secret.has_sealed, answer.codes), None)
+        shown = ""
+        if sealed:
+            is_solved = any(replayed(sealed.puzzle(), place, line).passed for line in answer.lines[:MOST_LINES])
+            verdict = "The moves solve that puzzle." if is_solved else "That puzzle is not solved."
+            shown = f"{self._doubt(sealed, student)} {verdict}"
+        return replace(mark, shown=shown, notebook=answer.notebook.name)
+
+
+def _best_mark(puzzle: PersonalPuzzle, place: int, answers: list[Answer]) -> Mark:
+    """Return the mark for the best of a student's attempts at their own puzzle."""
+    files = {line: answer.notebook.name for answer in answers for line in answer.lines or [""]}
+    marks = {line: replace(replayed(puzzle, place, line), notebook=files[line]) for line in list(files)[:MOST_LINES]}
+    best = max(marks.values(), key=lambda mark: mark.points)
+    if len(files) > MOST_LINES:
+        return replace(best, shown=TOO_MANY, note=TOO_MANY)
+    unreadable = [line for line, mark in marks.items() if mark.summary == UNREADABLE]
+    if unreadable and not best.passed:
+        return replace(best, shown=MISTYPED.format(unreadable[0][:200]))
+    return best

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 from raft_lab.course.quiz.codes import task_name, title_of
+from raft_lab.course.quiz.lines import make_until_won
 from raft_lab.game.moves import MoveRefused
 from raft_lab.game.personal.facts import instruction
 from raft_lab.game.personal.puzzle import MOVES, PersonalPuzzle
@@ -15,7 +16,7 @@ MOST_REPLAYED = 20
 """How many moves of a line are made. Those beyond the allowed number only explain the mark."""
 
 SOLVED = f"Solved in {MOVES} moves."
-NO_MOVES = "Not started: the notebook has no moves for this puzzle."
+NO_MOVES = "This puzzle's cell has no moves. It was not played, or not saved, or its output was cleared."
 UNREADABLE = "The moves cannot be read."
 IMPOSSIBLE = "One of the moves is not possible."
 TOO_LONG = f"The moves reach the goal, but only {MOVES} are allowed."
@@ -41,14 +42,10 @@ def replayed(puzzle: PersonalPuzzle, place: int, line: str) -> Mark:
     except MoveRefused as refusal:
         return replace(mark, summary=UNREADABLE, found=f"The notebook has “{line[:200]}”. {refusal}")
     refused = ""
-    for number, choice in enumerate(choices[:MOST_REPLAYED], start=1):
-        if play.won:
-            break
-        try:
-            play.make(str(choice))
-        except MoveRefused as refusal:
-            refused = f"Move {number}, “{choice}”, is not possible. {refusal}"
-            break
+    try:
+        make_until_won(play, choices[:MOST_REPLAYED])
+    except MoveRefused as refusal:
+        refused = str(refusal)
 
     steps = [f"{number}. {made}: {' '.join(tell(play, made))}" for number, made in enumerate(play.made, start=1)]
     mark = replace(mark, steps=tuple(steps))

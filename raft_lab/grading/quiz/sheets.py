@@ -22,7 +22,16 @@ If this is not your name, ask for your own sheet. These puzzles were made for yo
 
 1. Run each cell with **Shift+Enter**, and play in its picture.
 2. Reach the goal in **at most {moves} moves**. You can undo moves and start again as often as you like.
-3. **Save the notebook**, and hand in this file. Each solved puzzle earns {points:g} points.
+3. **Save the notebook**, and hand in this file. Each solved puzzle earns {points:g} points. Do not clear the
+   outputs: they contain your moves.
+
+These rules apply to all puzzles:
+
+- There is no clock. After each move, all messages arrive, unless they are lost at the tear. Cutting off and joining
+  send no messages.
+- A customer hears only from the server at which they wait, and only if it leads when it carries out their order.
+- A customer who wants any seat can be sent again while waiting. All other customers go only once.
+- An order is erased if a server once had it in its log, and no server has it now.
 
 <details><summary>The moves, and how to type them</summary>
 
@@ -33,9 +42,6 @@ If this is not your name, ask for your own sheet. These puzzles were made for yo
 | `timer S2` | Lets the timer of S2 run out. A leader sends heartbeats, and any other server starts an election. |
 | `Ben to S1` | Sends a customer to a server that believes that it leads. The customer waits there for an answer. |
 | `S1 dismisses S2` | Asks the leader S1 to remove the voter S2. Only some puzzles allow this. |
-
-There is no clock. After each move, all messages arrive, unless they are lost at the tear.
-An order is erased if a server once had it in its log, and no server has it now.
 
 If the picture does not work, type your moves into the cell, as in `moves="tear S1, timer S2"`. Typed moves count even
 if you cannot run the cell.
@@ -50,7 +56,10 @@ quiz_puzzle(
     code="{code}",
 )"""
 
-_ENDING = "**Save the notebook now**, with Ctrl+S or ⌘S. Do not clear its outputs: they contain your moves."
+_ENDING = (
+    "Below each puzzle that you have solved, the game must say “Solved”, or that your solution still counts. "
+    "Check that, and then **save the notebook** with Ctrl+S or ⌘S."
+)
 
 _METADATA = {
     "kernelspec": {"display_name": "Python 3 (ipykernel)", "language": "python", "name": "python3"},
