@@ -51,7 +51,7 @@ class Level(Value, repr=False):
         is_for_visitors: whether it can be played without any lesson.
 
     Raises:
-        ValueError: a field has the wrong type, or the goal needs a customer who is not on the board.
+        ValueError: a field has the wrong type, `par` is negative, or the goal needs a customer who is not on the board.
 
     Example:
         >>> from raft_lab.game import LEVELS
@@ -73,6 +73,8 @@ class Level(Value, repr=False):
         for name, kind, example in _FIELDS:
             if not isinstance(value := getattr(self, name), kind):
                 raise ValueError(f"a level's {name} must be something like {example}, not {value!r:.80}")
+        if self.par is not None and (type(self.par) is not int or self.par < 0):
+            raise ValueError(f"a level's par must be a number of moves, such as 5, or None, not {self.par!r:.80}")
         on_the_board = [order.customer for order in self.board.customers]
         for name in self.goal.needs if isinstance(self.goal, Cheat) else ():
             if name not in on_the_board:

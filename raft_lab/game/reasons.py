@@ -1,12 +1,15 @@
-"""Why a server says no, and why a customer still waits. The reasons follow the rules that these servers have."""
+"""Why a server says no or a false yes, and why a customer still waits. The reasons follow these servers' rules."""
+
+from collections.abc import Iterator
 
 from raft_lab.base.words import names
-from raft_lab.raft import Server, State
-from raft_lab.raft.messages import RequestVote
+from raft_lab.raft import Command, Server, State
+from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote
 from raft_lab.raft.rules import rule
 from raft_lab.raft.state import Leader
 from raft_lab.sim.actions import Deliver
 from raft_lab.sim.shop.customers import Visit
+from raft_lab.sim.shop.orders import shop_order_of
 from raft_lab.sim.tape import Step
 from raft_lab.sim.world import World
 
@@ -25,6 +28,23 @@ def why_no_vote(step: Step, is_for_visitors: bool) -> str:
     if not voter.log_is_up_to_date(request.last_log_index, request.last_log_term):
         return f"{request.src}'s {'records are' if is_for_visitors else 'log is'} behind"
     return ""
+
+
+def false_confirmations(step: Step) -> Iterator[tuple[str, str]]:
+    """Yield a follower that accepts entries in this step although its log differs, and the words after "confirms"."""
+    request = step.action.message if isinstance(step.action, Deliver) else None
+    is_accepted = any(isinstance(reply, AppendEntriesReply) and reply.success for reply in step.transition.sent)
+    if not (isinstance(request, AppendEntries) and is_accepted):
+        return
+    log = step.world.servers[request.dst].log
+    indexes, previous = range(log.first_index, log.last_index + 1), request.prev_log_index
+    if previous in indexes and log.term(previous) != request.prev_log_term:
+        yield request.dst, f"{request.src}'s news, although the logs differ at entry {previous}"
+    for index, entry in enumerate(request.entries, start=previous + 1):
+        order = shop_order_of(entry.value.op) if isinstance(entry.value, Command) else None
+        if order and index in indexes and log.term(index) == entry.term and log.entry(index) != entry:
+            reason = f"another entry {index} of term {entry.term} is already there"
+            yield request.dst, f"{order.customer}'s order without storing it: {reason}"
 
 
 def why_no_ticket(visit: Visit, world: World) -> str:

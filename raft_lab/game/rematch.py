@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import NamedTuple
 
+from raft_lab.game.level import Level
 from raft_lab.game.moves import MoveRefused
 from raft_lab.game.notation import Choice
 from raft_lab.game.play import Made, Play, check_play
@@ -53,7 +54,7 @@ class Rematch:
             during a detour, and are alike again after it, that detour does not count.
 
     Raises:
-        MoveRefused: a prepared move of the level is not possible with all rules on.
+        MoveRefused: the level has no rematch, because one of its prepared moves needs the flaw.
         TypeError: `attempt` is not a `Play`.
 
     Example:
@@ -67,8 +68,7 @@ class Rematch:
 
     def __init__(self, attempt: Play) -> None:
         check_play(attempt)
-        level = attempt.level
-        self.play = Play(replace(level, board=level.board.with_all_rules, par=None, solution=""))
+        self.play = _start_with_all_rules(attempt.level)
         self.moves = [self._repeat(made.choice) for made in attempt.made]
         self.turning_point = self._lasting_difference(attempt)
 
@@ -96,6 +96,18 @@ class Rematch:
                 steps = _first_differing_steps(with_rule, without) if is_raft else (with_rule.end, without.end)
                 found = TurningPoint(number, *steps)
         return found
+
+
+def _start_with_all_rules(level: Level) -> Play:
+    """Return a new attempt at a level whose flaw is mended."""
+    mended = replace(level, board=level.board.with_all_rules, par=None, solution="")
+    try:
+        return Play(mended)
+    except MoveRefused as refusal:
+        raise MoveRefused(
+            "This level has no rematch, because its prepared moves need the flaw, and a rematch has all rules on. "
+            f"{refusal} To get a rematch, end `prepared` before that move."
+        ) from None
 
 
 def _first_differing_steps(with_rule: Made, without: Made) -> tuple[Step, Step]:

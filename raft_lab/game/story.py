@@ -9,9 +9,9 @@ from collections.abc import Iterator
 from raft_lab.base.words import names
 from raft_lab.game import moves
 from raft_lab.game.play import Made, Play
-from raft_lab.game.reasons import why_no_ticket, why_no_vote
+from raft_lab.game.reasons import false_confirmations, why_no_ticket, why_no_vote
 from raft_lab.raft import Command, State
-from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
+from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, Envelope, RequestVote, RequestVoteReply
 from raft_lab.raft.state import Rejected
 from raft_lab.sim.actions import Deliver, Drop, Hold
 from raft_lab.sim.shop.backup import has_backup
@@ -34,7 +34,15 @@ _REASONS_FOR_VISITORS = {
 def tell(play: Play, made: Made) -> list[str]:
     """Return the sentences about one move of a `play`: what the player did, and then what came of it."""
     story = _Story(made, is_for_visitors=play.level.is_for_visitors)
-    parts = (story.beginning, story.elections, story.leaders, story.records, story.answers, story.still_on_the_way)
+    parts = (
+        story.beginning,
+        story.elections,
+        story.leaders,
+        story.confirmations,
+        story.records,
+        story.answers,
+        story.still_on_the_way,
+    )
     return [sentence for part in parts for sentence in part()]
 
 
@@ -102,6 +110,18 @@ class _Story:
         takes_over = isinstance(self.move, moves.Timer) and not self.before.servers[self.move.server].is_leader
         if self.are_all_lost and (self.is_raft or not takes_over):
             yield "No message gets through."
+        elif lost := self._lost_paused_messages():
+            receivers = names(sorted({message.dst for message in lost}))
+            yield (
+                f"A paused message to {receivers} is lost."
+                if len(lost) == 1
+                else f"Paused messages to {receivers} are lost."
+            )
+
+    def _lost_paused_messages(self) -> list[Envelope]:
+        sent_now = [message for step in self.made.steps for message in step.transition.sent]
+        lost = [step.action.message for step in self.made.steps if isinstance(step.action, Drop)]
+        return [message for message in lost if message not in sent_now]
 
     def _deed(self) -> Iterator[str]:
         if isinstance(self.move, moves.Tear) and self.before.cuts:
@@ -158,8 +178,11 @@ class _Story:
     def _restart(self, server: str) -> Iterator[str]:
         before, after = self.before.servers[server], self.after.servers[server]
         yield f"{server} restarts with what is on its disk."
+        vote = f"its vote for {'itself' if before.voted_for == server else before.voted_for}"
         if before.voted_for and after.voted_for is None:
-            yield f"It has forgotten its vote for {'itself' if before.voted_for == server else before.voted_for}."
+            yield f"It has forgotten {vote}."
+        elif before.voted_for and after.voted_for == before.voted_for and not self.is_for_visitors:
+            yield f"It still knows {vote}."
         if kept := [f"{customer}'s" for customer in dict.fromkeys(orders_of(after, self.after))]:
             yield f"It still has {names(kept)} order."
 
@@ -208,7 +231,12 @@ class _Story:
     def leaders(self) -> Iterator[str]:
         """Say who is no longer in charge, and whether several servers have begun to believe that they are."""
         earlier, now = _leaders(self.before), _leaders(self.after)
-        if former := sorted({*earlier, *self._winners()} - set(now)):
+        former = sorted({*earlier, *self._winners()} - set(now))
+        if not self.is_for_visitors and not self._winners():  # a new leader is reason enough
+            for name, term in self._deposing_terms(former).items():
+                former.remove(name)
+                yield f"{name} hears of term {term}, so it is no longer in charge."
+        if former:
             yield f"{_verb(former, 'is', 'are')} no longer in charge."
         for name in sorted({*earlier} & {*now} - self._winners()):
             term = self.after.servers[name].current_term
@@ -216,6 +244,25 @@ class _Story:
                 yield f"{name} hears of term {term}, and goes on leading in that term."
         if len(now) > 1 and not set(now) <= set(earlier):
             yield f"Now {names(now)} {'both' if len(now) == 2 else 'all'} believe that they are in charge."
+
+    def _deposing_terms(self, leaders: list[str]) -> dict[str, int]:
+        """Return those of the `leaders` whom a message with a later term has made step down, each with that term."""
+        terms = {}
+        for step in self.made.steps:
+            if isinstance(step.action, Deliver) and step.parent and (name := step.action.message.dst) in leaders:
+                before, after = step.parent.world.servers[name], step.world.servers[name]
+                if before.is_leader and not after.is_leader and after.current_term > before.current_term:
+                    terms[name] = after.current_term
+        return terms
+
+    def confirmations(self) -> Iterator[str]:
+        """Say which followers have told a leader that their logs match its own, although they do not."""
+        followers: dict[str, set[str]] = {}  # by what they confirm
+        for step in self.made.steps:
+            for follower, what in false_confirmations(step):
+                followers.setdefault(what, set()).add(follower)
+        for what, servers in followers.items():
+            yield f"{_verb(sorted(servers), 'confirms', 'confirm')} {what}."
 
     def records(self) -> Iterator[str]:
         """Say which servers have gained or lost an order, and which lack one that others have gained."""
@@ -246,7 +293,9 @@ class _Story:
     def _waiting(self, visit: Visit) -> Iterator[str]:
         """Say why a customer waits, if the move has sent them, or has prompted their server."""
         why = why_no_ticket(visit, self.after)
-        if isinstance(self.move, moves.Send) and self.move.order.customer == visit.customer:
+        if isinstance(self.move, moves.Send):
+            if self.move.order.customer != visit.customer:
+                return
             if self.are_all_lost:
                 why = f"{visit.server} cannot answer on its own"
             yield f"{why or 'There is no answer yet'}, so {visit.customer} waits."

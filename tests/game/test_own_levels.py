@@ -133,3 +133,9 @@ def test_servers_that_never_fall_silent_are_stopped(monkeypatch):
     with pytest.raises(RaftLabError, match="never fall silent"):
         play.make("timer S2")
     assert play.line == ""
+
+
+@pytest.mark.parametrize("par", ["5", -1, 2.5, True])
+def test_a_par_that_is_no_number_of_moves_is_refused(par):
+    with pytest.raises(ValueError, match="par must be a number of moves"):
+        replace(LEVELS[3], par=par)

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import Shop, without
-from raft_lab.game import LEVELS, Play, Rematch
+from raft_lab.game import LEVELS, MoveRefused, Play, Rematch
 
 
 def rematch_of(number):
@@ -72,3 +72,9 @@ def test_a_leader_without_the_rule_is_not_said_to_wait_for_its_first_commit():
     waits = "it must commit an entry of its own term"
     assert waits not in str(attempt.made[-1].steps[0].sentence)
     assert waits in str(Rematch(attempt).play.made[-1].steps[0].sentence)
+
+
+def test_a_level_whose_prepared_moves_need_the_flaw_says_why_it_has_no_rematch():
+    level = replace(LEVELS[3], prepared="tear S2, Ben to S1, join, timer S2, Cleo to S2")
+    with pytest.raises(MoveRefused, match=r"no rematch, because its prepared moves need the flaw.*'Cleo to S2'"):
+        Rematch(Play(level))

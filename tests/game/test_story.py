@@ -48,6 +48,23 @@ from raft_lab.game.story import hop_names, tell
             "tear S1, S1 dismisses S2, S1 dismisses S3",
             "S1 refuses to dismiss S3: it does not yet know that enough servers have the previous change.",
         ),
+        (
+            8,
+            "tear S1, timer S2, join, timer S1",
+            "S1 sends its news to the others. S1 hears of term 2, so it is no longer in charge.",
+        ),
+        (
+            8,
+            "tear S1, Ben to S1, Dan to S1",
+            "Dan orders seat 15 at S1. No message gets through. Only S1 has Dan's order. "
+            "S1 cannot answer on its own, so Dan waits.",
+        ),
+        (
+            15,
+            "tear S1 S3",
+            "The floor now tears in another place. S1 and S3 are cut off from S2 and S4. "
+            "Paused messages to S1 and S3 are lost.",
+        ),
         (10, "cut S2-S3, tear S1", "The cable works again. S1 is cut off from S2 and S3."),
         (6, "S1 dismisses S2, timer S1", "S1 sends its news only to S3."),
         (6, "S1 dismisses S2, S1 dismisses S3, timer S1", "S1 counts without any other server, so it sends no news."),
@@ -118,6 +135,7 @@ def test_a_refused_vote_has_the_reason_that_these_servers_really_check(level, li
     ("level", "sentence"),
     [
         (7, "S1 needs more than half of S1, S2 and S3 to confirm the order, so Ben still waits."),
+        (11, "It still knows its vote for S2."),
         (13, "S2 keeps Ben's order."),
         (14, "S1 does not count the copies of an order from an earlier term, so Ben still waits."),
     ],
@@ -133,3 +151,21 @@ def test_each_hop_is_named_by_what_has_just_happened():
         "nothing has arrived", "voters have decided", "S1 has won", "news refused", "replies received",
         "S2 has Ben's order", "Ben has a ticket", "news received", "replies received",
     ]  # fmt: skip
+
+
+@pytest.mark.parametrize(
+    ("level", "line", "sentence"),
+    [
+        (
+            5,
+            "tear S1, timer S2, Ben to S2, join, timer S1, Cleo to S1",
+            "S2 and S3 confirm Cleo's order without storing it: another entry 2 of term 2 is already there.",
+        ),
+        (9, "join, timer S3", "S1 confirms S3's news, although the logs differ at entry 2."),
+    ],
+)
+def test_a_false_confirmation_is_told_and_does_not_happen_with_the_rule(level, line, sentence):
+    play = Play(LEVELS[level], line)
+    assert sentence in tell(play, play.made[-1])
+    mended = Rematch(play).play
+    assert not [said for made in mended.made for said in tell(mended, made) if re.match(r"S\d.* confirms? [A-Z]", said)]
