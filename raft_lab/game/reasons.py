@@ -63,6 +63,15 @@ def why_no_ticket(visit: Visit, world: World) -> str:
     return ""
 
 
+def is_applied_by_follower(visit: Visit, step: Step) -> bool:
+    """Return whether the server at which a customer waits applies the order in this step, but no longer leads."""
+    if step.parent is None:
+        return False
+    before, after = step.parent.world.servers[visit.server], step.world.servers[visit.server]
+    is_applied = before.last_applied < visit.index <= after.last_applied
+    return is_applied and not after.is_leader and after.log.matches(visit.index, visit.term)
+
+
 def _has_uncommitted_entry(state: State, visit: Visit) -> bool:
     is_in_log = state.commit_index < visit.index <= state.log.last_index
     return is_in_log and state.log.term(visit.index) == visit.term

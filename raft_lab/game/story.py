@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from raft_lab.base.words import names
 from raft_lab.game import moves
 from raft_lab.game.play import Made, Play
-from raft_lab.game.reasons import false_confirmations, why_no_ticket, why_no_vote
+from raft_lab.game.reasons import false_confirmations, is_applied_by_follower, why_no_ticket, why_no_vote
 from raft_lab.raft import Command, State
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, Envelope, RequestVote, RequestVoteReply
 from raft_lab.raft.state import Rejected
@@ -291,7 +291,10 @@ class _Story:
                 yield f"{customer} has lost the connection, and can try again."
 
     def _waiting(self, visit: Visit) -> Iterator[str]:
-        """Say why a customer waits, if the move has sent them, or has prompted their server."""
+        """Say why a customer waits, if the move has sent them, prompted their server, or used up their order."""
+        if self.is_raft and any(is_applied_by_follower(visit, step) for step in self.made.steps):
+            yield f"{visit.server} carries out {visit.customer}'s order as a follower, and followers do not answer."
+            return
         why = why_no_ticket(visit, self.after)
         if isinstance(self.move, moves.Send):
             if self.move.order.customer != visit.customer:

@@ -169,3 +169,10 @@ def test_a_false_confirmation_is_told_and_does_not_happen_with_the_rule(level, l
     assert sentence in tell(play, play.made[-1])
     mended = Rematch(play).play
     assert not [said for made in mended.made for said in tell(mended, made) if re.match(r"S\d.* confirms? [A-Z]", said)]
+
+
+def test_a_customer_whose_order_a_follower_applies_is_told_why_no_ticket_comes():
+    play = Play(LEVELS[9], "join, timer S3, timer S2, timer S1")
+    sentence = "S1 carries out Ben's order as a follower, and followers do not answer."
+    assert [sentence in tell(play, made) for made in play.made] == [False, False, True, False]
+    assert play.position.customers.tickets("Ben") == []
