@@ -126,11 +126,28 @@ def test_a_finger_that_begins_on_a_seam_tears_the_floor_in_any_direction(new_gam
     assert (game.session.play.line, game.page.evaluate("scrollY")) == ("tear S1", 0)
 
 
-def test_on_a_phone_the_next_level_begins_with_its_goal_in_sight(new_game: NewGame) -> None:
-    game = new_game(390, has_touch=True)
-    game.open(1, LEVELS[1].solution)
+def test_on_a_phone_a_win_and_the_next_goal_come_into_sight(new_game: NewGame) -> None:
+    game = new_game(280, has_touch=True)
+    game.page.set_viewport_size({"width": 280, "height": 1000})
+    game.open(1, "tear S1, Ben to S1, join")
+    game.page.add_style_tag(content="#game { height: 600px; overflow: auto; }")  # like a notebook between its bars
+    game.make("Ben to S1")
+    assert game.page.locator(".rl-client .rl-ticket").count() == 2
+    assert game.centre(".rl-primary")[1] < 600
     game.press("Next level")
     assert game.page.locator(".rl-game-goal").bounding_box()["y"] > 0
+
+
+def test_a_double_click_makes_one_move_and_a_screen_reader_hears_the_picture(new_game: NewGame) -> None:
+    game = new_game()
+    game.open(4, "Ben to S1")
+    assert "Its disk: Ben’s order." in game.page.locator("[data-place=S1]").get_attribute("aria-label")
+    game.page.dblclick("[data-move='timer S2']")
+    game.settle()
+    assert game.session.play.line == "Ben to S1, timer S2"
+    game.open(10, "timer S2 pause 1")
+    assert "voted for S2" in game.page.locator("[data-place=S3]").get_attribute("aria-label")
+    assert "A message from S3 to S2 is on its way" in game.page.locator("ul.rl-game-unseen").text_content()
 
 
 def test_the_keyboard_alone_wins_and_goes_on_to_the_next_level(new_game: NewGame) -> None:
@@ -213,6 +230,8 @@ def test_without_python_a_tap_says_what_to_do(new_game: NewGame) -> None:
 
 def test_a_level_of_ones_own_shows_its_line_and_no_extras(new_game: NewGame) -> None:
     game = new_game()
+    game.open(replace(LEVELS[3], number=None, solution="", par=6), LEVELS[3].solution)
+    assert "better than par" in game.caption
     game.open(replace(LEVELS[3], number=None, solution=""), "tear S2, Ben to S1")
     assert game.page.locator(".rl-game-code code").inner_text() == "tear S2, Ben to S1"
     assert game.page.locator(".rl-button:visible").all_inner_texts() == ["Undo", "Start again", "Copy"]

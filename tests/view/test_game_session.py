@@ -94,6 +94,47 @@ def test_only_orders_are_said_to_be_missing_from_a_disk() -> None:
     assert GameSession(4, "timer S2").state()["scene"]["remarks"]["S3"] == ""
 
 
+def test_the_level_about_disks_shows_what_each_disk_has() -> None:
+    assert GameSession(4, "Ben to S1").state()["scene"]["disks"] == {"S1": ["Ben"], "S2": [], "S3": []}
+    assert GameSession(3, "Ben to S1").state()["scene"]["disks"] == {}
+
+
+def test_a_repeated_order_is_shown_beside_its_first_try_with_the_same_number() -> None:
+    session = GameSession(1, LEVELS[1].solution)
+    for state, second_outcome in (session.state(), "seat 15"), (session.answer({"do": "rematch"}), "a repeat"):
+        server = state["scene"]["frame"]["servers"]["S1"]
+        tries = [server["log"][str(index)] for index in server["featured"]]
+        assert [(entry["number"], entry["outcome"]) for entry in tries] == [(1, "seat 14"), (1, second_outcome)]
+
+
+def test_a_win_tells_its_last_move_and_shows_the_sale_that_matters() -> None:
+    state = GameSession(8, LEVELS[8].solution).state()
+    assert "Cleo's order" in state["winning_move"]
+    server = state["scene"]["frame"]["servers"]["S1"]
+    assert [server["log"][str(index)]["customer"] for index in server["featured"]] == ["Ben"]
+
+
+def test_a_customer_gets_no_count_if_more_copies_would_not_help() -> None:
+    ben = GameSession(9, "join, timer S3, timer S2, timer S1").state()["scene"]["frame"]["clients"]["Ben"]
+    assert "copies" not in ben
+    assert "copies" in GameSession(3, "tear S1, Ben to S1").state()["scene"]["frame"]["clients"]["Ben"]
+
+
+def test_the_picture_catches_up_with_moves_that_other_code_has_made() -> None:
+    session = GameSession(3, "Ben to S1")
+    session.play.start_again()
+    session.play.make("tear S3")
+    state = session.answer({"do": "hint"})
+    assert state["film"][-1] == state["scene"] == GameSession(3, "tear S3").state()["scene"]
+
+
+def test_a_rematch_that_is_finished_twice_keeps_its_last_words() -> None:
+    session = GameSession(0, LEVELS[0].solution)
+    session.answer({"do": "rematch"})
+    first, second = (session.answer({"do": "finish rematch"}) for _ in range(2))
+    assert (second["headline"], second["refusal"]) == (first["headline"], "")
+
+
 @pytest.mark.parametrize(
     "request_",
     [

@@ -29,12 +29,14 @@ class Act(NamedTuple):
         film: the scenes to play. The last one stays.
         headline: what has happened, in one sentence.
         text: more about it.
+        winning_move: after a win, what has happened in the last move.
     """
 
     phase: str
     film: list[Json]
     headline: str
     text: str
+    winning_move: str = ""
 
 
 def after_move(play: Play, *, is_new: bool = False) -> Act:
@@ -51,10 +53,11 @@ def after_move(play: Play, *, is_new: bool = False) -> Act:
         return Act("playing", film, first, " ".join(others))
     for visit in play.position.customers.all_visits():
         if visit.after_sale and visit.answer == FREE:
-            film[-1]["saying"] = {"server": visit.server, "text": f"Seat {visit.order.seat} is free!"}
+            film[-1]["saying"] = {"server": visit.server, "text": f"I told {visit.order.customer}: “It is free!”"}
+    story = " ".join([first, *others])
     if disaster := film[-1]["frame"].get("disaster"):
-        return Act("won", film, disaster["headline"], level.words.moral or disaster["reason"])
-    return Act("won", film, "You have reached the goal.", level.words.moral or " ".join([first, *others]))
+        return Act("won", film, disaster["headline"], level.words.moral or disaster["reason"], story)
+    return Act("won", film, "You have reached the goal.", level.words.moral, story)
 
 
 def _about_par(level: Level) -> str:

@@ -8,6 +8,7 @@ from raft_lab.game.level import Level
 from raft_lab.game.play import Made
 from raft_lab.game.story import orders_of
 from raft_lab.raft import State
+from raft_lab.raft.log import Command
 from raft_lab.raft.messages import RequestVoteReply
 from raft_lab.raft.state import Candidate
 from raft_lab.sim import Step, actions
@@ -29,6 +30,8 @@ def still(level: Level, step: Step) -> Json:
         "arrivals": [],
         "refusers": _refusers(step),
         "remarks": {name: _remark(level, state, step) for name, state in step.world.servers.items()},
+        "disks": _disks(step) if _shows_disks(level) else {},
+        "spells_out_lists": True,
     }
 
 
@@ -70,8 +73,14 @@ def _frame(level: Level, step: Step) -> Json:
     frame["time_us"] = 1
     if not harms(step.world):  # a broken invariant would look like a win
         frame.pop("disaster", None)
-    for server in frame["servers"].values():
+    for name, server in frame["servers"].items():
         _simplify_server(server, level, is_raft=not has_backup(step.world.behaviour))
+        if level.is_for_visitors:
+            _number_orders(server, step.world.servers[name], level)
+        elif "disaster" in frame:
+            _feature_first_order(server, frame["disaster"]["victims"])
+    if not frame["cuts"]:
+        _add_peaceful_thoughts(frame["servers"])
     for message in frame["messages"].values():
         message |= _HALFWAY
         if level.is_for_visitors and "cargo" in message:
@@ -99,16 +108,59 @@ def _simplify_server(server: Json, level: Level, is_raft: bool) -> None:
             entry["kind"] = "session"  # a card shows only commands
 
 
+def _add_peaceful_thoughts(servers: Json) -> None:
+    """Let a primary and its backup say what their jobs are, as long as nothing has gone wrong."""
+    names = {server["role"]: name for name, server in servers.items() if not server["crashed"]}
+    if set(names) == {"primary", "backup"}:
+        primary, backup = names["primary"], names["backup"]
+        servers[primary].setdefault("thought", [f"I can reach {backup}.", "I sell the tickets."])
+        servers[backup].setdefault("thought", [f"I can reach {primary}.", "I stand by."])
+
+
+def _number_orders(server: Json, state: State, level: Level) -> None:
+    """Show the numbers of orders that could be paid twice, and put a repeated order beside its first try."""
+    customers = {order.customer for order in level.board.customers if order.seat == ANY}
+    orders = {int(index): entry for index, entry in server["log"].items() if "customer" in entry}
+    for index, entry in orders.items():
+        command = state.log.entry(index).value
+        if entry["customer"] in customers and isinstance(command, Command) and command.client:
+            entry |= {"number": command.seq, "lines": [entry["customer"], f"order #{command.seq}"]}
+    tries = [(entry["customer"], entry.get("number")) for entry in orders.values()]
+    if len(tries) == 2 and tries[0] == tries[1] and tries[0][1] is not None:
+        server["featured"] = list(orders)
+
+
+def _feature_first_order(server: Json, victims: list[str]) -> None:
+    """Let a card show the first order of a cheated customer, which later orders would hide."""
+    indexes = [int(index) for index, entry in server["log"].items() if entry.get("customer") in victims]
+    if indexes:
+        server["featured"] = [min(indexes)]
+
+
+def _shows_disks(level: Level) -> bool:
+    return level.is_for_visitors and "slow disk" in level.board.rules
+
+
+def _disks(step: Step) -> dict[str, list[str]]:
+    """Return the customers whose orders each server has on its disk."""
+    return {name: _orders_on_disk(state, step) for name, state in step.world.servers.items()}
+
+
+def _orders_on_disk(state: State, step: Step) -> list[str]:
+    return orders_of(replace(state, log=state.on_disk.log), step.world)
+
+
 def _customer(level: Level, client: Json, order: Order, step: Step) -> Json:
     """Return a lab's client with what only the board knows: what the customer is going to ask for."""
     customer = dict(client)
     if client["state"] == "idle":
         customer |= {"request": str(order), "words": _wish(order)}
     elif order.kind == "ask" and client["answer"] in (FREE, SOLD):
-        customer["words"] = f"hears “{client['answer']}” at {client['server']}"
+        customer["words"] = f"hears “{client['answer']}”"
     are_disks_behind = any(state.on_disk.log != state.log for state in step.world.servers.values())
     counts = client.get("copies", {}).get("counts", [])
-    is_in_vain = client["state"] == "served" and any(count["have"] < count["need"] for count in counts)
+    is_short = any(count["have"] < count["need"] for count in counts)
+    is_in_vain = is_short and (client["state"] == "served" or _is_decided(client, step))
     # Such counts would mislead: they are about disks while cards show memory, and "needs 2" suggests a wait.
     if client["state"] == "refused" or are_disks_behind or is_in_vain:
         customer.pop("copies", None)
@@ -117,23 +169,27 @@ def _customer(level: Level, client: Json, order: Order, step: Step) -> Json:
     return customer
 
 
+def _is_decided(client: Json, step: Step) -> bool:
+    """Return whether more copies would not help a customer: the order is gone, or its place in the log is committed."""
+    is_gone = all(count["have"] == 0 for count in client["copies"]["counts"])
+    return is_gone or 0 < client["index"] <= step.world.servers[client["server"]].commit_index
+
+
 def _wish(order: Order) -> str:
     if order.kind == "ask":
-        return f"asks about seat {order.seat}"
+        return f"checks seat {order.seat}"
     return "wants any seat" if order.seat == ANY else f"wants seat {order.seat}"
 
 
 def _remark(level: Level, state: State, step: Step) -> str:
     """Say what a card does not show. It has room for only the latest order, or for a candidate's votes."""
     orders = Counter(orders_of(state, step.world))
-    if orders - Counter(orders_of(replace(state, log=state.on_disk.log), step.world)):
+    if orders - Counter(_orders_on_disk(state, step)):
         return "not on disk yet"
     if not level.is_for_visitors:  # these levels show whole logs
         return ""
     if state.is_leader and not orders and owners(state.machine.data):  # it will answer "sold out"
         return "but recalls a sale"
-    if orders and "slow disk" in level.board.rules:
-        return "on disk"
     if list(orders.values()) == [2]:
         return f"{next(iter(orders))}’s order, twice"
     if orders.total() <= 1 and not isinstance(state.role, Candidate):

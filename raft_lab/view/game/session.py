@@ -70,6 +70,7 @@ class GameSession:
     def state(self) -> Json:
         """Return all that the browser shows."""
         with self._lock:
+            self._catch_up()
             play, act = self.play, self._act
             return {
                 "serial": self._serial,
@@ -79,6 +80,7 @@ class GameSession:
                 "phase": act.phase,
                 "headline": act.headline,
                 "text": act.text,
+                "winning_move": act.winning_move,
                 "scene": act.film[-1],
                 "film": [],
                 "line": self._line(),
@@ -101,6 +103,7 @@ class GameSession:
             play, line, act = self.play, self.play.line, self._act
             refusal = ""
             try:
+                self._catch_up()
                 self._handle(request)
                 if self.play is not play or self.play.line != line:
                     for listener in list(self._listeners):
@@ -109,6 +112,11 @@ class GameSession:
                 refusal = error_text(error)
             film = [] if self._act is act else self._act.film
             return {**self.state(), "film": film, "refusal": refusal}
+
+    def _catch_up(self) -> None:
+        """Show the present position if other code has made or undone moves in `play`."""
+        if self.play.line != self._shown_line:
+            self._show_position()
 
     def _handle(self, request: object) -> None:
         play = self.play
@@ -139,8 +147,9 @@ class GameSession:
                 self._rematch = Rematch(play)
                 rule = play.level.missing_rule
                 self._act = acts.until_turning_point(self._rematch, rule.name if rule else "")
-            case {"do": "finish rematch"} if self._rematch and self._act.phase == "turning point":
-                self._act = acts.until_end(self._rematch)
+            case {"do": "finish rematch"} if self._rematch:
+                if self._act.phase == "turning point":  # otherwise, the button was pressed twice
+                    self._act = acts.until_end(self._rematch)
             case {"do": "give up"} if self._tricks:
                 self._act = acts.ending(play)
             case _:
@@ -158,6 +167,7 @@ class GameSession:
 
     def _show_position(self, *, is_new: bool = False) -> None:
         self._rematch = None
+        self._shown_line: str = self.play.line
         if self._advice and not self._awaits_advised_pause():  # the level's own hints stay true, but advice does not
             self._hint, self._advice = "", None
         self._act = acts.after_move(self.play, is_new=is_new)

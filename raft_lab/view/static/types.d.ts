@@ -144,6 +144,8 @@ interface Disaster {
 }
 
 interface Server {
+  /** In the game, the indexes of the one or two entries that its card shows in place of the latest one. */
+  featured?: number[];
   /** "follower", "precandidate", "candidate" or "leader". Without Raft, it is "copy", "primary" or "backup". */
   role: string;
   /** For a server without terms, a few words for the head of its card, such as "was backup". */
@@ -211,6 +213,8 @@ interface Entry {
   noun?: string;
   /** For an order that this server has applied, what came of it: "sold", "sold out" and so on. */
   outcome?: string;
+  /** In the game, the number that the customer has given to an order. */
+  number?: number;
 }
 
 /** What replaces the beginning of a log. */
@@ -487,6 +491,8 @@ interface Moment {
   focus?: Focus;
   /** For some servers, a few words to show below their cards. */
   remarks?: Record<string, string>;
+  /** Whether cards name each server of a short list, where they would otherwise write a range. */
+  spells_out_lists?: boolean;
 }
 
 /** What the stage needs to know about a step. */
@@ -535,6 +541,8 @@ interface Plan {
   standsOf?: (visitors: Visitor[], layout: Layout) => Stand[];
   /** Whether a tear gets no label. */
   hasUnnamedTear?: boolean;
+  /** The route of the cable between two servers, if it is not the usual one. */
+  cable?: Way;
 }
 
 /** Where everything is in one picture. */
@@ -572,6 +580,8 @@ interface Stand {
   isBesideServer?: boolean;
   /** Whether there is room above the first ticket. */
   showsTwoTickets?: boolean;
+  /** Whether a second ticket has room beside the first. */
+  hasTicketsInRow?: boolean;
 }
 
 /** The one thing that a blue frame says to look at: a server, a column of the logs, or both. */

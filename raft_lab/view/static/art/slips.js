@@ -53,6 +53,27 @@ export const slipPart = remembered((entry, isCommitted) => {
 });
 
 /**
+ * Describe two tries of an order side by side, around (0, 0). Each has its number and what came of it.
+ * @param {{entry: Entry, isCommitted: boolean}[]} tries
+ */
+export function triesPart(tries) {
+  const width = SLIP_SIZE.width / 2 + 2;
+  return tries.map(({ entry, isCommitted }, position) => {
+    const outcome = isCommitted && entry.outcome;
+    const result = outcome
+      ? textPart({ x: 0, y: 15 }, outcome === "a repeat" ? "repeat" : outcome, { anchor: "middle", room: width - 6 })
+      : placedPart({ x: 0, y: 11, scale: 0.7 }, isCommitted ? TICK_PART : HOURGLASS_PART);
+    const slip = markup`
+      <g class="rl-try" data-hue=${hueOf(entry.term)}>
+        ${slipPaperPart(width, SLIP_SIZE.height, isCommitted)}
+        ${placedPart({ x: -13, y: -6, scale: 0.23 }, facePart(entry.customer ?? ""))}
+        ${textPart({ x: 0, y: -2 }, `#${entry.number}`, { weight: BOLD, room: 24 })}<g>${result}</g>
+      </g>`;
+    return placedPart({ x: (position - 0.5) * (width + 3), y: 0 }, slip);
+  });
+}
+
+/**
  * Describe the snapshot in a card's window, around (0, 0): a sheet with a folded corner, as in the logs.
  * @type {(snapshot: Snapshot) => Content[]}
  */

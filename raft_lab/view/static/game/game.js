@@ -5,11 +5,20 @@ import { keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
 import { isDisconnected, listenTo } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
 import { bringIntoView } from "../common/scrolling.js";
-import { copyStylesIntoShadowRoot, followTheme } from "../common/theme.js";
+import { copyStylesIntoShadowRoot, followTheme, prefersReducedMotion } from "../common/theme.js";
 import { copyButton, Drawer } from "../lab/drawer.js";
 import { mapPart } from "./map.js";
 import { Memory } from "./memory.js";
-import { buttonsPart, captionPart, endingPart, isRematch, linePart, pausesPart, taskPart } from "./panels.js";
+import {
+  buttonsPart,
+  captionPart,
+  endingPart,
+  isRematch,
+  linePart,
+  pausesPart,
+  taskPart,
+  winningMovePart,
+} from "./panels.js";
 import { Table } from "./table.js";
 
 const ANSWER_WITHIN_MS = 4000;
@@ -36,6 +45,8 @@ class Game {
   #answerTimer = 0;
   /** Whether the player has asked this view for a level or a rematch, whose beginning must come into sight. */
   #awaitsNewStart = false;
+  /** Whether the film that plays ends in a result, whose words and buttons must then come into sight. */
+  #awaitsResult = false;
 
   /**
    * @param {Model} model
@@ -126,6 +137,7 @@ class Game {
       this.table = new Table(this);
       this.repaint(); // the stage must be on the page to know its width
     }
+    this.#awaitsResult = state.film.length > 0 && state.phase !== "playing";
     if (state.film.length) {
       this.table.letGo();
       this.table.projector.play(state.film);
@@ -133,13 +145,22 @@ class Game {
       this.table.projector.finish();
       this.repaint();
     }
-    if (this.#awaitsNewStart) this.#scrollToTop();
+    if (state.phase === "playing") this.#showLatestMoves();
+    const showsResult = state.phase !== "playing" && !this.table.projector.isPlaying;
+    if (this.#awaitsNewStart && !showsResult) this.#scrollToTop();
     this.#awaitsNewStart = false;
+  }
+
+  #showLatestMoves() {
+    const moves = this.root.querySelector(".rl-game-line");
+    moves?.scrollTo({ top: moves.scrollHeight });
   }
 
   /** Show the whole game or, if the window is too low for it, its beginning. */
   #scrollToTop() {
-    this.root.scrollIntoView({ block: this.root.clientHeight > innerHeight ? "start" : "nearest" });
+    for (const part of [".rl-game-foot", ".rl-game-top"]) {
+      this.root.querySelector(`.rl-game-level ${part}`)?.scrollIntoView({ block: "nearest" });
+    }
   }
 
   repaint() {
@@ -167,12 +188,14 @@ class Game {
       rematch: isRematch(state),
       own: !this.#isOurs,
       plain: state.level.is_for_visitors,
+      disks: Object.keys(state.scene.disks).length > 0,
     });
     fill(root)`
       <div class="rl-game-map" hidden=${!this.#showsMap}>${this.#showsMap && this.#mapPart()}</div>
       <div class="rl-game-level" hidden=${this.#showsMap}>
         ${taskPart(panel)}
         <div class="rl-game-scene">${table.element}${endingPart(panel)}</div>
+        ${winningMovePart(panel)}
         <div class="rl-game-band">
           <div class="rl-game-caption" role="status" aria-busy=${!isSettled}>${captionPart(panel)}</div>
           <div class="rl-game-buttons">${buttonsPart(panel)}</div>
@@ -182,6 +205,11 @@ class Game {
     this.#drawer.update();
     setVisible(this.#drawer.element, !this.#isOurs || state.line.length > 0);
     if (hadFocus) this.#keepFocus(isSettled);
+    if (isSettled && this.#awaitsResult) {
+      this.#awaitsResult = false;
+      const behavior = prefersReducedMotion() ? "instant" : "smooth";
+      root.querySelector(".rl-game-band")?.scrollIntoView({ block: "nearest", behavior });
+    }
   }
 
   /**

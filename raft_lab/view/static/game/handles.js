@@ -1,18 +1,20 @@
 /** The buttons that lie over the picture: which there are, where they are, and which moves they make. */
 
 import { listed } from "../common/words.js";
-import { isCut, roleWords } from "../run/cluster.js";
+import { isCut } from "../run/cluster.js";
 import { figureBox } from "../stage/clients.js";
 import { between, boxAround, centreOf, distance, grown, spread, unionOf } from "../stage/geometry.js";
 import { cardAndHat, pointOn } from "../stage/routes.js";
 import { footprintOf } from "../stage/seating.js";
 import { Space } from "../stage/space.js";
-import { spokenLog } from "./logs.js";
-import { BUTTON_HEIGHT, kindsAtServer, showsLogs } from "./plan.js";
+import { BUTTON_HEIGHT, kindsAtServer } from "./plan.js";
+import { spokenCustomer, spokenServer } from "./spoken.js";
 
 /** @type {Record<string, string>} */
 const WORDS = { timer: "timer", tear: "cut off", restart: "restart", dismiss: "dismiss", "move house": "move" };
 const WIDE_BUTTON = { width: 54, height: BUTTON_HEIGHT };
+/** The room for the ring around a handle that a tip points at. */
+const RING_WIDTH = 4;
 /** The room below a card in the hall for what its server thinks. */
 const THOUGHT_HEIGHT = 64;
 
@@ -34,14 +36,15 @@ export function handlesOf(setting) {
   const { state, arrangement } = setting;
   const { layout, stands } = arrangement;
   const customers = stands.toSorted((a, b) => a.visitor.rank - b.visitor.rank).map((stand) => {
-    const { name, words } = stand.visitor;
+    const { name } = stand.visitor;
+    const { left, right, ...others } = grown(figureBox(stand), 4);
     const moves = movesOf(state, "send").filter(({ names }) => names[0] === name);
     return {
       key: name,
       kind: "customer",
       word: "",
-      label: `${name} ${words}`,
-      box: grown(figureBox(stand), 4),
+      label: spokenCustomer(stand.visitor),
+      box: { ...others, left: Math.max(left, RING_WIDTH), right: Math.min(right, layout.width - RING_WIDTH) },
       moves,
       isBare: true,
     };
@@ -105,25 +108,7 @@ function cardHandle(state, { seats, card }, id) {
   const plain = grown(unionOf(cardAndHat(seat, card)), 4);
   const hasAwning = ["leader", "primary"].includes(state.scene.frame.servers[id].role);
   const box = hasAwning ? { ...footprintOf(seat, card), bottom: plain.bottom } : plain;
-  return { key: id, kind: "server", word: "", label: serverWords(state, id), box, moves: [], isBare: true };
-}
-
-/**
- * Describe a server in full sentences: for a screen reader, and for a player who taps it.
- * @param {GameState} state
- * @param {string} id
- */
-function serverWords({ level, scene: { frame, remarks } }, id) {
-  const server = frame.servers[id];
-  const unreachable = level.servers.filter((other) => isCut(frame, id, other));
-  const hasLostSale = remarks?.[id].includes("recalls");
-  return [
-    `${id}, ${roleWords(frame, id)}${server.term ? ` in term ${server.term}` : ""}.`,
-    `Its records: ${spokenLog(server, showsLogs(level))}.`,
-    hasLostSale && "It still recalls a sale that its records have lost.",
-    remarks?.[id].includes("disk") && "Not all orders are on its disk.",
-    unreachable.length > 0 && `It cannot reach ${unreachable.join(" or ")}.`,
-  ].filter(Boolean).join(" ");
+  return { key: id, kind: "server", word: "", label: spokenServer(state, id), box, moves: [], isBare: true };
 }
 
 /**
@@ -145,16 +130,25 @@ function buttonsOfServer({ state, arrangement: { layout }, planner }, id) {
       return own.length <= other.length;
     });
     if (moves.length === 0) return [];
-    return [{ key: `${kind} ${id}`, kind, word: WORDS[kind], label: labelOf(kind, id), box: boxes[index], moves }];
+    return [{
+      key: `${kind} ${id}`,
+      kind,
+      word: WORDS[kind],
+      label: labelOf(kind, id, moves.length > 1),
+      box: boxes[index],
+      moves,
+    }];
   });
 }
 
 /**
  * @param {string} kind
  * @param {string} id
+ * @param {boolean} isChoice whether the button offers several moves
  */
-function labelOf(kind, id) {
+function labelOf(kind, id, isChoice) {
   if (kind === "timer") return `Let the timer of ${id} run out`;
+  if (kind === "tear" && isChoice) return `Choose how to cut off ${id}`;
   if (kind === "tear") return `Tear the floor, and cut off ${id}`;
   if (kind === "restart") return `Let ${id} crash and restart`;
   return kind === "dismiss" ? `Let ${id} dismiss a server` : `Let ${id} move house`;
@@ -246,7 +240,9 @@ function cableHandles({ state, arrangement: { layout } }, space) {
     const places = [0.5, 0.4, 0.6, 0.3, 0.7].map((fraction) => pointOn(layout.routes.between(a, b), fraction));
     const place = space.takeFirst(size, places) ?? space.takeNearest(size, places[0], 64) ?? places[0];
     const box = boxAround(place, BUTTON_HEIGHT);
-    if (!layout.tear && isCut(state.scene.frame, a, b)) return { ...joinHandle(state, place), key: move.text, box };
+    if (!layout.tear && isCut(state.scene.frame, a, b)) {
+      return { ...joinHandle(state, place), key: move.text, box, label: `Join the cable between ${a} and ${b}` };
+    }
     return {
       key: move.text,
       kind: "cut",

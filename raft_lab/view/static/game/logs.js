@@ -1,19 +1,23 @@
-/** Each server's log, as a row of small slips below its card. */
+/** What is below a server's card: its log as a row of small slips, or its disk. */
 
-import { centredPath, placedPart, shapePart } from "../art/pen.js";
+import { CARD, centredPath, EDGE, placedPart, shapePart, strokePart } from "../art/pen.js";
 import { facePart } from "../art/people.js";
 import { entryLines, slipPaperPart } from "../art/slips.js";
 import { BOLD, textPart } from "../art/text.js";
 import { markup } from "../common/dom.js";
 import { clamp } from "../common/numbers.js";
 import { hueOf } from "../common/theme.js";
-import { knownCommitIndex } from "../run/cluster.js";
+import { knownCommitIndex, parseConfiguration } from "../run/cluster.js";
 import { FULL_CARD } from "../stage/seating.js";
 import { logBoxAt } from "./plan.js";
 
 const SLIP_HEIGHT = 22;
-const WIDTHS = { plain: 15, withSign: 31, count: 22, most: 178 };
+const WIDTHS = { plain: 15, withSign: 31, count: 30, twoDigits: 21, most: 178 };
 const GAP = 1;
+const DISK = {
+  body: "M-9 -5.5a9 3 0 0 1 18 0v11a9 3 0 0 1 -18 0z",
+  rims: "M-9 -5.5a9 3 0 0 0 18 0M-9 0a9 3 0 0 0 18 0",
+};
 
 /**
  * Describe the end of a log, as far as it has room. Each slip shows its term, and an order also shows its customer.
@@ -45,6 +49,25 @@ export function logPart(server, seat, stageWidth) {
 }
 
 /**
+ * Describe a server's disk, in the place of its card's notes.
+ * @param {string[]} customers whose orders are on it
+ * @param {Point} seat
+ */
+export function diskPart(customers, seat) {
+  const { width, height } = FULL_CARD;
+  const words = `disk: ${customers.join(", ") || "empty"}`;
+  const style = { weight: customers.length > 0 ? BOLD : undefined, room: width - 34 };
+  return placedPart({ x: seat.x, y: seat.y + height / 2 + 10.5 }, [
+    shapePart(centredPath(width, 17, 7), "var(--rl-lip)", "none"),
+    placedPart({ x: 15 - width / 2, y: 0, scale: 0.85 }, [
+      shapePart(DISK.body, CARD, EDGE, 1.4),
+      strokePart(DISK.rims, EDGE, 1.2),
+    ]),
+    textPart({ x: 30 - width / 2, y: 4 }, words, style),
+  ]);
+}
+
+/**
  * Say what a server has, in words.
  * @param {Server} server
  * @param {boolean} namesAllEntries otherwise, only the orders are named
@@ -55,15 +78,21 @@ export function spokenLog(server, namesAllEntries) {
     const isCommitted = Number(index) <= knownCommitIndex(server);
     if (!namesAllEntries) return `${entry.customer}’s order`;
     const what = entry.customer ? `${entry.customer}’s order` : entryLines(entry).join(" ");
-    return `${index}: ${what}, term ${entry.term}${isCommitted ? ", committed" : ""}`;
+    return `${index}: ${what}, term ${entry.term}${isCommitted ? ", committed" : ", not known to be committed"}`;
   });
   const latest = server.latest?.customer ? [`${server.latest.customer}’s order`] : [];
   return (phrases.length ? phrases : latest).join(namesAllEntries ? "; " : ", ") || "no orders";
 }
 
 /** @param {Entry} entry */
-function widthOf({ customer, kind }) {
-  return customer || kind === "configuration" ? WIDTHS.withSign : WIDTHS.plain;
+export function isJointEntry({ kind, text }) {
+  return kind === "configuration" && Boolean(parseConfiguration(text)?.old.length);
+}
+
+/** @param {Entry} entry */
+function widthOf({ customer, kind, term }) {
+  if (customer || kind === "configuration") return WIDTHS.withSign;
+  return term < 10 ? WIDTHS.plain : WIDTHS.twoDigits;
 }
 
 /**
@@ -75,10 +104,12 @@ function slipPart(entry, isCommitted) {
   const hasSign = width === WIDTHS.withSign;
   const sign = entry.customer
     ? placedPart({ x: -5, y: 1.5, scale: 0.23 }, facePart(entry.customer))
-    : textPart({ x: -6, y: 4.5 }, "C", { weight: BOLD, anchor: "middle" });
+    : textPart({ x: -6, y: 4.5 }, isJointEntry(entry) ? "J" : "C", { weight: BOLD, anchor: "middle" });
   return markup`
     <g data-hue=${hueOf(entry.term)}>
       ${slipPaperPart(width, SLIP_HEIGHT, isCommitted)}<g>${hasSign && sign}</g>
-      ${textPart({ x: hasSign ? 9 : 0, y: 4.5 }, String(entry.term), { anchor: "middle", room: 13 })}
+      ${
+    textPart({ x: hasSign ? 9 : 0, y: 4.5 }, String(entry.term), { anchor: "middle", room: hasSign ? 13 : width - 4 })
+  }
     </g>`;
 }

@@ -50,5 +50,5 @@ function tilePart({ number, title, par }, best, isNext, open) {
 function resultWords(par, best) {
   if (par === null) return best === undefined ? "cannot be won" : "✓ Raft has won";
   if (best === undefined) return `par ${par}`;
-  return best <= par ? `★ won at par, in ${counted(best, "move")}` : `✓ won in ${counted(best, "move")}, par ${par}`;
+  return best === par ? `★ won at par, in ${counted(best, "move")}` : `✓ won in ${counted(best, "move")}, par ${par}`;
 }

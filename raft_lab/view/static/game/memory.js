@@ -52,7 +52,7 @@ export class Memory {
     try {
       const { best, seen } = JSON.parse(localStorage.getItem(KEY) ?? "{}");
       for (const [level, moves] of Object.entries(best ?? {})) {
-        if (Number.isInteger(moves)) this.#keepBetter(Number(level), moves);
+        if (Number.isInteger(moves) && moves >= 0) this.#keepBetter(Number(level), moves);
       }
       for (const tip of seen ?? []) this.#seen.add(tip);
     } catch {

@@ -50,8 +50,8 @@ export function taskPart({ state, openMap }) {
   const { level, line } = state;
   const { number, title, par, rule } = level;
   const mapButton = markup`<button class="rl-button" click=${openMap}>${signPart("map")}Levels</button>`;
-  const ruleWords = rule &&
-    `${isRematch(state) ? "Rule is on" : "Missing rule"}: ${rule.name} (${sourceOf(rule.section)})`;
+  const ruleWords = rule && markup`
+    ${isRematch(state) ? "Rule is on" : "Missing rule"}: ${rule.name} <span>(${sourceOf(rule.section)})</span>`;
   return markup`
     <div class="rl-game-top">
       ${number !== null && mapButton}
@@ -75,7 +75,7 @@ function tricksPart({ tricks }) {
   const boxes = tricks.map(({ level, is_stopped }) => {
     return markup`<span class="rl-game-trick" data-stopped=${is_stopped}>${is_stopped && "✓ "}level ${level}</span>`;
   });
-  return ["Tricks that Raft has stopped: ", boxes];
+  return markup`Tricks that Raft has stopped: <span class="rl-game-tricks">${boxes}</span>`;
 }
 
 /**
@@ -95,6 +95,16 @@ export function captionPart({ state, scene, isSettled, remark, tip, note }) {
     <p class="rl-game-remark">${!advice && deadEnd}</p>
     <p class="rl-game-note">${note}</p>
     <p class="rl-game-hint">${!state.stopped && (hint || tip)}</p>`;
+}
+
+/**
+ * Describe what has happened in the winning move. In levels for visitors, the picture says enough, so it is only spoken.
+ * @param {Panel} panel
+ */
+export function winningMovePart({ state: { winning_move, level }, isSettled }) {
+  const words = isSettled ? winning_move : "";
+  const isShown = words !== "" && !level.is_for_visitors;
+  return markup`<p class=${isShown ? "rl-game-winning-move" : "rl-game-unseen"} role="status">${words}</p>`;
 }
 
 /**
@@ -118,7 +128,8 @@ function resultWords({ phase, is_harmless, stopped, line, level: { par } }) {
   if (phase !== "won") return "";
   const moves = counted(line.length, "move");
   if (par === null) return `You won in ${moves}.`;
-  return line.length <= par
+  if (line.length < par) return `★ You won in ${moves}. That is better than par.`;
+  return line.length === par
     ? `★ You won in ${moves}. That is par: no win is shorter.`
     : `You needed ${moves}. It can be done in ${par}.`;
 }
@@ -132,7 +143,10 @@ export function buttonsPart(panel) {
   const { level, levels, line, phase, obstacle, advice, tricks } = state;
   /** @type {(words: string, act: GameRequest | (() => void), look?: {isMain?: boolean, isOff?: boolean}) => Content[]} */
   const button = (words, act, { isMain = false, isOff = false } = {}) => {
-    const click = typeof act === "function" ? act : () => request(act);
+    const click = (/** @type {MouseEvent} */ event) => {
+      if (event.detail > 1 && words !== "Undo") return; // by now, another button may be under the pointer
+      return typeof act === "function" ? act() : request(act);
+    };
     return markup`
       <button key=${words} class=${["rl-button", isMain && "rl-primary"]} aria-disabled=${isOff} click=${click}>
         ${words === "Undo" && signPart("undo")}${words}
@@ -149,7 +163,9 @@ export function buttonsPart(panel) {
   if (isRematch(state) && !isSettled) return [button("Skip", skip)];
   if (phase === "turning point") return [button("Go on", { do: "finish rematch" }, { isMain: true }), onwards(false)];
   if (phase === "rematch over") return [onwards(true), button("Watch again", { do: "rematch" }), again];
-  if (phase === "ending") return [button("All levels", openMap, { isMain: true }), again];
+  if (phase === "ending") {
+    return [button("All levels", openMap, { isMain: true }), line.length > 0 && button("Undo", { do: "undo" }), again];
+  }
   if (phase === "won" && isSettled && isOurs) {
     return [button(`Now ${rematchName(level)}`, { do: "rematch" }, { isMain: true }), onwards(false), again];
   }

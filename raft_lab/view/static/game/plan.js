@@ -4,8 +4,9 @@
  */
 
 import { clamp, interpolate } from "../common/numbers.js";
-import { between, boxAround, unionOf } from "../stage/geometry.js";
+import { between, boxAround, onCurve, spread, unionOf } from "../stage/geometry.js";
 import { hallPlan, standsInHall } from "../stage/hall.js";
+import { routeThrough } from "../stage/routes.js";
 import { footprintOf, FULL_CARD, seatingOrder } from "../stage/seating.js";
 import { byRank, isWaiting, standInStrip, standsInWing, STRIP_HEIGHT, WING_WIDTH } from "../stage/stands.js";
 
@@ -19,6 +20,8 @@ const FLOOR_HEIGHT = 372;
 const WIDEST_FLOOR = 760;
 /** The room between two stations, one below the other, for a tear and its messages. */
 const AISLE = 44;
+/** Between two cards that are closer than this, the scissors would hide the cable. */
+const NARROWEST_CABLE = 130;
 /** How wide a floor must be for its ring, by the number of servers. */
 const NARROWEST_RINGS = new Map([[3, 440], [4, 620], [5, 660]]);
 
@@ -73,7 +76,7 @@ export class Planner {
    */
   plan(situation) {
     const { ids, width, partition } = situation;
-    if (ids.length === 2) return { ...hallPlan(situation), standsOf: standsOfCustomersInHall };
+    if (ids.length === 2) return planOfHall(situation);
     const wingCount = this.#wingsThatFit(ids.length, width);
     const roomLeft = wingCount > 0 ? WING_WIDTH : MARGIN.side;
     const roomRight = wingCount > 1 ? WING_WIDTH : MARGIN.side;
@@ -234,6 +237,32 @@ export class Planner {
 }
 
 /**
+ * @param {Situation} situation
+ * @returns {Plan}
+ */
+function planOfHall(situation) {
+  const plan = { ...hallPlan(situation), standsOf: standsOfCustomersInHall };
+  const [left, right] = plan.seats.values();
+  const hasRoomForCable = right.x - left.x - FULL_CARD.width >= NARROWEST_CABLE;
+  return hasRoomForCable ? plan : { ...plan, cable: cableOverCards(left, right, plan.floor.top + 20) };
+}
+
+/**
+ * Return the route of a cable that rises from the outer corners of two cards, and arches over their hats.
+ * @param {Point} left the seat of one card
+ * @param {Point} right
+ * @param {number} top
+ */
+function cableOverCards(left, right, top) {
+  const middle = { x: (left.x + right.x) / 2, y: top + 4 };
+  const start = { x: left.x - FULL_CARD.width / 2 + 12, y: left.y - FULL_CARD.height / 2 };
+  const curve = [start, { x: start.x - 26, y: top - 22 }, { x: start.x + 30, y: top - 2 }, middle];
+  const leftHalf = spread(0, 1, 24).map((fraction) => onCurve(curve, fraction));
+  const rightHalf = leftHalf.slice(0, -1).reverse().map(({ x, y }) => ({ x: 2 * middle.x - x, y }));
+  return routeThrough([...leftHalf, ...rightHalf]);
+}
+
+/**
  * Return the room for the log of the server that has this seat. It is below the card's notes.
  * @param {Point} seat
  * @returns {Box}
@@ -303,6 +332,7 @@ function standsInRows(customers, width, top) {
   return customers.map((customer, index) => {
     const left = index % columns * width / columns + 4;
     const room = { left, right: left + width / columns - 20, top: top + Math.floor(index / columns) * STRIP_HEIGHT };
-    return { ...standInStrip({ ...customer, copies: undefined }, room), hasNoArrow: true };
+    const stand = standInStrip({ ...customer, copies: undefined }, room);
+    return { ...stand, hasNoArrow: true, hasTicketsInRow: columns === 1 };
   });
 }

@@ -9,11 +9,12 @@ import { centreOf, contains, distance, grown, pathThrough } from "../stage/geome
 import { Stage } from "../stage/stage.js";
 import { followDrag, sideOfFirstServer } from "./dragging.js";
 import { choiceWords, handlesOf, sidesOf } from "./handles.js";
-import { logPart } from "./logs.js";
+import { diskPart, logPart } from "./logs.js";
 import { arrowPart, boxStyle, choiceStyle, safeStampPart, seamsOf, seamsPart, tipPart } from "./marks.js";
 import { Planner, showsLogs } from "./plan.js";
 import { Projector } from "./projector.js";
 import { signPart } from "./signs.js";
+import { spokenMessages } from "./spoken.js";
 import { noteMove, tipFor } from "./tips.js";
 
 /** A shorter drag across the floor tears nothing. */
@@ -105,14 +106,19 @@ export class Table {
     this.#handles = isOpen ? all : [];
     this.#tip = isPlaying ? undefined : tipFor(state, this.#handles, memory);
     const { saying } = scene;
-    const speech = saying && { name: "", text: `“${saying.text}”`, at: saying.server, isQuiet: true };
+    const speech = saying && { name: "", text: saying.text, at: saying.server, isQuiet: true };
     const spoken = this.#tip ?? speech;
     const bubble = spoken && tipPart(spoken, isOpen ? all : all.filter(({ isBare }) => isBare), arrangement);
     const isSafe = state.phase === "rematch over" && state.is_harmless && !isPlaying && !bubble;
     this.tipWithoutRoom = bubble ? "" : this.#tip?.text ?? "";
     const chosen = this.#handles.find(({ key }) => key === this.#chosen);
     const hasLogs = showsLogs(state.level) && layout.kind !== "hall";
+    const disks = [...layout.seats].map(([id, seat]) => scene.disks[id] && diskPart(scene.disks[id], seat));
     const { left, top, right, bottom } = layout.floor;
+    const unseen = [
+      ...isOpen ? [] : all.filter(({ isBare }) => isBare).map(({ label }) => label),
+      ...spokenMessages(state.scene.frame),
+    ];
     fill(this.#overlay)`
       <div class="rl-game-floor" style=${boxStyle(layout.floor, arrangement)} hidden=${
       layout.kind === "hall" && !isPlaying
@@ -125,15 +131,14 @@ export class Table {
     } rx="40" /></clipPath>
         <g clip-path="url(#${this.#clipId})">${isOpen && seamsPart(state, layout, this.#previewedSides())}</g>
         <g>${hasLogs && [...layout.seats].map(([id, seat]) => logPart(scene.frame.servers[id], seat, layout.width))}</g>
+        <g class="rl-game-disks">${disks}</g>
         <g>${this.#advicePart()}</g><g>${isSafe && safeStampPart(arrangement)}</g>
       </svg>
       <div class="rl-game-handles">${this.#handles.map((handle) => this.#handlePart(handle, arrangement, chosen))}</div>
       <div>${chosen && chosen.kind !== "customer" && this.#choicePart(chosen, arrangement)}</div>
       <div role="status">${!chosen && !this.#drag && bubble}</div>
       <svg class="rl-art rl-game-marks" viewBox="0 0 ${layout.width} ${height}" aria-hidden="true">${this.#dragPart()}</svg>
-      <ul class="rl-game-unseen">${
-      !isOpen && all.filter(({ isBare }) => isBare).map((one) => markup`<li>${one.label}</li>`)
-    }</ul>`;
+      <ul class="rl-game-unseen">${unseen.map((words) => markup`<li>${words}</li>`)}</ul>`;
   }
 
   /**
@@ -252,6 +257,7 @@ export class Table {
     const { key, kind, moves } = handle;
     const isByKeyboard = event.detail === 0;
     if (kind === "server") return this.#tapServer(handle);
+    if (kind === "timer" && event.detail > 1) return; // a double click would cost a second move
     if (kind !== "customer" && moves.length === 1) return this.#make(moves[0]);
     this.projector.finish();
     const possible = moves.filter(({ refusal }) => !refusal);

@@ -2,6 +2,7 @@
 
 import { isCut } from "../run/cluster.js";
 import { isWaiting } from "../stage/stands.js";
+import { isJointEntry } from "./logs.js";
 import { showsLogs } from "./plan.js";
 
 /** These tips stay until the player has made such a move. The others go with the next move of any kind. */
@@ -188,6 +189,11 @@ function aboutMarks(state) {
         name: "configuration",
         text: "A slip with a C is a configuration: a new list of members.",
         at: firstServer(state, hasConfiguration),
+      },
+      {
+        name: "joint configuration",
+        text: "A slip with a J is a joint configuration: it has both the old and the new members.",
+        at: firstServer(state, ({ log }) => Object.values(log).some(isJointEntry)),
       },
     ];
   }

@@ -12,6 +12,8 @@ interface GameState {
   phase: "playing" | "won" | "turning point" | "rematch over" | "ending";
   headline: string;
   text: string;
+  /** After a win, what has happened in the last move. */
+  winning_move: string;
   /** The present picture. */
   scene: Scene;
   /** The scenes that lead to it, with itself as the last. It is empty if the request has not changed the picture. */
@@ -63,6 +65,8 @@ type GameMove = { text: string; kind: string; names: string[]; refusal: string }
 interface Scene extends Omit<Moment, "before"> {
   /** What became of the messages of the scene before. */
   arrivals: Deed[];
+  /** In a level that draws disks, the customers whose orders are on each server's disk. */
+  disks: Record<string, string[]>;
   /** How many hops of its move have passed. */
   hop?: number;
   /** In a rematch, the number of its move, from 0. */

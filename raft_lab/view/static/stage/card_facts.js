@@ -14,6 +14,8 @@ import {
 import { tallyOf, tallyWords, victoryTally } from "../run/tallies.js";
 import { namesText } from "../tabs/short_configuration.js";
 
+const LONGEST_SPELLED_LIST = 3;
+
 /**
  * @typedef {object} CardFacts
  * @property {string} name
@@ -31,9 +33,9 @@ import { namesText } from "../tabs/short_configuration.js";
  */
 
 /**
- * What a card's window shows: votes, an entry, a snapshot, its stopwatch, or a few words.
+ * What a card's window shows: votes, an entry, two tries of an order, a snapshot, its stopwatch, or a few words.
  * @typedef {{votes: Tally, refusers?: string[]} | {entry: Entry, isCommitted: boolean} | {words: string}
- *   | {snapshot: Snapshot} | {isWaitingForFirstLeader: true}} CardWindow
+ *   | {tries: {entry: Entry, isCommitted: boolean}[]} | {snapshot: Snapshot} | {isWaitingForFirstLeader: true}} CardWindow
  */
 
 /**
@@ -41,7 +43,7 @@ import { namesText } from "../tabs/short_configuration.js";
  * @param {string} id
  * @returns {CardFacts}
  */
-export function cardFactsOf({ frame, before, refusers, remarks }, id) {
+export function cardFactsOf({ frame, before, refusers, remarks, spells_out_lists = false }, id) {
   const server = frame.servers[id];
   const role = roleWords(frame, id);
   const membership = membershipWords(frame, id);
@@ -68,7 +70,7 @@ export function cardFactsOf({ frame, before, refusers, remarks }, id) {
       diskNote(server),
       !hasVote && !showsMembershipInHat ? membership : "",
       voteNote(frame, id),
-      hasVote ? listNote(frame, id) || outsiderNote(frame, id) : "",
+      hasVote ? listNote(frame, id, spells_out_lists) || outsiderNote(frame, id) : "",
       tally?.unit === "copy" ? confirmationNote(frame, server, tally) : "",
       membership === "old + new" && isJoint(frame.quorum) ? "counts in both" : "",
       readsNote(server),
@@ -128,7 +130,9 @@ function hatOf(server, role) {
  */
 function windowOf({ shop }, server) {
   if (server.unknown?.includes("log")) return { words: "log not recorded" };
-  const { log, first_index, last_index, latest, snapshot } = server;
+  const { log, first_index, last_index, latest, snapshot, featured = [] } = server;
+  const slips = featured.map((index) => ({ entry: log[index], isCommitted: index <= knownCommitIndex(server) }));
+  if (slips.length > 0) return slips.length === 1 ? slips[0] : { tries: slips };
   for (let index = last_index; index >= first_index && log[index]; index -= 1) {
     const entry = log[index];
     const isCommitted = index <= knownCommitIndex(server);
@@ -163,14 +167,16 @@ function diskNote({ crashed, waiting, durable_index, last_index }) {
  * Name a server's voters if servers disagree about them, and no joint configuration shows the two groups.
  * @param {Frame} frame
  * @param {string} id
+ * @param {boolean} isSpelledOut
  */
-function listNote(frame, id) {
+function listNote(frame, id, isSpelledOut) {
   const known = Object.keys(frame.servers).filter((name) => !frame.servers[name].unknown);
   const lists = known.map((name) => configurationOf(frame, name)).filter(({ voters }) => voters.length > 0);
   const differ = new Set(lists.map(({ voters }) => voters.join())).size > 1;
   const { voters } = configurationOf(frame, id);
   if (!differ || lists.some(isJoint) || !known.includes(id) || voters.length === 0) return "";
-  return `its list: ${namesText(voters)}`;
+  const namesEach = isSpelledOut && voters.length <= LONGEST_SPELLED_LIST;
+  return `its list: ${namesEach ? voters.join(", ") : namesText(voters)}`;
 }
 
 /**

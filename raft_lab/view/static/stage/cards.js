@@ -28,7 +28,7 @@ import {
 } from "../art/pen.js";
 import { facePart } from "../art/people.js";
 import { HOURGLASS_PART, ORIGIN, TICK_PART } from "../art/signs.js";
-import { slipPaperPart, slipPart, snapshotPart } from "../art/slips.js";
+import { slipPaperPart, slipPart, snapshotPart, triesPart } from "../art/slips.js";
 import { socketsPart } from "../art/sockets.js";
 import { BOLD, MEDIUM, textPart, textWidth } from "../art/text.js";
 import { fill, makeSvg, markup, setAttribute } from "../common/dom.js";
@@ -204,6 +204,7 @@ function smallHeadPart({ name, isCrashed }, { width, height }) {
 /** @param {CardFacts} facts */
 function windowPart({ window }) {
   if ("entry" in window) return slipPart(window.entry, window.isCommitted);
+  if ("tries" in window) return triesPart(window.tries);
   if ("snapshot" in window) return snapshotPart(window.snapshot);
   // Before the first election, only the stopwatches tell the servers apart.
   if ("isWaitingForFirstLeader" in window) return placedPart({ x: 0, y: 3, scale: 2.2 }, STOPWATCH_PART);

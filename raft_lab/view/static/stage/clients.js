@@ -120,7 +120,7 @@ function ticketsToShow({ tickets }, { disaster }) {
  * @param {Stand} stand
  * @param {string[]} seats of the tickets
  */
-function customerPart({ visitor, feet, scale, facing, showsTwoTickets }, seats) {
+function customerPart({ visitor, feet, scale, facing, showsTwoTickets, hasTicketsInRow }, seats) {
   const mood = visitor.isVictim ? "shocked" : MOODS[visitor.state];
   if (!scale) {
     const ticket = { x: feet.x + facing * 132, y: feet.y - 22, scale: SMALLEST_TICKET_SCALE };
@@ -129,9 +129,10 @@ function customerPart({ visitor, feet, scale, facing, showsTwoTickets }, seats) 
       ${seats.length > 0 && placedPart(ticket, ticketPart(seats[0], -facing))}`;
   }
   const ticketScale = Math.max(SMALLEST_TICKET_SCALE, SMALLEST_TICKET_SCALE / scale);
-  const tickets = seats.slice(0, showsTwoTickets ? 2 : 1).map((seat, index) => {
-    const x = facing * (RAISED_HAND.x + TICKET_SIZE.width / 2 * ticketScale - STUB_IN_HAND);
-    const y = RAISED_HAND.y - (scale > 0.8 ? 22 : 12) * ticketScale - index * (TICKET_SIZE.height + 7) * ticketScale;
+  const tickets = seats.slice(0, showsTwoTickets || hasTicketsInRow ? 2 : 1).map((seat, index) => {
+    const [column, row] = hasTicketsInRow ? [index, 0] : [0, index];
+    const x = facing * (RAISED_HAND.x + TICKET_SIZE.width * (0.5 + column * 1.04) * ticketScale - STUB_IN_HAND);
+    const y = RAISED_HAND.y - (scale > 0.8 ? 22 : 12) * ticketScale - row * (TICKET_SIZE.height + 7) * ticketScale;
     return placedPart({ x, y, scale: ticketScale, turn: -facing * 6 }, ticketPart(seat, -facing));
   });
   const held = tickets.length ? markup`${tickets}` : undefined;

@@ -50,7 +50,7 @@ export function layoutOf(situation, plan) {
   const { seats, card, floor } = plan;
   const routes = new Routes(seats, card, floor);
   const hasCable = ids.length === 2 && plan.kind !== "groups";
-  if (hasCable) routes.lay(ids[0], ids[1], cableBetween([...seats.values()], card, floor));
+  if (hasCable) routes.lay(ids[0], ids[1], plan.cable ?? cableBetween([...seats.values()], card, floor));
 
   const cards = plan.stations
     ? groundsOf(partition, plan.stations, routes)

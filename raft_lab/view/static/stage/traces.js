@@ -13,6 +13,7 @@ import {
   distance,
   grown,
   headingOf,
+  intersect,
   overlapOf,
   pathThrough,
   rectangleOf,
@@ -20,6 +21,7 @@ import {
   unionOf,
 } from "./geometry.js";
 import { pointOn, stretchOf } from "./routes.js";
+import { NOTES_HEIGHT } from "./seating.js";
 
 const TORN_SLIP = { width: 138, height: 62 };
 const FRAME_MARGIN = 9;
@@ -51,6 +53,8 @@ export function tracesOf(moment, layout, cardBoxes, space) {
   const crownAt = hasSteppedDown(moment) ? space.takeNearest(CROWN_SIZE, besideHat, CROWN_REACH) : undefined;
 
   const framed = [...(cardBoxes.get(focus?.server ?? "") ?? [])];
+  const isAttached = (/** @type {Box} */ box) => framed.some((part) => intersect(grown(part, NOTES_HEIGHT + 4), box));
+  framed.push(...layout.covered?.filter(isAttached) ?? []); // in the game, the server's log
   const isActorFramed = focus?.server === step.actor;
   const isNearby = (/** @type {Point} */ place, /** @type {Point} */ wanted) => distance(place, wanted) <= FRAME_REACH;
   if (isActorFramed && slipAt && isNearby(slipAt, belowCard)) {
