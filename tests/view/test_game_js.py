@@ -134,6 +134,8 @@ def test_on_a_phone_a_win_and_the_next_goal_come_into_sight(new_game: NewGame) -
     game.make("Ben to S1")
     assert game.page.locator(".rl-client .rl-ticket").count() == 2
     assert game.centre(".rl-primary")[1] < 600
+    game.tap(".rl-primary")
+    assert "I know this order" in game.page.locator(".rl-game-tip").inner_text()
     game.press("Next level")
     assert game.page.locator(".rl-game-goal").bounding_box()["y"] > 0
 

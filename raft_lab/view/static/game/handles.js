@@ -13,6 +13,8 @@ import { spokenCustomer, spokenServer } from "./spoken.js";
 /** @type {Record<string, string>} */
 const WORDS = { timer: "timer", tear: "cut off", restart: "restart", dismiss: "dismiss", "move house": "move" };
 const WIDE_BUTTON = { width: 54, height: BUTTON_HEIGHT };
+/** Scissors that are at least this far from their cable say which one they cut. */
+const BESIDE_CABLE = 12;
 /** The room for the ring around a handle that a tip points at. */
 const RING_WIDTH = 4;
 /** The room below a card in the hall for what its server thinks. */
@@ -246,7 +248,7 @@ function cableHandles({ state, arrangement: { layout } }, space) {
     return {
       key: move.text,
       kind: "cut",
-      word: "",
+      word: places.some((onCable) => distance(onCable, place) < BESIDE_CABLE) ? "" : `${a}–${b}`,
       label: `Cut only the cable between ${a} and ${b}`,
       box,
       moves: [move],

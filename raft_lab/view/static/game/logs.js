@@ -1,6 +1,6 @@
 /** What is below a server's card: its log as a row of small slips, or its disk. */
 
-import { CARD, centredPath, EDGE, placedPart, shapePart, strokePart } from "../art/pen.js";
+import { CARD, centredPath, INK, placedPart, shapePart, strokePart } from "../art/pen.js";
 import { facePart } from "../art/people.js";
 import { entryLines, slipPaperPart } from "../art/slips.js";
 import { BOLD, textPart } from "../art/text.js";
@@ -60,8 +60,8 @@ export function diskPart(customers, seat) {
   return placedPart({ x: seat.x, y: seat.y + height / 2 + 10.5 }, [
     shapePart(centredPath(width, 17, 7), "var(--rl-lip)", "none"),
     placedPart({ x: 15 - width / 2, y: 0, scale: 0.85 }, [
-      shapePart(DISK.body, CARD, EDGE, 1.4),
-      strokePart(DISK.rims, EDGE, 1.2),
+      shapePart(DISK.body, CARD, INK, 1.4),
+      strokePart(DISK.rims, INK, 1.2),
     ]),
     textPart({ x: 30 - width / 2, y: 4 }, words, style),
   ]);

@@ -101,6 +101,16 @@ export function arrowPart(from, to) {
 }
 
 /**
+ * Return the arrangement of a picture that has no buttons, so that their room is free.
+ * @param {Arrangement} arrangement
+ * @returns {Arrangement}
+ */
+export function withoutButtons(arrangement) {
+  const { layout: { reserved = [] }, space: { bounds, taken } } = arrangement;
+  return { ...arrangement, space: new Space(bounds, taken.filter((box) => !reserved.includes(box))) };
+}
+
+/**
  * Describe the stamp at the end of a rematch, if there is room for it.
  * @param {Arrangement} arrangement
  */
@@ -121,10 +131,11 @@ export function safeStampPart({ layout, space }) {
  * @param {Tip} tip
  * @param {Handle[]} handles
  * @param {Arrangement} arrangement
+ * @param {number} scale of the picture, which is below 1 in a very narrow window. A tip's letters keep their size.
  */
-export function tipPart({ text, at, isQuiet }, handles, arrangement) {
+export function tipPart({ text, at, isQuiet }, handles, arrangement, scale) {
   const target = handles.find(({ key }) => key === at)?.box;
-  const box = target && placeOfTip(text, target, handles, arrangement);
+  const box = target && placeOfTip(text, target, handles, arrangement, scale);
   if (!box) return null;
   const start = nearestIn(grown(box, -14), centreOf(target));
   const { layout: { width }, height } = arrangement;
@@ -141,13 +152,14 @@ export function tipPart({ text, at, isQuiet }, handles, arrangement) {
  * @param {Box} target
  * @param {Handle[]} handles
  * @param {Arrangement} arrangement
+ * @param {number} scale
  */
-function placeOfTip(text, target, handles, { layout, space, height }) {
+function placeOfTip(text, target, handles, { layout, space, height }, scale) {
   const bounds = { left: 4, top: 2, right: layout.width - 4, bottom: height - 2 };
   const taken = [grown(target, 10), ...space.taken, ...handles.map(({ box }) => grown(box, 3))];
   for (const width of TIP.widths) {
     const lines = linesOf(text, width - 2 * TIP.padding - 8, { size: TIP.fontSize, weight: 500 });
-    const size = { width, height: lines.length * TIP.lineHeight + 16 };
+    const size = { width: width / scale, height: (lines.length * TIP.lineHeight + 16) / scale };
     const boxAt = (/** @type {Point} */ centre) => boxAround(centre, size.width, size.height);
     const isClose = (/** @type {Point} */ centre) => intersect(boxAt(centre), grown(target, TIP.longestLine));
     const centre = new Space(bounds, taken).takeNearest(size, centreOf(target), TIP.reach, isClose);

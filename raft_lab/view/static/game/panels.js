@@ -3,6 +3,7 @@
 import { markup } from "../common/dom.js";
 import { iconPart } from "../common/icons.js";
 import { counted } from "../common/words.js";
+import { isSecondClick } from "./dragging.js";
 import { signPart } from "./signs.js";
 
 /**
@@ -144,7 +145,7 @@ export function buttonsPart(panel) {
   /** @type {(words: string, act: GameRequest | (() => void), look?: {isMain?: boolean, isOff?: boolean}) => Content[]} */
   const button = (words, act, { isMain = false, isOff = false } = {}) => {
     const click = (/** @type {MouseEvent} */ event) => {
-      if (event.detail > 1 && words !== "Undo") return; // by now, another button may be under the pointer
+      if (isSecondClick(event) && words !== "Undo") return; // by now, another button may be under the pointer
       return typeof act === "function" ? act() : request(act);
     };
     return markup`

@@ -7,10 +7,19 @@ import { consume, horizontalDirection, verticalDirection } from "../common/keybo
 import { wrappingAt } from "../common/numbers.js";
 import { centreOf, contains, distance, grown, pathThrough } from "../stage/geometry.js";
 import { Stage } from "../stage/stage.js";
-import { followDrag, sideOfFirstServer } from "./dragging.js";
+import { followDrag, isSecondClick, sideOfFirstServer } from "./dragging.js";
 import { choiceWords, handlesOf, sidesOf } from "./handles.js";
 import { diskPart, logPart } from "./logs.js";
-import { arrowPart, boxStyle, choiceStyle, safeStampPart, seamsOf, seamsPart, tipPart } from "./marks.js";
+import {
+  arrowPart,
+  boxStyle,
+  choiceStyle,
+  safeStampPart,
+  seamsOf,
+  seamsPart,
+  tipPart,
+  withoutButtons,
+} from "./marks.js";
 import { Planner, showsLogs } from "./plan.js";
 import { Projector } from "./projector.js";
 import { signPart } from "./signs.js";
@@ -108,7 +117,9 @@ export class Table {
     const { saying } = scene;
     const speech = saying && { name: "", text: saying.text, at: saying.server, isQuiet: true };
     const spoken = this.#tip ?? speech;
-    const bubble = spoken && tipPart(spoken, isOpen ? all : all.filter(({ isBare }) => isBare), arrangement);
+    const room = isOpen ? arrangement : withoutButtons(arrangement);
+    const scale = (this.#overlay.clientWidth || layout.width) / layout.width;
+    const bubble = spoken && tipPart(spoken, isOpen ? all : all.filter(({ isBare }) => isBare), room, scale);
     const isSafe = state.phase === "rematch over" && state.is_harmless && !isPlaying && !bubble;
     this.tipWithoutRoom = bubble ? "" : this.#tip?.text ?? "";
     const chosen = this.#handles.find(({ key }) => key === this.#chosen);
@@ -132,7 +143,7 @@ export class Table {
         <g clip-path="url(#${this.#clipId})">${isOpen && seamsPart(state, layout, this.#previewedSides())}</g>
         <g>${hasLogs && [...layout.seats].map(([id, seat]) => logPart(scene.frame.servers[id], seat, layout.width))}</g>
         <g class="rl-game-disks">${disks}</g>
-        <g>${this.#advicePart()}</g><g>${isSafe && safeStampPart(arrangement)}</g>
+        <g>${this.#advicePart()}</g><g>${isSafe && safeStampPart(room)}</g>
       </svg>
       <div class="rl-game-handles">${this.#handles.map((handle) => this.#handlePart(handle, arrangement, chosen))}</div>
       <div>${chosen && chosen.kind !== "customer" && this.#choicePart(chosen, arrangement)}</div>
@@ -257,7 +268,7 @@ export class Table {
     const { key, kind, moves } = handle;
     const isByKeyboard = event.detail === 0;
     if (kind === "server") return this.#tapServer(handle);
-    if (kind === "timer" && event.detail > 1) return; // a double click would cost a second move
+    if (kind === "timer" && isSecondClick(event)) return; // a double click would cost a second move
     if (kind !== "customer" && moves.length === 1) return this.#make(moves[0]);
     this.projector.finish();
     const possible = moves.filter(({ refusal }) => !refusal);
