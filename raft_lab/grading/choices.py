@@ -12,6 +12,7 @@ import hashlib
 import re
 from collections.abc import Sequence
 from dataclasses import replace
+from itertools import product
 
 from raft_lab.course.exercises.choice import MOST_OPTIONS, Choice
 from raft_lab.course.lessons.declaration import Task
@@ -20,6 +21,7 @@ from raft_lab.grading.results import Mark
 
 _LONGEST_ANSWER = 200  # characters after the equals sign
 _EMPTY = re.compile(r"""(["'])\s*\1\s*(#.*)?""")
+_IN_BRACKETS = r"(?:[ \t]*[\[({][^\])}]{0,200}[\])}])"  # a list may take several lines
 _OPTIONS_OF = "# Keep this line. It tells the grader the order of the options for {}:"
 _CHANGED = "The options have changed since this notebook was handed out."
 _PLEASE_LOOK = "The grader cannot tell which answer is meant, so an instructor should look at it."
@@ -38,11 +40,13 @@ def answer_in(task: Task, notebook: Notebook) -> str:
     """Return the code that a notebook assigns to the answer's name, or '' if it has no answer.
 
     The lowest assignment that is not empty counts. Those in the question's own cell come before all others.
+    Without one, the last answer that was passed directly to the question's check counts, since the check accepts that.
     """
-    assignment = re.compile(rf"^[ \t]*{task.defines}[ \t]*=(?!=)(.*)$", re.MULTILINE)
+    assignment = re.compile(rf"^[ \t]*{task.defines}[ \t]*(?::[^=\n]{{1,40}})?=(?!=)({_IN_BRACKETS}?.*)$", re.MULTILINE)
+    call = re.compile(rf"^[ \t]*{task.called}\.check\((?!\s*{task.defines}\s*[,)])(.*?)\)[ \t\r]*(?:#|$)", re.MULTILINE)
     own_cells = [cell for cell in notebook.cells if {task.cell, task.name}.intersection(cell.names)]
-    for cells in (own_cells, notebook.cells):
-        values: list[str] = [value.strip() for cell in cells for value in assignment.findall(cell.source)]
+    for pattern, cells in product((assignment, call), (own_cells, notebook.cells)):
+        values: list[str] = [value.strip() for cell in cells for value in pattern.findall(cell.source)]
         if written := [value for value in values if value and not _EMPTY.fullmatch(value)]:
             return written[-1][:_LONGEST_ANSWER].encode(errors="replace").decode()
     return ""

@@ -37,6 +37,18 @@ def test_an_answer_that_cannot_be_read_is_listed_for_the_instructor(written):
     assert (mark.points, mark.needs_a_look()) == (0, True)
 
 
+@pytest.mark.parametrize(
+    "code", ['answer: str = "B"', 'answer = [\n    "B",\n]', 'answer = ""\nFOUR.check("B")  # (sure)']
+)
+def test_an_answer_that_the_notebooks_check_accepts_is_read(code):
+    assert mark_for(file(code)).points == 2
+
+
+def test_a_renamed_answer_is_listed_but_the_draft_is_not():
+    assert mark_for(file('mine = "B"\nFOUR.check(mine)')).needs_a_look()
+    assert not mark_for(file('answer = ""\nFOUR.check(answer)\n# FOUR.check("B")')).started
+
+
 def test_the_questions_own_cell_decides():
     assert mark_for(file('answer = "A"', 'answer = "B"', 'FOUR.check("B")')).points == 0
     assert mark_for(file('answer = ""', 'answer = "B"')).points == 2
