@@ -122,7 +122,8 @@ def write_reports(results: Results, folder: str | PathLike[str]) -> Path:
 
 def write_gradescope(results: Results, folder: str | PathLike[str], *, alone: bool = False) -> Path:
     """Write Gradescope's `results.json` into a folder for each student, or, if a student is `alone`, into `folder`."""
-    for result in results.results:
+    handed_in = [result for result in results.results if result.has_submission]
+    for result in handed_in if alone and handed_in else results.results:  # a class list adds the other students
         own_folder = Path(folder) if alone else Path(folder, file_name(result.student))
         own_folder.mkdir(parents=True, exist_ok=True)
         write_whole(own_folder / "results.json", result.gradescope(results.course))
