@@ -10,6 +10,8 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.cli import assign, check_history, export, fuzz, grade_arguments, lessons, replay, serve, site
 from raft_lab.cli.output import INTERRUPTED, complain
 
+_USE_UTF_8 = "Set the environment variable PYTHONUTF8=1, and run the command again"
+
 
 def build_parser() -> argparse.ArgumentParser:
     """Return the parser for `raft-lab` with all of its subcommands."""
@@ -54,6 +56,11 @@ def main(argv: Sequence[str] | None = None) -> int:
     except RaftLabError as error:
         complain(str(error))
         return getattr(error, "exit_code", 1)  # unreadable logs have their own code, since 1 is a verdict of `replay`
+    except UnicodeEncodeError as error:
+        if error.encoding == "utf-8" or error.encoding != sys.getfilesystemencoding():
+            raise
+        complain(f"this computer's locale does not allow the name {error.object:.200}. {_USE_UTF_8}")
+        return 1
     except OSError as error:
         complain(f"{error.filename}: {error.strerror}" if error.filename and error.strerror else str(error))
         return 1

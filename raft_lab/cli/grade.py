@@ -25,9 +25,10 @@ from raft_lab.grading.grader import grade, known_names
 from raft_lab.grading.own.loading import course_of
 from raft_lab.grading.own.trial import try_before_grading
 from raft_lab.grading.programs import unprotected_programs
+from raft_lab.grading.quiz.handing_out import KEY
 from raft_lab.grading.quiz.marking import QUIZ, grade_quiz
-from raft_lab.grading.quiz.owners import Owners
-from raft_lab.grading.quiz.secret import read_secret
+from raft_lab.grading.quiz.owners import HANDOUT, Owners
+from raft_lab.grading.quiz.secret import FILE_NAME, read_secret
 from raft_lab.grading.register import LEVEL_OF, Course
 from raft_lab.grading.reports import student_page, write_gradescope, write_reports
 from raft_lab.grading.results import Results
@@ -150,11 +151,12 @@ def _check_outputs(options: argparse.Namespace, saved_results: Path | None) -> N
 
 def _refuse_same_file_twice(options: argparse.Namespace) -> None:
     inputs = _given(options.roster, options.corrections, options.tasks, options.quiz)
+    if options.quiz and options.quiz.is_dir():
+        inputs += [file for name in (FILE_NAME, KEY, HANDOUT) if (file := options.quiz / name).exists()]
     if options.folder.is_file():  # the submissions are a zip file or a single notebook
         inputs.append(options.folder)
-    files = _output_files(options) + inputs
-    distinct_files = {file.resolve() for file in files}
-    if len(distinct_files) < len(files):
+    outputs = [file.resolve() for file in _output_files(options)]
+    if len(set(outputs)) < len(outputs) or any(file.resolve() in outputs for file in inputs):
         raise RaftLabError("two options name the same file, which would be overwritten")
 
 

@@ -6,6 +6,7 @@ OUT/key.csv                                  each puzzle with a solution
 OUT/secret.txt                               all puzzles follow from it
 """
 
+import os
 import sys
 from collections import Counter
 from collections.abc import Iterator
@@ -62,17 +63,18 @@ def assign_quiz(class_list: ClassList, out: Path, progress: bool = False) -> lis
 
     Raises:
         RaftLabError: `out` cannot be written, or has other notebooks than the unplayed sheets of its secret, or the
-            class list is too long or does not tell two students apart.
+            class list is too long or does not tell two students apart, or the locale does not allow a file's name.
     """
     from tqdm import tqdm
 
     if len(class_list.people) > MOST_STUDENTS:
         raise RaftLabError(f"a quiz can have up to {MOST_STUDENTS:,} students; split the class list")
+    names = _file_names(class_list)
+    _refuse_narrow_locale(names)
     refuse_unwritable(out / SHEETS, folder=True)
     secret = _secret_in(out)
     owners = Owners(class_list, secret, out)
     present = {owners.student_with(codes[0].owner): (file, codes) for file, codes in _sheets_in(out / SHEETS, secret)}
-    names = _file_names(class_list)
     (out / SHEETS).mkdir(exist_ok=True)
 
     maker = PuzzleMaker()
@@ -138,6 +140,18 @@ def _file_names(class_list: ClassList) -> dict[str, str]:
             name = f"{name}_{NOT_IN_NAMES_ON_WINDOWS.sub('-', ids[0][:80])}".lstrip("_")
         names[student] = name
     return names
+
+
+def _refuse_narrow_locale(names: dict[str, str]) -> None:
+    """Check that Python can write all these file names. Under a locale such as C, it may be limited to ASCII."""
+    for student, name in names.items():
+        try:
+            os.fsencode(name)
+        except UnicodeEncodeError:
+            raise RaftLabError(
+                f"this computer's locale does not allow the name {student} in a file name. "
+                "Set the environment variable PYTHONUTF8=1, and run the command again"
+            ) from None
 
 
 def _free_file(folder: Path, name: str) -> Path:
