@@ -7,6 +7,7 @@ needed to find answers, even in a renamed file or after a cell was moved.
 import html
 import json
 import re
+import textwrap
 from collections.abc import Iterator
 from dataclasses import field
 from itertools import pairwise
@@ -28,11 +29,12 @@ _BEFORE_CODE = re.compile(r'\bhl-[\w-]{1,40}">\s{0,40}<pre>')  # in nbconvert's 
 # Results in a cell's output, which is searched as JSON
 _PASSED = re.compile(r'(?:"|\\n|>|[\[(] ?|[:,] )(✓ [^"<\\]+)')  # at the start of a text, line, element or item
 _LONGEST_RESULT = 300  # characters
+_LONGEST_TEXT = 5_000  # characters that are read of a quiz's text cell, which may contain a whole picture
 _POINTS = re.compile(r'"text/plain": \[?"(\d+\.?\d*)"')
 
 
 class Cell(Value):
-    """A code cell.
+    """A code cell. The text cells of a quiz are read, too, as comments.
 
     Attributes:
         names: its id, and the `grade_id` by which nbgrader knows it.
@@ -125,12 +127,16 @@ def _cells_between(parts: list[str]) -> Iterator[Cell]:
 
 
 def _of_notebook(text: str) -> Iterator[Cell]:
-    for cell in map(_mapping, _all_cells(_read_json(text))):
+    cells = list(map(_mapping, _all_cells(_read_json(text))))
+    is_a_quiz = any(map(_is_of_a_quiz, cells))
+    for cell in cells:
         metadata = _mapping(cell.get("metadata"))
         nbgrader = _mapping(metadata.get("nbgrader"))
         # An answer's cell counts whatever its type is, since one key press turns it into Markdown.
-        is_an_answer = nbgrader.get("solution") or "quiz_puzzle(" in str(cell.get("source"))
+        is_an_answer = nbgrader.get("solution") or _is_of_a_quiz(cell)
         if cell.get("cell_type") != "code" and not is_an_answer:
+            if is_a_quiz and isinstance(cell.get("source"), str | list):  # students may write their moves as text
+                yield Cell(names=(), source=textwrap.indent(_source_of(cell)[:_LONGEST_TEXT], "# "))
             continue
         code = _source_of(cell)
         ids = (cell.get("id"), metadata.get("id"), nbgrader.get("grade_id"))  # Colab stores the id in the metadata
@@ -138,6 +144,10 @@ def _of_notebook(text: str) -> Iterator[Cell]:
         output = cell.get("outputs")
         answers = str(nbgrader.get("grade_id") or "") if nbgrader.get("solution") else ""
         yield Cell(names, code, result_shown(code, output), records_in(json.dumps(output)), answers)
+
+
+def _is_of_a_quiz(cell: dict[str, Any]) -> bool:
+    return "quiz_puzzle(" in str(cell.get("source"))
 
 
 def _read_json(text: str) -> dict[str, Any]:

@@ -5,6 +5,8 @@ import json
 import os
 import re
 import shutil
+import subprocess
+import sys
 import unicodedata
 from pathlib import Path
 from typing import NamedTuple
@@ -181,6 +183,14 @@ def test_sheets_whose_secret_is_lost_are_not_mixed_with_new_ones(quiz, tmp_path)
         assign_quiz(ClassList(out / "class.csv"), out)
 
 
+def test_a_name_that_the_locale_cannot_write_stops_the_command_at_once(tmp_path, monkeypatch):
+    (tmp_path / "class.csv").write_text("Name\nZoë Ng", encoding="utf-8")
+    monkeypatch.setattr(os, "fsencode", lambda name: str(name).encode("ascii"))
+    with pytest.raises(RaftLabError, match=r"Zoë Ng.*PYTHONUTF8=1"):
+        assign_quiz(ClassList(tmp_path / "class.csv"), tmp_path / "quiz")
+    assert not (tmp_path / "quiz").exists()
+
+
 def test_a_sheet_that_the_instructor_has_played_is_not_handed_out(quiz, tmp_path):
     out = shutil.copytree(quiz.folder, tmp_path / "quiz")
     filled_in(quiz.ada.file, out / "students", solutions(quiz.ada))
@@ -253,6 +263,25 @@ def test_mistyped_moves_and_sheets_without_moves_are_named(quiz, tmp_path, capsy
     assert "say why: Ada Lovelace." in said
     assert "chose the wrong file: Kim Lee (kim@uni.edu)." in said
     assert "what the student meant: “timr S1”; quiz-puzzle-2" in table(tmp_path / "grades.csv")[0]["remarks"]
+
+
+@pytest.mark.parametrize(
+    ("kind", "form"), [("code", 'moves="{}"'), ("code", "# {}"), ("markdown", "For puzzle 1:\n\n{}"), ("raw", "{}")]
+)
+def test_moves_in_an_extra_cell_are_quoted_for_the_unsolved_puzzle(quiz, tmp_path, kind, form):
+    first, *others = solutions(quiz.ada)
+    file = filled_in(quiz.ada.file, tmp_path, ["", *others], typed=True)
+    assert not any(mark.needs_a_look() for mark in marks_in(tmp_path, quiz))
+    notebook = json.loads(file.read_text(encoding="utf-8"))
+    notebook["cells"].append({"cell_type": kind, "metadata": {}, "source": form.format(first)})
+    file.write_text(json.dumps(notebook), encoding="utf-8")
+    marks = marks_in(tmp_path, quiz)
+    assert [(mark.points, mark.shown) for mark in marks] == [(0, marking.STRAY.format(first)), (3, ""), (3, "")]
+
+
+def test_moves_under_a_misspelled_keyword_are_quoted(quiz, tmp_path):
+    edit(filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada), typed=True), r"    moves=", "    move=")
+    assert solutions(quiz.ada)[0] in marks_in(tmp_path, quiz)[0].shown
 
 
 def test_a_page_that_was_exported_from_the_sheet_counts(quiz, tmp_path):
@@ -444,3 +473,26 @@ def test_a_sheet_among_the_homework_is_named(quiz, tmp_path, capsys):
     filled_in(quiz.ada.file, tmp_path / "in", ["", "", ""])
     main(["grade", str(tmp_path / "in"), "--out", str(tmp_path / "g.csv"), "--exercises", "tally", "--workers", "1"])
     assert "To grade a quiz, add --quiz" in capsys.readouterr().out
+
+
+def test_gradescope_gets_the_result_of_the_student_and_not_of_the_last_one_on_the_list(quiz, tmp_path):
+    filled_in(quiz.ada.file, tmp_path / "in", solutions(quiz.ada))
+    assert grade(quiz, tmp_path, "--student", "ada@uni.edu", "--gradescope", tmp_path / "results") == 0
+    assert json.loads((tmp_path / "results" / "results.json").read_text(encoding="utf-8"))["score"] == 9
+
+
+@pytest.mark.parametrize("name", ["secret.txt", "key.csv", "handout.csv"])
+def test_grading_does_not_overwrite_the_files_of_the_quiz(quiz, tmp_path, capsys, name):
+    assert grade(quiz, tmp_path, "--failures", quiz.folder / name) == 1
+    assert "would be overwritten" in capsys.readouterr().err
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="other systems always allow accents in file names")
+def test_a_report_that_the_locale_cannot_name_is_explained(quiz, tmp_path):
+    filled_in(quiz.ada.file, tmp_path / "in", solutions(quiz.ada))
+    (tmp_path / "class.csv").write_text(f"{CLASS}Zoë Ng,zoe@uni.edu\n", encoding="utf-8")
+    words = ["grade", "in", "--quiz", quiz.folder, "--roster", "class.csv", "--reports", "reports"]
+    only_ascii = os.environ | {"LC_ALL": "C", "PYTHONCOERCECLOCALE": "0", "PYTHONUTF8": "0"}
+    command = [sys.executable, "-m", "raft_lab", *words]
+    ended = subprocess.run(command, cwd=tmp_path, env=only_ascii, capture_output=True, text=True, check=False)
+    assert ended.stderr.endswith("PYTHONUTF8=1, and run the command again\n")

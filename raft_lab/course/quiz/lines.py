@@ -15,6 +15,7 @@ _SPELLINGS = {
     rf"(?:send )?([a-z]{{1,20}}) ?(?:\bto|[-=]{{1,2}}>|→) ?{_SERVER}": "{} to S{}",
     rf"{_SERVER} dismiss(?:es)? {_SERVER}": "S{} dismisses S{}",
 }
+_ANY_MOVE = re.compile(rf"\b(?:{'|'.join(_SPELLINGS)})\b", re.IGNORECASE)
 _BETWEEN_MOVES = re.compile(r"(?:[\W\d]|(?:and|then)\b)*")  # punctuation, and the numbers of a list
 
 
@@ -36,6 +37,11 @@ def in_standard_form(typed: str) -> str:
         else:
             return typed
     return ", ".join(moves) or typed
+
+
+def moves_mentioned(text: str) -> list[str]:
+    """Return the parts of any text that look like moves, as they are spelled there."""
+    return [found[0] for found in _ANY_MOVE.finditer(" ".join(text.split()))]
 
 
 def make_until_won(play: Play, choices: Iterable[Choice]) -> None:

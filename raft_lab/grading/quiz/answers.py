@@ -4,10 +4,12 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from raft_lab.course.quiz.codes import PuzzleCode, codes_in, task_name
-from raft_lab.course.quiz.lines import in_standard_form
+from raft_lab.course.quiz.codes import PLACES, PuzzleCode, codes_in, task_name
+from raft_lab.course.quiz.lines import in_standard_form, moves_mentioned
+from raft_lab.game.personal.puzzle import MOVES
 from raft_lab.grading.forms import Cell
 from raft_lab.grading.notebooks import Notebook
+from raft_lab.grading.quiz.sheets import without_introduction
 
 _QUOTES = "\"'“”„‘’"  # editors on phones turn straight quotes into curly ones
 _COMMENT = re.compile(r"#.*")
@@ -42,6 +44,16 @@ def answer_in(notebook: Notebook, place: int) -> Answer | None:
     codes = [code for cell in cells for code in _codes_of(cell, place)]
     lines = [*recorded, *(line for cell in cells for line in _typed_in(cell.source))]
     return Answer(notebook, list(dict.fromkeys(codes)), list(dict.fromkeys(filter(None, lines))))
+
+
+def stray_moves(notebook: Notebook) -> Iterator[str]:
+    """Yield the moves of each cell that has nearly a whole line of them anywhere but after a puzzle's `moves=`."""
+    for cell in notebook.cells:
+        mentioned = moves_mentioned(without_introduction(cell.source))
+        is_a_puzzle = any(_codes_of(cell, place) or task_name(place) in cell.names for place in PLACES)
+        typed = moves_mentioned(", ".join(_typed_in(cell.source))) if is_a_puzzle else []
+        if len(mentioned) - len(typed) >= MOVES - 1:  # one move may be misspelled
+            yield ", ".join(mentioned)
 
 
 def _codes_of(cell: Cell, place: int) -> list[PuzzleCode]:

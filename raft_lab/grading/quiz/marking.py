@@ -15,7 +15,7 @@ from raft_lab.course.quiz.codes import PLACES, PuzzleCode, codes_in, task_name, 
 from raft_lab.game.personal.kinds import TOPICS
 from raft_lab.game.personal.making import PuzzleMaker
 from raft_lab.game.personal.puzzle import PersonalPuzzle
-from raft_lab.grading.quiz.answers import Answer, answer_in
+from raft_lab.grading.quiz.answers import Answer, answer_in, stray_moves
 from raft_lab.grading.quiz.owners import Owners
 from raft_lab.grading.quiz.replay import UNREADABLE, replayed, without_points
 from raft_lab.grading.quiz.sheets import NAME, POINTS
@@ -34,6 +34,7 @@ CHANGED = "The puzzle's code was changed or removed. Only the puzzle that was ha
 OTHER_QUIZ = "The submission has a puzzle from another quiz."
 TOO_MANY = f"There are more than {MOST_LINES} lines of moves for this puzzle. Only the first {MOST_LINES} were tried."
 MISTYPED = "The typed moves cannot be read, but you may see what the student meant: “{}”."
+STRAY = 'The submission has moves outside of a puzzle\'s moves="…". They were not tried: “{}”.'
 
 _TITLES = {task_name(place): title_of(place) for place in PLACES}
 
@@ -125,7 +126,8 @@ class _Grader:
         self._maker = PuzzleMaker()
 
     def result_of(self, submission: Submission) -> Result:
-        marks = tuple(self._mark(submission, place) for place in PLACES)
+        stray = [line for file in submission.notebooks if not file.too_late for line in stray_moves(file)]
+        marks = tuple(_with_stray_moves(self._mark(submission, place), stray) for place in PLACES)
         unread = tuple(notebook.complaint() for notebook in submission.notebooks if notebook.trouble)
         return Result(submission.student, submission.digest(), marks, unread, submission.remarks)
 
@@ -204,6 +206,14 @@ class _Grader:
             verdict = "The moves solve that puzzle." if is_solved else "That puzzle is not solved."
             shown = f"{self._doubt(sealed, student)} {verdict}"
         return replace(mark, shown=shown, notebook=answer.notebook.name)
+
+
+def _with_stray_moves(mark: Mark, stray: list[str]) -> Mark:
+    """Ask the instructor to look at an unsolved puzzle if moves that may be meant for it are in the wrong place."""
+    if mark.passed or not stray:
+        return mark
+    remark = STRAY.format("; ".join(dict.fromkeys(stray))[:300])
+    return replace(mark, shown=f"{mark.shown} {remark}".strip(), started=True)
 
 
 def _best_mark(puzzle: PersonalPuzzle, place: int, answers: list[Answer]) -> Mark:

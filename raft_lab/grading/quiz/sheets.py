@@ -81,6 +81,12 @@ def sheet(name: str, codes: Sequence[PuzzleCode]) -> str:
     return json.dumps(notebook, indent=1, ensure_ascii=False) + "\n"
 
 
+def without_introduction(text: str) -> str:
+    """Return a cell's text without the lines of the introduction, whose examples are not the student's moves."""
+    printed = {line.strip("# ") for line in _INTRODUCTION.splitlines()}
+    return "\n".join(line for line in text.splitlines() if line.strip("# ") not in printed)
+
+
 def about_the_servers(level: Level) -> str:
     """Return which rule is off, and what that means."""
     if level.missing_rule is None:
