@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.course.lessons.declaration import OWN_MODULES
 from raft_lab.grading.downloads import Zipped
 from raft_lab.grading.forms import READ, stem_of
 from raft_lab.grading.listing import Parts, files_of_a_class
@@ -108,6 +109,7 @@ class Folders:
         self.students: defaultdict[str, list[File]] = defaultdict(list)
         self.others: dict[str, str] = {}
         self._lessons = sorted(lessons or OURS.lessons, key=len, reverse=True)  # week-10 is not week-1
+        self._checks = {f"{OWN_MODULES}{lesson.replace('-', '_')}.py" for lesson in self._lessons}
         self._roster = roster
         self._guess = cache(self._guess_student)
         # The folders in which each student's name occurs. A name in several folders may be that of several students,
@@ -140,6 +142,8 @@ class Folders:
 
     def _guess_student(self, name: str) -> _Guess:
         """Return the student after whom a file or folder may be named."""
+        if name in self._checks:  # students may hand back the module that came with an instructor's lesson
+            return _Guess(_NO_NAME, is_certain=False)
         stem = stem_of(name)
         by_platform = student_of(stem, lessons=())  # differs from the stem only if a platform has made the name
         if by_platform != stem or self._is_listed(stem):
@@ -174,7 +178,7 @@ class Folders:
         """Return what the names directly inside each folder suggest."""
         folders: defaultdict[Parts, _Contents] = defaultdict(_Contents)
         for parts in files:
-            lesson = self._lesson_in(parts[-1].casefold())
+            lesson = "" if parts[-1] in self._checks else self._lesson_in(parts[-1].casefold())
             for depth, name in enumerate(parts):
                 contents = folders[parts[:depth]]
                 guess = self._guess(name)
@@ -223,7 +227,7 @@ class Folders:
         if not student:
             self.others["/".join(parts[: depth + 1])] = _NAMES_NOBODY.format(name)
             return
-        if not is_folder and _is_no_homework(name, student):
+        if not is_folder and (name in self._checks or _is_no_homework(name, student)):
             self.others["/".join(parts)] = ""
             return
 

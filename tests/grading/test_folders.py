@@ -172,3 +172,16 @@ def test_the_folder_with_a_students_progress_names_no_student(tmp_path: Path, is
         root = Path(shutil.make_archive(str(root), "zip", root))
     students = Folders(root, LESSONS).students
     assert {student: len(files) for student, files in students.items()} == {"1": 1, "2": 2}
+
+
+def test_the_checks_of_an_own_lesson_name_no_student(tmp_path: Path) -> None:
+    names = ["solved_elections.ipynb", "checks_elections.py"]
+    for file in ["checks_elections.py", *(f"{student}/{name}" for student in ("ada", "bob") for name in names)]:
+        (tmp_path / file).parent.mkdir(exist_ok=True)
+        (tmp_path / file).write_text("{}", encoding="utf-8")
+    folders = Folders(tmp_path, ["elections"])
+    assert (sorted(folders.students), list(folders.others), folders.unclear) == (
+        ["ada", "bob"],
+        ["checks_elections.py"],
+        set(),
+    )
