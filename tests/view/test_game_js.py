@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from itertools import combinations
@@ -106,6 +107,39 @@ def test_a_curved_drag_cuts_off_the_servers_that_it_goes_around(new_game: NewGam
     assert game.session.play.line == "tear S2 S3"
 
 
+def test_half_a_seam_tears_nothing_because_it_borders_on_two_servers(new_game: NewGame) -> None:
+    game = new_game()
+    game.open(3)
+    (left, low), (right, _) = game.centre("[data-place=S1]"), game.centre("[data-place=S3]")
+    game.drag(((left + right) / 2, low + 100), ((left + right) / 2, low + 20))
+    assert "all the way" in game.caption
+    assert game.session.play.line == ""
+
+
+def test_level_2_warns_of_a_sale_that_comes_too_early(new_game: NewGame) -> None:
+    game = new_game()
+    game.open(2)
+    assert "First you need two leaders" in game.page.locator(".rl-game-tip").inner_text()
+    game.open(2, "tear S1, timer S2, Ben to S2")
+    assert "No leader has missed" not in game.page.locator(".rl-game").inner_text()
+    game.open(2, "tear S3, Ben to S1")
+    assert "No leader has missed" in game.page.locator(".rl-game").inner_text()
+
+
+def test_join_keeps_away_from_a_message_that_is_stuck_on_its_cable(new_game: NewGame) -> None:
+    game = new_game()
+    game.open(16, "cut S1-S2, Dan to S1, restart S1, timer S3, S3 dismisses S1")
+    assert math.dist(game.centre("[data-move=join]"), game.centre("[data-key='late S2']")) > 52
+
+
+def test_a_player_who_has_found_the_timer_gets_no_tip_about_it(new_game: NewGame) -> None:
+    game = new_game()
+    game.open(0)
+    game.make("tear S1, timer S2, Ben to S1")
+    game.press("Start again")
+    assert "You control time" not in game.page.locator(".rl-game").inner_text()
+
+
 def test_a_finger_scrolls_the_page_from_the_floor_but_not_from_a_customer(new_game: NewGame) -> None:
     game = new_game(390, has_touch=True)
     game.open(3)
@@ -194,6 +228,7 @@ def test_a_player_who_gives_up_at_once_can_start_again(new_game: NewGame) -> Non
     game.open(16)
     game.press("Give up")
     assert LEVELS[3].words.remedy in game.page.locator(".rl-game-ending").inner_text()
+    assert "Level 0" not in game.page.locator(".rl-game-ending").inner_text()  # the checklist has no such trick
     game.press("Start again")
     game.make("tear S1, Ben to S1, timer S2")
     check_layout(game, 1000)

@@ -15,6 +15,8 @@ const WORDS = { timer: "timer", tear: "cut off", restart: "restart", dismiss: "d
 const WIDE_BUTTON = { width: 54, height: BUTTON_HEIGHT };
 /** Scissors that are at least this far from their cable say which one they cut. */
 const BESIDE_CABLE = 12;
+/** If "join" has no room on its cable, it leaves a square of this size free for the mark of the cut. */
+const CUT_MARK_ROOM = 48;
 /** The room for the ring around a handle that a tip points at. */
 const RING_WIDTH = 4;
 /** The room below a card in the hall for what its server thinks. */
@@ -240,15 +242,18 @@ function cableHandles({ state, arrangement: { layout } }, space) {
   return movesOf(state, "cut").map((move) => {
     const [a, b] = move.names;
     const places = [0.5, 0.4, 0.6, 0.3, 0.7].map((fraction) => pointOn(layout.routes.between(a, b), fraction));
-    const place = space.takeFirst(size, places) ?? space.takeNearest(size, places[0], 64) ?? places[0];
+    const joins = !layout.tear && isCut(state.scene.frame, a, b);
+    const onCable = space.takeFirst(size, places);
+    if (joins && !onCable) space.taken.push(boxAround(places[0], CUT_MARK_ROOM));
+    const place = onCable ?? space.takeNearest(size, places[0], joins ? 96 : 64) ?? places[0];
     const box = boxAround(place, BUTTON_HEIGHT);
-    if (!layout.tear && isCut(state.scene.frame, a, b)) {
+    if (joins) {
       return { ...joinHandle(state, place), key: move.text, box, label: `Join the cable between ${a} and ${b}` };
     }
     return {
       key: move.text,
       kind: "cut",
-      word: places.some((onCable) => distance(onCable, place) < BESIDE_CABLE) ? "" : `${a}–${b}`,
+      word: places.some((point) => distance(point, place) < BESIDE_CABLE) ? "" : `${a}–${b}`,
       label: `Cut only the cable between ${a} and ${b}`,
       box,
       moves: [move],

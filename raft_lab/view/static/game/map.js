@@ -21,7 +21,7 @@ export function mapPart(levels, memory, open) {
   };
   return markup`
     <p class="rl-game-pitch">
-      A few servers sell tickets together. In each level, they lack one rule of the algorithm Raft. You control the network
+      A few servers sell tickets together. In most levels, they lack one rule of the algorithm Raft. You control the network
       and the timers, and you must cheat a customer. Par is the fewest moves that can do it.
     </p>
     ${sectionPart("For everyone", "You need to know nothing about Raft.", true)}

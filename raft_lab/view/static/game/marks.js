@@ -78,7 +78,7 @@ export function seamsOf({ servers, tools }, layout) {
  * @param {Layout} layout
  * @returns {Tear}
  */
-function tearBetween(sides, layout) {
+export function tearBetween(sides, layout) {
   const tears = possibleTears.get(layout) ?? new Map();
   possibleTears.set(layout, tears);
   const key = JSON.stringify(sides);

@@ -112,13 +112,17 @@ export function winningMovePart({ state: { winning_move, level }, isSettled }) {
  * Describe the end of the level that cannot be won: the rules whose absence won the earlier levels.
  * @param {Panel} panel
  */
-export function endingPart({ state: { phase, levels }, isSettled }) {
+export function endingPart({ state: { phase, levels, tricks }, isSettled }) {
   if (phase !== "ending" || !isSettled) return null;
   const remedies = levels.filter(({ is_for_visitors, remedy }) => is_for_visitors && remedy);
+  const items = remedies.map(({ number, remedy }) => {
+    const isOnChecklist = tricks.some(({ level }) => level === number); // no level of Raft does without majorities
+    return markup`<li><span>${isOnChecklist ? `Level ${number}` : "Always"}</span>${remedy}</li>`;
+  });
   return markup`
     <div class="rl-game-ending">
       <p><b>The rules that stop the earlier tricks</b></p>
-      <ul>${remedies.map(({ number, remedy }) => markup`<li><span>Level ${number}</span>${remedy}</li>`)}</ul>
+      <ul>${items}</ul>
     </div>`;
 }
 

@@ -5,9 +5,9 @@ import { facePart } from "../art/people.js";
 import { fill, make, markup, uniqueId } from "../common/dom.js";
 import { consume, horizontalDirection, verticalDirection } from "../common/keyboard.js";
 import { wrappingAt } from "../common/numbers.js";
-import { centreOf, contains, distance, grown, pathThrough } from "../stage/geometry.js";
+import { centreOf, contains, grown, pathThrough } from "../stage/geometry.js";
 import { Stage } from "../stage/stage.js";
-import { followDrag, isSecondClick, sideOfFirstServer } from "./dragging.js";
+import { followDrag, isSecondClick } from "./dragging.js";
 import { choiceWords, handlesOf, sidesOf } from "./handles.js";
 import { diskPart, logPart } from "./logs.js";
 import {
@@ -24,14 +24,11 @@ import { Planner, showsLogs } from "./plan.js";
 import { Projector } from "./projector.js";
 import { signPart } from "./signs.js";
 import { spokenMessages } from "./spoken.js";
+import { LINE_REACH, tearFinder } from "./tearing.js";
 import { noteMove, tipFor } from "./tips.js";
 
-/** A shorter drag across the floor tears nothing. */
-const SHORTEST_TEAR = 50;
 /** How far beside a card a customer can be dropped. */
 const DROP_MARGIN = 24;
-/** How far from the middle of a tear or a seam a finger still hits it. */
-const LINE_REACH = 22;
 
 /**
  * What the table needs from the game around it.
@@ -395,13 +392,9 @@ export class Table {
   /** @param {PointerEvent} press */
   #pressFloor(press) {
     const { state } = this.host;
-    const seats = this.stage.arrangement?.layout.seats;
-    if (state.phase !== "playing" || !seats) return;
-    this.#follow(press, undefined, (path) => {
-      const side = sideOfFirstServer(path, seats);
-      if (distance(path[0], path[path.length - 1]) < SHORTEST_TEAR) return undefined;
-      const tears = state.moves.filter(({ kind }) => kind === "tear");
-      return tears.find((tear) => sidesOf(state.level, tear, side[0])[0].join() === side.toSorted().join());
-    }, "To tear the floor, drag a line between the servers.");
+    const layout = this.stage.arrangement?.layout;
+    if (state.phase !== "playing" || !layout) return;
+    const advice = "To cut a server off, drag a line all the way between it and the others.";
+    this.#follow(press, undefined, tearFinder(state, layout), advice);
   }
 }

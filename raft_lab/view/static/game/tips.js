@@ -21,6 +21,7 @@ const UNTIL_TRIED = new Map([["cable", "tear"], ["send", "send"], ["takeover", "
 export function tipFor(state, handles, memory) {
   if (state.phase !== "playing" || state.obstacle || state.advice) return undefined;
   const tips = [
+    ...aboutTwoLeaders(state),
     ...aboutFirstMoves(state, handles),
     ...aboutTools(state, handles),
     ...aboutUsualMoves(state, handles),
@@ -38,6 +39,7 @@ export function tipFor(state, handles, memory) {
  */
 export function noteMove(memory, tip, move) {
   if (move.kind === "send") memory.noteSeen("send");
+  if (move.kind === "timer") memory.noteSeen("takeover");
   if (!tip) return;
   const awaited = tip.isQuiet ? undefined : UNTIL_TRIED.get(tip.name);
   if (awaited === undefined || awaited === move.kind) memory.noteSeen(tip.name);
@@ -57,6 +59,33 @@ function keyOfFirst(handles, kind) {
  */
 function firstServer({ scene }, fits) {
   return Object.entries(scene.frame.servers).find(([, server]) => fits(server))?.[0] ?? "";
+}
+
+/**
+ * Return the warnings of level 2. Its goal begins with the sale to Ben, but that sale must not come too early.
+ * @param {GameState} state
+ * @returns {Tip[]}
+ */
+function aboutTwoLeaders(state) {
+  if (state.level.number !== 2) return [];
+  const knowsOfSale = (/** @type {Server} */ { log, commit_index }) => {
+    return Object.entries(log).some(([index, { customer }]) => customer === "Ben" && Number(index) <= commit_index);
+  };
+  const leaders = Object.values(state.scene.frame.servers).filter(({ role }) => role === "leader");
+  return [
+    {
+      name: "two leaders",
+      text: "Don’t send Ben yet. First you need two leaders: one to sell the seat, and one to miss the sale.",
+      at: state.line.length === 0 ? "Ben" : "",
+      isQuiet: true,
+    },
+    {
+      name: "no stale leader",
+      text: "No leader has missed the sale, and no later one will. Start again, and cut off the leader first.",
+      at: hasSoldTicket(state) && leaders.every(knowsOfSale) ? "Noor" : "",
+      isQuiet: true,
+    },
+  ];
 }
 
 /**
