@@ -19,13 +19,16 @@ from raft_lab.sim.shop.server import Shop
 def settled_sale(board: Board, goal: Goal, at: Position) -> str:
     """Return why the sale of seat 14 puts the goal out of reach, or '' if that is not certain."""
     owner = _owner_for_ever(board, at)
-    if owner is None or not _is_only_about_that_seat(board, goal) or goal.is_met(at):
+    if not _is_only_about_that_seat(board, goal) or goal.is_met(at):
         return ""
     holders = {ticket.customer for ticket in at.customers.tickets() if ticket.seat == WANTED_SEAT}
-    if goal == TWO_TICKETS and holders <= {owner}:
+    if goal == TWO_TICKETS and owner and holders <= {owner}:
         return f"Every server has {owner}'s order, so none will sell seat {WANTED_SEAT} to anyone else."
     if goal == TOLD_FREE and _leaders_know_the_sale(board, at):
-        return f"Every server has {owner}'s order, so none will say that seat {WANTED_SEAT} is free."
+        if owner:
+            return f"Every server has {owner}'s order, so none will say that seat {WANTED_SEAT} is free."
+        if holders and _elects_like_raft(board, at):
+            return "No leader has missed the sale, and a server that has missed it cannot win an election."
     return ""
 
 
@@ -53,6 +56,11 @@ def _final_owner(state: State) -> str | None:
         if index > state.last_applied and isinstance(entry.value, Command):
             data, _ = shop.apply(data, entry.value.op)
     return owners(data).get(WANTED_SEAT)
+
+
+def _elects_like_raft(board: Board, at: Position) -> bool:
+    """Return whether Raft's promise holds that every new leader has all sales. An election under way may be older."""
+    return board.server is Shop and board.without == ("read-index round",) and not at.flying
 
 
 def _leaders_know_the_sale(board: Board, at: Position) -> bool:

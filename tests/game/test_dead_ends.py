@@ -22,6 +22,12 @@ from raft_lab.game.search import shortest
             "tear S2, Ben to S1, join, timer S1",
             "Every server has Ben's order, so none will sell seat 14 to anyone else.",
         ),
+        (
+            2,
+            "tear S3, Ben to S1",
+            "No leader has missed the sale, and a server that has missed it cannot win an election.",
+        ),
+        (2, "tear S1, timer S2, Ben to S2", ""),  # S1 still leads, and has missed it
         (4, "Ben to S1", ""),  # a restart can still lose it
         (12, "Ben to S1", ""),  # a new leader has it, but has not applied it
         (13, "join, Ben to S1", ""),  # the late message can still delete it

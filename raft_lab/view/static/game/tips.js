@@ -62,27 +62,17 @@ function firstServer({ scene }, fits) {
 }
 
 /**
- * Return the warnings of level 2. Its goal begins with the sale to Ben, but that sale must not come too early.
+ * Return the warning of level 2, in which newcomers sell the seat too early.
  * @param {GameState} state
  * @returns {Tip[]}
  */
 function aboutTwoLeaders(state) {
   if (state.level.number !== 2) return [];
-  const knowsOfSale = (/** @type {Server} */ { log, commit_index }) => {
-    return Object.entries(log).some(([index, { customer }]) => customer === "Ben" && Number(index) <= commit_index);
-  };
-  const leaders = Object.values(state.scene.frame.servers).filter(({ role }) => role === "leader");
   return [
     {
       name: "two leaders",
       text: "Don’t send Ben yet. First you need two leaders: one to sell the seat, and one to miss the sale.",
       at: state.line.length === 0 ? "Ben" : "",
-      isQuiet: true,
-    },
-    {
-      name: "no stale leader",
-      text: "No leader has missed the sale, and no later one will. Start again, and cut off the leader first.",
-      at: hasSoldTicket(state) && leaders.every(knowsOfSale) ? "Noor" : "",
       isQuiet: true,
     },
   ];
