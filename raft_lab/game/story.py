@@ -323,7 +323,10 @@ def _who_has(order: str, copies: dict[str, int]) -> str:
     most = max(copies.values())
     holders = [name for name, count in copies.items() if count == most]
     others = [name for name in copies if name not in holders]
-    what = order if most == 1 else f"{order} {'twice' if most == 2 else f'{most} times'}"
+    how_often = "twice" if most == 2 else f"{most} times"
+    what = order if most == 1 else f"{order} {how_often}"
+    if most > 1 and others and not any(copies[name] for name in others):
+        return f"{_verb(holders, 'has', 'have')} {what}. {_verb(others, 'does', 'do')} not have it at all."
     if not others:
         return f"{'Both' if len(holders) == 2 else 'All'} servers have {what}."
     if len(holders) == 1:

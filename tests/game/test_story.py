@@ -176,3 +176,8 @@ def test_a_customer_whose_order_a_follower_applies_is_told_why_no_ticket_comes()
     sentence = "S1 carries out Ben's order as a follower, and followers do not answer."
     assert [sentence in tell(play, made) for made in play.made] == [False, False, True, False]
     assert play.position.customers.tickets("Ben") == []
+
+
+def test_servers_without_a_repeated_order_are_not_taken_to_have_it_once():
+    play = Play(LEVELS[1], "tear S1, Ben to S1, Ben to S1")
+    assert "S1 has Ben's order twice. S2 and S3 do not have it at all." in tell(play, play.made[-1])
