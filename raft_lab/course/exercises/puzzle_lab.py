@@ -1,18 +1,12 @@
-"""The lab of a puzzle. It remembers a solution, and puts it into its cell's output, where the grader finds it.
-
-The record reaches the output in two ways, because neither works everywhere. JupyterLab writes the lab's still picture
-into the file at every save, even after the page was reloaded, and the record is a part of that picture. Other editors
-do not, but they let the kernel update an invisible output of the cell.
-"""
+"""The lab of a puzzle. It remembers a solution, and puts it into its cell's output, where the grader finds it."""
 
 from dataclasses import replace
 from typing import Unpack
 
-from IPython.display import DisplayHandle
-
 from raft_lab.course.exercises.checking import is_recording
 from raft_lab.course.exercises.puzzle import PlayOptions, Puzzle, RunExercise
 from raft_lab.course.exercises.record import Record
+from raft_lab.course.exercises.record_keeper import RecordKeeper
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.progress.answers import remember
@@ -24,7 +18,7 @@ _IS_KEPT = "Save the notebook to keep your solution."
 _WAS_SOLVED = "Your earlier solution still counts."
 
 
-class PuzzleLab(Lab):
+class PuzzleLab(RecordKeeper, Lab):
     """A lab that shows a puzzle's task, and how much of it is solved.
 
     Args:
@@ -39,10 +33,9 @@ class PuzzleLab(Lab):
         self._shows_the_line = shows_the_line
         self._task = task_of(puzzle) if is_recording() else None
         self._line = ""
-        self._invisible_output = DisplayHandle()  # type: ignore[no-untyped-call]
         if self._task and isinstance(self._task.exercise, RunExercise):
             self._line = self._task.exercise.saved_solution()  # running the cell again has cleared its output
-            self._invisible_output.display(self._as_output(), raw=True)  # type: ignore[no-untyped-call]
+            self._add_invisible_output()
         super().__init__(cluster, goal=self._judge, **options)
 
     def _judge(self, cluster: Cluster) -> Progress:
@@ -59,17 +52,9 @@ class PuzzleLab(Lab):
         remember(self._task.exercise if self._task else self._puzzle, line, Verdict(True, summary))
         if self._task is None:
             return
-        self._invisible_output.update(self._as_output(), raw=True)  # type: ignore[no-untyped-call]
+        self._update_invisible_output()
         if hasattr(self, "_session"):  # otherwise the lab is only just opening, and will draw itself
             self._redraw()
 
     def _record_html(self) -> str:
         return Record(self._task.name, repr(self._line)).html() if self._task and self._line else ""
-
-    def _as_output(self) -> dict[str, str]:
-        return {"text/html": self._record_html(), "text/plain": ""}
-
-    def _redraw(self) -> None:
-        with self.hold_sync():  # the browser must never have a picture without the record
-            super()._redraw()
-            self.still = {**self.still, "text/html": self.still["text/html"] + self._record_html()}

@@ -1,13 +1,9 @@
-"""The cell of a quiz's puzzle. It records the student's moves in its output, where the grader finds them.
-
-The record reaches the output in the same two ways as that of a lesson's puzzle; see `exercises/puzzle_lab.py`.
-"""
-
-from IPython.display import DisplayHandle
+"""The cell of a quiz's puzzle. It records the student's moves in its output, where the grader finds them."""
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable, read_whole
 from raft_lab.course.exercises.record import Record, records_in
+from raft_lab.course.exercises.record_keeper import RecordKeeper
 from raft_lab.course.progress import folder
 from raft_lab.course.quiz.codes import PuzzleCode, codes_in, task_name, title_of
 from raft_lab.course.quiz.lines import in_standard_form, make_until_won
@@ -51,7 +47,7 @@ def quiz_puzzle(*, code: str, moves: str = "") -> Game:
     return _QuizGame(found, puzzle.goal, level, moves)
 
 
-class _QuizGame(Game):
+class _QuizGame(RecordKeeper, Game):
     """A game that records its solution, or else its latest attempt."""
 
     def __init__(self, code: PuzzleCode, goal: AllOf, level: Level, moves: str) -> None:
@@ -60,12 +56,11 @@ class _QuizGame(Game):
         self._solution = _earlier_solution(code, level)
         typed, refusal = _tried(in_standard_form(moves), level)  # an error would leave the cell without its record
         super().__init__(level, typed.line if typed.made and not refusal else self._solution)
-        self._invisible_output = DisplayHandle()  # type: ignore[no-untyped-call]
         self._judge(self.play)
         if refusal:
             self.note = f"The moves in the cell were not made. {refusal} {self.note}"
         if folder.beside_the_notebooks():  # outside of a notebook, there is no output
-            self._invisible_output.display(self._as_output(), raw=True)  # type: ignore[no-untyped-call]
+            self._add_invisible_output()
         self.on_change(self._record)
 
     def _judge(self, play: Play) -> None:
@@ -86,21 +81,12 @@ class _QuizGame(Game):
 
     def _record(self, play: Play) -> None:
         self._judge(play)
-        if folder.beside_the_notebooks():
-            self._invisible_output.update(self._as_output(), raw=True)  # type: ignore[no-untyped-call]
+        self._update_invisible_output()
         self._redraw()
 
     def _record_html(self) -> str:
         line = self._solution or self.play.line
         return Record(task_name(self._code.place), repr(line)).html() if line else ""
-
-    def _as_output(self) -> dict[str, str]:
-        return {"text/html": self._record_html(), "text/plain": ""}
-
-    def _redraw(self) -> None:
-        with self.hold_sync():  # the browser must never have a picture without the record
-            super()._redraw()
-            self.still = {**self.still, "text/html": self.still["text/html"] + self._record_html()}
 
 
 def _counts(play: Play) -> bool:
