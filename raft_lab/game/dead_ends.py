@@ -1,10 +1,13 @@
-"""Tell the player at once when a sale has reached every server, and can never be lost again.
+"""Tell the player at once when a sale can never be lost or overlooked again.
 
 That is how most first attempts end: Ben buys while the network is whole. No search can show that such a position is
 lost, because terms grow without end. So this is an argument, and `tests/game/test_dead_ends.py` tries to refute it:
 
 Entries are deleted only if they conflict with a leader's. If all logs are equal, no later leader can have a conflict
 with them. So every server applies these entries before any new one, and will know who owns the seat.
+
+If only the read-index round is missing, it is enough that the present leaders know of the sale. Elections still follow
+Raft, so every later leader has the sale, and applies it before it answers a question.
 """
 
 from raft_lab.game.board import Board

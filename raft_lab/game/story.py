@@ -201,11 +201,10 @@ class _Story:
             if voters := sorted({reply.src for reply in replies if reply.dst == name and reply.vote_granted}):
                 yield f"{_verb(voters, 'votes', 'vote')} for {name}."
             yield from self._refused_votes(name)
+            has_campaigned = self.is_raft and self.move == moves.Timer(name) and not earlier.is_leader
             if name in winners:
                 yield f"{name} becomes the leader."
-            elif (
-                self.is_raft and self.move == moves.Timer(name) and not (earlier.is_leader or self.made.position.flying)
-            ):
+            elif has_campaigned and not self.made.position.flying:
                 yield f"{name} does not get enough votes."
 
     def _refused_votes(self, candidate: str) -> Iterator[str]:

@@ -50,7 +50,9 @@ class Guessing:
 
     def goals_at(self, moves: int, start: Position) -> dict[Facts, Way]:
         """Return the goals that need this many `moves` from `start`, and a customer whom the player must still send."""
-        everyone = lcm(*range(1, len(self.referee.moves) + 1)) ** moves  # so many can always be divided evenly
+        # The guessers split evenly at each move, whatever the number of possible moves. So the odds are exact.
+        divisible_by_all = lcm(*range(1, len(self.referee.moves) + 1))
+        everyone = divisible_by_all**moves
         goals_in = cache(self._goals_in)
 
         crowds = {start: _Crowd(everyone, ())}

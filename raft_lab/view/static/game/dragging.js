@@ -4,7 +4,7 @@ import { between, distance } from "../stage/geometry.js";
 
 /** A pointer that moves less than this many pixels has tapped. */
 const SHORTEST_DRAG = 10;
-/** So many pixels decide the direction in which a path ends. With fewer, a trembling hand would. */
+/** The last pixels of a path give its final direction. There must be enough to even out an unsteady hand. */
 const LENGTH_OF_END = 70;
 const FAR = 5000;
 
