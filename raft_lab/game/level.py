@@ -16,6 +16,12 @@ class Words(Value):
         hints: help on request, the smallest first.
         moral: what a win shows, in one or two sentences.
         remedy: what servers with the missing rule do instead.
+
+    Example:
+        >>> from raft_lab.game import LEVELS, Level, Words
+        >>> words = Words("A quiet night", hints=("Which server could miss a sale?",))
+        >>> Level(LEVELS[3].board, LEVELS[3].goal, words).words.title
+        'A quiet night'
     """
 
     title: str

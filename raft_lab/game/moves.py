@@ -33,7 +33,16 @@ from raft_lab.sim.shop.orders import Order
 
 
 class MoveRefused(RaftLabError):
-    """There is no such move, or it is not possible now. Nothing has changed."""
+    """There is no such move, or it is not possible now. Nothing has changed.
+
+    Example:
+        >>> from raft_lab.game import LEVELS, MoveRefused, Play
+        >>> try:
+        ...     Play(LEVELS[3]).make("Ben to S2")
+        ... except MoveRefused as refusal:
+        ...     print(refusal)
+        S2 is not in charge, so it serves no customers.
+    """
 
 
 class Move(Value, repr=False):

@@ -86,6 +86,13 @@ class Question(Value):
     Raises:
         TypeError: if an answer is not an `Option`, or `decision` is not a `Decision`.
         ValueError: if none of the answers is right.
+
+    Example:
+        >>> from raft_lab.course import Option, Question
+        >>> yes = Option("Yes", right=True, because="Two of three are a majority.")
+        >>> no = Option("No", right=False, because="Count the servers that still run.")
+        >>> Question("Can two of three servers elect a leader?", (yes, no)).options[0].text
+        'Yes'
     """
 
     text: str

@@ -27,6 +27,16 @@ def ever(condition: Callable[[World], bool]) -> Callable[[Run], bool]:
     Args:
         condition: tells whether it is true in one world. If it asks for an entry that a log does not have, which
             raises an `IndexError`, it counts as false in that world.
+
+    Example:
+        >>> from raft_lab import Cluster
+        >>> from raft_lab.course import ever
+        >>> s1_has_crashed = ever(lambda world: "S1" in world.crashed)
+        >>> cluster = Cluster(3)
+        >>> _ = cluster.crash("S1")
+        >>> _ = cluster.restart("S1")
+        >>> s1_has_crashed(cluster.history)
+        True
     """
 
     def is_true_in(world: World) -> bool:
