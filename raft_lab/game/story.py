@@ -310,7 +310,7 @@ class _Story:
             if isinstance(step.action, Hold):
                 yield f"A message to {step.action.message.dst} gets stuck."
         if self.made.position.flying:
-            yield "The other messages are paused until the next move."
+            yield "The messages in flight are paused until the next move."
 
 
 def _leaders(world: World) -> list[str]:
