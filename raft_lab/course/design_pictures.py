@@ -2,7 +2,7 @@
 
 import traitlets
 
-from raft_lab.view.assets import STATIC, explorable_styles, packed
+from raft_lab.view.assets import STATIC, Script, explorable_styles
 from raft_lab.view.widget import Widget
 
 _STYLES = explorable_styles() + (STATIC / "explorables" / "design.css").read_text(encoding="utf-8")
@@ -15,7 +15,7 @@ class CitiesPicture(Widget):
         servers: how many servers each city has at first.
     """
 
-    _esm = packed("explorables/cities.js")
+    _esm = Script("explorables/cities.js")
     _css = _STYLES
     servers = traitlets.Dict({"Frankfurt": 3, "London": 2, "Dublin": 0}).tag(sync=True)
 
@@ -30,7 +30,7 @@ class SearchesPicture(Widget):
         searches: a `Search` of `explorables/searches.js` for each.
     """
 
-    _esm = packed("explorables/searches.js")
+    _esm = Script("explorables/searches.js")
     _css = _STYLES
     searches = traitlets.List(traitlets.Dict()).tag(sync=True)
 

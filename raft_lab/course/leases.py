@@ -3,7 +3,7 @@
 import traitlets
 
 from raft_lab.raft import Server
-from raft_lab.view.assets import STATIC, explorable_styles, packed
+from raft_lab.view.assets import STATIC, Script, explorable_styles
 from raft_lab.view.widget import Widget
 
 _SHORTEST_ELECTION_TIMEOUT_MS = 150
@@ -17,7 +17,7 @@ class LeasePicture(Widget):
         promise_ms: how long a follower refuses to vote after it has heard the heartbeat.
     """
 
-    _esm = packed("explorables/lease.js")
+    _esm = Script("explorables/lease.js")
     _css = explorable_styles() + (STATIC / "explorables" / "lease.css").read_text(encoding="utf-8")
     lease_ms = traitlets.Int(Server.lease_us // 1000).tag(sync=True)
     promise_ms = traitlets.Int(_SHORTEST_ELECTION_TIMEOUT_MS).tag(sync=True)

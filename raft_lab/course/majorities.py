@@ -2,12 +2,12 @@
 
 import traitlets
 
-from raft_lab.view.assets import explorable_styles, packed
+from raft_lab.view.assets import Script, explorable_styles
 from raft_lab.view.widget import Widget
 
 
 class _Majorities(Widget):
-    _esm = packed("explorables/majorities.js")
+    _esm = Script("explorables/majorities.js")
     _css = explorable_styles()
     servers = traitlets.List(["S1", "S2", "S3", "S4", "S5"]).tag(sync=True)
 

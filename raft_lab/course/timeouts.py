@@ -11,7 +11,7 @@ import traitlets
 
 from raft_lab import Cluster, Shop, Timing
 from raft_lab.course.sweeps import until_led
-from raft_lab.view.assets import explorable_styles, packed
+from raft_lab.view.assets import Script, explorable_styles
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Widget
 
@@ -76,7 +76,7 @@ class TimeoutSlider(Widget):
         opens_at_ms: the longest timeout at the slider's first position.
     """
 
-    _esm = packed("explorables/timeouts.js")
+    _esm = Script("explorables/timeouts.js")
     _css = explorable_styles()
     runs = traitlets.List[Json]().tag(sync=True)
     opens_at_ms = traitlets.Int(_OPENS_AT_MS).tag(sync=True)

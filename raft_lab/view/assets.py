@@ -9,6 +9,8 @@ import json
 import posixpath
 import re
 import zlib
+from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 
 STATIC = Path(__file__).parent / "static"
@@ -103,18 +105,36 @@ def _in_own_scope(path: str, source: str) -> str:
     return f'scripts["{path}"] = (() => {{\n{body}return {{ {exports} }};\n}})();\n'
 
 
-def packed(entry: str, style: str = "") -> str:
-    """Return the module of `bundle`, compressed and without JSDoc: each widget in a saved notebook contains it.
+@dataclass(frozen=True)
+class Script:
+    """A widget's script, as the value of its `_esm`. The files are read only when anywidget asks for the text.
 
-    The module adds the style sheet to the page once. anywidget would do so for each widget, without compression.
+    Attributes:
+        entry: the script's path in `static/`, such as "lab/lab.js".
+        style: a style sheet that the script adds to the page once. anywidget would do so for each widget, without
+            compression.
     """
-    script = _DOC_COMMENT.sub("", bundle(entry))  # the comments would add a third to each saved widget
-    if style:
-        script += f"document.head.append(make('style', {{ id: 'raft-lab-style' }}, {json.dumps(style)}));"
-        script += _CONFINING_OLD_STYLES
-    code = zlib.compress(script.encode())
-    name = f"{entry} {zlib.crc32(code):08x}"
-    return _UNPACKING.format(name=name, packed=base64.b64encode(code).decode())
+
+    entry: str
+    style: str = ""
+
+    def module(self) -> str:
+        """Return the module of `bundle` with the style sheet, and without JSDoc, which would add a third to it."""
+        module = _DOC_COMMENT.sub("", bundle(self.entry))
+        if self.style:
+            module += f"document.head.append(make('style', {{ id: 'raft-lab-style' }}, {json.dumps(self.style)}));"
+            module += _CONFINING_OLD_STYLES
+        return module
+
+    @cached_property
+    def packed(self) -> str:
+        """A small module that unpacks the compressed `module()`. Each widget in a saved notebook contains it."""
+        code = zlib.compress(self.module().encode())
+        name = f"{self.entry} {zlib.crc32(code):08x}"
+        return _UNPACKING.format(name=name, packed=base64.b64encode(code).decode())
+
+    def __str__(self) -> str:
+        return self.packed
 
 
 def styles(*more_folders: str) -> str:

@@ -12,7 +12,7 @@ from raft_lab.kube.api.objects import kind_of
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.pod import RUNNING, Pod, PodView, view
 from raft_lab.kube.pods.timeline import PAUSED
-from raft_lab.view.assets import STATIC, packed
+from raft_lab.view.assets import STATIC, Script
 from raft_lab.view.elections.record import explained_fields, stored_record
 from raft_lab.view.elections.requests import perform
 from raft_lab.view.loopback import PageWidget
@@ -84,7 +84,7 @@ class Demo(PageWidget):
 
     page_title = "Who leads?"
     script = "demo/demo"
-    _esm = packed("demo/demo.js")
+    _esm = Script("demo/demo.js")
     _css = STATIC / "demo" / "demo.css"
 
     def __init__(self, electors: Electors) -> None:

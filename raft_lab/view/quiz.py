@@ -6,7 +6,7 @@ import traitlets
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.sim import Cluster
-from raft_lab.view.assets import STATIC, packed
+from raft_lab.view.assets import STATIC, Script
 from raft_lab.view.questions import Question
 from raft_lab.view.widget import Widget
 
@@ -25,7 +25,7 @@ class Quiz(Widget):
         chosen: the number of the latest answer, counted from 0, or -1 if there is none yet.
     """
 
-    _esm = packed("quiz/quiz.js")
+    _esm = Script("quiz/quiz.js")
     _css = STATIC / "quiz" / "quiz.css"
 
     question = traitlets.Unicode().tag(sync=True)

@@ -26,7 +26,7 @@ def test_a_packed_script_has_no_jsdoc(tmp_path: Path, monkeypatch: pytest.Monkey
     code = "const a = /** @type {number} */ (1);\n/** @type {number} */ const b = 2;\n"
     write(tmp_path, "lab/lab.js", f"/** One line. */\n{code}  /**\n   * Several lines.\n   */\nconst c = 3;\n")
     monkeypatch.setattr(assets, "STATIC", tmp_path)
-    [packed] = re.findall(r'unpack\("(.*)"\)', assets.packed("lab/lab.js"))
+    [packed] = re.findall(r'unpack\("(.*)"\)', assets.Script("lab/lab.js").packed)
     assert zlib.decompress(base64.b64decode(packed)).decode() == f"const scripts = {{}};\n{code}const c = 3;\n"
 
 

@@ -667,7 +667,7 @@ def test_the_lab_keeps_its_styles_in_a_shadow_root(lab: LabPage) -> None:
           const module = await import(URL.createObjectURL(new Blob([code], { type: "text/javascript" })));
           await module.default.render({ model, el });
         }""",
-        assets.packed("lab/lab.js", assets.styles()),
+        assets.Script("lab/lab.js", assets.styles()).packed,
     )
     there = lab.page.locator(".raft-lab").nth(1)
     assert there.evaluate("lab => [lab.getRootNode() instanceof ShadowRoot, getComputedStyle(lab).borderRadius]") == [

@@ -8,7 +8,7 @@ import traitlets
 from raft_lab.game.level import Level
 from raft_lab.game.play import Play
 from raft_lab.view import picture
-from raft_lab.view.assets import packed, styles
+from raft_lab.view.assets import Script, styles
 from raft_lab.view.game.session import GameSession
 from raft_lab.view.widget import Widget
 
@@ -21,7 +21,7 @@ class Game(Widget):
         shown: all that the browser shows, as JSON.
     """
 
-    _esm = packed("game/game.js", styles("game"))
+    _esm = Script("game/game.js", styles("game"))
 
     note = traitlets.Unicode().tag(sync=True)
     shown: Any = traitlets.Dict().tag(sync=True)

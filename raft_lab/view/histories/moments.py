@@ -15,7 +15,7 @@ from raft_lab.histories.models.choosing import model_for
 from raft_lab.histories.operation import Operation
 from raft_lab.histories.shop_operations import order_in, reply_words, request_words
 from raft_lab.sim.shop.orders import Order, owners
-from raft_lab.view.assets import STATIC, packed, styles
+from raft_lab.view.assets import STATIC, Script, styles
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Widget
 
@@ -53,7 +53,7 @@ class Moments(Widget):
         ValueError: if the history is not of that kind.
     """
 
-    _esm = packed("moments/moments.js", styles() + (STATIC / "moments" / "moments.css").read_text(encoding="utf-8"))
+    _esm = Script("moments/moments.js", styles() + (STATIC / "moments" / "moments.css").read_text(encoding="utf-8"))
     puzzle = traitlets.Dict().tag(sync=True)
 
     def __init__(self, history: History, title: str = "") -> None:

@@ -7,7 +7,7 @@ import traitlets
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.protocol.keys import shown
-from raft_lab.view.assets import packed
+from raft_lab.view.assets import Script
 from raft_lab.view.payload import Json
 from raft_lab.view.rehearsals.office import CRASH, FREEZE, Move, Office, Rehearsal, Worker
 from raft_lab.view.rehearsals.styles import REHEARSAL_STYLE
@@ -47,7 +47,7 @@ class BoxOffice(Widget):
         4
     """
 
-    _esm = packed("rehearsals/box_office.js")
+    _esm = Script("rehearsals/box_office.js")
     _css = REHEARSAL_STYLE
 
     frames: Any = traitlets.List().tag(sync=True)

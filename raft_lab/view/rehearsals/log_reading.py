@@ -7,7 +7,7 @@ from typing import Any
 
 import traitlets
 
-from raft_lab.view.assets import packed
+from raft_lab.view.assets import Script
 from raft_lab.view.payload import Json
 from raft_lab.view.questions import Question
 from raft_lab.view.rehearsals.styles import INCIDENT_STYLE
@@ -26,7 +26,7 @@ class LogReading(Widget):
         question: the question and its answers, as JSON for the browser, or None.
     """
 
-    _esm = packed("rehearsals/log_reading.js")
+    _esm = Script("rehearsals/log_reading.js")
     _css = INCIDENT_STYLE
 
     case: Any = traitlets.Dict().tag(sync=True)

@@ -9,7 +9,7 @@ from typing import Any
 
 import traitlets
 
-from raft_lab.view.assets import packed
+from raft_lab.view.assets import Script
 from raft_lab.view.payload import Json
 from raft_lab.view.questions import Question
 from raft_lab.view.rehearsals.styles import REHEARSAL_STYLE
@@ -28,7 +28,7 @@ class PutRoute(Widget):
         question: the question and its answers, as JSON for the browser.
     """
 
-    _esm = packed("rehearsals/put_route.js")
+    _esm = Script("rehearsals/put_route.js")
     _css = REHEARSAL_STYLE
 
     frames: Any = traitlets.List().tag(sync=True)

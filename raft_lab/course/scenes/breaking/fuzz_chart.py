@@ -9,7 +9,7 @@ from IPython.display import display
 from raft_lab.base.errors import RaftLabError
 from raft_lab.check.fuzz.report import FuzzReport
 from raft_lab.course.scenes.breaking.film import STYLES, as_text, film_until
-from raft_lab.view.assets import packed
+from raft_lab.view.assets import Script
 from raft_lab.view.widget import Widget
 
 _UPDATE_EVERY_S = 0.25  # a message for each run would keep the browser busier than the kernel
@@ -25,7 +25,7 @@ class FuzzChart(Widget):
         film: the shortened run. It is empty if no run has gone wrong.
     """
 
-    _esm = packed("searches/fuzz.js")
+    _esm = Script("searches/fuzz.js")
     _css = STYLES
     runs = traitlets.Int().tag(sync=True)
     is_over = traitlets.Bool().tag(sync=True)

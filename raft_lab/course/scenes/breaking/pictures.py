@@ -6,7 +6,7 @@ from raft_lab import AppendEntries, AppendEntriesReply, Cluster, RequestVote, Sh
 from raft_lab.course.scenes.breaking.film import STYLES, as_text, film_until
 from raft_lab.course.scenes.breaking.labs import run_of_suspect
 from raft_lab.sim import Step
-from raft_lab.view.assets import packed
+from raft_lab.view.assets import Script
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Widget
 
@@ -20,7 +20,7 @@ _PATCHES = {
 
 
 class _Patches(Widget):
-    _esm = packed("searches/patches.js")
+    _esm = Script("searches/patches.js")
     _css = STYLES
     patches = traitlets.List(traitlets.Dict()).tag(sync=True)
 
@@ -45,7 +45,7 @@ def _sell_seats_without(rule: str) -> Json:
 
 
 class _Blame(Widget):
-    _esm = packed("searches/blame.js")
+    _esm = Script("searches/blame.js")
     _css = STYLES
     films = traitlets.List(traitlets.List(traitlets.Dict())).tag(sync=True)
 
@@ -90,7 +90,7 @@ def _headline_of_card(step: Step) -> str:
 
 
 class _HidingPlaces(Widget):
-    _esm = packed("searches/hiding_places.js")
+    _esm = Script("searches/hiding_places.js")
     _css = STYLES
 
     def _draw(self) -> dict[str, str]:

@@ -6,7 +6,7 @@ from raft_lab import Cluster, explore
 from raft_lab.check.explore import Report
 from raft_lab.course.scenes.breaking.film import STYLES, as_text, film_until
 from raft_lab.sim.shop.harms import TWO_TICKETS
-from raft_lab.view.assets import packed
+from raft_lab.view.assets import Script
 from raft_lab.view.widget import Widget
 
 _STATES_OF_SECOND_SEARCH = 20_000
@@ -23,7 +23,7 @@ class SearchChart(Widget):
         film: the counterexample, if there is one. Where possible, it goes on until a seat is sold twice.
     """
 
-    _esm = packed("searches/search.js")
+    _esm = Script("searches/search.js")
     _css = STYLES
     headline = traitlets.Unicode().tag(sync=True)
     levels = traitlets.List(traitlets.Int()).tag(sync=True)
