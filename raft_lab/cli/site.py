@@ -7,7 +7,7 @@ from pathlib import Path
 from raft_lab.base.terminal import shell_command
 from raft_lab.cli.argument_types import Commands, lesson_numbers
 from raft_lab.cli.lessons import original_lessons
-from raft_lab.cli.output import say
+from raft_lab.cli.output import complain, say
 
 
 def add_command(commands: Commands) -> None:
@@ -49,9 +49,12 @@ def add_command(commands: Commands) -> None:
 def run(options: argparse.Namespace) -> int:
     """Build the site, and say how to view it."""
     from raft_lab.website.publishing import publish
+    from raft_lab.website.pyodide import version_warning
 
     source = options.notebooks or original_lessons()
     notebooks = publish(source, options.folder, options.lessons, options.pyodide, options.repository)
+    if options.pyodide and (warning := version_warning(options.pyodide)):
+        complain(warning)
     lessons = "lessons" if len(notebooks) > 1 else "lesson"
     say(f"{options.folder} has a site with {len(notebooks)} {lessons}. To view it:")
     say(shell_command(sys.executable, "-m", "http.server", "--bind", "127.0.0.1", "--directory", options.folder))

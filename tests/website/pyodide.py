@@ -11,12 +11,11 @@ import json
 import shutil
 import subprocess
 import sys
-import tempfile
 import zipfile
 from pathlib import Path
 
-VERSION = "314.0.6"
-"""The version that jupyterlite-pyodide-kernel 0.8 uses."""
+from raft_lab.website.pyodide import core
+
 STANDINS = Path(__file__).with_name("standins")
 COMPILED = {"rpds-py": "rpds", "pandas": "pandas", "numpy": "numpy"}
 NEEDED = (
@@ -35,7 +34,7 @@ NEEDED = (
 
 def assemble(folder: Path) -> Path:
     """Write the copy into a new folder."""
-    _unpack_core(folder)
+    shutil.copytree(core(), folder, ignore=shutil.ignore_patterns("*.tgz", ".*"))
     path = folder / "pyodide-lock.json"
     lock = json.loads(path.read_text(encoding="utf-8"))
     kept = _needed_packages(lock["packages"])
@@ -47,14 +46,6 @@ def assemble(folder: Path) -> Path:
     lock["packages"] = kept
     path.write_text(json.dumps(lock), encoding="utf-8")
     return folder
-
-
-def _unpack_core(folder: Path) -> None:
-    with tempfile.TemporaryDirectory() as work:
-        subprocess.run(["npm", "pack", f"pyodide@{VERSION}"], cwd=work, check=True, capture_output=True)
-        [archive] = Path(work).glob("*.tgz")
-        shutil.unpack_archive(archive, work)
-        shutil.copytree(Path(work, "package"), folder)
 
 
 def _needed_packages(packages: dict[str, dict]) -> dict[str, dict]:
