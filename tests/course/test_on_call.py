@@ -21,7 +21,7 @@ def test_starting_s2_at_once_elects_a_leader_without_the_order(cluster: Cluster,
 
     assert [broken.invariant for _, broken in cluster.violations] == ["Leader Completeness"]
     assert _reopening(cluster).summary.startswith("S3 has won an election without Ben's order.")
-    assert "click the code above" in _reopening(cluster).summary
+    assert "click the start of the timeline" in _reopening(cluster).summary
 
 
 @pytest.mark.parametrize("compacts", [False, True])

@@ -15,7 +15,7 @@ from raft_lab.view.questions import Progress
 from raft_lab.view.tours import Move, Tour
 
 _BENS_INDEX = 2  # of his order, in the night of the power cut
-_TRY_AGAIN = "To try again, click the code above and press Shift+Enter."  # in the lab, these keys run nothing
+_TRY_AGAIN = "To try again, click the start of the timeline."
 
 
 class MosShop(Shop):

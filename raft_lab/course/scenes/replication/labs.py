@@ -97,7 +97,7 @@ def attack_on_ben(cluster: Cluster) -> Tour:
         return Tour(
             task, moves, "S5 lost. S1 sent the ticket only after its no-op was on a majority, so *Ben is safe*."
         )
-    ending = "Ben’s order was on three servers, and S5 still erased it. *Change your rule*, and run both cells again."
+    ending = "Ben’s order was on three servers, and S5 still erased it. *Change your rule*, and try again."
     return Tour(task, (*moves, _CLEO_RETURNS), ending)
 
 

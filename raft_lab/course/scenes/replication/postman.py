@@ -32,5 +32,5 @@ def serving_ben(cluster: Cluster) -> Progress:
 
 def _result(delivered: int) -> str:
     if delivered > _FEWEST_MESSAGES:
-        return f"Ben got his ticket after {delivered} messages. Fewer are enough. Click the code, and run it again."
+        return f"Ben got his ticket after {delivered} messages. Fewer are enough. Go back, and try again."
     return "Four messages: two copies and two replies. S1 must know that a majority has the order."

@@ -6,6 +6,7 @@
  */
 
 import { clamp, US_PER_MS, US_PER_SECOND } from "../common/numbers.js";
+import { whileWaiting } from "../common/notices.js";
 import { prefersReducedMotion } from "../common/theme.js";
 import { Film } from "./film.js";
 import { ElectionHistory, REQUEST_US } from "./history.js";
@@ -23,8 +24,9 @@ const AFTER_TAKEOVER_US = 2 * US_PER_SECOND;
 /** "Find out" shows this much of the cluster's time in a millisecond. */
 const FIND_OUT_US_PER_MS = 4000;
 const ANSWER_WITHIN_MS = 4000;
-const UNANSWERED =
-  "The kernel has not answered yet. Either a cell is still running, or the connection to Jupyter is lost.";
+const UNANSWERED = whileWaiting(
+  "The kernel has not answered yet. Either a cell is still running, or the connection to Jupyter is lost.",
+);
 
 /** How much time the timeline can show, by the label of the button that chooses it. */
 export const WINDOWS_US = { "20 s": 20e6, "1 min": 60e6, "3 min": 180e6 };

@@ -6,6 +6,7 @@
 import { create, fill, make, markup, setData } from "../common/dom.js";
 import { handleShortcuts } from "../common/keyboard.js";
 import { isDisconnected, listenTo } from "../common/model.js";
+import { withoutPython } from "../common/notices.js";
 import { initialize } from "../common/saved_widget.js";
 import { bringIntoView } from "../common/scrolling.js";
 import { followTheme } from "../common/theme.js";
@@ -25,7 +26,7 @@ import { Timeline } from "./timeline.js";
 import { createTrialForm } from "./trial.js";
 import { Wires } from "./wires.js";
 
-const KERNEL_IS_GONE = "The kernel is gone. Run this cell again, or play what is recorded.";
+const KERNEL_IS_GONE = withoutPython("The kernel is gone. Run this cell again, or play what is recorded.");
 
 class ElectorsView {
   #body = make("div", { class: "el-body" });

@@ -2,6 +2,7 @@
 
 import { emphasised } from "../common/controls.js";
 import { fill, make, markup, setData, setVisible, uniqueId } from "../common/dom.js";
+import { withoutPython } from "../common/notices.js";
 import { hueOf } from "../common/theme.js";
 import { choicePart } from "../quiz/choices.js";
 import { NO_STEP } from "../run/tape.js";
@@ -22,8 +23,8 @@ const NOTES = {
   elsewhere: "The run has changed, so the answer may no longer hold. “Find out” goes back to the question.",
   otherRun: "“Find out” goes back to the question. Your own run stays as a branch.",
   notGuessed: "You have not guessed. To try it, go back to the question.",
-  notShown: "The run that shows this was not recorded. To watch it, run this cell.",
-  notDecided: "The recorded steps do not decide this. To find out, run this cell.",
+  notShown: withoutPython("The run that shows this was not recorded. To watch it, run this cell."),
+  notDecided: withoutPython("The recorded steps do not decide this. To find out, run this cell."),
   several: "Choose all that apply, here or in the logs.",
 };
 

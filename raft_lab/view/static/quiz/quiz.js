@@ -1,6 +1,7 @@
 /** A question in a cell of its own. */
 
 import { listenTo } from "../common/model.js";
+import { withoutPython } from "../common/notices.js";
 import { initialize } from "../common/saved_widget.js";
 import { bringIntoView } from "../common/scrolling.js";
 import { MultipleChoice } from "./answers.js";
@@ -25,7 +26,7 @@ function render({ model, el }) {
     try {
       model.send({ do: "run", answer: model.get("chosen") });
     } catch {
-      update("There is no kernel: run this cell first.");
+      update(withoutPython("There is no kernel: run this cell first."));
     }
   }
 
