@@ -9,6 +9,7 @@ import base64
 import contextlib
 import json
 import re
+from dataclasses import field
 
 from raft_lab.base.values import Value
 
@@ -25,12 +26,15 @@ class Record(Value):
         program: Python code whose last line is an expression for the answer; '' if it could not be written.
         python: the version of Python in the notebook, such as "3.13".
         warning: why the grader may not be able to run the answer, as the student was told; otherwise ''.
+        share: how much of the task's points the check gave, from 0 to 1. A lesson's page shows it to the reader. The
+            grader never reads it.
     """
 
     task: str
     program: str
     python: str = ""
     warning: str = ""
+    share: float = field(default=1.0, compare=False)
 
     @property
     def line(self) -> str:
@@ -44,7 +48,9 @@ class Record(Value):
     def html(self) -> str:
         """Return an invisible element that contains this record."""
         content = json.dumps([self.task, self.program, self.python, self.warning])
-        return f'<span hidden {_ATTRIBUTE}="{base64.urlsafe_b64encode(content.encode()).decode()}"></span>'
+        encoded = base64.urlsafe_b64encode(content.encode()).decode()
+        share = f' data-share="{self.share:.4f}"' if self.share < 1 else ""
+        return f'<span hidden {_ATTRIBUTE}="{encoded}"{share}></span>'
 
 
 def records_in(output: str) -> tuple[Record, ...]:

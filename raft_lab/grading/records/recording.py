@@ -47,7 +47,7 @@ def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[
     verdict = judge()
     if not verdict.points:
         return verdict
-    record = _rehearsed(task, record, verdict, seed)
+    record = replace(_rehearsed(task, record, verdict, seed), share=verdict.points / task.exercise.points)
     show_after_the_cell(record)
     return replace(verdict, advice=_NOT_RECORDED if record.warning else KEEP_THE_OUTPUT, record=record)
 

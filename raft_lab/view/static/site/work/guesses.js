@@ -1,0 +1,66 @@
+/**
+ * Remember the answers that the reader chooses in a cell's questions, and choose them again on the next visit.
+ *
+ * Quizzes, labs and pictures all show their answers with the cards of quiz/choices.js, so this works on those cards. A
+ * question is known by the words of its answers. If the author changes them, the question is open again.
+ */
+
+import { readItems, writeItem } from "./store.js";
+
+/** A lab paints the choice a moment after the click. */
+const SAVE_AFTER_MS = 100;
+
+/**
+ * @param {HTMLElement} element contains the cell's outputs
+ * @param {string} name "LESSON CELL"
+ */
+export function rememberGuesses(element, name) {
+  const saved = readItems("guess", `${name} `);
+  if (saved.size) chooseAgain(element, new Map(saved));
+
+  function save() {
+    for (const [question, inputs] of questionsIn(element)) {
+      const chosen = inputs.filter((input) => input.checked).map(wordsOf);
+      if (!chosen.length || String(chosen) === String(saved.get(question)?.chosen)) continue;
+      saved.set(question, { chosen });
+      writeItem("guess", `${name} ${question}`, { chosen });
+    }
+  }
+  // A click on a server or on a log entry can be an answer, too.
+  for (const type of ["click", "keyup"]) {
+    element.addEventListener(type, () => setTimeout(save, SAVE_AFTER_MS), { capture: true });
+  }
+}
+
+/**
+ * Choose the saved answers of each question as soon as it appears.
+ * @param {HTMLElement} element
+ * @param {Map<string, import("./store.js").Guess>} waiting by question
+ */
+function chooseAgain(element, waiting) {
+  const observer = new MutationObserver(() => {
+    for (const [question, inputs] of questionsIn(element)) {
+      const chosen = waiting.get(question)?.chosen ?? [];
+      waiting.delete(question);
+      for (const input of inputs) {
+        if (chosen.includes(wordsOf(input)) && !input.checked) input.click();
+      }
+    }
+    if (!waiting.size) observer.disconnect();
+  });
+  observer.observe(element, { childList: true, subtree: true });
+}
+
+/**
+ * Return the inputs of each question, by the words of its answers.
+ * @param {HTMLElement} element
+ */
+function questionsIn(element) {
+  const groups = [...element.querySelectorAll(".rq-choices")].map((group) => [...group.querySelectorAll("input")]);
+  return new Map(groups.map((inputs) => [inputs.map(wordsOf).join("|"), inputs]));
+}
+
+/** @param {HTMLInputElement} input */
+function wordsOf(input) {
+  return input.parentElement?.querySelector(":scope > span")?.textContent ?? "";
+}
