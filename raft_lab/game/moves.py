@@ -2,7 +2,7 @@
 
 Each prints as the text that makes it:
 
-    tear S1, tear S1 S4    tear the floor between these servers and the others
+    tear S1, tear S1 S4    tear the floor between these servers and the others. "cut off S1" means the same
     cut S2-S3              cut only the cable between two servers
     join                   repair the tear or the cable. There is only one at a time: a new one replaces the old one
     timer S2               let a server's timer run out: a leader sends heartbeats, and others start an election
@@ -90,6 +90,7 @@ class Tear(Move):
     def spellings(self) -> Iterator[str]:
         for servers in (*permutations(self.side), *permutations(self.rest)):
             yield f"tear {' '.join(servers)}"
+            yield f"cut off {' '.join(servers)}"
 
     def refusal(self, at: Position) -> str | None:
         return "The floor is already torn there." if at.cuts == self.links else None
@@ -298,6 +299,20 @@ def moves_of(board: Board) -> list[Move]:
     ]
     moves += [move for move in of_tools if move.kind in board.tools]
     return [*moves, GoOn()] if board.pauses else moves
+
+
+def names_in(move: Move) -> list[str]:
+    """Return the servers and the customer that a move is about, in the order of its text."""
+    match move:
+        case Tear(side):
+            return list(side)
+        case CutCable(one, other) | Dismiss(one, other):
+            return [one, other]
+        case Send(order, server):
+            return [order.customer, server]
+        case Timer(server) | Restart(server) | MoveHouse(server) | Late(server):
+            return [server]
+    return []
 
 
 def _tears(servers: tuple[str, ...]) -> list[Tear]:

@@ -11,6 +11,7 @@ from raft_lab.view.game.session import GameSession
 from view.lab_page import DARK, LIGHT
 
 _ADDRESS = "http://localhost/game"  # only a page with an address has a storage. No request leaves the browser
+_DATA_OF_SITE = {"game": "course/game.html", "waiting": "Python is starting.", "noPython": "Python could not start."}
 _PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
 <style>{style}</style><body style="margin: 0"><div id="game"></div><script>
 async function start(code, shown) {{
@@ -50,6 +51,17 @@ class GamePage:
         """Load the page with a new session, as after a restart of the kernel."""
         self.session = GameSession(level, line)
         self.page.goto(_ADDRESS)
+        self._show()
+
+    def follow(self, link: str) -> None:
+        """Load the page as a page of the site, to which a link of the game has led."""
+        self.session = GameSession()
+        self.session.follow(link)
+        self.page.goto(_ADDRESS)
+        self.page.evaluate("(data) => void Object.assign(document.body.dataset, data)", _DATA_OF_SITE)
+        self._show()
+
+    def _show(self) -> None:
         arguments = [assets.bundle("game/game.js"), json.dumps(self.session.state())]
         self.page.evaluate("([code, shown]) => start(code, JSON.parse(shown))", arguments)
 

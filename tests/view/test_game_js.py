@@ -265,6 +265,50 @@ def test_without_python_a_tap_says_what_to_do(new_game: NewGame) -> None:
     assert "To send any customer" in game.page.locator(".rl-game-tip").inner_text()  # it has not been learned
 
 
+def test_a_friend_watches_a_challenge_beats_it_and_answers_with_a_link(new_game: NewGame) -> None:
+    game = new_game()
+    game.page.context.grant_permissions(["clipboard-read", "clipboard-write"])
+    game.follow("0;v1e1t1s11e2s22")
+    assert "won this level in 5 moves. Can you beat that?" in game.page.locator(".rl-game-challenge").inner_text()
+    game.press("Watch their moves")
+    assert "Your friend won in 5 moves." in game.caption
+    assert "best" not in (game.page.evaluate("localStorage.getItem('raft-lab-game-1')") or "")
+    game.press("Back to your game")
+    game.make(LEVELS[0].solution)
+    assert "You have beaten your friend." in game.caption
+    game.press("Challenge a friend")
+    game.page.get_by_text("The link is copied.").wait_for()
+    assert game.page.evaluate("navigator.clipboard.readText()") == "http://localhost/course/game.html#0;v1t1s11e2s22"
+
+
+def test_a_link_is_copied_on_plain_http_and_shown_if_nothing_can_be_copied(new_game: NewGame) -> None:
+    game = new_game()
+    game.page.context.grant_permissions(["clipboard-read", "clipboard-write"])
+    game.follow("0")
+    game.page.evaluate(
+        "window.board = navigator.clipboard, Object.defineProperty(navigator, 'clipboard', {value: null}), 0"
+    )
+    game.make(LEVELS[0].solution)
+    game.press("Challenge a friend")
+    game.page.get_by_text("The link is copied.").wait_for()
+    assert game.page.evaluate("board.readText()").endswith("#0;v1t1s11e2s22")
+    game.page.evaluate("() => { document.execCommand = () => false; }")
+    game.press("Challenge a friend")
+    game.page.get_by_text("Copy this link").wait_for()
+    assert "#0;v1t1s11e2s22" in game.caption
+
+
+def test_on_the_site_a_move_waits_visibly_for_python_until_that_fails(new_game: NewGame) -> None:
+    game = new_game()
+    game.follow("3")
+    game.page.evaluate("() => { model.send = () => {}; }")
+    game.make("tear S1")
+    game.page.get_by_text("Python is starting").wait_for()
+    game.page.evaluate("model.comm_live = false")
+    game.page.get_by_text("Python could not start").wait_for()
+    assert "is starting" not in game.page.locator(".rl-game").inner_text()
+
+
 def test_a_level_of_ones_own_shows_its_line_and_no_extras(new_game: NewGame) -> None:
     game = new_game()
     game.open(replace(LEVELS[3], number=None, solution="", par=6), LEVELS[3].solution)

@@ -11,6 +11,7 @@ import raft_lab
 from raft_lab.game import LEVELS, Board, Level, MoveRefused, Play
 from raft_lab.sim.shop.orders import Order
 from raft_lab.view.game.session import GameSession
+from raft_lab.view.game.widget import linked_game
 from raft_lab.view.lab import frames
 from view.test_sessions import result_in_a_new_process
 
@@ -27,7 +28,7 @@ def test_a_session_needs_no_library_for_widgets() -> None:
 from raft_lab.view.game.session import GameSession
 result = GameSession(0).answer({"do": "move", "move": "tear S1"})
 """
-    assert result_in_a_new_process(script)["line"] == [{"text": "tear S1", "refusal": ""}]
+    assert result_in_a_new_process(script)["line"] == [{"text": "tear S1", "words": "cut off S1", "refusal": ""}]
 
 
 @pytest.mark.parametrize("level", WINNABLE, ids=lambda level: level.number)
@@ -253,3 +254,32 @@ def test_wrong_arguments_are_explained() -> None:
     crowd = Board(customers=tuple(Order("buy", "14", name) for name in "ABCDEFG"))
     with pytest.raises(ValueError, match="room for 6 customers"):
         raft_lab.play(replace(LEVELS[16], board=crowd))
+
+
+def test_a_challenge_shows_the_score_to_beat_and_none_of_its_moves() -> None:
+    shown = linked_game("0;v1e1t1s11e2s22").shown
+    assert (shown["level"]["number"], shown["moves_to_beat"], shown["line"], shown["link"]) == (0, 5, [], "")
+    assert not shown["may_open_map"]
+
+
+def test_watching_the_challenger_is_no_win_and_keeps_the_players_moves() -> None:
+    session = GameSession()
+    session.follow("0;v1t1s11e2s22")
+    move(session, "timer S1")
+    watched = session.answer({"do": "watch challenger"})
+    assert (watched["phase"], watched["link"], len(watched["line"])) == ("watching", "", 4)
+    assert "disaster" in watched["scene"]["frame"]
+    assert [made["text"] for made in session.answer({"do": "stop watching"})["line"]] == ["timer S1"]
+    assert session.answer({"do": "open", "level": 1})["moves_to_beat"] is None
+    assert session.answer({"do": "watch challenger"})["refusal"]
+
+
+def test_a_damaged_link_leads_to_the_map_with_a_message() -> None:
+    shown = linked_game("3;v1t2s11").shown
+    assert (shown["may_open_map"], shown["moves_to_beat"]) == (True, None)
+    assert "damaged" in shown["link_problem"]
+
+
+def test_the_words_of_the_buttons_are_moves_too() -> None:
+    session = GameSession(7, "cut off S2 S3")
+    assert (session.play.line, session.state()["line"][0]["words"]) == ("tear S2 S3", "cut off S2 S3")

@@ -8,9 +8,10 @@ from raft_lab.game.rematch import Rematch
 from raft_lab.game.story import tell
 from raft_lab.sim.shop.orders import FREE
 from raft_lab.view.game import scenes
+from raft_lab.view.game.controls import words_for
 from raft_lab.view.payload import Json
 
-MOST_MOVES_IN_FILM = 12  # a rematch skips the moves before these
+MOST_MOVES_IN_FILM = 12  # a rematch or a replay skips the moves before these
 
 _SAYINGS = {
     "session de-duplication": "I know this order. I will not charge for it again.",
@@ -25,7 +26,7 @@ class Act(NamedTuple):
     """One answer to the player.
 
     Attributes:
-        phase: "playing", "won", "turning point", "rematch over" or "ending".
+        phase: "playing", "won", "turning point", "rematch over", "ending" or "watching".
         film: the scenes to play. The last one stays.
         headline: what has happened, in one sentence.
         text: more about it.
@@ -63,8 +64,7 @@ def after_move(play: Play, *, is_new: bool = False) -> Act:
 def _about_par(level: Level) -> str:
     if level.par is None:
         return "You can undo any move."
-    shortest = f"The shortest win takes {_moves(level.par)}."
-    return f"{shortest} That is called par. You can undo any move." if level.number == 0 else shortest
+    return f"The shortest win takes {_moves(level.par)}. You can undo any move."
 
 
 def ending(play: Play) -> Act:
@@ -75,6 +75,17 @@ def ending(play: Play) -> Act:
 
 def _moves(count: int) -> str:
     return "1 move" if count == 1 else f"{count} moves"
+
+
+def replay(win: Play) -> Act:
+    """Return another player's win, from its beginning to its end."""
+    numbers = range(len(win.made))[-MOST_MOVES_IN_FILM:]
+    film = [{**scenes.still(win.level, win.made[numbers.start].start), "move": numbers.start - 1, "words": ""}]
+    for number in numbers:
+        made = win.made[number]
+        words = f"Move {number + 1}: {tell(win, made)[0]}"
+        film += [{**scene, "move": number, "words": words} for scene in scenes.film(win.level, made)]
+    return Act("watching", film, f"Your friend won in {_moves(len(win.made))}.", win.level.words.moral)
 
 
 def until_turning_point(rematch: Rematch, missing_rule: str) -> Act:
@@ -101,7 +112,7 @@ def until_end(rematch: Rematch) -> Act:
 
 def _told(rematch: Rematch, number: int) -> list[str]:
     choice, made, refusal = rematch.moves[number]
-    return tell(rematch.play, made) if made else [f"“{choice}” is not possible now.", refusal]
+    return tell(rematch.play, made) if made else [f"“{words_for(choice)}” is not possible now.", refusal]
 
 
 def _film_of_moves(rematch: Rematch, numbers: range) -> list[Json]:

@@ -1,9 +1,8 @@
 """What the browser needs to know about a level and its moves, to show the right controls."""
 
-from raft_lab.game import moves
 from raft_lab.game.level import Level
 from raft_lab.game.levels import LEVELS
-from raft_lab.game.moves import Move, MoveRefused
+from raft_lab.game.moves import Move, MoveRefused, names_in
 from raft_lab.game.notation import Choice, line_of
 from raft_lab.game.play import Play
 from raft_lab.game.story import hop_names
@@ -16,6 +15,11 @@ IN_ORDER_OF_PLAY = sorted(LEVELS, key=lambda level: not level.is_for_visitors)
 def is_ours(level: Level) -> bool:
     """Return whether a level is one of `LEVELS`. Only these have a map, hints, a rematch and best results."""
     return level in LEVELS
+
+
+def words_for(move: Move | Choice) -> str:
+    """Return a move as its button names it. `Play` reads these words, too."""
+    return str(move).replace("tear", "cut off")
 
 
 def encode_map() -> list[Json]:
@@ -55,23 +59,9 @@ def encode_level(level: Level) -> Json:
 def encode_moves(play: Play) -> list[Json]:
     """Return every move of the board, with the reason why it is not possible now, or ""."""
     return [
-        {"text": str(move), "kind": move.kind, "names": _names_in(move), "refusal": move.refusal(play.position) or ""}
+        {"text": str(move), "kind": move.kind, "names": names_in(move), "refusal": move.refusal(play.position) or ""}
         for move in play.referee.moves
     ]
-
-
-def _names_in(move: Move) -> list[str]:
-    """Return the servers and the customer that a move is about, in the order of its text."""
-    match move:
-        case moves.Tear(side):
-            return list(side)
-        case moves.CutCable(one, other) | moves.Dismiss(one, other):
-            return [one, other]
-        case moves.Send(order, server):
-            return [order.customer, server]
-        case moves.Timer(server) | moves.Restart(server) | moves.MoveHouse(server) | moves.Late(server):
-            return [server]
-    return []
 
 
 def encode_pauses(play: Play) -> Json:

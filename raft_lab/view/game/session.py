@@ -10,7 +10,9 @@ from collections.abc import Callable
 from raft_lab.game.advice import advise
 from raft_lab.game.level import Level
 from raft_lab.game.levels import LEVELS
+from raft_lab.game.links import BadLink, link_to, read_link
 from raft_lab.game.moves import MoveRefused
+from raft_lab.game.notation import Choice
 from raft_lab.game.play import Play
 from raft_lab.game.rematch import Rematch
 from raft_lab.sim.shop.customers import Status
@@ -29,6 +31,7 @@ class GameSession:
         {"do": "move", "move": "tear S1"}    {"do": "pause", "hops": 2}    {"do": "pause", "hops": None}
         {"do": "undo"}    {"do": "start again"}    {"do": "hint"}    {"do": "open", "level": 3}
         {"do": "rematch"}    {"do": "finish rematch"}    {"do": "give up"}
+        {"do": "watch challenger"}    {"do": "stop watching"}
 
     Args:
         level: a level, or the number of one of `LEVELS`. Without it, the browser shows the map or level 0.
@@ -54,8 +57,25 @@ class GameSession:
         self._listeners: list[Callable[[Play], object]] = []
         self._serial = 0
         self._rematch: Rematch | None = None
+        self._challenge: Play | None = None  # another player's win
+        self._link_problem = ""
         self._begin(Play(_level_of(0 if level is None else level), line))
         self._may_open_map = level is None and not line
+
+    def follow(self, link: str) -> None:
+        """Open the level of a link, and offer its win as the one to beat. The state says if the link is damaged.
+
+        Args:
+            link: what follows the "#" in the address; see `raft_lab.game.links`.
+        """
+        with self._lock:
+            try:
+                level, self._challenge = read_link(link)
+            except BadLink as problem:
+                self._link_problem = str(problem)
+                return
+            self._may_open_map = False
+            self._begin(Play(level))
 
     def on_change(self, listener: Callable[[Play], object]) -> Callable[[], None]:
         """Call `listener(play)` whenever the moves or the level change. Return a function that ends this."""
@@ -93,6 +113,9 @@ class GameSession:
                 "hint": self._hint,
                 "advice": self._advice,
                 "refusal": "",
+                "link": link_to(play),
+                "link_problem": self._link_problem,
+                "moves_to_beat": len(self._rival.made) if self._rival else None,
             }
 
     def answer(self, request: object) -> Json:
@@ -100,6 +123,7 @@ class GameSession:
         with self._lock:
             self._serial += 1
             self._may_open_map = False
+            self._link_problem = ""
             play, line, act = self.play, self.play.line, self._act
             refusal = ""
             try:
@@ -112,6 +136,11 @@ class GameSession:
                 refusal = error_text(error)
             film = [] if self._act is act else self._act.film
             return {**self.state(), "film": film, "refusal": refusal}
+
+    @property
+    def _rival(self) -> Play | None:
+        """The challenger's win, as long as its level is open."""
+        return self._challenge if self._challenge and self._challenge.level is self.play.level else None
 
     def _catch_up(self) -> None:
         """Show the present position if other code has made or undone moves in `play`."""
@@ -152,6 +181,16 @@ class GameSession:
                     self._act = acts.until_end(self._rematch)
             case {"do": "give up"} if self._tricks:
                 self._act = acts.ending(play)
+            case _:
+                self._handle_challenge(request)
+
+    def _handle_challenge(self, request: object) -> None:
+        match request:
+            case {"do": "watch challenger"} if self._rival:
+                self._rematch = None
+                self._act = acts.replay(self._rival)
+            case {"do": "stop watching"}:
+                self._show_position()
             case _:
                 raise MoveRefused(f"The game cannot do that now: {request!r:.200}")
 
@@ -202,15 +241,20 @@ class GameSession:
         if advice.undo:
             self._hint = "Undo your last move." if advice.undo == 1 else f"Undo your last {advice.undo} moves."
         elif pause is None:
-            self._hint = f"Try “{move}”. From here, you can win with {_moves(advice.moves_left)}."
+            self._hint = f"Try “{controls.words_for(move)}”. From here, you can win with {_moves(advice.moves_left)}."
         else:
-            self._hint = f"Try “{move}”, and then pause it after hop {pause}."
+            self._hint = f"Try “{controls.words_for(move)}”, and then pause it after hop {pause}."
 
     def _line(self) -> list[Json]:
-        """Return the player's moves. In a rematch, each says why it is not possible, or ""."""
+        """Return the moves that are shown. In a rematch, each says why it is not possible, or ""."""
         if self._rematch:
-            return [{"text": str(choice), "refusal": refusal} for choice, _, refusal in self._rematch.moves]
-        return [{"text": str(made), "refusal": ""} for made in self.play.made]
+            return [_encode_choice(choice, refusal) for choice, _, refusal in self._rematch.moves]
+        shown = self._rival if self._rival and self._act.phase == "watching" else self.play
+        return [_encode_choice(made.choice) for made in shown.made]
+
+
+def _encode_choice(choice: Choice, refusal: str = "") -> Json:
+    return {"text": str(choice), "words": controls.words_for(choice), "refusal": refusal}
 
 
 def _moves(count: int) -> str:

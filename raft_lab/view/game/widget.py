@@ -40,6 +40,10 @@ class Game(Widget):
         """Call `listener(play)` whenever the moves or the level change. Return a function that ends this."""
         return self._session.on_change(listener)
 
+    def _follow(self, link: str) -> None:
+        self._session.follow(link)
+        self.shown = self._session.state()
+
     def _receive(self, _widget: object, request: object, _buffers: object) -> None:
         self.shown = self._session.answer(request)
 
@@ -76,3 +80,15 @@ def play(level: int | Level | None = None, line: str = "") -> Game:
         <Play, not won: tear S2, Ben to S1>
     """
     return Game(level, line)
+
+
+def linked_game(link: str) -> Game:
+    """Return the game that an address of the site leads to. If the link is damaged, the game says so above its map.
+
+    Args:
+        link: what follows the "#" in the address, or ""; see `raft_lab.game.links`.
+    """
+    game = Game()
+    if link:
+        game._follow(link)
+    return game

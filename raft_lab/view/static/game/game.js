@@ -3,10 +3,12 @@
 import { fill, make, markup, setData, setVisible } from "../common/dom.js";
 import { keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
 import { isDisconnected, listenTo } from "../common/model.js";
+import { whileWaiting, withoutPython } from "../common/notices.js";
 import { initialize } from "../common/saved_widget.js";
 import { bringIntoView } from "../common/scrolling.js";
 import { copyStylesIntoShadowRoot, followTheme, prefersReducedMotion } from "../common/theme.js";
 import { copyButton, Drawer } from "../lab/drawer.js";
+import { challengeAddress, challengePart, copyText, isOnSite } from "./challenge.js";
 import { mapPart } from "./map.js";
 import { Memory } from "./memory.js";
 import {
@@ -24,10 +26,10 @@ import { Table } from "./table.js";
 const ANSWER_WITHIN_MS = 4000;
 const NO_ANSWER = "Python has not answered yet. If no other cell is running, run this cell again.";
 const NO_KERNEL = "The game needs Python. To play, run this cell.";
-const ONLY_A_PAGE = "The game needs Python. To play, choose “Run it yourself”.";
+/** On the site, Python starts when it is first needed. An answer that takes longer than this gets a notice. */
+const PATIENCE_ON_SITE_MS = 400;
 
 class Game {
-  memory = new Memory();
   root = make("div", {
     class: "raft-lab rl-game",
     tabindex: "-1",
@@ -43,6 +45,9 @@ class Game {
   #remark = "";
   #showsMap = false;
   #answerTimer = 0;
+  #waitsForPython = false;
+  /** @type {Sharing | undefined} */
+  #sharing;
   /** Whether the player has asked this view for a level or a rematch, whose beginning must come into sight. */
   #awaitsNewStart = false;
   /** Whether the film that plays ends in a result, whose words and buttons must then come into sight. */
@@ -56,8 +61,11 @@ class Game {
     this.model = model;
     /** @type {GameState} */
     this.state = model.get("shown");
+    /** @type {GameOptions} */
+    const options = model.get("options") ?? {};
+    this.memory = new Memory(options);
     this.table = new Table(this);
-    this.#showsMap = this.state.may_open_map && !this.memory.isNewcomer;
+    this.#showsMap = this.state.may_open_map && (options.opens_map || !this.memory.isNewcomer);
     this.#drawer.element.open = !this.#isOurs;
     this.#drawer.element.addEventListener("toggle", () => {
       if (this.#isOurs) this.#drawer.element.scrollIntoView({ block: "nearest" });
@@ -91,11 +99,32 @@ class Game {
    */
   request(request) {
     clearTimeout(this.#answerTimer);
-    this.#awaitsNewStart = request.do === "open" || request.do === "rematch";
+    this.#awaitsNewStart = ["open", "rematch", "watch challenger"].includes(request.do);
+    this.#answerTimer = isOnSite()
+      ? setTimeout(() => this.#awaitPython(), PATIENCE_ON_SITE_MS)
+      : setTimeout(() => this.#complain(NO_ANSWER), ANSWER_WITHIN_MS);
     const wasSent = this.#send(request);
-    if (wasSent) this.#answerTimer = setTimeout(() => this.#complain(NO_ANSWER), ANSWER_WITHIN_MS);
-    else this.#complain(this.model.get("options")?.recording ? ONLY_A_PAGE : NO_KERNEL);
+    if (!wasSent) this.#giveUpOnPython();
     return wasSent;
+  }
+
+  #awaitPython() {
+    if (this.model.comm_live === false) return this.#giveUpOnPython();
+    this.#waitsForPython = true;
+    this.repaint();
+    this.#answerTimer = setTimeout(() => this.#awaitPython(), PATIENCE_ON_SITE_MS);
+  }
+
+  #giveUpOnPython() {
+    clearTimeout(this.#answerTimer);
+    this.#waitsForPython = false;
+    this.#complain(withoutPython(NO_KERNEL));
+  }
+
+  async #share() {
+    const address = challengeAddress(this.state);
+    this.#sharing = { address, isCopied: await copyText(address) };
+    this.repaint();
   }
 
   /** @param {GameRequest} request */
@@ -131,7 +160,9 @@ class Game {
     if (number !== null && isOver) this.memory.noteWin(number, state.line.length);
     this.state = state;
     this.#remark = state.refusal;
-    this.#showsMap = false;
+    this.#waitsForPython = false;
+    this.#sharing = undefined;
+    this.#showsMap = state.link_problem !== "";
     if (isOtherLevel) {
       this.table.close();
       this.table = new Table(this);
@@ -177,15 +208,19 @@ class Game {
       tip: table.tipWithoutRoom,
       note: this.model.get("note") ?? "",
       request: (/** @type {GameRequest} */ request) => this.request(request),
+      sharing: this.#sharing,
+      share: () => void this.#share(),
       openMap: () => this.#showMap(true),
       skip: () => table.projector.finish(),
     };
     const isWon = state.phase === "won" && isSettled && !this.#showsMap;
+    const isWatched = state.phase === "watching" && isSettled && !this.#showsMap;
     setData(root, {
       phase: isSettled ? state.phase : "moving",
       won: isWon,
-      disaster: isWon && state.scene.frame.disaster !== undefined,
-      rematch: isRematch(state),
+      disaster: (isWon || isWatched) && state.scene.frame.disaster !== undefined,
+      rematch: isRematch(state) || state.phase === "watching",
+      number: state.level.number ?? false,
       own: !this.#isOurs,
       plain: state.level.is_for_visitors,
       disks: Object.keys(state.scene.disks).length > 0,
@@ -193,7 +228,7 @@ class Game {
     fill(root)`
       <div class="rl-game-map" hidden=${!this.#showsMap}>${this.#showsMap && this.#mapPart()}</div>
       <div class="rl-game-level" hidden=${this.#showsMap}>
-        ${taskPart(panel)}
+        ${challengePart(panel)}${taskPart(panel)}
         <div class="rl-game-scene">${table.element}${endingPart(panel)}</div>
         ${winningMovePart(panel)}
         <div class="rl-game-band">
@@ -201,9 +236,12 @@ class Game {
           <div class="rl-game-buttons">${buttonsPart(panel)}</div>
         </div>
         <div class="rl-game-foot">${linePart(panel)}<div>${pausesPart(panel)}</div>${this.#drawer.element}</div>
-      </div>`;
+      </div>
+      <div class="rl-game-waiting" role="status">${
+      this.#waitsForPython && markup`<p>${whileWaiting(NO_ANSWER)}</p>`
+    }</div>`;
     this.#drawer.update();
-    setVisible(this.#drawer.element, !this.#isOurs || state.line.length > 0);
+    setVisible(this.#drawer.element, !this.#isOurs || state.line.length > 0 && !isOnSite());
     if (hadFocus) this.#keepFocus(isSettled);
     if (isSettled && this.#awaitsResult) {
       this.#awaitsResult = false;
@@ -235,11 +273,12 @@ class Game {
   }
 
   #mapPart() {
-    const { levels, level, may_open_map } = this.state;
+    const { levels, level, may_open_map, link_problem } = this.state;
     const back = markup`<button class="rl-button" click=${() =>
       this.#showMap(false)}>Back to level ${level.number}</button>`;
     return markup`
       <div class="rl-game-top"><p class="rl-game-title">Sell seat 14 twice</p>${!may_open_map && back}</div>
+      ${link_problem && markup`<p class="rl-game-challenge" role="alert">${link_problem}</p>`}
       ${mapPart(levels, this.memory, (number) => this.request({ do: "open", level: number }))}`;
   }
 

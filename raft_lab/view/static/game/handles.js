@@ -153,7 +153,7 @@ function buttonsOfServer({ state, arrangement: { layout }, planner }, id) {
 function labelOf(kind, id, isChoice) {
   if (kind === "timer") return `Let the timer of ${id} run out`;
   if (kind === "tear" && isChoice) return `Choose how to cut off ${id}`;
-  if (kind === "tear") return `Tear the floor, and cut off ${id}`;
+  if (kind === "tear") return `Cut off ${id}`;
   if (kind === "restart") return `Let ${id} crash and restart`;
   return kind === "dismiss" ? `Let ${id} dismiss a server` : `Let ${id} move house`;
 }

@@ -115,8 +115,8 @@ export function withoutButtons(arrangement) {
  * @param {Arrangement} arrangement
  */
 export function safeStampPart({ layout, space }) {
-  const words = "NO HARM DONE";
-  const style = { size: 19, weight: 850, colour: ACCENT };
+  const words = "NOBODY IS CHEATED";
+  const style = { size: 17, weight: 850, colour: ACCENT };
   const size = { width: textWidth(words, style) + 26, height: 38 };
   const room = { width: size.width + 8, height: size.height + 14 };
   const place = new Space(space.bounds, space.taken).takeNearest(room, centreOf(layout.floor), 160);

@@ -10,8 +10,12 @@ export class Memory {
   #best = {};
   /** @type {Set<string>} */
   #seen = new Set();
+  /** @type {Set<string>} */
+  #seenInThisGame = new Set();
 
-  constructor() {
+  /** @param {GameOptions} options */
+  constructor({ repeats_tips = false }) {
+    this.repeatsTips = repeats_tips;
     this.read();
   }
 
@@ -29,7 +33,7 @@ export class Memory {
 
   /** @param {string} tip */
   hasSeen(tip) {
-    return this.#seen.has(tip);
+    return (this.repeatsTips ? this.#seenInThisGame : this.#seen).has(tip);
   }
 
   /**
@@ -44,6 +48,7 @@ export class Memory {
   /** @param {string} tip */
   noteSeen(tip) {
     this.#seen.add(tip);
+    this.#seenInThisGame.add(tip);
     this.#write();
   }
 

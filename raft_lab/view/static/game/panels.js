@@ -3,8 +3,12 @@
 import { markup } from "../common/dom.js";
 import { iconPart } from "../common/icons.js";
 import { counted } from "../common/words.js";
+import { challengeAddress, comparisonWords, sharingPart } from "./challenge.js";
 import { isSecondClick } from "./dragging.js";
 import { signPart } from "./signs.js";
+
+/** @type {Record<string, string>} */
+const SIGNS = { "Undo": "undo", "Challenge a friend": "link" };
 
 /**
  * What the panels show, and what their buttons do.
@@ -15,7 +19,9 @@ import { signPart } from "./signs.js";
  * @property {string} remark
  * @property {string} tip one for which the picture has no room, or ""
  * @property {string} note a sentence from the widget's owner
+ * @property {Sharing | undefined} sharing
  * @property {(request: GameRequest) => void} request
+ * @property {() => void} share copies the link that challenges a friend
  * @property {() => void} openMap
  * @property {() => void} skip ends the film
  */
@@ -23,6 +29,11 @@ import { signPart } from "./signs.js";
 /** @param {GameState} state */
 export function isRematch({ phase }) {
   return phase === "turning point" || phase === "rematch over";
+}
+
+/** @param {GameState} state */
+function isReplay(state) {
+  return isRematch(state) || state.phase === "watching";
 }
 
 /** @param {GameLevel} level */
@@ -37,10 +48,9 @@ function sourceOf(section) {
 
 /** @param {GameLevel} level */
 function rematchWords({ rule }) {
-  const change = rule
-    ? "This time, no rule is missing."
+  return rule
+    ? "This time, no rule is missing. The replay stops where that makes a difference."
     : "This time, the servers follow Raft, a set of rules for agreeing.";
-  return `${change} The replay stops where that makes a difference.`;
 }
 
 /**
@@ -63,12 +73,16 @@ export function taskPart({ state, openMap }) {
       </p>
     </div>
     <div class="rl-game-task">
-      <p class="rl-game-goal">${
-    isRematch(state) ? `Your moves again, ${rematchName(level)}` : `Goal: ${level.goal}`
-  }</p>
+      <p class="rl-game-goal">${goalWords(state)}</p>
       <p class="rl-game-flaw">${isRematch(state) ? rematchWords(level) : level.flaw}</p>
       <p class="rl-game-rule">${state.tricks.length ? tricksPart(state) : ruleWords}</p>
     </div>`;
+}
+
+/** @param {GameState} state */
+function goalWords(state) {
+  if (state.phase === "watching") return "Your friend’s moves";
+  return isRematch(state) ? `Your moves again, ${rematchName(state.level)}` : `Goal: ${state.level.goal}`;
 }
 
 /** @param {GameState} state */
@@ -83,16 +97,18 @@ function tricksPart({ tricks }) {
  * Describe what has happened.
  * @param {Panel} panel
  */
-export function captionPart({ state, scene, isSettled, remark, tip, note }) {
+export function captionPart({ state, scene, isSettled, remark, tip, note, sharing }) {
   if (!isSettled) return markup`<p class="rl-headline">${scene?.words}</p>`;
   const { phase, headline, text, obstacle, advice } = state;
   const isPlaying = phase === "playing";
   const deadEnd = isPlaying && obstacle && `Dead end: ${obstacle} Undo, or start again.`;
   const hint = isPlaying && state.hint && (advice || !deadEnd) && `Hint: ${state.hint}`;
+  const result = phase === "won" ? `${resultWords(state)} ${comparisonWords(state)}` : resultWords(state);
   const story = markup`<p class="rl-headline">${headline}</p><p>${text}</p>`;
   return markup`
     <div>${remark ? markup`<p class="rl-headline rl-game-remark">${remark}</p>` : story}</div>
-    <p class="rl-game-result">${resultWords(state)}</p>
+    <p class="rl-game-result">${!sharing && result}</p>
+    ${sharingPart(sharing)}
     <p class="rl-game-remark">${!advice && deadEnd}</p>
     <p class="rl-game-note">${note}</p>
     <p class="rl-game-hint">${!state.stopped && (hint || tip)}</p>`;
@@ -127,15 +143,19 @@ export function endingPart({ state: { phase, levels, tricks }, isSettled }) {
 }
 
 /** @param {GameState} state */
-function resultWords({ phase, is_harmless, stopped, line, level: { par } }) {
+function resultWords({ phase, is_harmless, stopped, line, level: { par, number } }) {
   if (phase === "playing" && stopped) return `✓ ${stopped}`;
-  if (phase === "rematch over" && is_harmless) return "✓ The same moves, and no customer is cheated.";
+  if (phase === "rematch over" && is_harmless) {
+    return number === 0
+      ? "✓ Nobody is cheated. But two Raft servers cannot sell without their cable, so the next levels have three."
+      : "✓ The same moves, and no customer is cheated.";
+  }
   if (phase !== "won") return "";
   const moves = counted(line.length, "move");
   if (par === null) return `You won in ${moves}.`;
   if (line.length < par) return `★ You won in ${moves}. That is better than par.`;
   return line.length === par
-    ? `★ You won in ${moves}. That is par: no win is shorter.`
+    ? `★ You won in ${moves}. No win is shorter.`
     : `You needed ${moves}. It can be done in ${par}.`;
 }
 
@@ -144,7 +164,7 @@ function resultWords({ phase, is_harmless, stopped, line, level: { par } }) {
  * @param {Panel} panel
  */
 export function buttonsPart(panel) {
-  const { state, isSettled, request, openMap, skip } = panel;
+  const { state, isSettled, request, openMap, skip, share } = panel;
   const { level, levels, line, phase, obstacle, advice, tricks } = state;
   /** @type {(words: string, act: GameRequest | (() => void), look?: {isMain?: boolean, isOff?: boolean}) => Content[]} */
   const button = (words, act, { isMain = false, isOff = false } = {}) => {
@@ -154,7 +174,7 @@ export function buttonsPart(panel) {
     };
     return markup`
       <button key=${words} class=${["rl-button", isMain && "rl-primary"]} aria-disabled=${isOff} click=${click}>
-        ${words === "Undo" && signPart("undo")}${words}
+        ${words in SIGNS && signPart(SIGNS[words])}${words}
       </button>`;
   };
   const isOurs = level.number !== null;
@@ -165,14 +185,21 @@ export function buttonsPart(panel) {
       : button("All levels", openMap, { isMain });
   };
   const again = button("Start again", { do: "start again" }, { isOff: line.length === 0 && phase !== "ending" });
-  if (isRematch(state) && !isSettled) return [button("Skip", skip)];
+  const challenge = challengeAddress(state) !== "" && button("Challenge a friend", share);
+  if (isReplay(state) && !isSettled) return [button("Skip", skip)];
+  if (phase === "watching") {
+    return [
+      button("Back to your game", { do: "stop watching" }, { isMain: true }),
+      button("Watch again", { do: "watch challenger" }),
+    ];
+  }
   if (phase === "turning point") return [button("Go on", { do: "finish rematch" }, { isMain: true }), onwards(false)];
-  if (phase === "rematch over") return [onwards(true), button("Watch again", { do: "rematch" }), again];
+  if (phase === "rematch over") return [onwards(true), challenge, button("Watch again", { do: "rematch" }), again];
   if (phase === "ending") {
     return [button("All levels", openMap, { isMain: true }), line.length > 0 && button("Undo", { do: "undo" }), again];
   }
   if (phase === "won" && isSettled && isOurs) {
-    return [button(`Now ${rematchName(level)}`, { do: "rematch" }, { isMain: true }), onwards(false), again];
+    return [button(`Now ${rematchName(level)}`, { do: "rematch" }, { isMain: true }), challenge, onwards(false), again];
   }
   const hasTriedAll = tricks.every(({ is_stopped }) => is_stopped);
   const mustUndo = isSettled && Boolean(obstacle || advice?.undo);
@@ -215,15 +242,16 @@ export function pausesPart({ state, request }) {
  * @param {Panel} panel
  */
 export function linePart({ state, scene, isSettled }) {
-  const present = isRematch(state) && (!isSettled || state.phase === "turning point") ? scene?.move : undefined;
-  const items = state.line.map(({ text, refusal }, number) => {
+  const present = isReplay(state) && (!isSettled || state.phase === "turning point") ? scene?.move : undefined;
+  const items = state.line.map(({ words, refusal }, number) => {
     const isStruck = refusal !== "" && number <= (present ?? Infinity);
     return markup`
       <li aria-current=${number === present && "step"} data-ahead=${number > (present ?? Infinity)} title=${
       isStruck && refusal
     }>
-        ${isStruck ? markup`<s>${text}</s> not possible` : text}
+        ${isStruck ? markup`<s>${words}</s> not possible` : words}
       </li>`;
   });
-  return markup`<ol class="rl-game-line" aria-label="Your moves">${items}</ol>`;
+  const label = state.phase === "watching" ? "Your friend’s moves" : "Your moves";
+  return markup`<ol class="rl-game-line" aria-label=${label}>${items}</ol>`;
 }

@@ -89,7 +89,7 @@ function aboutFirstMoves(state, handles) {
   return [
     {
       name: "cable",
-      text: "You control the network between these two servers. Tap the scissors to cut their cable.",
+      text: "You control the network. Tap the scissors to cut the cable.",
       at: keyOfFirst(handles, "cable"),
     },
     {
@@ -168,15 +168,14 @@ function aboutUsualMoves(state, handles) {
   return [
     {
       name: "tear",
-      text: "The floor is the network. To tear it, tap “cut off”, or drag along a dashed line.",
+      text: "Tap “cut off”, and this server can no longer reach the others. Or drag along a dashed line.",
       at: isWhole && !level.tools.includes("cut") ? keyOfFirst(handles, "tear") : "",
     },
     { name: "join", text: "When you want to repair the network, tap “join”.", at: someoneWasSent ? "join" : "" },
     { name: "again", text: `${mayReturn} has no answer yet, so you can send ${mayReturn} again.`, at: mayReturn },
     {
       name: "election",
-      text:
-        "Tap a follower’s timer, and it asks to be elected. It needs more than half of all votes to become the leader.",
+      text: "Tap this timer, and the server asks the others to elect it. It needs more than half of all votes.",
       at: needsElection ? `timer ${firstServer(state, ({ role }) => role === "follower")}` : "",
     },
     {
@@ -224,7 +223,7 @@ function aboutMarks(state) {
     },
     {
       name: "open order",
-      text: "A dashed order is in a server’s records, but that server does not know yet whether it counts.",
+      text: "A dashed order is written down, but the server does not know yet whether it counts.",
       at: firstServer(state, hasOpenOrder),
     },
     {

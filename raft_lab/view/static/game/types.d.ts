@@ -9,7 +9,7 @@ interface GameState {
   /** Whether the player has not asked for a certain level, so that the map can come first. */
   may_open_map: boolean;
   level: GameLevel;
-  phase: "playing" | "won" | "turning point" | "rematch over" | "ending";
+  phase: "playing" | "won" | "turning point" | "rematch over" | "ending" | "watching";
   headline: string;
   text: string;
   /** After a win, what has happened in the last move. */
@@ -18,8 +18,8 @@ interface GameState {
   scene: Scene;
   /** The scenes that lead to it, with itself as the last. It is empty if the request has not changed the picture. */
   film: Scene[];
-  /** The player's moves. In a rematch, `refusal` says why one is not possible. */
-  line: { text: string; refusal: string }[];
+  /** The player's moves, or those that the player watches. In a rematch, `refusal` says why one is not possible. */
+  line: { text: string; words: string; refusal: string }[];
   moves: GameMove[];
   /** How many pauses are left, after which hops the last move can pause, and after which it does. */
   pauses: { left: number; stops: { hops: number; name: string }[]; chosen: number | null };
@@ -36,7 +36,24 @@ interface GameState {
   advice: { undo: number; move: string; pause: number | null } | null;
   /** Why the request was refused, or "". */
   refusal: string;
+  /** After a win, what follows the "#" in the address that challenges a friend. Otherwise "". */
+  link: string;
+  /** What is wrong with the link that has opened the game, or "". */
+  link_problem: string;
+  /** How many moves the challenger needed for this level. Python has made them again. */
+  moves_to_beat: number | null;
 }
+
+/** What a page can ask of the game, in the model's "options". */
+interface GameOptions {
+  /** Whether a newcomer begins with the map, too. */
+  opens_map?: boolean;
+  /** Whether the player gets the tips again that this browser has seen. */
+  repeats_tips?: boolean;
+}
+
+/** The address that the player wanted to copy, and whether that worked. */
+type Sharing = { address: string; isCopied: boolean };
 
 type LevelOnMap = { number: number; title: string; par: number | null; is_for_visitors: boolean; remedy: string };
 
@@ -81,7 +98,8 @@ type GameRequest =
   | { do: "move"; move: string }
   | { do: "pause"; hops: number | null }
   | { do: "open"; level: number }
-  | { do: "undo" | "start again" | "hint" | "rematch" | "finish rematch" | "give up" };
+  | { do: "undo" | "start again" | "hint" | "rematch" | "finish rematch" | "give up" }
+  | { do: "watch challenger" | "stop watching" };
 
 /** A button in the picture. If it has several moves, the player chooses one. */
 interface Handle {

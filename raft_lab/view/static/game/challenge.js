@@ -1,0 +1,84 @@
+/** Challenges between friends: a won level has a link, and that link leads to the level with a score to beat. */
+
+import { make, markup } from "../common/dom.js";
+import { counted } from "../common/words.js";
+
+/** Return whether the game is on a page of the course's site, and not in a notebook. */
+export function isOnSite() {
+  return Boolean(document.body.dataset.game);
+}
+
+/**
+ * Return the address that challenges a friend, or "" if there is no win or no site.
+ * @param {GameState} state
+ */
+export function challengeAddress({ link }) {
+  return link && isOnSite() ? new URL(`${document.body.dataset.game}#${link}`, document.baseURI).href : "";
+}
+
+/**
+ * Copy a text during a click, and return whether the browser has allowed that.
+ * @param {string} text
+ */
+export async function copyText(text) {
+  try {
+    await navigator.clipboard.writeText(text);
+    return true;
+  } catch {
+    return copyThroughField(text); // a page on plain http has no `navigator.clipboard`
+  }
+}
+
+/** @param {string} text */
+function copyThroughField(text) {
+  const focused = /** @type {HTMLElement | null} */ (document.activeElement);
+  const field = make("textarea", { class: "rl-game-unseen", readonly: "" }, text);
+  field.style.position = "fixed";
+  field.style.top = "0";
+  document.body.append(field);
+  field.select();
+  const isCopied = document.execCommand("copy");
+  field.remove();
+  focused?.focus({ preventScroll: true });
+  return isCopied;
+}
+
+/**
+ * Describe the score to beat, with a button that shows the friend's moves.
+ * @param {import("./panels.js").Panel} panel
+ */
+export function challengePart({ state: { moves_to_beat, level, phase }, request }) {
+  if (moves_to_beat === null) return null;
+  const question = moves_to_beat === level.par ? "Can you match that?" : "Can you beat that?";
+  const watch = markup`<button class="rl-button" click=${() =>
+    request({ do: "watch challenger" })}>Watch their moves</button>`;
+  return markup`
+    <p class="rl-game-challenge">
+      <span>
+        <b>Your friend won this level in ${counted(moves_to_beat, "move")}.</b> ${phase === "playing" && question}
+      </span>
+      ${phase !== "watching" && watch}
+    </p>`;
+}
+
+/**
+ * Return how a win compares with the friend's, or "" if there is no challenge.
+ * @param {GameState} state
+ */
+export function comparisonWords({ moves_to_beat, line }) {
+  if (moves_to_beat === null) return "";
+  if (line.length < moves_to_beat) return "You have beaten your friend.";
+  return line.length === moves_to_beat ? "You have matched your friend." : "Your friend is still ahead.";
+}
+
+/**
+ * Describe what became of a click on "Challenge a friend". If the link could not be copied, it can be selected.
+ * @param {Sharing | undefined} sharing
+ */
+export function sharingPart(sharing) {
+  if (!sharing) return null;
+  const words = sharing.isCopied
+    ? "✓ The link is copied. Send it to a friend:"
+    : "Copy this link, and send it to a friend:";
+  return markup`<p class="rl-game-shared"><b>${words}</b> <code>${sharing.address}</code></p>`;
+}
