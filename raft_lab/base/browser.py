@@ -1,17 +1,24 @@
 """Help for a browser tab, where Python is Pyodide: load packages in the background, and say what a tab cannot do."""
 
 import asyncio
+import os
 import sys
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 
 IN_BROWSER = sys.platform == "emscripten"
+PAGE_VARIABLE = "RAFT_LAB_ON_A_PAGE"  # set in a page's Python, and while a lesson is recorded for its page
 LOADED_LATER = ("nbformat", "pandas", "plotly", "tqdm")  # packages that no lesson needs in its first cell
 
 
 class NotInBrowser(RaftLabError):
     """A browser tab cannot do this."""
+
+
+def on_a_page() -> bool:
+    """Return whether the reader sees our outputs on a page of the site, and not in a notebook."""
+    return PAGE_VARIABLE in os.environ
 
 
 def refuse_in_browser(what: str, instead: str) -> None:

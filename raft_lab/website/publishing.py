@@ -18,6 +18,7 @@ from raft_lab.base.instructors_pages import LINK, NOT_FOR_STUDENTS
 from raft_lab.base.terminal import pip_install
 from raft_lab.website.errors import CannotPublish
 from raft_lab.website.jupyterlite import build_lite
+from raft_lab.website.pyodide import core
 from raft_lab.website.wheel import build_wheel
 
 _KERNEL = {"display_name": "Python (Pyodide)", "language": "python", "name": "python"}
@@ -56,11 +57,18 @@ def publish(
         }
         build_lite(work, pyodide, packages)
 
-        from raft_lab.website.pages import write_pages  # it needs the packages of the extra [site]
-
-        write_pages(work / "site", work / "files", repository)
+        write_live_pages(work / "site", work / "files", core(pyodide), repository)
         _copy_whole(work / "site", out)
     return notebooks
+
+
+def write_live_pages(folder: Path, lessons: Path, pyodide: Path, repository: str, cache: Path | None = None) -> None:
+    """Write all of the site but JupyterLite. `Site` explains the arguments."""
+    # These modules need the packages of the extra [site].
+    from raft_lab.website.pages import write_pages
+    from raft_lab.website.site import Site
+
+    write_pages(Site(folder, pyodide, repository, cache), lessons)
 
 
 def _check_installation() -> None:

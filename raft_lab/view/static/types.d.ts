@@ -39,6 +39,8 @@ interface Model {
   widget_manager?: any;
   /** Whether a kernel is connected. It is missing if the host does not say. */
   comm_live?: boolean;
+  /** Whether the host itself tells the user when answers are late, as a page of the site does. */
+  is_patient?: boolean;
 }
 
 /** The functions that listen to a model, by event. */

@@ -1,0 +1,131 @@
+"""Sort all modules into packs, and compile them. This runs in Pyodide while the site is built.
+
+Only Pyodide can write bytecode that Pyodide reads, and only it knows which modules it needs to start. There are three
+packs. The first is loaded at once (`unpacking.py`), and the others when one of their modules is imported (`packs.py`):
+
+- "first" has what Pyodide needs to start, and what a lab of Raft or the game needs;
+- "second" has the folders of raft_lab for etcd, Kubernetes and checks, and the libraries that they need;
+- "rest" has all other modules, as source code. Only a reader's own code imports them.
+"""
+
+import contextlib
+import importlib
+import io
+import json
+import lzma
+import marshal
+import sys
+import zipfile
+from collections.abc import Collection, Iterable
+from importlib.util import MAGIC_NUMBER
+from pathlib import Path
+
+from raft_lab.base.browser import NotInBrowser
+from raft_lab.website.kernel import unpacking
+from raft_lab.website.kernel.packs import HOMES
+from raft_lab.website.kernel.unpacking import BOOT_ZIP, FIRST_PACK, LIBRARY, PACKAGES
+
+LATER_FOLDERS = ("kv", "kube", "recordings", "grading")
+"""The folders of raft_lab that are in the second pack."""
+UNUSED_FOLDERS = ("programs", "serve", "cli")
+"""Those that no page needs, because a browser tab can neither start programs nor open ports."""
+USED_FIRST = (
+    "raft_lab.website.kernel.conversation",
+    "raft_lab.website.kernel.cells",
+    "raft_lab.website.kernel.links",
+    "raft_lab.view.game.widget",
+    "raft_lab.course.scenes.start",
+    "raft_lab.course.scenes.election",
+    "encodings.utf_8_sig",
+)
+"""The first pack has all libraries that these modules import."""
+
+_OURS = f"{PACKAGES}/raft_lab/"
+_WITHOUT_DOCSTRINGS = 2  # a level of optimization. raft_lab needs its docstrings
+_UNCHECKED_HEADER = MAGIC_NUMBER + bytes(12)  # there is no source file to compare the bytecode with
+
+Files = dict[str, bytes]
+"""The contents of files, by their absolute paths."""
+
+
+def make_packs() -> dict[str, bytes]:
+    """Return "boot", the zip file with the first pack, and the packs "second" and "rest"."""
+    files = _standard_library() | _installed_files()
+    libraries = [path for path in files if not path.startswith(_OURS)]
+    ours = [path for path in files if path.startswith(_OURS) and _folder_of(path) not in UNUSED_FOLDERS]
+
+    encodings = _take(files, _paths_of([name for name in sys.modules if name.startswith("encodings")], libraries))
+    first = _take(files, [path for path in ours if _folder_of(path) not in LATER_FOLDERS])
+    first |= _take(files, _paths_of(_loaded_with(USED_FIRST), libraries))
+    second = _take(files, [*ours, *_paths_of(_loaded_with(map(_module_in, ours)), libraries)])
+
+    packs = {"first": _compiled(first), "second": _compiled(second), "rest": files}
+    homes = {_module_in(path): (name, path) for name, pack in packs.items() for path in pack if _module_in(path)}
+    packs["first"][HOMES] = json.dumps(homes).encode()
+    packed = {name: lzma.compress(marshal.dumps(pack)) for name, pack in packs.items()}
+    return {"boot": _boot_zip(encodings, packed.pop("first")), **packed}
+
+
+def _standard_library() -> Files:
+    """Return the modules that are not built into Python itself."""
+    frozen = [name for name, module in sys.modules.items() if module.__spec__ and module.__spec__.origin == "frozen"]
+    with zipfile.ZipFile(BOOT_ZIP) as archive:
+        files = {f"{LIBRARY}/{name}": archive.read(name) for name in archive.namelist() if not name.endswith("/")}
+    _take(files, _paths_of(frozen, files))
+    return files
+
+
+def _installed_files() -> Files:
+    return {str(path): path.read_bytes() for path in sorted(Path(PACKAGES).rglob("*")) if path.is_file()}
+
+
+def _take(files: Files, paths: Iterable[str]) -> Files:
+    """Remove some files from a collection, as far as they are still there, and return them."""
+    return {path: files.pop(path) for path in sorted(files.keys() & paths)}
+
+
+def _folder_of(path: str) -> str:
+    return path.removeprefix(_OURS).partition("/")[0]
+
+
+def _module_in(path: str) -> str:
+    """Return the name of the module in a file, or "" if the file has other content."""
+    name, _, suffix = path.removeprefix(f"{PACKAGES}/").removeprefix(f"{LIBRARY}/").rpartition(".")
+    return name.removesuffix("/__init__").replace("/", ".") if suffix in ("py", "pyc") else ""
+
+
+def _paths_of(modules: Collection[str], paths: Iterable[str]) -> list[str]:
+    return [path for path in paths if _module_in(path) in modules]
+
+
+def _loaded_with(modules: Iterable[str]) -> set[str]:
+    """Import some modules, and return the names of all modules that are loaded then."""
+    for module in modules:
+        if module and not module.endswith("__main__"):
+            with contextlib.suppress(ImportError, NotInBrowser):  # it needs a library that a page lacks
+                importlib.import_module(module)
+    return set(sys.modules)
+
+
+def _compiled(files: Files) -> Files:
+    """Return the files with bytecode in place of source code."""
+    compiled = {}
+    for path, content in files.items():
+        if path.endswith(".py"):
+            level = 0 if path.startswith(_OURS) else _WITHOUT_DOCSTRINGS
+            code = compile(content, path, "exec", dont_inherit=True, optimize=level)
+            compiled[f"{path}c"] = _UNCHECKED_HEADER + marshal.dumps(code)
+        else:
+            compiled[path] = content
+    return compiled
+
+
+def _boot_zip(encodings: Files, first_pack: bytes) -> bytes:
+    """Return the zip file with which Pyodide starts. Python needs its encodings before it runs `sitecustomize`."""
+    modules = {**encodings, f"{LIBRARY}/sitecustomize.py": Path(unpacking.__file__).read_bytes()}
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w") as archive:
+        for path, bytecode in _compiled(modules).items():
+            archive.writestr(zipfile.ZipInfo(path.removeprefix(f"{LIBRARY}/")), bytecode)
+        archive.writestr(zipfile.ZipInfo(FIRST_PACK), first_pack)
+    return content.getvalue()
