@@ -1,0 +1,133 @@
+"""Markdown as the text of a page: headings get anchors, links lead to pages, and quotation marks are curved."""
+
+import html
+import re
+from collections.abc import Collection, Mapping
+from typing import Any, NamedTuple
+
+import mistune
+from mistune.plugins.table import table
+from pygments import formatters, highlight, lexers
+from pygments.util import ClassNotFound
+
+from raft_lab.base.instructors_pages import INSTRUCTORS_PAGE
+
+_LESSON_FILE = re.compile(r"(?P<name>[\w-]+)\.(?:ipynb|md)(?P<anchor>#.*)?")
+_TAG = re.compile(r"<[^>]*>")
+_CODE_OR_TAG = re.compile(r"(<(?:code|script|style)\b.*?</(?:code|script|style)>|<[^>]*>)", re.DOTALL)
+_NUMBER_AND_UNIT = re.compile(r"(?<=\d) (?=(?:ms|s|MB|GB|MiB)\b)")
+_BEFORE_A_QUOTATION = " \n([“"
+
+
+class Heading(NamedTuple):
+    """A heading of a page.
+
+    Attributes:
+        level: 1 for the title, 2 for a section, and so on.
+        words: its text, without markup.
+        anchor: what follows the `#` in a link to it.
+    """
+
+    level: int
+    words: str
+    anchor: str
+
+
+class Prose(mistune.HTMLRenderer):
+    """Renders the Markdown of one page, piece by piece, and collects its headings.
+
+    Args:
+        pages: the names of the site's lessons and texts, without a suffix. Links to other ones become plain text.
+        code_links: addresses for pieces of code in the text, such as the name of a file.
+    """
+
+    def __init__(self, pages: Collection[str], code_links: Mapping[str, str] | None = None) -> None:
+        super().__init__(escape=False)
+        self.headings: list[Heading] = []
+        self._pages = pages
+        self._code_links = code_links or {}
+        self._markdown = mistune.Markdown(self, plugins=[table])
+
+    @property
+    def title(self) -> str:
+        """The page's title, or "" if none has been rendered."""
+        return next((heading.words for heading in self.headings if heading.level == 1), "")
+
+    def to_html(self, markdown: str) -> str:
+        """Return Markdown as HTML. The title is left out, because the page shows it above the text."""
+        text = _typeset(str(self._markdown(markdown))).replace("[ ]", "☐")
+        return text.replace("<table>", '<table tabindex="0">')  # so that the keyboard can scroll a wide table
+
+    def heading(self, text: str, level: int, **_: Any) -> str:
+        """Give a heading the anchor that it has on GitHub, and also the one that it has in JupyterLab."""
+        words = html.unescape(_TAG.sub("", text))
+        is_title = level == 1 and not self.title
+        anchor = self._unused(re.sub(r"[^\w -]", "", words.lower()).replace(" ", "-"))
+        is_repeated = any(html.unescape(_typeset(words)) == earlier.words for earlier in self.headings)
+        level = 1 if is_title else max(level, 2)
+        self.headings.append(Heading(level, html.unescape(_typeset(words)), anchor))
+        in_jupyter = words.replace(" ", "-")
+        second_anchor = "" if in_jupyter == anchor or is_repeated else f'<span id="{html.escape(in_jupyter)}"></span>'
+        if is_title:
+            return f'<span class="title-anchors" id="{anchor}">{second_anchor}</span>\n'
+        link = f'<a class="anchor" href="#{anchor}" aria-label="Link to this section"></a>'
+        return f'<h{level} id="{anchor}">{second_anchor}{text}{link}</h{level}>\n'
+
+    def link(self, text: str, url: str, title: str | None = None) -> str:
+        """Lead a link between the lessons' files to the page of that file."""
+        if url.partition("#")[0] == INSTRUCTORS_PAGE:
+            return super().link(text, "teach.html", title)
+        if url.startswith("skeletons/"):
+            return super().link(text, f"files/{url}", title)
+        file = _LESSON_FILE.fullmatch(url)
+        if not file:
+            return super().link(text, url, title)
+        if file["name"] not in self._pages:
+            return text
+        return super().link(text, f"{file['name']}.html{file['anchor'] or ''}", title)
+
+    def codespan(self, text: str) -> str:
+        """Link a piece of code if it has an address."""
+        code = super().codespan(text)
+        return super().link(code, self._code_links[text]) if text in self._code_links else code
+
+    def block_code(self, code: str, info: str | None = None) -> str:
+        """Colour a block of code if it names its language."""
+        return f'<pre class="code"><code>{coloured(code, info or "text")}</code></pre>\n'
+
+    def _unused(self, anchor: str) -> str:
+        """Number an anchor if an earlier heading has it, as GitHub does."""
+        used = {heading.anchor for heading in self.headings}
+        candidates = [anchor, *(f"{anchor}-{number}" for number in range(1, len(used) + 1))]
+        return next(candidate for candidate in candidates if candidate not in used)
+
+
+def coloured(code: str, language: str = "python") -> str:
+    """Return code as HTML with the classes of Pygments. Code in an unknown language is only escaped."""
+    try:
+        lexer = lexers.get_lexer_by_name(language)
+    except ClassNotFound:
+        return html.escape(code)
+    return highlight(code, lexer, formatters.HtmlFormatter(nowrap=True))
+
+
+def _typeset(text: str) -> str:
+    """Return HTML with curved quotation marks, and with each number tied to its unit. Code stays as it is."""
+    pieces = _CODE_OR_TAG.split(text)
+    previous = " "
+    for position, piece in enumerate(pieces):
+        is_markup = position % 2 == 1
+        if not is_markup:
+            pieces[position] = _curved(_NUMBER_AND_UNIT.sub("\N{NO-BREAK SPACE}", piece), previous)
+        previous = _TAG.sub("", pieces[position])[-1:] or previous
+    return "".join(pieces)
+
+
+def _curved(words: str, previous: str) -> str:
+    """Return words with curved quotation marks. `previous` is the character before them."""
+    curved = ""
+    for character in words.replace("&quot;", '"'):
+        opens = (curved[-1:] or previous) in _BEFORE_A_QUOTATION
+        marks = {'"': "“", "'": "‘"} if opens else {'"': "”", "'": "’"}
+        curved += marks.get(character, character)
+    return curved

@@ -1,0 +1,118 @@
+"""Markdown becomes the text of a page, and no lesson's page asks for something that only a notebook can do."""
+
+import re
+
+import nbformat
+import pytest
+
+from lessons.cells import LESSONS
+from raft_lab.website.errors import CannotPublish
+from raft_lab.website.prose import Heading, Prose
+from raft_lab.website.wording import worded_for_page
+
+ONLY_IN_A_NOTEBOOK = re.compile(
+    r"\b(cells?|kernel|shift\+enter|my_raft|(this|the) notebook|run all)\b|file → ", re.IGNORECASE
+)
+
+
+def to_html(markdown: str) -> str:
+    return Prose(["glossary", "02-next"]).to_html(markdown).strip()
+
+
+def text_cell(source: str, on_page: object) -> nbformat.NotebookNode:
+    cell = nbformat.v4.new_markdown_cell(source, id="intro")
+    cell.metadata["on_page"] = on_page
+    return cell
+
+
+def sections_that_a_page_can_do(cells: list) -> list[list]:
+    """Split a lesson at its headings, and leave out the sections that say that they need an installation."""
+    sections: list[list] = [[]]
+    for cell in cells:
+        if cell.source.startswith("## "):
+            sections.append([])
+        sections[-1].append(cell)
+    return [section for section in sections if "**This section needs Binder" not in section[0].source]
+
+
+@pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.stem)
+def test_a_lesson_speaks_of_cells_only_in_its_notebook(lesson):
+    for section in sections_that_a_page_can_do(nbformat.read(lesson, as_version=4).cells):
+        for cell in section:
+            assert "needs-installation" not in cell.metadata.get("tags", []), cell.id
+            assert not ONLY_IN_A_NOTEBOOK.search(worded_for_page(cell, lesson.name)), cell.id
+
+
+@pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.stem)
+def test_a_button_that_the_text_names_is_on_the_next_piece_of_code_that_can_be_edited(lesson):
+    cells = nbformat.read(lesson, as_version=4).cells
+    for position, cell in enumerate(cells):
+        for button in re.findall(r"Press \*\*(Check|Run)\*\*", " ".join(cell.metadata.get("on_page", {}).values())):
+            editor = next(later for later in cells[position:] if {"nbgrader", "tags"} & later.metadata.keys())
+            assert ("nbgrader" in editor.metadata) if button == "Check" else ("editable" in editor.metadata["tags"])
+
+
+def test_a_page_has_its_own_words_where_the_metadata_says_so():
+    cell = text_cell("Run the cell, and guess.", {"Run the cell, and guess": "Guess"})
+    assert worded_for_page(cell, "01-short.ipynb") == "Guess."
+
+
+@pytest.mark.parametrize("source", ["Run this cell.", "Run the cell. Run the cell."])
+def test_words_for_the_page_that_no_longer_fit_stop_the_build(source):
+    with pytest.raises(CannotPublish, match=r"01-short\.ipynb, cell intro: .* 'Run the cell', .* exactly once"):
+        worded_for_page(text_cell(source, {"Run the cell": "Look"}), "01-short.ipynb")
+
+
+@pytest.mark.parametrize("on_page", ["Look", ["Run", "Look"], {"Run": None}])
+def test_so_does_metadata_of_another_shape(on_page):
+    with pytest.raises(CannotPublish, match="must look like"):
+        worded_for_page(text_cell("Run", on_page), "01-short.ipynb")
+
+
+def test_a_heading_has_the_anchors_of_github_and_of_jupyterlab():
+    assert re.findall('id="(.*?)"', to_html("### Build it: Ada's `vote`")) == [
+        "build-it-adas-vote",
+        "Build-it:-Ada&#x27;s-vote",
+    ]
+
+
+def test_equal_headings_get_different_anchors_also_in_different_cells():
+    prose = Prose([])
+    page = prose.to_html("# Title\n## A hint") + prose.to_html("## A hint\n# Again")
+    anchors = re.findall('id="(.*?)"', page)
+
+    assert prose.headings == [
+        Heading(1, "Title", "title"),
+        Heading(2, "A hint", "a-hint"),
+        Heading(2, "A hint", "a-hint-1"),
+        Heading(2, "Again", "again"),
+    ]
+    assert len(set(anchors)) == len(anchors)
+    assert "<h1" not in page
+
+
+@pytest.mark.parametrize(
+    ("address", "expected"),
+    [
+        ("glossary.md", '<a href="glossary.html">there</a>'),
+        ("02-next.ipynb#Figure-8", '<a href="02-next.html#Figure-8">there</a>'),
+        ("03-left-out.ipynb#Figure-8", "there"),
+        ("for-instructors.md#grade-programs", '<a href="teach.html">there</a>'),
+        ("skeletons/raft.go", '<a href="files/skeletons/raft.go">there</a>'),
+        ("https://example.org/README.md", '<a href="https://example.org/README.md">there</a>'),
+    ],
+)
+def test_links_lead_to_pages(address, expected):
+    assert to_html(f"[there]({address})") == f"<p>{expected}</p>"
+
+
+def test_quotation_marks_are_curved_except_in_code():
+    assert to_html('"*Ada*\'s turn," she says. "Try `crash("S1")`\'s **way**" in 5 ms') == (
+        "<p>“<em>Ada</em>’s turn,” she says. “Try <code>crash(&quot;S1&quot;)</code>’s <strong>way</strong>”"
+        " in 5\N{NO-BREAK SPACE}ms</p>"
+    )
+    assert "“" not in to_html('```python\ncrash("S1")\n```')
+
+
+def test_code_in_an_unknown_language_is_escaped():
+    assert to_html("```nonsense\n<b>\n```") == '<pre class="code"><code>&lt;b&gt;\n</code></pre>'
