@@ -4,6 +4,7 @@ import html
 import re
 from collections.abc import Collection, Mapping
 from typing import Any, NamedTuple
+from urllib.parse import unquote
 
 import mistune
 from mistune.plugins.table import table
@@ -12,7 +13,7 @@ from pygments.util import ClassNotFound
 
 from raft_lab.base.instructors_pages import INSTRUCTORS_PAGE
 
-_LESSON_FILE = re.compile(r"(?P<name>[\w-]+)\.(?:ipynb|md)(?P<anchor>#.*)?")
+_LESSON_FILE = re.compile(r"(?:\./)?(?P<name>[^/:#?]+)\.(?:ipynb|md)(?P<anchor>#.*)?")
 _TAG = re.compile(r"<[^>]*>")
 _CODE_OR_TAG = re.compile(r"(<(?:code|script|style)\b.*?</(?:code|script|style)>|<[^>]*>)", re.DOTALL)
 _NUMBER_AND_UNIT = re.compile(r"(?<=\d) (?=(?:ms|s|MB|GB|MiB)\b)")
@@ -82,7 +83,7 @@ class Prose(mistune.HTMLRenderer):
         file = _LESSON_FILE.fullmatch(url)
         if not file:
             return super().link(text, url, title)
-        if file["name"] not in self._pages:
+        if unquote(file["name"]) not in self._pages:
             return text
         return super().link(text, f"{file['name']}.html{file['anchor'] or ''}", title)
 
