@@ -31,7 +31,7 @@ UPWARDS = {
 }
 """The only modules that call rooms above their own. They import them inside the function that needs them."""
 
-LATE_LIBRARIES = {"tqdm", "pyodide_js", "IPython"}
+LATE_LIBRARIES = {"tqdm", "IPython"}
 """What the lower rooms may import when they show a progress bar, or run in a browser tab."""
 
 AT_ONCE, IN_A_FUNCTION, FOR_TYPES = "at once", "in a function", "for types"

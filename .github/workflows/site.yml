@@ -12,6 +12,7 @@ permissions:
 jobs:
   publish:
     runs-on: ubuntu-latest
+    timeout-minutes: 30
     environment:
       name: github-pages
       url: ${{ steps.pages.outputs.page_url }}
@@ -20,8 +21,11 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: "3.13"
-      - run: pip install ".[site]"
+      - run: pip install ".[site]" playwright
       - run: raft-lab site public --repository "$GITHUB_REPOSITORY"
+      - name: Open a lesson in the runner's Chrome, make a live click, and start the full notebook
+        run: python -m website.try_out ../public
+        working-directory: tests
       - uses: actions/upload-pages-artifact@v5
         with:
           path: public

@@ -36,7 +36,7 @@ def add_command(commands: Commands) -> None:
         "--pyodide",
         type=Path,
         metavar="FOLDER",
-        help="include this copy of Pyodide (default: browsers load it from its CDN)",
+        help="use this copy of Pyodide (default: download its core from npm; the full notebook uses its CDN)",
     )
     parser.add_argument(
         "--repository",

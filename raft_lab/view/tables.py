@@ -170,7 +170,7 @@ class Tables:
 
 def _frame(rows: Sequence[Any], columns: list[Any] | None, index: str = "") -> pd.DataFrame:
     """Return a table. If `columns` is None, pandas chooses them. `index` names the column that labels the rows."""
-    import pandas as pd  # it takes long to load, and a browser tab fetches it later
+    import pandas as pd  # it takes long to load
 
     frame = pd.DataFrame(list(rows), columns=columns)
     return frame.set_index(index) if index else frame

@@ -1,11 +1,13 @@
 """Let JupyterLite build the part of the site in which notebooks run: JupyterLab, and Python for browsers (Pyodide)."""
 
+import hashlib
 import json
 import os
 import subprocess
 import sys
 from pathlib import Path
 
+from raft_lab.base.terminal import pip_install
 from raft_lab.view.payload import Json
 from raft_lab.website.errors import CannotPublish
 
@@ -28,6 +30,18 @@ _SETTINGS = {
     "@jupyterlab/docmanager-extension:plugin": {"autosaveInterval": 10},  # seconds
     "@jupyterlab/apputils-extension:themes": {"adaptive-theme": True},
 }
+_PATCHES = (
+    # JupyterLite looks for settings in the site's first page, and fails if there are none.
+    ("config-utils.js", "JSON.parse(script.textContent)", "JSON.parse(script?.textContent ?? '{}')"),
+    # On its first start, JupyterLite removes every service worker that it can find, also those of other sites.
+    (
+        "lab/index.html",
+        "<head>",
+        "<head><script>(navigator.serviceWorker ?? {}).getRegistrations = async () => [];</script>",
+    ),
+)
+"""Our changes to JupyterLite's files: the file, a text in it, and its replacement."""
+_LOCK_FOLDER = Path("static", "pyodide-lock")
 _LINES_OF_A_FAILURE = 15  # how many of JupyterLite's last lines are shown if it fails
 
 
@@ -51,6 +65,9 @@ def build_lite(work: Path, pyodide: Path | None, packages: Json) -> None:
     _run_jupyterlite(work)
     if pyodide is not None:
         _make_lock_file_relative(work / "site", pyodide)
+    _name_packages_by_content(work / "site")
+    for name, old, new in _PATCHES:
+        _replace(work / "site" / name, old, new)
 
 
 def _write_configuration(work: Path, lock: Json) -> None:
@@ -91,6 +108,32 @@ def _run_jupyterlite(work: Path) -> None:
 
 def _make_lock_file_relative(site: Path, pyodide: Path) -> None:
     """Replace the packages' paths on this machine, which JupyterLite wrote, by their paths on the site."""
-    lock_file = site / "static" / "pyodide-lock" / "pyodide-lock.json"
+    lock_file = site / _LOCK_FOLDER / "pyodide-lock.json"
     text = lock_file.read_text(encoding="utf-8")
     lock_file.write_text(text.replace(f"{pyodide.resolve().as_uri()}/", "../pyodide/"), encoding="utf-8")
+
+
+def _name_packages_by_content(site: Path) -> None:
+    """Put a hash into the paths of our wheel and of the lock file, so that no cache can mix those of two builds."""
+    folder = site / _LOCK_FOLDER
+    lock_file = folder / "pyodide-lock.json"
+    for wheel in list(folder.glob("raft_lab-*.whl")):
+        place = folder / _hash_of(wheel)  # the name of a wheel has no room for a hash
+        place.mkdir()
+        wheel.rename(place / wheel.name)
+        _replace(lock_file, f"/{wheel.name}", f"/{place.name}/{wheel.name}")
+    renamed = lock_file.rename(folder / f"pyodide-lock-{_hash_of(lock_file)}.json")
+    _replace(site / "jupyter-lite.json", f"/{lock_file.name}", f"/{renamed.name}")
+
+
+def _hash_of(file: Path) -> str:
+    return hashlib.sha256(file.read_bytes()).hexdigest()[:12]
+
+
+def _replace(file: Path, old: str, new: str) -> None:
+    """Change a text in a file that JupyterLite has written."""
+    text = file.read_text(encoding="utf-8")
+    if old not in text:
+        advice = pip_install("raft_lab[site]")
+        raise CannotPublish(f"this version of JupyterLite writes an unexpected {file.name}. To get ours: {advice}")
+    file.write_text(text.replace(old, new), encoding="utf-8")

@@ -29,4 +29,5 @@ def write_pages(site: Site, folder: Path) -> None:
     write_texts(site, folder, lessons, pages)
     titles = {lesson.name: lesson.title for lesson in lessons}
     shutil.copy(HERE / "preview.png", site.folder)
+    site.write("notebook", "notebook.html", title="Full notebook", titles=titles)
     site.write("index", "front.html", titles=titles, drawings=_DRAWINGS, frames=story.frames(TEXTS["story"]))

@@ -1,7 +1,7 @@
 """Publish the lessons as a static site, where they run in the reader's browser without a server.
 
-JupyterLite brings JupyterLab and Python (Pyodide). We add the lessons, this package, and pages that people can read
-without starting Python (pages.py).
+The pages (pages.py) have live labs, with a small Python of their own. JupyterLite adds the full notebook
+(jupyterlite.py), and a service worker keeps both for use without a network (offline.py).
 """
 
 import json
@@ -18,6 +18,7 @@ from raft_lab.base.instructors_pages import LINK, NOT_FOR_STUDENTS
 from raft_lab.base.terminal import pip_install
 from raft_lab.website.errors import CannotPublish
 from raft_lab.website.jupyterlite import build_lite
+from raft_lab.website.offline import write_service_worker
 from raft_lab.website.pyodide import core
 from raft_lab.website.wheel import build_wheel
 
@@ -34,19 +35,22 @@ def publish(
         lessons: the folder with the lessons, or with the students' copies that `raft-lab assign` makes.
         out: the folder to write to.
         wanted: lessons by number ("01"). If empty, all notebooks in the folder.
-        pyodide: a folder with Pyodide, which then becomes part of the site. Otherwise browsers load it from its CDN.
+        pyodide: a folder with Pyodide and its packages, which then becomes part of the site. Otherwise its core is
+            downloaded for the pages, and the full notebook loads Pyodide from its CDN.
         repository: OWNER/REPO on GitHub, for links to Binder and the README, and for the picture in link previews.
 
     Returns:
         The notebooks in `lessons` that were published.
 
     Raises:
-        CannotPublish: if JupyterLite is missing or fails, or an argument is wrong. The message says what to do.
+        CannotPublish: if JupyterLite is missing or fails, Pyodide cannot be downloaded, a cell fails, or an argument
+            is wrong. The message says what to do.
         TraceError: if `out` cannot be written.
     """
     _check_installation()
-    _check_arguments(out, pyodide, repository)
+    _check_arguments(out, repository)
     notebooks = _chosen_notebooks(lessons, wanted)
+    pyodide_core = core(pyodide)
     with tempfile.TemporaryDirectory(prefix="raft-lab-site-") as folder:
         work = Path(folder)
         _copy_lessons(lessons, notebooks, work / "files")
@@ -57,7 +61,7 @@ def publish(
         }
         build_lite(work, pyodide, packages)
 
-        write_live_pages(work / "site", work / "files", core(pyodide), repository)
+        write_live_pages(work / "site", work / "files", pyodide_core, repository)
         _copy_whole(work / "site", out)
     return notebooks
 
@@ -69,6 +73,7 @@ def write_live_pages(folder: Path, lessons: Path, pyodide: Path, repository: str
     from raft_lab.website.site import Site
 
     write_pages(Site(folder, pyodide, repository, cache), lessons)
+    write_service_worker(folder)
 
 
 def _check_installation() -> None:
@@ -78,15 +83,13 @@ def _check_installation() -> None:
         raise CannotPublish(f"JupyterLite is missing: {pip_install('raft_lab[site]')}")
 
 
-def _check_arguments(out: Path, pyodide: Path | None, repository: str) -> None:
+def _check_arguments(out: Path, repository: str) -> None:
     if not re.fullmatch(r"([\w-]+/[\w.-]+)?", repository):
         raise CannotPublish(f"name the repository as OWNER/REPO, not {repository!r}")
     if out.exists() and not out.is_dir():
         raise CannotPublish(f"{out} is a file; name a folder")
     if out.exists() and any(out.iterdir()):
         raise CannotPublish(f"{out} is not empty; name another folder, or empty it")
-    if pyodide is not None and not (pyodide / "pyodide-lock.json").is_file():
-        raise CannotPublish(f"{pyodide} has no pyodide-lock.json; name a folder with Pyodide")
     refuse_unwritable(out, folder=True)
 
 
@@ -104,8 +107,10 @@ def _chosen_notebooks(lessons: Path, wanted: Collection[str]) -> list[Path]:
 
 
 def _copy_lessons(lessons: Path, notebooks: list[Path], target: Path) -> None:
-    """Copy what readers may see into a new folder: the chosen notebooks, the Markdown pages and the skeletons."""
+    """Copy what readers may see into a new folder: the chosen notebooks, their checks, pages and skeletons."""
     target.mkdir()
+    for path in lessons.glob("checks_*.py"):
+        shutil.copy(path, target)
     if (lessons / "skeletons").is_dir():
         shutil.copytree(lessons / "skeletons", target / "skeletons")
     for path in lessons.glob("*.md"):

@@ -22,6 +22,8 @@ VERSION = "314.0.8"
 """The version that we test. The release of jupyterlite-pyodide-kernel that pyproject.toml pins uses it, too."""
 INTEGRITY = "sha512-74Wq1kXOC+CCEzAfxuRAO701nAcCMLjf8NrwvWpu8S41dVMXwXmLQ05dYB+F4e46AdnGo0oq7YHSVUpHsoarLQ=="
 """The hash of npm's package, as `npm view pyodide@VERSION dist.integrity` prints it."""
+CDN = f"https://cdn.jsdelivr.net/pyodide/v{VERSION}/full/"
+"""Where the full notebook finds Pyodide with its compiled packages, unless the site has a copy."""
 CORE_FILES = ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json")
 """The files that start Python without any packages."""
 

@@ -7,7 +7,6 @@ from importlib import metadata
 from pathlib import Path
 
 import raft_lab
-from raft_lab.base.browser import LOADED_LATER
 
 _LEFT_OUT = {"__pycache__", "_lessons", "exam-questions.md"}
 _WHEEL_FILE = b"Wheel-Version: 1.0\nGenerator: raft_lab\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
@@ -43,12 +42,10 @@ def _package_files() -> dict[str, bytes]:
 
 
 def _metadata_file(version: str) -> bytes:
-    """Return the wheel's metadata. It requires no extras, and no packages that only later cells need."""
+    """Return the wheel's metadata. It requires no extras."""
     lines = ["Metadata-Version: 2.1", "Name: raft_lab", f"Version: {version}"]
-    for requirement in metadata.requires("raft_lab") or []:
-        is_needed_at_once = "extra ==" not in requirement and not requirement.startswith(LOADED_LATER)
-        if is_needed_at_once:
-            lines.append(f"Requires-Dist: {requirement}")
+    requirements = metadata.requires("raft_lab") or []
+    lines += [f"Requires-Dist: {requirement}" for requirement in requirements if "extra ==" not in requirement]
     return "".join(f"{line}\n" for line in lines).encode()
 
 

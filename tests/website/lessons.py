@@ -1,20 +1,19 @@
-"""Run a site's lessons in a browser, and list the errors: `python -m website.lessons SITE [NUMBER ...]`."""
+"""Run a site's full notebooks, and list the errors: `python -m website.lessons SITE [NUMBER ...]`."""
 
 from __future__ import annotations
 
 import contextlib
-import functools
 import sys
-import threading
 from collections.abc import Iterator
-from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from playwright.sync_api import Page, sync_playwright
+from playwright.sync_api import Frame, Page, sync_playwright
 
 from browser.chromium import ARGUMENTS, find_chromium
+from website.live import serving
 
 IS_READY = "window.jupyterapp?.shell.currentWidget?.sessionContext?.session?.kernel?.status === 'idle'"
+HAS_SETTLED = "body:is([data-notebook=ready], [data-notebook=blocked], [data-notebook=broken])"
 RUN_ALL = "() => jupyterapp.commands.execute('notebook:run-all-cells').then(() => true)"
 CELLS = """() => {
   const cells = [...jupyterapp.shell.currentWidget.content.model.cells].filter((cell) => cell.type === "code");
@@ -29,30 +28,25 @@ CELLS = """() => {
 
 @contextlib.contextmanager
 def served(site: Path) -> Iterator[str]:
-    """Serve a site below a prefix, as GitHub Pages does, and yield its address."""
+    """Serve a site, and yield its address."""
+    with serving(site) as server:
+        yield server.address
 
-    class Handler(SimpleHTTPRequestHandler):
-        def translate_path(self, path):
-            return super().translate_path(path.removeprefix("/raft"))
 
-        def log_message(self, *_):
-            pass
-
-    with ThreadingHTTPServer(("127.0.0.1", 0), functools.partial(Handler, directory=str(site))) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}/raft/"
-        server.shutdown()
+def open_notebook(page: Page, address: str, name: str) -> Frame:
+    """Open a lesson's full notebook, wait for its Python, and return JupyterLab's frame."""
+    page.goto("about:blank")  # an address that differs only after the # would not load a page
+    page.goto(f"{address}notebook.html#{name}")
+    page.locator(HAS_SETTLED).wait_for(timeout=300_000)
+    assert page.get_attribute("body", "data-notebook") == "ready", page.inner_text("#state")
+    return page.frames[1]
 
 
 def run_lesson(page: Page, address: str, name: str) -> list[dict]:
-    """Start Python on a lesson's page, and run all cells. Return each one's source, whether it ran, and its error."""
-    page.goto(f"{address}{name}.html")
-    page.set_default_timeout(900_000)
-    page.get_by_role("button", name="Run it yourself").first.click()
-    page.get_by_role("status").filter(has_text="Run a cell with ▶").wait_for(timeout=180_000)
-    notebook = page.frames[1]
+    """Run all cells in a lesson's full notebook. Return each one's source, whether it ran, and its error."""
+    notebook = open_notebook(page, address, name)
     notebook.evaluate(RUN_ALL)
-    notebook.wait_for_function(IS_READY)
+    notebook.wait_for_function(IS_READY, timeout=900_000)
     return notebook.evaluate(CELLS)
 
 
@@ -65,13 +59,13 @@ def count_pythons(page: Page) -> list[int]:
 
 def main(site: Path, numbers: list[str]) -> int:
     failed = 0
-    with served(site) as address, sync_playwright() as playwright:
+    with serving(site) as server, sync_playwright() as playwright:
         page = playwright.chromium.launch(executable_path=find_chromium(), args=ARGUMENTS).new_page()
         pythons = count_pythons(page)
         for path in sorted((site / "files").glob("*.ipynb")):
             if numbers and path.name[:2] not in numbers:
                 continue
-            cells = run_lesson(page, address, path.stem)
+            cells = run_lesson(page, server.address, path.stem)
             wrong = [cell for cell in cells if cell["error"] or not cell["ran"]]
             print(f"{path.name}: {len(cells)} code cells, {len(wrong)} failed; Pythons: {max(pythons)}", flush=True)
             for cell in wrong:

@@ -6,6 +6,7 @@ The compiled Python is kept between builds, so a build after a change to a scrip
 import contextlib
 import functools
 import gzip
+import hashlib
 import mimetypes
 import shutil
 import sys
@@ -44,17 +45,22 @@ class Server(ThreadingHTTPServer):
 
     Attributes:
         address: that of the site.
+        sites: the folder of each site on this server, by its prefix.
         sent: the path and the size of each file that it has sent.
         refused: texts. A path that contains one of them gets the status 403.
+        dropped: texts. The server hangs up on a path that contains one of them, as if the network were down.
         gate: paths in python/ wait until this event is set. It is set at first.
     """
 
+    request_queue_size = 64
+
     def __init__(self, site: Path, port: int = 0) -> None:
         super().__init__(("127.0.0.1", port), _Handler)
-        self.site = site
+        self.sites = {PREFIX: site}
         self.address = f"http://127.0.0.1:{self.server_port}{PREFIX}"
         self.sent: list[tuple[str, int]] = []
         self.refused: list[str] = []
+        self.dropped: list[str] = []
         self.gate = threading.Event()
         self.gate.set()
 
@@ -63,21 +69,31 @@ class _Handler(BaseHTTPRequestHandler):
     server: Server
 
     def do_GET(self):
-        path = unquote(urlsplit(self.path).path).removeprefix(PREFIX)
-        file = self.server.site / (f"{path}index.html" if not path or path.endswith("/") else path)
+        path = unquote(urlsplit(self.path).path)
+        prefix = max((prefix for prefix in self.server.sites if path.startswith(prefix)), key=len, default=PREFIX)
+        site, path = self.server.sites[prefix], path.removeprefix(prefix)
+        if any(text in path for text in self.server.dropped):
+            return
+        file = site / (f"{path}index.html" if not path or path.endswith("/") else path)
         if path.startswith("python/"):
             self.server.gate.wait()
         with contextlib.suppress(ConnectionError):
             if any(text in path for text in self.server.refused):
                 self.send_error(403)
-            elif file.resolve().is_relative_to(self.server.site.resolve()) and file.is_file():
+            elif file.resolve().is_relative_to(site.resolve()) and file.is_file():
                 self._send(path, file)
             else:
                 self.send_error(404)
 
     def _send(self, path, file):
         content = file.read_bytes()
+        tag = f'"{hashlib.sha256(content).hexdigest()}"'
+        if self.headers["If-None-Match"] == tag:
+            self.send_response(304)
+            self.end_headers()
+            return
         self.send_response(200)
+        self.send_header("ETag", tag)
         self.send_header("Content-Type", mimetypes.guess_type(file)[0] or "application/octet-stream")
         self.send_header("Cache-Control", "max-age=600")
         if file.suffix in COMPRESSED:

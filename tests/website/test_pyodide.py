@@ -15,7 +15,7 @@ import pytest
 
 from raft_lab.website import pyodide
 from raft_lab.website.errors import CannotPublish
-from website.lessons import served
+from website.live import serving
 
 PACKAGE = f"pyodide/-/pyodide-{pyodide.VERSION}.tgz"
 
@@ -42,8 +42,10 @@ def registry(tmp_path, monkeypatch) -> Path:
 
 
 def test_the_core_is_downloaded_once_and_repaired_from_the_cache(registry, tmp_path):
-    with served(registry) as address:
-        (tmp_path / "npmrc").write_text(f'; registry=x\r\n@other:registry=x\r\nregistry = "{address}"\r\n', "utf-16")
+    with serving(registry) as server:
+        (tmp_path / "npmrc").write_text(
+            f'; registry=x\r\n@other:registry=x\r\nregistry = "{server.address}"\r\n', "utf-16"
+        )
         folder = pyodide.core(None)
     (folder / "pyodide.mjs").write_text("damaged")
     assert pyodide.core(None) == folder
@@ -51,8 +53,8 @@ def test_the_core_is_downloaded_once_and_repaired_from_the_cache(registry, tmp_p
 
 
 def test_a_failed_download_says_why_and_stores_nothing(registry, tmp_path, monkeypatch):
-    with served(registry) as address:
-        monkeypatch.setenv("npm_config_registry", address)
+    with serving(registry) as server:
+        monkeypatch.setenv("npm_config_registry", server.address)
         (registry / PACKAGE).write_text("Please sign in to the hotel's network.")
         with pytest.raises(CannotPublish, match="has the wrong hash"):
             pyodide.core(None)

@@ -1,0 +1,110 @@
+/**
+ * Bring a reader's copy of a lesson up to date without losing any of their work.
+ *
+ * A copy remembers a fingerprint of each cell as we handed it out. A cell that still has this fingerprint follows the
+ * published lesson. Every other cell is the reader's work, and stays as it is.
+ */
+
+/** @typedef {{ id: string, source: string | string[], outputs?: unknown[] }} Cell */
+/** @typedef {{ cells: Cell[], metadata: Record<string, any> }} Notebook */
+
+/** The key in a notebook's metadata, and the version of what it holds. */
+const HANDED_OUT = "raft_lab_handed_out";
+const FORMAT = 1;
+
+/** @param {Cell} cell */
+function textOf(cell) {
+  return [cell.source].flat().join("");
+}
+
+/**
+ * Return a short hash (FNV-1a) of a cell's text. The browser's own hash functions need HTTPS.
+ * @param {Cell} cell
+ */
+function fingerprint(cell) {
+  let hash = 0x811c9dc5;
+  for (const byte of new TextEncoder().encode(textOf(cell))) hash = Math.imul(hash ^ byte, 0x01000193);
+  return (hash >>> 0).toString(16);
+}
+
+/**
+ * Return the fingerprints that a copy remembers, by cell id, or null if it has none.
+ * @param {Notebook} copy
+ * @returns {Map<string, string> | null}
+ */
+function handedOut(copy) {
+  const note = copy.metadata[HANDED_OUT];
+  return note?.version === FORMAT ? new Map(Object.entries(note.cells)) : null;
+}
+
+/**
+ * Return a new copy of a lesson, which remembers its cells.
+ * @param {Notebook} lesson
+ * @returns {Notebook}
+ */
+export function freshCopy(lesson) {
+  const cells = Object.fromEntries(lesson.cells.map((cell) => [cell.id, fingerprint(cell)]));
+  return { ...lesson, metadata: { ...lesson.metadata, [HANDED_OUT]: { version: FORMAT, cells } } };
+}
+
+/**
+ * Return how many cells the reader has changed or added, or null if the copy does not remember what it began with.
+ * @param {Notebook} copy
+ */
+export function countOwnCells(copy) {
+  const original = handedOut(copy);
+  if (!original) return null;
+  return copy.cells.filter((cell) => textOf(cell) && original.get(cell.id) !== fingerprint(cell)).length;
+}
+
+/**
+ * Return the ids of the cells in which a copy does not have the text that a fresh copy has.
+ * @param {Notebook} copy
+ * @param {Notebook} fresh
+ */
+export function differingCells(copy, fresh) {
+  const texts = new Map(copy.cells.map((cell) => [cell.id, textOf(cell)]));
+  return fresh.cells.filter((cell) => texts.get(cell.id) !== textOf(cell)).map((cell) => cell.id);
+}
+
+/**
+ * Return the reader's copy with the changes that a fresh copy has.
+ * @param {Notebook} copy
+ * @param {Notebook} fresh
+ * @param {string[]} answered the ids of the cells that the reader has changed on the lesson's page
+ * @returns {Notebook}
+ */
+export function updated(copy, fresh, answered) {
+  const metadata = { ...copy.metadata, [HANDED_OUT]: fresh.metadata[HANDED_OUT] };
+  const original = handedOut(copy);
+  if (!original) { // corrections and the reader's work cannot be told apart
+    return differingCells(copy, fresh).length === 0 ? { ...copy, metadata } : copy;
+  }
+  const current = new Map(fresh.cells.map((cell) => [cell.id, cell]));
+  const cells = copy.cells.flatMap((cell) => {
+    if (original.get(cell.id) !== fingerprint(cell)) return [cell];
+    const replacement = current.get(cell.id);
+    return replacement ? [updatedCell(cell, replacement, answered.includes(cell.id))] : [];
+  });
+  let place = 0;
+  for (const cell of fresh.cells) {
+    const index = cells.findIndex(({ id }) => id === cell.id);
+    if (index >= 0) place = index + 1;
+    else if (!original.has(cell.id)) cells.splice(place++, 0, cell); // otherwise, the reader has deleted it
+  }
+  return { ...copy, cells, metadata };
+}
+
+/**
+ * Update a cell whose text the reader has not changed. Its outputs are work, too: they can record a solved puzzle.
+ * @param {Cell} cell
+ * @param {Cell} replacement
+ * @param {boolean} isAnswered whether the replacement has the reader's answer, which older outputs do not judge
+ * @returns {Cell}
+ */
+function updatedCell(cell, replacement, isAnswered) {
+  const hasOutputs = Boolean(cell.outputs?.length);
+  if (textOf(cell) === textOf(replacement)) return hasOutputs || !replacement.outputs?.length ? cell : replacement;
+  if (isAnswered || !hasOutputs || !replacement.outputs) return replacement;
+  return { ...replacement, outputs: cell.outputs };
+}

@@ -1,0 +1,169 @@
+"""The service worker, on a tiny site: it works offline, gets corrections, and keeps builds and sites apart."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import expect
+
+from raft_lab.view.assets import bundle
+from raft_lab.website.offline import write_service_worker
+from website.live import serving
+
+pytestmark = pytest.mark.xdist_group("offline")
+
+PAGE = """<!doctype html><title>Page</title><link rel="icon" href="data:,">
+<h1>{name} {version}</h1><script type="module" src="assets/page-{version}.js"></script>"""
+LOAD_PYTHON = """
+window.loadPython = (name) => {
+  const address = new URL(`python/${name}-VERSION.pack`, location.href);
+  const code = `const request = new XMLHttpRequest();
+    request.open("GET", "${address}", false);
+    try { request.send(); postMessage(request.status == 200 ? request.response : request.status); }
+    catch { postMessage("failed"); }`;
+  const worker = new Worker(URL.createObjectURL(new Blob([code], { type: "text/javascript" })), { type: "module" });
+  return new Promise((resolve) => worker.onmessage = ({ data }) => resolve(data));
+};"""
+"""Like the site's Python, this fetches a pack from a worker that starts from a blob, and waits for it."""
+SET_PYTHON = "(state) => document.dispatchEvent(new CustomEvent('python', { detail: state }))"
+CACHED = """async () => {
+  const keys = await Promise.all((await caches.keys()).map(async (name) => (await caches.open(name)).keys()));
+  return keys.flat().map(({ url }) => new URL(url).pathname);
+}"""
+EARLIER_WORKER = """
+self.addEventListener("install", (event) => event.waitUntil(caches.open("precache").then((cache) => cache.add("one.html"))));
+self.addEventListener("fetch", (event) => event.respondWith(caches.match(event.request).then((old) => old ?? fetch(event.request))));
+"""  # noqa: E501
+"""Like JupyterLite's worker, this answers from the cache first."""
+
+
+def build(folder: Path, version: str) -> Path:
+    script = bundle("site/offline.js").replace("QUIET_MS = 3000", "QUIET_MS = 100")
+    files = {f"{name}.html": PAGE.format(name=name, version=version) for name in ("index", "one", "two")}
+    files |= {f"python/{name}-{version}.pack": f"{name} {version}" for name in ("start", "rest")}
+    files[f"assets/page-{version}.js"] = script + LOAD_PYTHON.replace("VERSION", version)
+    files |= {"python/core-1.wasm": "core", "files/for ü.ipynb": version, "build/lab.0123456.js": "JupyterLab"}
+    for name, text in files.items():
+        (folder / version / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / version / name).write_text(text, encoding="utf-8")
+    write_service_worker(folder / version)
+    return folder / version
+
+
+@pytest.fixture
+def host(tmp_path):
+    with serving(build(tmp_path, "A")) as host:
+        yield host
+
+
+@pytest.fixture
+def profile(browser, host):
+    with browser.new_context(base_url=host.address) as context:
+        yield context
+
+
+def visit(profile, address="one.html", *, with_python=False):
+    """Open a page in a new tab, and wait until the site is kept."""
+    page = profile.new_page()
+    page.goto(address)
+    page.locator("html[data-kept-pages]").wait_for()
+    if with_python:
+        page.evaluate(SET_PYTHON, "ready")
+        page.locator("html[data-kept-python]").wait_for()
+    return page
+
+
+def go_offline(page, host):
+    """Cut the connection, and empty the browser's ordinary cache, so that only the service worker can answer."""
+    host.dropped = [""]
+    page.context.new_cdp_session(page).send("Network.clearBrowserCache")
+
+
+def test_pages_work_offline_after_a_visit_and_python_once_it_has_started(profile, host):
+    page = visit(profile)
+    assert not [path for path, _ in host.sent if path.startswith(("python/", "build/"))]
+    page.evaluate(SET_PYTHON, "ready")
+    page.locator("html[data-kept-python]").wait_for()
+    go_offline(page, host)
+    assert page.evaluate("loadPython('rest')") == "rest A"
+    for address, heading in (("two.html?from=mail#top", "two A"), ("./", "index A")):
+        page.goto(address)
+        assert page.inner_text("h1") == heading
+    assert page.evaluate("loadPython('start')") == "start A"
+    assert page.evaluate("fetch('files/for ü.ipynb').then((response) => response.text())") == "A"
+
+
+def test_nothing_is_kept_while_python_loads(profile, host):
+    page = profile.new_page()
+    page.clock.install(time=0)
+    page.clock.pause_at(1000)
+    page.goto("one.html")
+    assert [path for path, _ in host.sent] == ["one.html", "assets/page-A.js"]
+    page.evaluate(SET_PYTHON, "loading")
+    page.clock.run_for(60_000)
+    page.evaluate("navigator.serviceWorker.ready.then(() => true)")
+    assert [path for path, _ in host.sent][2:] == ["service-worker.js"]
+
+
+def test_a_correction_arrives_with_the_next_visit_and_an_open_tab_keeps_its_build(profile, host, tmp_path):
+    old_tab = visit(profile, with_python=True)
+    host.sites["/raft/"] = build(tmp_path, "B")
+    host.sent.clear()
+    new_tab = visit(profile)
+    assert new_tab.inner_text("h1") == "one B"
+    assert "python/core-1.wasm" not in dict(host.sent)
+    go_offline(new_tab, host)
+    assert old_tab.evaluate("loadPython('rest')") == "rest A"
+    assert new_tab.evaluate("loadPython('rest')") == "rest B"
+    old_tab.close()
+    new_tab.close()
+    page = visit(profile, "two.html")
+    assert page.inner_text("h1") == "two B"
+    cached = page.evaluate(CACHED)
+    assert not [path for path in cached if "-A." in path]
+    assert cached.count("/raft/one.html") == 1
+
+
+def test_an_interrupted_update_leaves_the_earlier_build_whole(profile, host, tmp_path):
+    visit(profile, with_python=True).close()
+    host.sites["/raft/"] = build(tmp_path, "B")
+    host.dropped = ["rest-B"]
+    page = visit(profile)
+    assert page.inner_text("h1") == "one B"
+    go_offline(page, host)
+    page.reload()
+    assert page.inner_text("h1") == "one A"
+    assert page.evaluate("loadPython('rest')") == "rest A"
+
+
+def test_sites_on_one_origin_leave_each_other_alone(profile, host, tmp_path):
+    host.sites["/"] = build(tmp_path, "Root")
+    visit(profile, "/one.html").close()
+    visit(profile).close()
+    host.sites["/"] = build(tmp_path, "Next")
+    visit(profile, "/one.html").close()
+    page = visit(profile, "/one.html")
+    assert not [path for path in page.evaluate(CACHED) if "-Root." in path]
+    go_offline(page, host)
+    for address, heading in (("/two.html", "two Next"), ("/raft/two.html", "two A")):
+        page.goto(address)
+        assert page.inner_text("h1") == heading
+
+
+def test_a_reader_with_only_jupyterlites_worker_gets_the_new_site(profile, host, tmp_path):
+    new_site, old_site = host.sites["/raft/"], tmp_path / "old"
+    old_site.mkdir()
+    (old_site / "service-worker.js").write_text(EARLIER_WORKER)
+    registration = "<script>navigator.serviceWorker.register('service-worker.js?enableCache=true')</script>"
+    (old_site / "one.html").write_text(f"<h1>old</h1>{registration}")
+    host.sites["/raft/"] = old_site
+    page = profile.new_page()
+    page.goto("one.html")
+    page.evaluate("navigator.serviceWorker.ready.then(() => true)")
+    page.evaluate("caches.open('precache').then((cache) => cache.put('/other/index.html', new Response()))")
+    host.sites["/raft/"] = new_site
+    page.goto("one.html")
+    expect(page.locator("h1")).to_have_text("one A", timeout=30_000)
+    kept = page.evaluate("caches.open('precache').then((cache) => cache.keys()).then((all) => all.map((r) => r.url))")
+    assert kept == [host.address.replace("/raft/", "/other/index.html")]
