@@ -11,7 +11,7 @@ from raft_lab.view.game.session import GameSession
 from view.lab_page import DARK, LIGHT
 
 _ADDRESS = "http://localhost/game"  # only a page with an address has a storage. No request leaves the browser
-_DATA_OF_SITE = {"game": "course/game.html", "waiting": "Python is starting.", "noPython": "Python could not start."}
+_DATA_OF_SITE = {"game": "course/game.html", "noPython": "Python could not start."}
 _PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
 <style>{style}</style><body style="margin: 0"><div id="game"></div><script>
 async function start(code, shown) {{

@@ -298,15 +298,14 @@ def test_a_link_is_copied_on_plain_http_and_shown_if_nothing_can_be_copied(new_g
     assert "#0;v1t1s11e2s22" in game.caption
 
 
-def test_on_the_site_a_move_waits_visibly_for_python_until_that_fails(new_game: NewGame) -> None:
+def test_on_the_site_no_notice_speaks_of_a_cell(new_game: NewGame) -> None:
     game = new_game()
     game.follow("3")
-    game.page.evaluate("() => { model.send = () => {}; }")
     game.make("tear S1")
-    game.page.get_by_text("Python is starting").wait_for()
+    assert game.page.get_by_text("Open in the lab").is_hidden()
     game.page.evaluate("model.comm_live = false")
-    game.page.get_by_text("Python could not start").wait_for()
-    assert "is starting" not in game.page.locator(".rl-game").inner_text()
+    game.make("join")
+    assert "Python could not start." in game.caption
 
 
 def test_a_level_of_ones_own_shows_its_line_and_no_extras(new_game: NewGame) -> None:

@@ -3,7 +3,7 @@
 import { fill, make, markup, setData, setVisible } from "../common/dom.js";
 import { keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
 import { isDisconnected, listenTo } from "../common/model.js";
-import { whileWaiting, withoutPython } from "../common/notices.js";
+import { withoutPython } from "../common/notices.js";
 import { initialize } from "../common/saved_widget.js";
 import { bringIntoView } from "../common/scrolling.js";
 import { copyStylesIntoShadowRoot, followTheme, prefersReducedMotion } from "../common/theme.js";
@@ -26,8 +26,6 @@ import { Table } from "./table.js";
 const ANSWER_WITHIN_MS = 4000;
 const NO_ANSWER = "Python has not answered yet. If no other cell is running, run this cell again.";
 const NO_KERNEL = "The game needs Python. To play, run this cell.";
-/** On the site, Python starts when it is first needed. An answer that takes longer than this gets a notice. */
-const PATIENCE_ON_SITE_MS = 400;
 
 class Game {
   root = make("div", {
@@ -45,7 +43,6 @@ class Game {
   #remark = "";
   #showsMap = false;
   #answerTimer = 0;
-  #waitsForPython = false;
   /** @type {Sharing | undefined} */
   #sharing;
   /** Whether the player has asked this view for a level or a rematch, whose beginning must come into sight. */
@@ -100,25 +97,10 @@ class Game {
   request(request) {
     clearTimeout(this.#answerTimer);
     this.#awaitsNewStart = ["open", "rematch", "watch challenger"].includes(request.do);
-    this.#answerTimer = isOnSite()
-      ? setTimeout(() => this.#awaitPython(), PATIENCE_ON_SITE_MS)
-      : setTimeout(() => this.#complain(NO_ANSWER), ANSWER_WITHIN_MS);
     const wasSent = this.#send(request);
-    if (!wasSent) this.#giveUpOnPython();
+    if (!wasSent) this.#complain(withoutPython(NO_KERNEL));
+    else if (!this.model.is_patient) this.#answerTimer = setTimeout(() => this.#complain(NO_ANSWER), ANSWER_WITHIN_MS);
     return wasSent;
-  }
-
-  #awaitPython() {
-    if (this.model.comm_live === false) return this.#giveUpOnPython();
-    this.#waitsForPython = true;
-    this.repaint();
-    this.#answerTimer = setTimeout(() => this.#awaitPython(), PATIENCE_ON_SITE_MS);
-  }
-
-  #giveUpOnPython() {
-    clearTimeout(this.#answerTimer);
-    this.#waitsForPython = false;
-    this.#complain(withoutPython(NO_KERNEL));
   }
 
   async #share() {
@@ -160,7 +142,6 @@ class Game {
     if (number !== null && isOver) this.memory.noteWin(number, state.line.length);
     this.state = state;
     this.#remark = state.refusal;
-    this.#waitsForPython = false;
     this.#sharing = undefined;
     this.#showsMap = state.link_problem !== "";
     if (isOtherLevel) {
@@ -236,10 +217,7 @@ class Game {
           <div class="rl-game-buttons">${buttonsPart(panel)}</div>
         </div>
         <div class="rl-game-foot">${linePart(panel)}<div>${pausesPart(panel)}</div>${this.#drawer.element}</div>
-      </div>
-      <div class="rl-game-waiting" role="status">${
-      this.#waitsForPython && markup`<p>${whileWaiting(NO_ANSWER)}</p>`
-    }</div>`;
+      </div>`;
     this.#drawer.update();
     setVisible(this.#drawer.element, !this.#isOurs || state.line.length > 0 && !isOnSite());
     if (hadFocus) this.#keepFocus(isSettled);

@@ -52,6 +52,18 @@ interface GameOptions {
   repeats_tips?: boolean;
 }
 
+/** The answers that a site's build has recorded; see website/game_answers.py. */
+interface GameRecording {
+  /** The state of a new game. */
+  start: RecordedStep;
+  /** For each situation, the steps that lead on from it, by the values of their requests, as in "move tear S1". */
+  situations: Record<string, Record<string, RecordedStep>>;
+  parts: unknown[];
+}
+
+/** The name of the next situation, and for each field of a `GameState`, the place of its value in `parts`. */
+type RecordedStep = { next: string; answer: Record<string, number> };
+
 /** The address that the player wanted to copy, and whether that worked. */
 type Sharing = { address: string; isCopied: boolean };
 

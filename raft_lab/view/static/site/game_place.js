@@ -1,0 +1,28 @@
+/** Put the game into its place on a page; see website/templates/game_place.html. */
+
+import { make } from "../common/dom.js";
+import { drawWidget } from "./drawing.js";
+import { SITE } from "./facts.js";
+
+const PLACE = /** @type {HTMLElement} */ (document.querySelector(".game-place"));
+
+/**
+ * Load the recording, and draw the game. If its files do not arrive, say so in its place.
+ * @template {import("./game_model.js").GameModel} Kind
+ * @param {(recording: GameRecording) => Kind} modelFor
+ * @returns {Promise<Kind | undefined>}
+ */
+export async function showGame(modelFor) {
+  try {
+    const response = await fetch(PLACE.dataset.recording ?? "");
+    const model = modelFor(await response.json());
+    const element = make("div");
+    PLACE.append(model.status.element, element);
+    await drawWidget(SITE.widgets[PLACE.dataset.kind ?? ""], model, element);
+    return model;
+  } catch (error) {
+    console.error(error);
+    PLACE.replaceChildren(make("p", { role: "alert" }, "The game could not be loaded. Please reload the page."));
+    return undefined;
+  }
+}
