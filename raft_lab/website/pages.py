@@ -3,14 +3,10 @@
 import shutil
 from pathlib import Path
 
-from raft_lab.view.picture.cards import AWNING, AWNING_STRIPES
-from raft_lab.view.picture.pen import CROWN
-from raft_lab.website import story
+from raft_lab.website.front import write_front_pages
 from raft_lab.website.lesson_pages import read_lesson, write_lessons
-from raft_lab.website.site import HERE, TEXTS, Site
+from raft_lab.website.site import HERE, Site
 from raft_lab.website.text_pages import write_texts
-
-_DRAWINGS = {"awning": AWNING, "stripes": AWNING_STRIPES, "crown": CROWN}
 
 
 def write_pages(site: Site, folder: Path) -> None:
@@ -30,4 +26,4 @@ def write_pages(site: Site, folder: Path) -> None:
     titles = {lesson.name: lesson.title for lesson in lessons}
     shutil.copy(HERE / "preview.png", site.folder)
     site.write("notebook", "notebook.html", title="Full notebook", titles=titles)
-    site.write("index", "front.html", titles=titles, drawings=_DRAWINGS, frames=story.frames(TEXTS["story"]))
+    write_front_pages(site, titles)

@@ -108,7 +108,9 @@ export class GameModel {
     const linkProblemBefore = this.shown.link_problem;
     await this.#handOver();
     if (!this.#widget || this.shown.link_problem !== linkProblemBefore) return; // the request was for another level
-    if (await this.#python.request({ do: "send", widget: this.#widget, message: request }) === "failed") this.#complain();
+    if (await this.#python.request({ do: "send", widget: this.#widget, message: request }) === "failed") {
+      this.#complain();
+    }
   }
 
   /** Bring Python's game to where the recording has led. */
