@@ -77,8 +77,6 @@ export function comparisonWords({ moves_to_beat, line }) {
  */
 export function sharingPart(sharing) {
   if (!sharing) return null;
-  const words = sharing.isCopied
-    ? "✓ The link is copied. Send it to a friend:"
-    : "Copy this link, and send it to a friend:";
-  return markup`<p class="rl-game-shared"><b>${words}</b> <code>${sharing.address}</code></p>`;
+  if (sharing.isCopied) return markup`<p class="rl-game-result">✓ The link is copied. Send it to a friend.</p>`;
+  return markup`<p class="rl-game-shared"><b>Copy this link for your friend:</b> <code>${sharing.address}</code></p>`;
 }

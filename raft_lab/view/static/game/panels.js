@@ -57,12 +57,14 @@ function rematchWords({ rule }) {
  * Describe the title, the score, the goal and the missing rule.
  * @param {Panel} panel
  */
-export function taskPart({ state, openMap }) {
+export function taskPart({ state, openMap, tip }) {
   const { level, line } = state;
   const { number, title, par, rule } = level;
   const mapButton = markup`<button class="rl-button" click=${openMap}>${signPart("map")}Levels</button>`;
   const ruleWords = rule && markup`
     ${isRematch(state) ? "Rule is on" : "Missing rule"}: ${rule.name} <span>(${sourceOf(rule.section)})</span>`;
+  const about = isRematch(state) ? rematchWords(level) : level.flaw;
+  const tipOnTop = showsTipsOnTop(level) ? tip : "";
   return markup`
     <div class="rl-game-top">
       ${number !== null && mapButton}
@@ -74,9 +76,17 @@ export function taskPart({ state, openMap }) {
     </div>
     <div class="rl-game-task">
       <p class="rl-game-goal">${goalWords(state)}</p>
-      <p class="rl-game-flaw">${isRematch(state) ? rematchWords(level) : level.flaw}</p>
+      <p class="rl-game-flaw" data-tip=${tipOnTop !== ""} role="status">${tipOnTop || about}</p>
       <p class="rl-game-rule">${state.tricks.length ? tricksPart(state) : ruleWords}</p>
     </div>`;
+}
+
+/**
+ * Return whether a tip without room in the picture goes above it. On a phone, a newcomer would not see it below.
+ * @param {GameLevel} level
+ */
+function showsTipsOnTop({ number }) {
+  return number === 0;
 }
 
 /** @param {GameState} state */
@@ -111,7 +121,7 @@ export function captionPart({ state, scene, isSettled, remark, tip, note, sharin
     ${sharingPart(sharing)}
     <p class="rl-game-remark">${!advice && deadEnd}</p>
     <p class="rl-game-note">${note}</p>
-    <p class="rl-game-hint">${!state.stopped && (hint || tip)}</p>`;
+    <p class="rl-game-hint">${!state.stopped && (hint || !showsTipsOnTop(state.level) && tip)}</p>`;
 }
 
 /**

@@ -96,7 +96,7 @@ function aboutFirstMoves(state, handles) {
       name: "send",
       text: isQuiet
         ? "To send any customer, drag them to a server with a crown. Or tap them, and then the server."
-        : `Drag ${customer} to a server with a crown. Or tap ${customer}, and then the server.`,
+        : `Tap ${customer}, and then a server with a crown. Or drag ${customer} there.`,
       at: customer,
       isQuiet,
     },
