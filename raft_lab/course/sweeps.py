@@ -6,11 +6,14 @@ Runs are not stored. A setting and a seed are enough to repeat one: `sweep.run(s
 import math
 import statistics
 from collections.abc import Callable, Mapping, Sequence
+from html import escape
 from itertools import cycle
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 
 from raft_lab import ActionRefused, Cluster, Timing, UnknownName
+from raft_lab.base.browser import on_a_page
 from raft_lab.base.values import Value
+from raft_lab.view.plain_charts import PlainChart, Point, rising_lines
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -135,6 +138,7 @@ _STYLES = (
 
 # Programs use the names of the summary's columns. A displayed sweep has these clearer headings instead.
 _HEADINGS = {"came about": "finished", "terms needed": "mean last term"}
+_SHARE_FINISHED = "percent of the trials that have finished"
 
 
 class Sweep(Value):
@@ -185,32 +189,60 @@ class Sweep(Value):
         """
         import pandas as pd
 
-        rows = {setting: _summarise(self._trials_with(setting)) for setting in self.settings}
-        return pd.DataFrame.from_dict(rows, orient="index")
+        return pd.DataFrame.from_dict(self._rows(), orient="index")
 
     @property
     def figure(self) -> "go.Figure":
         """The share of trials that had finished by each time. Hover over a point to see the code that repeats it."""
+        title = (self.measure.__doc__ or "Results").splitlines()[0]
+        if on_a_page():
+            return self._plain_figure(title)  # type: ignore[return-value]
+
         import plotly.graph_objects as go
 
         from raft_lab.view.charts import on_any_page
 
-        title = (self.measure.__doc__ or "Results").splitlines()[0]
         figure: Any = go.Figure(layout={"title": title, "height": 380})
         for setting, style in zip(self.settings, cycle(_STYLES)):
             _add_line(figure, setting, self._trials_with(setting), style)
         figure.update_xaxes(title="milliseconds", rangemode="tozero")
-        figure.update_yaxes(title="percent of the trials that have finished", range=[-5, 105])
+        figure.update_yaxes(title=_SHARE_FINISHED, range=[-5, 105])
         return on_any_page(figure)
+
+    def _plain_figure(self, title: str) -> PlainChart:
+        lines = {}
+        for setting in self.settings:
+            trials = self._trials_with(setting)
+            points = [
+                Point(trial.value or 0, 100 * count / len(trials), f"seed {trial.seed}, term {trial.term}")
+                for count, trial in enumerate(_finished(trials), start=1)
+            ]
+            lines[setting if points else f"{setting} (none finished)"] = points
+        return rising_lines(title, lines, "milliseconds", f"The height is the {_SHARE_FINISHED}.")
+
+    def _rows(self) -> dict[str, dict[str, str]]:
+        return {setting: _summarise(self._trials_with(setting)) for setting in self.settings}
 
     def _trials_with(self, setting: str) -> list[Trial]:
         return [trial for trial in self.trials if trial.setting == setting]
 
     def __repr__(self) -> str:
-        return repr(self.summary.rename(columns=_HEADINGS))
+        lines = self._lines_of_the_table()
+        widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
+        return "\n".join("  ".join(map(str.rjust, line, widths)) for line in lines)
 
     def _repr_html_(self) -> str:
-        return str(self.summary.rename(columns=_HEADINGS).to_html())
+        headings, *rows = self._lines_of_the_table()
+        head = "".join(f"<th>{escape(heading)}</th>" for heading in headings)
+        body = "".join("<tr>" + "".join(f"<td>{escape(text)}</td>" for text in row) + "</tr>" for row in rows)
+        return f"<table><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>"
+
+    def _lines_of_the_table(self) -> list[list[str]]:
+        """Return the summary's headings, and then its rows. A page of the site has no pandas to display it with."""
+        rows = self._rows()
+        columns = next(iter(rows.values()))
+        headings = ["setting", *(_HEADINGS.get(column, column) for column in columns)]
+        return [headings, *([str(setting), *row.values()] for setting, row in rows.items())]
 
 
 def _finished(trials: Sequence[Trial]) -> list[Trial]:

@@ -1,22 +1,21 @@
-"""Charts of a run, made with plotly."""
+"""Charts of a run, made with plotly. A page of the site has no plotly, so it gets those of `plain_charts.py`."""
 
 import tomllib
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from raft_lab.base.browser import on_a_page
 from raft_lab.sim import Cluster, Step
-from raft_lab.view import palette
+from raft_lab.view import palette, plain_charts
+from raft_lab.view.plain_charts import LINE_COLOURS as LINE_COLOURS
 from raft_lab.view.tables import commit_times
 
 if TYPE_CHECKING:
     import plotly.graph_objects as go
 
 _LOOK: dict[str, Any] = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
-
-LINE_COLOURS = tuple(palette.hue_of(term).colour for term in (5, 2, 3, 4, 1))
-"""The colours of a chart's lines: those of the terms, the strongest first. Vermilion is kept for broken promises."""
 
 
 def on_any_page(figure: Any) -> "go.Figure":
@@ -79,8 +78,6 @@ def timeline(cluster: Cluster) -> "go.Figure":
         >>> [bars.name for bars in figure.data]
         ['term 0, follower', 'term 1, candidate', 'term 1, follower', 'term 1, leader']
     """
-    import plotly.graph_objects as go
-
     history = cluster.history
     is_timed = history[-1].schedule.now_us > 0
     if is_timed:
@@ -89,17 +86,22 @@ def timeline(cluster: Cluster) -> "go.Figure":
         places = [float(number) for number in range(len(history))]
     axis_end = max(places[-1], 1.0)
 
-    by_term_and_role = defaultdict(list)
-    for server in cluster.world.servers:
-        for tenure in _tenures(server, history, places, axis_end):
-            by_term_and_role[tenure.term, tenure.role].append(tenure)
+    unit, axis_title = ("ms", "milliseconds") if is_timed else ("steps", "steps")
+    tenures = [tenure for server in cluster.world.servers for tenure in _tenures(server, history, places, axis_end)]
+    if on_a_page():
+        return _plain_timeline(tenures, unit, axis_title)  # type: ignore[return-value]
 
+    import plotly.graph_objects as go
+
+    by_term_and_role = defaultdict(list)
+    for tenure in tenures:
+        by_term_and_role[tenure.term, tenure.role].append(tenure)
     figure: Any = go.Figure()
-    for _, tenures in sorted(by_term_and_role.items()):
-        _add_tenures(figure, tenures, axis_end, unit="ms" if is_timed else "steps")
+    for _, alike in sorted(by_term_and_role.items()):
+        _add_tenures(figure, alike, axis_end, unit)
     figure.update_layout(
         _LOOK["timeline"]["layout"],
-        xaxis_title="milliseconds" if is_timed else "steps",
+        xaxis_title=axis_title,
         yaxis={"categoryorder": "array", "categoryarray": list(reversed(cluster.servers))},
         height=110 + 46 * len(cluster.servers),
     )
@@ -127,8 +129,7 @@ def _add_tenures(figure: Any, tenures: Sequence[_Tenure], axis_end: float, unit:
     term, role = tenures[0].term, tenures[0].role
     lengths = [tenure.end - tenure.begin for tenure in tenures]
     hue = palette.hue_of(term)
-    is_crashed = role == "crashed"
-    fill, ink = (hue.colour, hue.text) if role == "leader" else (hue.tint, palette.INK)
+    fill, ink = _fill_and_ink_of(role, hue)
     figure.add_bar(
         name=f"term {term}, {role}",
         y=[tenure.server for tenure in tenures],
@@ -138,7 +139,7 @@ def _add_tenures(figure: Any, tenures: Sequence[_Tenure], axis_end: float, unit:
         text=[_bar_words(role, term, length / axis_end) for length in lengths],
         insidetextfont={"color": ink, "weight": 700 if role == "leader" else 400},
         marker={
-            "color": palette.OFF if is_crashed else fill,
+            "color": fill,
             "pattern": {"shape": _LOOK["patterns"].get(role, ""), "fgcolor": hue.colour, "fillmode": "overlay"},
             "line": {"color": _outline_of(role, hue), "width": 1.5},
         },
@@ -152,6 +153,23 @@ def _bar_words(role: str, term: int, share_of_axis: float) -> str:
     if share_of_axis > _LOOK["timeline"]["share_for_role"]:
         return f"{role}, term {term}"
     return f"term {term}" if share_of_axis > _LOOK["timeline"]["share_for_term"] else str(term)
+
+
+def _plain_timeline(tenures: Sequence[_Tenure], unit: str, axis_title: str) -> plain_charts.PlainChart:
+    spans = []
+    for server, term, role, begin, end in tenures:
+        hue = palette.hue_of(term)
+        look = (_LOOK["heights"][role], *_fill_and_ink_of(role, hue), _outline_of(role, hue), role in _LOOK["patterns"])
+        words = f"{server}: {role} in term {term}, from {begin:.0f} {unit}"
+        spans.append(plain_charts.Span(server, begin, end, *look, label=str(term), words=words))
+    title = _LOOK["timeline"]["layout"]["title"]["text"]
+    return plain_charts.spans_in_rows(title, _LOOK["timeline"]["plain_key"], spans, axis_title)
+
+
+def _fill_and_ink_of(role: str, hue: palette.Hue) -> tuple[str, str]:
+    if role == "leader":
+        return hue.colour, hue.text
+    return palette.OFF if role == "crashed" else hue.tint, palette.INK
 
 
 def _outline_of(role: str, hue: palette.Hue) -> str:
@@ -213,3 +231,37 @@ def _add_waits(figure: Any, waits: Sequence[_Wait], *, name: str, colour: str, p
         customdata=[[wait.log_index, wait.command] for wait in waits],
         hovertemplate="%{customdata[1]}, entry %{customdata[0]}<br>%{y:.1f} ms after %{x:.1f} ms<extra></extra>",
     )
+
+
+# --- Your own measurements ---
+def bars(rows: Iterable[Mapping[str, Any]], *, x: str, y: str, group: str) -> "go.Figure":
+    """Draw your own measurements as bars that stand side by side.
+
+    Args:
+        rows: a dictionary for each bar.
+        x: the key of its place on the horizontal axis.
+        y: the key of its height, which is not negative.
+        group: the key of its name in the legend. Bars with the same name have the same colour.
+
+    Raises:
+        KeyError: if a row lacks one of these keys.
+
+    Example:
+        >>> from raft_lab.view.charts import bars
+        >>> rows = [{"seats": 1, "server": "S1", "entries": 2}, {"seats": 1, "server": "S2", "entries": 1}]
+        >>> figure = bars(rows, x="seats", y="entries", group="server")  # a notebook draws it at the end of a cell
+        >>> [(group.name, group.y) for group in figure.data]
+        [('S1', (2,)), ('S2', (1,))]
+    """
+    groups: dict[str, dict[str, float]] = defaultdict(dict)
+    for row in rows:
+        groups[str(row[group])][str(row[x])] = row[y]
+    if on_a_page():
+        return plain_charts.grouped_bars(groups, x, y)  # type: ignore[return-value]
+
+    import plotly.graph_objects as go
+
+    figure: Any = go.Figure(layout={"barmode": "group", "height": 360, "xaxis_title": x, "yaxis_title": y})
+    for name, heights in groups.items():
+        figure.add_bar(name=name, x=list(heights), y=list(heights.values()))
+    return on_any_page(figure)
