@@ -2,6 +2,7 @@
 
 import inspect
 
+from raft_lab.base.browser import on_a_page
 from raft_lab.base.errors import RaftLabError
 
 
@@ -35,8 +36,11 @@ def needs(*variables: str, made_in: str) -> None:
         raise TypeError('give the name of each variable in quotes, as in needs("shop", "store", made_in="A heading")')
     cell = inspect.stack(context=0)[1].frame
     for variable in variables:
-        if variable not in cell.f_globals and variable not in cell.f_locals:
-            raise EarlierCellNeeded(
-                f"This cell continues an earlier one. Run the cell under “{made_in}”, which makes `{variable}`. "
-                "Then run this cell again."
-            )
+        if variable in cell.f_globals or variable in cell.f_locals:
+            continue
+        if on_a_page():  # the page has run that cell, but the reader has changed it
+            raise EarlierCellNeeded(f"This needs `{variable}`, which the code under “{made_in}” must define.")
+        raise EarlierCellNeeded(
+            f"This cell continues an earlier one. Run the cell under “{made_in}”, which makes `{variable}`. "
+            "Then run this cell again."
+        )

@@ -62,7 +62,11 @@ def _add_cell_for_the_line(task: Task, cells: list[Json]) -> None:
     cells.insert(place, code_cell(task.cell, cell_for_the_line(task), nbgrader_metadata(task.name, is_answer=True)))
     if _place_of(_id_of(task, "task"), cells) is None:
         text = _HOW_TO_HAND_IN.format(name=task.defines)
-        cells.insert(place, markdown_cell(_id_of(task, "task"), text))
+        on_page = {  # see website/wording.py
+            f"run the cell with `{task.defines}` below": "press **Check** below",
+            "just save the notebook": "just download your work",
+        }
+        cells.insert(place, markdown_cell(_id_of(task, "task"), text) | {"metadata": {"on_page": on_page}})
 
 
 def _add_locked_cells(task: Task, cells: list[Json]) -> None:

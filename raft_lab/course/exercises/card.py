@@ -8,6 +8,7 @@ import re
 from html import escape
 from typing import TYPE_CHECKING
 
+from raft_lab.base.browser import on_a_page
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 
 if TYPE_CHECKING:
@@ -145,5 +146,6 @@ def _marked_up(text: str) -> str:
 
 
 def _link(source: re.Match[str]) -> str:
-    address = {"ours": "figure-2.md", "paper": PAPER}.get(source.lastgroup or "", DISSERTATION)
+    figure_2 = "figure-2.html" if on_a_page() else "figure-2.md"
+    address = {"ours": figure_2, "paper": PAPER}.get(source.lastgroup or "", DISSERTATION)
     return f'<a href="{address}" style="color:{_LINK};text-decoration:underline">{source[0]}</a>'

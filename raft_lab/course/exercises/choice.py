@@ -4,6 +4,7 @@ import re
 from dataclasses import dataclass
 from string import ascii_uppercase
 
+from raft_lab.base.browser import on_a_page
 from raft_lab.course.exercises.verdict import Verdict
 
 MOST_OPTIONS = 12
@@ -63,9 +64,8 @@ class Choice:
             seed: is ignored, because nothing in this check is random.
         """
         if letters := self.letters_in(answer):
-            summary = (
-                f"You chose {self.in_words(letters)}. Save the notebook. The answer is graded when you hand it in."
-            )
+            keep_it = "“Download my work” includes it." if on_a_page() else "Save the notebook."
+            summary = f"You chose {self.in_words(letters)}. {keep_it} The answer is graded when you hand it in."
             return Verdict(False, summary, is_reminder=True)
         if isinstance(answer, str) and not answer.strip():
             return Verdict(False, f"No answer yet. {self.instruction}", is_reminder=True)

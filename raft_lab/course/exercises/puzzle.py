@@ -5,6 +5,7 @@ from html import escape
 from typing import TYPE_CHECKING, NamedTuple, TypeAlias, TypedDict, Unpack
 
 from raft_lab import Cluster, RaftLabError
+from raft_lab.base.browser import on_a_page
 from raft_lab.base.values import Value
 from raft_lab.course.exercises.checking import checks_an_answer, is_recording
 from raft_lab.course.exercises.record import Record
@@ -301,7 +302,8 @@ class RunExercise:
                 "You have solved this puzzle. Only if your course asks for it, paste this line between the quotes."
             )
             return Verdict(False, summary, line=line, is_reminder=True)
-        summary = "No run yet in this cell. Once you have solved the puzzle, run the cell again to get a line to paste."
+        here, again = ("here", "press Check again") if on_a_page() else ("in this cell", "run the cell again")
+        summary = f"No run yet {here}. Once you have solved the puzzle, {again} to get a line to paste."
         return Verdict(False, summary, is_reminder=True)
 
     def _verdict_on(self, line: str) -> Verdict:

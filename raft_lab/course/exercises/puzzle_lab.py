@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import Unpack
 
+from raft_lab.base.browser import on_a_page
 from raft_lab.course.exercises.checking import is_recording
 from raft_lab.course.exercises.puzzle import PlayOptions, Puzzle, RunExercise
 from raft_lab.course.exercises.record import Record
@@ -15,6 +16,7 @@ from raft_lab.view.lab.widget import Lab
 from raft_lab.view.questions import Progress
 
 _IS_KEPT = "Save the notebook to keep your solution."
+_IS_KEPT_ON_A_PAGE = "“Download my work” includes your solution."
 _WAS_SOLVED = "Your earlier solution still counts."
 
 
@@ -44,7 +46,8 @@ class PuzzleLab(RecordKeeper, Lab):
         if progress.solved and progress.way != self._line:
             self._keep(progress.way, progress.summary)
         if self._task and self._line:
-            progress = replace(progress, summary=f"{progress.summary} {_IS_KEPT if progress.solved else _WAS_SOLVED}")
+            is_kept = _IS_KEPT_ON_A_PAGE if on_a_page() else _IS_KEPT
+            progress = replace(progress, summary=f"{progress.summary} {is_kept if progress.solved else _WAS_SOLVED}")
         return progress if self._shows_the_line else replace(progress, way="")
 
     def _keep(self, line: str, summary: str) -> None:

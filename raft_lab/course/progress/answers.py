@@ -12,6 +12,7 @@ import sys
 from types import ModuleType
 from typing import Any
 
+from raft_lab.base.browser import on_a_page
 from raft_lab.base.errors import RaftLabError, TraceError
 from raft_lab.course.earlier_cells import EarlierCellNeeded
 from raft_lab.course.exercises.allowed import RECORDED
@@ -213,13 +214,14 @@ def my_answer(exercise: object) -> Any:
         raise RaftLabError(f"give an exercise of the course, such as REQUEST_VOTE, not {exercise!r:.60}")
     answer = passed_answer(exercise)
     if answer is None:
-        raise EarlierCellNeeded(f"{why_missing(item)} {_how_to_check(item)} Then run this cell again.")
+        afterwards = "" if on_a_page() else " Then run this cell again."
+        raise EarlierCellNeeded(f"{why_missing(item)} {_how_to_check(item)}{afterwards}")
     return answer
 
 
 def why_missing(item: Item) -> str:
     """Return a sentence that says why there is no answer to run."""
-    file = f"{item.key} in {folder.NAME}"
+    file = item.key if on_a_page() else f"{item.key} in {folder.NAME}"
     match achieved(item):
         case Unusable.CHANGED:
             return f"The file {file} was edited or damaged, so “{item.title}” needs a new check."
@@ -227,7 +229,8 @@ def why_missing(item: Item) -> str:
             return f"A newer version of raft_lab wrote the file {file}."
         case Achievement():
             return f"Your answer to “{item.title}” has passed, but its code could not be saved."
-    return f"This cell needs your answer to “{item.title}”."
+    who = "This lab" if on_a_page() else "This cell"
+    return f"{who} needs your answer to “{item.title}”."
 
 
 def _how_to_check(item: Item) -> str:
@@ -237,4 +240,6 @@ def _how_to_check(item: Item) -> str:
         place += f", under “{heading}”"
     if item.task is None or _is_puzzle(item):
         return f"{place}, solve the puzzle in the lab."
+    if on_a_page():
+        return f"{place}, press Check below the code that defines {item.task.defines}."
     return f"{place}, run the cell that defines {item.task.defines}."

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from html import escape
 from itertools import groupby
 
+from raft_lab.base.browser import on_a_page
 from raft_lab.course.progress import look, places
 from raft_lab.course.progress.rehearsal import Handler
 
@@ -58,7 +59,8 @@ def _column(number: str, handlers: Sequence[Handler]) -> str:
 def _remarks(handlers: Sequence[Handler]) -> list[str]:
     remarks = []
     if not all(handler.is_yours for handler in handlers):
-        remarks.append("Handlers without a tick are ours. Click one to write your own, and then run this cell again.")
+        afterwards = "come back here" if on_a_page() else "run this cell again"
+        remarks.append(f"Handlers without a tick are ours. Click one to write your own, and then {afterwards}.")
     for handler in handlers:
         if handler.trouble:
             remarks.append(f"Your {handler.name} is left out. {handler.trouble}")

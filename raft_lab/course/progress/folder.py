@@ -6,9 +6,10 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from raft_lab.base.browser import IN_BROWSER
+from raft_lab.base.browser import IN_BROWSER, on_a_page
 
 NAME = "my_raft"
+THIS_LESSON = "this-lesson.txt"  # on a page of the site, this file has the name of its lesson
 _SET_BY_NBGRADER = "NBGRADER_EXECUTION"  # while it runs a notebook, to validate or to grade it
 _RUNNING_NOTEBOOK = "JPY_SESSION_NAME"  # Jupyter sets this variable to the path of a kernel's notebook
 
@@ -44,10 +45,17 @@ def _has_lessons(folder: Path) -> bool:
 
 def running_notebook() -> Path | None:
     """Return the file of the notebook that this kernel runs, or None. Only Jupyter's own server tells a kernel that."""
-    path = Path(os.environ.get(_RUNNING_NOTEBOOK, ""))
     home = beside_the_notebooks() or Path()
+    if on_a_page() and (home / THIS_LESSON).is_file():  # the page stands for a notebook, whose file is not there
+        return home / f"{(home / THIS_LESSON).read_text(encoding='utf-8')}.ipynb"
+    path = Path(os.environ.get(_RUNNING_NOTEBOOK, ""))
     candidates = (path, home / path.name)  # the path may be relative to the server's folder
     return next(filter(os.path.isfile, candidates), None)
+
+
+def file_of_lesson(notebook: str) -> str:
+    """Return the name of a lesson's file. The Python of a page has an empty file for each lesson of its site."""
+    return f"{notebook}.html" if on_a_page() else f"{notebook}.ipynb"
 
 
 def with_lesson(notebook: str) -> Path | None:
@@ -60,7 +68,7 @@ def with_lesson(notebook: str) -> Path | None:
         return None
     folders = (home, home.parent / notebook)
     # Unlike `Path.is_file`, this raises no error if the folder may not be read.
-    return next((folder for folder in folders if os.path.isfile(folder / f"{notebook}.ipynb")), None)  # noqa: PTH113
+    return next((folder for folder in folders if os.path.isfile(folder / file_of_lesson(notebook))), None)  # noqa: PTH113
 
 
 def my_raft(notebook: str) -> Path | None:

@@ -3,6 +3,7 @@
 import time
 from collections.abc import Sequence
 
+from raft_lab.base.browser import on_a_page
 from raft_lab.course.progress import answers, folder, map_html, outline, places
 from raft_lab.course.progress.map_html import Card, Summary
 from raft_lab.course.progress.outline import Stop
@@ -114,5 +115,6 @@ def _warnings(cards: Sequence[Card]) -> tuple[str, ...]:
         missing = (item for item in card.stop.items if item not in card.done)
         warnings += [answers.why_missing(item) for item in missing if isinstance(answers.achieved(item), Unusable)]
     if len(warnings) > 2:
-        return (*warnings[:2], f"{len(warnings) - 2} more in {folder.NAME} cannot be used.")
+        where = "files" if on_a_page() else f"in {folder.NAME}"
+        return (*warnings[:2], f"{len(warnings) - 2} more {where} cannot be used.")
     return tuple(warnings)

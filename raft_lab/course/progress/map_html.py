@@ -4,6 +4,7 @@ import base64
 from collections.abc import Sequence
 from html import escape
 
+from raft_lab.base.browser import on_a_page
 from raft_lab.base.values import Value
 from raft_lab.course.progress import look
 from raft_lab.course.progress.outline import Item, Stop
@@ -139,7 +140,7 @@ def _foot(card: Card) -> str:
     if card.possible_points:
         facts = f"{card.points:g}/{card.possible_points:g} pts · {facts}"
     if card.is_absent:
-        facts = "not in this folder"
+        facts = "not on this site" if on_a_page() else "not in this folder"
         signs = signs if card.done else ""
     return (
         '<div style="display:flex;flex-wrap:wrap;align-items:center;justify-content:space-between;gap:2px 4px;'
@@ -203,12 +204,14 @@ def _own_raft(written: int, total: int) -> str:
 
 def _band(summary: Summary) -> str:
     warnings = "".join(f'<div style="margin-top:4px">⚠ {escape(warning)}</div>' for warning in summary.warnings)
+    age = f"As of {summary.as_of}. Run this cell again to update the map."
+    if on_a_page():
+        age = "The map shows the work that you have done in this browser."
     return (
         '<div style="display:flex;flex-wrap:wrap;align-items:center;gap:8px 16px;padding:10px 16px 12px">'
         '<div style="flex:1 1 280px;overflow-wrap:anywhere">'
         f'<div style="font-size:16px;font-weight:700">{escape(summary.headline)}</div>'
-        f'<div>{summary.totals}</div><div style="{look.QUIET}">As of {summary.as_of}. '
-        f"Run this cell again to update the map.</div>{warnings}</div>"
+        f'<div>{summary.totals}</div><div style="{look.QUIET}">{age}</div>{warnings}</div>'
         f'<div style="display:flex;flex-wrap:wrap;gap:8px">{_buttons(summary)}</div></div>'
     )
 

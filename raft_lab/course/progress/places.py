@@ -3,6 +3,7 @@
 import re
 from urllib.parse import quote
 
+from raft_lab.base.browser import on_a_page
 from raft_lab.course.lessons import catalog
 from raft_lab.course.progress import folder, notebooks
 from raft_lab.course.progress.outline import Item
@@ -13,7 +14,7 @@ def address_of_lesson(notebook: str) -> str:
     found = folder.with_lesson(notebook)
     if found is None:
         return ""
-    file = f"{notebook}.ipynb"
+    file = folder.file_of_lesson(notebook)
     return file if found == folder.beside_the_notebooks() else f"../{notebook}/{file}"
 
 
@@ -33,9 +34,16 @@ def _constant_of(item: Item) -> str:
     return next((name for name in catalog.all_declared() if catalog.declared(name) is item.task.exercise), "")
 
 
+def anchor_of(task: str) -> str:
+    """Return the id of an exercise or a puzzle on its lesson's page."""
+    return f"exercise-{task}"
+
+
 def address_of(item: Item) -> str:
     """Return the address of an exercise's heading, or else of its lesson. Return '' if the student does not have it."""
     address = address_of_lesson(item.notebook)
+    if address and on_a_page():  # a page has no notebooks in which to look for headings
+        return f"{address}#{anchor_of(item.name)}" if item.task else address
     if address and (heading := heading_of(item)):
         anchor = heading.replace("`", "").replace(" ", "-")  # as Jupyter makes it
         return f"{address}#{quote(anchor, safe=':?,')}"

@@ -14,6 +14,7 @@ from typing import Any
 from IPython.core.displaypub import CapturingDisplayPublisher
 
 from raft_lab.base.authorship import is_ours
+from raft_lab.base.browser import on_a_page
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task, task_of
@@ -23,6 +24,7 @@ from raft_lab.grading.records.sources import CannotRecord
 from raft_lab.raft.guard.student_code import functions_in
 
 KEEP_THE_OUTPUT = "If you hand this in, save the notebook with this output. It records the answer that was checked."
+_DOWNLOAD_IT = "To hand this in, use “Download my work” at the end of the lesson."
 MAY_GET_NO_POINTS = "If you hand this in, it may get no points"
 _NOT_RECORDED = "⚠ This answer could not be recorded for the grader."
 _WHAT_TO_DO = "Please change that, and check the answer again."
@@ -49,7 +51,8 @@ def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[
         return verdict
     record = replace(_rehearsed(task, record, verdict, seed), share=verdict.points / task.exercise.points)
     show_after_the_cell(record)
-    return replace(verdict, advice=_NOT_RECORDED if record.warning else KEEP_THE_OUTPUT, record=record)
+    how_to_hand_in = _DOWNLOAD_IT if on_a_page() else KEEP_THE_OUTPUT
+    return replace(verdict, advice=_NOT_RECORDED if record.warning else how_to_hand_in, record=record)
 
 
 def _record_of(task: Task, answer: Any) -> Record:
