@@ -9,6 +9,7 @@ from pathlib import Path
 import nbformat
 
 from raft_lab.course.progress.outline import Stop, stops
+from raft_lab.website.cells import cell_on_page
 from raft_lab.website.prose import Heading, Prose, coloured
 from raft_lab.website.recording import record
 from raft_lab.website.site import Site
@@ -98,6 +99,7 @@ def write_lessons(site: Site, lessons: Sequence[Lesson], folder: Path) -> None:
             next=neighbours[position + 2],
             cells=cells,
             add_outputs=site.add_outputs,
+            cell_on_page=cell_on_page,
             home_files=home_files,
             python=coloured,
         )

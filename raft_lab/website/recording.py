@@ -11,6 +11,7 @@ from nbclient import NotebookClient
 from nbclient.exceptions import CellExecutionError, CellTimeoutError, DeadKernelError
 
 from raft_lab.base.browser import PAGE_VARIABLE
+from raft_lab.course.progress.folder import THIS_LESSON
 from raft_lab.view.payload import Json
 from raft_lab.website.errors import CannotPublish
 from raft_lab.website.kernel.widgets import VIEW
@@ -20,9 +21,7 @@ CANNOT_RUN = "needs-installation"
 """The tag of a cell that no browser tab can run."""
 LONGEST_CELL_S = 600
 
-_PREPARATION = (
-    "import raft_lab.website.steps_ahead as ahead; ahead.record_steps_ahead(); del ahead"
-)
+_PREPARATION = "import raft_lab.website.steps_ahead as ahead; ahead.record_steps_ahead(); del ahead"
 _COLOURS = re.compile(r"\x1b\[[\d;]*m")
 
 
@@ -38,6 +37,7 @@ def record(path: Path, site: Site, home: Path) -> list[Any]:
         CannotPublish: a cell has failed, and does not have the tag "raises-exception".
     """
     notebook = nbformat.read(path, as_version=4)  # type: ignore[no-untyped-call]
+    (home / THIS_LESSON).write_text(path.stem, encoding="utf-8")
     notebook.cells.insert(0, nbformat.v4.new_code_cell(_PREPARATION))  # type: ignore[no-untyped-call]
     client = NotebookClient(
         notebook,

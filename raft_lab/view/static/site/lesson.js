@@ -1,25 +1,61 @@
 /** A lesson as a page. Its pictures are drawn from recordings, and come alive when the reader turns to them. */
 
-import { fetchRecorded, Outputs } from "./outputs.js";
+import { fetchRecorded } from "./outputs.js";
 import { Python } from "./python.js";
+import { Cell } from "./work/cell.js";
+import { showWork } from "./work/panel.js";
+import { onWorkChanged, savedFiles, saveFiles } from "./work/store.js";
+import { Workbench } from "./work/workbench.js";
 
-const python = new Python("cells");
+/** Tells Python which lesson this is; see course/progress/folder.py. */
+const THIS_LESSON = "this-lesson.txt";
 
 /**
- * Draw the recorded outputs one after the other, those nearest to the reader first.
- * @param {HTMLElement[]} elements
+ * Return a Python whose folder has the reader's progress, also what is achieved in another tab meanwhile.
+ * @param {Record<string, string>} filesOfTheSite
  */
-async function showRecordings(elements) {
-  const distance = (/** @type {HTMLElement} */ element) => Math.abs(element.getBoundingClientRect().top);
-  const waiting = new Set(elements);
+function pythonWithProgress(filesOfTheSite) {
+  const python = new Python("cells", { files: () => ({ ...filesOfTheSite, ...savedFiles() }) });
+  python.addEventListener("files", (event) => saveFiles(/** @type {CustomEvent} */ (event).detail));
+  let known = JSON.stringify(savedFiles());
+  onWorkChanged(() => {
+    const now = JSON.stringify(savedFiles());
+    if (now !== known) python.refill();
+    known = now;
+  });
+  return python;
+}
+
+/**
+ * Show the outputs of the cells one after the other, those nearest to the reader first.
+ * @param {Iterable<Cell>} cells
+ */
+async function openInTurn(cells) {
+  const distance = (/** @type {Cell} */ cell) => Math.abs(cell.element.getBoundingClientRect().top);
+  const waiting = new Set(cells);
   while (waiting.size > 0) {
     const [nearest] = [...waiting].sort((one, other) => distance(one) - distance(other));
     waiting.delete(nearest);
-    const { recorded = "", source = "" } = nearest.dataset;
-    await new Outputs(nearest, python).showRecorded(await fetchRecorded(recorded), source);
+    await nearest.open();
     await new Promise((resolve) => setTimeout(resolve)); // lets the browser paint
   }
   document.documentElement.dataset.drawn = "";
 }
 
-showRecordings([.../** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll("[data-recorded]"))]);
+function openLesson() {
+  const panel = /** @type {HTMLElement} */ (document.getElementById("my-work"));
+  const { lesson: name = "", files = "" } = panel.dataset;
+  const python = pythonWithProgress({ ...JSON.parse(files), [THIS_LESSON]: name });
+  /** @type {Map<string, Cell>} */
+  const cells = new Map();
+  for (const element of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(".cell[data-cell]"))) {
+    const { cell: facts = "", recorded = "" } = element.dataset;
+    const cell = new Cell(element, JSON.parse(facts), { name, python, cells }, () => fetchRecorded(recorded));
+    cells.set(element.id, cell);
+    if (cell.facts.kind !== "figure") new Workbench(cell);
+  }
+  showWork(panel, name, [...cells.values()].map(({ facts }) => facts));
+  openInTurn(cells.values());
+}
+
+openLesson();
