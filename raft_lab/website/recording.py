@@ -94,7 +94,7 @@ def _widget_output(state: Json, site: Site) -> Json:
     """Return a `WidgetOutput`; see static/site/types.d.ts."""
     view: Json = {"kind": state["_anywidget_id"], "state": copy.deepcopy(for_scripts(state))}
     if "_tape_with_steps_ahead" in state:
-        view["without_python"] = {"tape": state["_tape_with_steps_ahead"]}
+        view["without_python"] = site.add_json("assets/ahead.json", {"tape": state["_tape_with_steps_ahead"]})
     if view["kind"] not in site.widgets:
         view["files"] = {"script": site.add("assets/widget.js", state["_esm"].encode())}
         if state.get("_css"):

@@ -7,6 +7,7 @@ browsers can keep these files for ever.
 import hashlib
 import json
 import pkgutil
+import re
 import shutil
 import tomllib
 from collections.abc import Iterator
@@ -15,6 +16,7 @@ from importlib.resources import files
 from pathlib import Path, PurePosixPath
 
 import jinja2
+import minify_html
 
 from raft_lab.view.assets import STATIC, Script
 from raft_lab.view.payload import Json
@@ -29,6 +31,7 @@ _TEMPLATES = jinja2.Environment(loader=jinja2.FileSystemLoader(HERE / "templates
 _FOLDERS_WITH_WIDGETS = ("raft_lab.view", "raft_lab.course")
 _LOADED_BY_BROWSERS = ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm")
 _HASH_LENGTH = 10
+_CSS_COMMENT = re.compile(r"/\*.*?\*/", flags=re.DOTALL)
 
 
 class Site:
@@ -75,13 +78,16 @@ class Site:
 
     def asset(self, name: str) -> str:
         """Write a file of `static/`, such as "site/lesson.js", and return its path. A script includes its imports."""
-        content = Script(name).module().encode() if name.endswith(".js") else (STATIC / name).read_bytes()
+        content = _minified(Script(name)) if name.endswith(".js") else (STATIC / name).read_bytes()
         return self.add(f"assets/{PurePosixPath(name).name}", content)
+
+    def add_json(self, path: str, value: object) -> str:
+        """Write a value as JSON, with a hash in the file's name. Return its path."""
+        return self.add(path, json.dumps(value, ensure_ascii=False, separators=(",", ":")).encode())
 
     def add_outputs(self, outputs: list[Json]) -> str:
         """Write recorded outputs for `fetchRecorded` in outputs.js, and return the path of their file."""
-        text = json.dumps(outputs, ensure_ascii=False, separators=(",", ":"))
-        return self.add("assets/outputs.json", text.encode())
+        return self.add_json("assets/outputs.json", outputs)
 
     def _add_python(self, pyodide: Path, cache: Path | None) -> Json:
         core = f"python/pyodide.{_hash(b''.join((pyodide / name).read_bytes() for name in _LOADED_BY_BROWSERS))}/"
@@ -91,7 +97,7 @@ class Site:
         packs = make_packs(pyodide, cache)
         lock = json.loads((pyodide / "pyodide-lock.json").read_bytes())
         return {
-            "worker": self.add("python/worker.js", Script("site/worker.js").module().encode()),
+            "worker": self.add("python/worker.js", _minified(Script("site/worker.js"))),
             "pyodide": core,
             "lock": {"info": lock["info"], "packages": {}},
             "packs": {name: self.add(f"python/{name}.pack", packs[name]) for name in sorted(packs)},
@@ -101,7 +107,7 @@ class Site:
         """Write a widget's script and style sheet, and return their `WidgetFiles`."""
         script: Script = widget._esm
         name = PurePosixPath(script.entry).stem
-        found: Json = {"script": self.add(f"assets/{name}.js", script.module().encode())}
+        found: Json = {"script": self.add(f"assets/{name}.js", _minified(script))}
         if styles := str(getattr(widget, "_css", "")):
             found["styles"] = self.add("assets/widget.css", styles.encode())
         if hasattr(widget, "_receive"):
@@ -140,6 +146,13 @@ def _our_widgets() -> Iterator[type[Widget]]:
                 is_widget = isinstance(value, type) and issubclass(value, Widget) and value.__module__ == module.name
                 if is_widget and isinstance(getattr(value, "_esm", None), Script):
                     yield value
+
+
+def _minified(script: Script) -> bytes:
+    """Return a script's module without comments and spaces. The minifier accepts scripts only as a part of a page."""
+    start, end = "<script type=module>", "</script>"
+    module = Script(script.entry, _CSS_COMMENT.sub("", script.style)).module()
+    return minify_html.minify(start + module + end, minify_js=True).removeprefix(start).removesuffix(end).encode()
 
 
 def _hash(content: bytes) -> str:

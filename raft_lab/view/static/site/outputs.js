@@ -128,6 +128,7 @@ export class Outputs extends EventTarget {
   /** @param {(isWanted: () => boolean) => Promise<Ending>} make makes the outputs in Python */
   #begin(make) {
     const isWanted = () => this.#attempt === attempt;
+    /** @type {Promise<Ending>} */
     const ended = Promise.resolve().then(async () => {
       await this.prepare?.();
       return this.python.generation === attempt.generation ? make(isWanted) : this.#interruption();
@@ -135,7 +136,9 @@ export class Outputs extends EventTarget {
     const attempt = { generation: this.python.generation, ended };
     this.#attempt = attempt;
     this.status.showTrouble("");
+    this.element.dataset.run = "running"; // for style sheets and tests
     ended.then((ending) => {
+      if (isWanted()) this.element.dataset.run = ending;
       if (ending === "failed") this.#onFailure();
     });
     return ended;

@@ -42,7 +42,7 @@ export class PageModel {
     this.values = state;
     /** The values at the beginning, as JSON. */
     this.opening = JSON.stringify(state);
-    this.withoutPython = without_python ?? {};
+    this.withoutPython = without_python;
     this.python = python;
     this.onSend = onSend;
     if (id) this.#twin = { id, generation: python.generation };
@@ -132,11 +132,13 @@ export class PageModel {
   }
 
   /** Go on without Python. A widget that has never had one gets all that was recorded for it. */
-  giveUp() {
+  async giveUp() {
     if (!this.comm_live) return;
     this.comm_live = false;
-    if (this.#twin === undefined) this.#change(this.withoutPython);
     this.#emit("comm_live_update");
+    if (this.#twin || !this.withoutPython) return;
+    const response = await fetch(this.withoutPython).catch(() => undefined);
+    if (response?.ok) this.#change(await response.json());
   }
 
   /** Forget the widget. It lives on in Python, where another cell may show it. */

@@ -35,8 +35,8 @@ interface WidgetOutput {
   id?: string;
   kind: string;
   state: Record<string, any>;
-  /** The values with which a recorded widget plays on if Python cannot be loaded. */
-  without_python?: Record<string, any>;
+  /** The file with the values with which a recorded widget plays on if Python cannot be loaded. */
+  without_python?: string;
   /** The files of a recorded widget that is not one of raft_lab's. */
   files?: WidgetFiles;
 }

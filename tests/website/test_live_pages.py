@@ -1,0 +1,86 @@
+"""A lesson's page draws its labs at once, and they come alive when the reader turns to them."""
+
+import pytest
+from playwright.sync_api import expect
+
+from website import live
+
+pytestmark = pytest.mark.xdist_group("browser tab")
+SLOWLY = {"timeout": 90_000}
+
+
+def guess(page, cell):
+    page.locator(cell).get_by_role("radio").first.check()
+    page.locator(cell).get_by_role("button", name="Find out").first.click()
+
+
+def kilobytes(server):
+    return sum(size for _, size in server.sent) / 1000
+
+
+def test_an_early_click_waits_for_python_and_is_then_answered_in_the_same_picture(open_page, server):
+    server.gate.clear()
+    page = open_page("01-leader-election.html")
+    page.locator("html[data-drawn]").wait_for()
+    assert not any(path.startswith("python/") for path, _ in server.sent)
+    assert page.locator("html").get_attribute("data-python") is None
+    lab = page.locator("#l1-first-lab .raft-lab")
+    lab.evaluate("lab => lab.dataset.isTheRecordedOne = true")
+    step = lab.get_attribute("data-step")
+
+    guess(page, "#l1-first-lab")
+    expect(page.locator("#l1-first-lab .python-status")).to_contain_text("Loading Python")
+    assert lab.get_attribute("data-step") == step
+
+    server.gate.set()
+    expect(lab).not_to_have_attribute("data-step", step, **SLOWLY)
+    expect(lab).to_have_attribute("data-is-the-recorded-one", "true")
+    assert kilobytes(server) <= 6000
+
+
+def test_the_first_picture_needs_at_most_200_kilobytes(browser, server):
+    with browser.new_context(service_workers="block") as context:
+        page = context.new_page()
+        page.add_init_script("""new MutationObserver(() => {
+          if (document.querySelector(".raft-lab[data-step]")) window.drawnAt ??= performance.now();
+        }).observe(document, { subtree: true, childList: true, attributes: true })""")
+        page.goto(f"{server.address}01-leader-election.html")
+        page.locator(".raft-lab[data-step]").first.wait_for()
+        size = page.evaluate("""() => performance.getEntries()
+          .filter((file) => file.encodedBodySize && file.responseEnd <= window.drawnAt)
+          .reduce((sum, file) => sum + file.encodedBodySize, 0)""")
+    assert 100_000 < size <= 200_000
+
+
+@pytest.mark.parametrize("blocked", ["python/worker", "pyodide.mjs", "pyodide.asm.mjs", ".wasm", "python/boot"])
+def test_without_python_the_page_says_so_and_plays_its_recording(open_page, server, blocked):
+    server.refused.append(blocked)
+    page = open_page("00-start-here.html")
+    cell = page.locator("#start-two-lab")
+    lab = cell.locator(".raft-lab[data-step]")
+    step = lab.get_attribute("data-step")
+    with page.expect_response(lambda response: "/ahead." in response.url):
+        lab.hover()
+    expect(cell.locator(".python-status")).to_contain_text("Python could not be loaded. Its files did not arrive")
+    guess(page, "#start-two-lab")
+    expect(lab).not_to_have_attribute("data-step", step)
+
+
+@pytest.mark.repetition
+@pytest.mark.parametrize("lesson", sorted(path.stem for path in live.LESSONS.glob("*.ipynb")))
+def test_the_page_s_python_makes_the_widgets_that_were_recorded(browser, tmp_path, lesson):
+    """Otherwise a widget is drawn anew, and the reader's early clicks are lost."""
+    with live.serving(live.build(tmp_path, [lesson[:2]])) as server, browser.new_context() as context:
+        page = context.new_page()
+        page.set_default_timeout(300_000)
+        page.goto(f"{server.address}{lesson}.html")
+        page.locator("html[data-drawn]").wait_for()
+        redrawn = []
+        for cell in page.locator(".cell:has(.outputs .widget)").all():
+            widgets = cell.locator(".widget").element_handles()
+            cell.locator(".outputs").dispatch_event("pointermove")
+            cell.locator(".outputs:not([data-run=running])").wait_for()
+            assert cell.locator(".outputs").get_attribute("data-run") in ("ok", None), cell.inner_text()
+            if not all(widget.evaluate("widget => widget.isConnected") for widget in widgets):
+                redrawn.append(cell.get_attribute("id"))
+    assert redrawn == []
