@@ -92,11 +92,16 @@ def review(name: str) -> "Lab":
     cluster = claim.begin()
     parts = [] if name == "09-cities" else ["logs", "network"]  # five logs would not fit in the window
     lab: Lab = cluster.lab(goal=claim.progress, ask=question(name), show=parts, title=_TITLES.get(name, ""))
-    lab.options = {**lab.options, "reads": "local"}  # in Theo's plan, every server shows its own seat map
+    lab.options = {**lab.options, **lab_options(name)}
     if name in _FALSE_CLAIMS:
         on_right_guess(lab, partial(tick, 9, name))
         on_reached_by_hand(lab, partial(claim.refuted_at, cluster), partial(tick, 9, name))
     return lab
+
+
+def lab_options(name: str) -> dict[str, str]:
+    """Return what the lab of a claim adds to its options: the kind of reads, and its part of a link."""
+    return {"reads": "local", "link": f"claim={name}"}  # in Theo's plan, every server shows its own seat map
 
 
 # --- Where the reader starts ---
@@ -144,21 +149,41 @@ def _new_leader_has_committed(shop: type[Shop]) -> Cluster:
     return Director(_leader_replaced(shop)).heartbeat("S2").lose_all().cluster
 
 
-def _start(situation: Callable[[type[Shop]], Cluster], harm: _Harm | None = None) -> Callable[[], Cluster]:
-    """Return a function that makes a cluster whose step 0 is this situation. Its picture shows the `harm`."""
+_HARMS: tuple[_Harm | None, ...] = (  # saved runs and links know them by their places, so add new ones at the end
+    None,
+    harms.sale_missing_from_backup,
+    harms.seat_free_again,
+    harms.one_city_cannot_sell,
+    harms.waiting_without_alarm,
+    harms.failed_order_committed,
+)
+
+
+def _shop_that_shows(harm: _Harm | None) -> type[Shop]:
 
     class TheosShop(Shop):
         """A shop that also makes one of Theo's promises."""
 
         another_machine = True
+        saved_as = f"TheosShop{_HARMS.index(harm)}"
 
         @staticmethod
         def own_disasters(world: World) -> list[Disaster]:
             """Return how that promise is broken in this world."""
             return list(harm(world)) if harm else []
 
+    return TheosShop
+
+
+SHOPS = tuple(map(_shop_that_shows, _HARMS))
+"""The classes of the claims' servers."""
+
+
+def _start(situation: Callable[[type[Shop]], Cluster], harm: _Harm | None = None) -> Callable[[], Cluster]:
+    """Return a function that makes a cluster whose step 0 is this situation. Its picture shows the `harm`."""
+
     def begin() -> Cluster:
-        cluster = situation(TheosShop)
+        cluster = situation(SHOPS[_HARMS.index(harm)])
         return Cluster.at(cluster.world, timing=cluster.schedule.timing)
 
     return begin

@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -20,6 +21,7 @@ from raft_lab import (
 )
 from raft_lab.base.files import LARGEST
 from raft_lab.sim.actions import Crash, Deliver, Partition, SetLatency, Timeout
+from raft_lab.sim.saved.limits import OF_LINES
 from raft_lab.sim.saved.trace import WITH_CLIENTS
 
 # --- Calls ------------------------------------------------------------------------------------------
@@ -513,7 +515,7 @@ def test_what_could_not_be_read_again_is_not_written(tmp_path, monkeypatch):
     monkeypatch.setattr("raft_lab.base.files.LARGEST", 1000)
     with pytest.raises(TraceError, match="would be larger"):
         cluster.save(tmp_path / "run.json")
-    monkeypatch.setattr("raft_lab.sim.saved.share.MOST_STEPS", 9)
+    monkeypatch.setattr("raft_lab.sim.saved.share.OF_LINES", replace(OF_LINES, most_steps=9))
     with pytest.raises(TraceError, match="too long for a share string"):
         cluster.share()
     assert not list(tmp_path.iterdir())

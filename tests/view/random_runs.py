@@ -43,6 +43,23 @@ def random_run(seed: int, kind: str = "orders", steps: int = 150, rule: Rule | N
     return cluster
 
 
+def run_for_a_link(seed: int) -> Cluster:
+    """Return a short run of any kind. Some have a rule switched, and every third begins in the middle of another."""
+    kind = KINDS[seed % len(KINDS)]
+    rule = RULES[seed % len(RULES)] if kind in RAFT_KINDS and seed % 2 else None
+    cluster = random_run(seed, kind, 60, rule)
+    if seed % 3:
+        return cluster
+    *_, middle = cluster.history[:30]
+    later = Cluster.resume(middle.world, middle.schedule)
+    for step in cluster.history[30:]:
+        if step.timed:
+            later.step()
+        else:
+            later.perform(step.action)
+    return later
+
+
 def _start(seed: int, kind: str, rule: Rule | None, dice: random.Random) -> Cluster:
     if kind == "copies":
         return Cluster(dice.choice((2, 3)), seed=seed, server=Copy)

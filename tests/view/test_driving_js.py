@@ -491,6 +491,8 @@ def test_an_exported_page_opens_with_the_parts_and_the_speed_of_its_lab(offline:
 def test_a_text_that_cannot_be_copied_is_selected(lab: LabPage) -> None:
     show(lab, elected())
     lab.page.get_by_text("Share", exact=True).click()
+    lab.page.evaluate("void (document.execCommand = () => false)")
     lab.button("Copy line").click()
+    lab.page.evaluate("delete document.execCommand")
     lab.page.get_by_text("Selected: press Ctrl+C to copy.").wait_for()
     assert lab.page.evaluate("getSelection().toString()") == lab.text(".rl-share-text")

@@ -1,5 +1,6 @@
 """Find the exercises and puzzles that the lessons declare."""
 
+import sys
 from functools import cache
 from importlib import import_module
 from pathlib import Path
@@ -41,6 +42,13 @@ def all_declared() -> list[str]:
 def name_of(exercise: object) -> str:
     """Return the name by which notebooks import one of the lessons' exercises, such as "REQUEST_VOTE"."""
     return _names_by_id()[id(exercise)]
+
+
+def imported_name_of(exercise: object) -> str:
+    """Return the same as `name_of` without importing any lesson, or '' if no imported lesson has the exercise."""
+    lessons = (sys.modules[lesson] for lesson in modules() if lesson in sys.modules)
+    names = (name for lesson in lessons for name, value in _exercises_in(lesson).items() if value is exercise)
+    return next(names, "")
 
 
 @cache

@@ -133,11 +133,16 @@ class PodHistory(PodLifecycle):
 
     # Files
 
-    def share(self) -> str:
-        """Return the run up to the present step as a short line of text for `from_share`.
+    def share(self, *, site: str | None = None) -> str:
+        """Return the run up to the present step as a short line of text or as a link, for `from_share`.
+
+        Args:
+            site: the address of a site that `raft-lab site` has built, for a link to that site's playground.
 
         Raises:
-            TraceError: the run contains something that cannot be written, such as an elector of your own.
+            TraceError: the run contains something that cannot be written, such as an elector of your own. Or it is too
+                long for a link.
+            ValueError: `site` is not an address.
 
         Example:
             >>> from raft_lab.kube import Electors, scenarios
@@ -145,7 +150,7 @@ class PodHistory(PodLifecycle):
             >>> Electors.from_share(line).leader
             'pod-a'
         """
-        return self.cluster.share(with_clients=True)
+        return self.cluster.share(with_clients=True, site=site)
 
     @warns_on_instances
     @classmethod
@@ -153,7 +158,7 @@ class PodHistory(PodLifecycle):
         """Repeat a shared run, and return its pods.
 
         Args:
-            text: the line that `share()` returned.
+            text: the line or the link that `share()` returned.
             *servers: your own subclasses of `Server`, if the run uses any; see `Cluster.from_share`.
 
         Raises:

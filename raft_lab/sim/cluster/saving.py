@@ -12,11 +12,13 @@ from raft_lab.raft import Server, base
 from raft_lab.sim.cluster.clock import Clock
 from raft_lab.sim.cluster.history import TimeTravel
 from raft_lab.sim.errors import ActionRefused, UnknownName
-from raft_lab.sim.saved import share, trace
+from raft_lab.sim.saved import links, share, trace
+from raft_lab.sim.saved.limits import OF_LINES, Limits
 from raft_lab.sim.saved.our_classes import attach_clients
 from raft_lab.sim.saved.recorded import Reader, perform
 from raft_lab.sim.saved.server_classes import servers_by_name
 from raft_lab.sim.saved.share import Part
+from raft_lab.sim.saved.situation import Situation
 from raft_lab.sim.saved.values import decode
 from raft_lab.sim.tape import Step
 
@@ -132,15 +134,19 @@ class Saving(Clock, TimeTravel):
         schedule = parent.schedule.follow(parent.world, action, done, recorded.now_us)
         self.tape.add(Step(number, parent, action, recorded.timed, done, schedule, recorded.violations))
 
-    def share(self, *, with_clients: bool = False) -> str:
-        """Return the steps up to the present one as a short line of text, for `Cluster.from_share`.
+    def share(self, *, with_clients: bool = False, site: str | None = None) -> str:
+        """Return the steps up to the present one as a short line of text or as a link, for `Cluster.from_share`.
 
         Args:
             with_clients: also write what users asked of clients and pods, so that these continue afterwards.
+            site: the address of a site that `raft-lab site` has built. With it, the result is a link that opens the run
+                in that site's playground. Unlike a line, a link can also begin with a scenario.
 
         Raises:
-            TraceError: the run began in a situation that was set up by hand, or clients would not repeat it. Use
-                `save` for those.
+            TraceError: clients would not repeat the run, or a line would begin in a situation that was set up by hand.
+                Or a link would need your own class, more than 10,000 steps or more than 16,000 characters. Use `save`
+                for those.
+            ValueError: `site` is not an address.
 
         Example:
             >>> from raft_lab import Cluster
@@ -148,10 +154,15 @@ class Saving(Clock, TimeTravel):
             >>> _ = cluster.crash("S1")
             >>> cluster.share()
             'raft-lab:2;3;seed=0;crash:S1;end=d17bd1'
+            >>> cluster.share(site="https://ada.github.io/course")
+            'https://ada.github.io/course/play.html#raft-lab:2;3;seed=0;crash:S1;end=2b8e7a-ce55'
         """
         with self.lock:
             last = self.now
-            text = share.write(last, with_clients)
+            if site is None:
+                text = share.write(last, with_clients)
+            else:
+                text = links.address(site, links.write(last, with_clients))
         if with_clients and self.was_live and not self._repeats(text, last):
             raise TraceError(
                 "clients would not do the same again, perhaps because other programs have used the cluster while it "
@@ -169,15 +180,16 @@ class Saving(Clock, TimeTravel):
 
     @warns_on_instances
     @classmethod
-    def from_share(cls, text: str, *servers: type[Server]) -> Self:
-        """Return the cluster whose `share()` returned a line, after repeating all its actions.
+    def from_share(cls, text: str, *servers: type[Server], limits: Limits = OF_LINES) -> Self:
+        """Return the cluster whose `share()` returned a line or a link, after repeating all its actions.
 
         Args:
-            text: the line. It may be wrapped, in quotes or backticks, or quoted with `>` as in an e-mail.
+            text: the line or the link. It may be wrapped, in quotes or backticks, or quoted with `>` as in an e-mail.
             *servers: your own classes of servers, if the run needs them.
+            limits: how large the run may be; see `raft_lab.sim.saved.limits`.
 
         Raises:
-            TraceError: the text was cut short, is damaged, has a newer version, or needs another class.
+            TraceError: the text was cut short, is damaged, is too large, has a newer version, or needs another class.
 
         Example:
             >>> from raft_lab import Cluster
@@ -186,11 +198,21 @@ class Saving(Clock, TimeTravel):
             >>> Cluster.from_share(cluster.share())
             <Cluster of 3 at step 6: S3 leads term 1>
         """
-        start, parts, end = share.read(text, servers)
-        with share.explained(text):
-            cluster = cls(**start)
-            cluster._do_again(parts)
-        cluster.differs = share.difference(cluster.now, end)
+        known = servers_by_name(servers)
+        is_link = limits is not OF_LINES or links.is_link(text)
+        with share.explained(text, is_link):
+            line = links.read(text, limits).line if is_link else text
+            start, parts, end = share.read(line, known, limits)
+            cluster = cls._prepared(start) if isinstance(start, Situation) else cls(**start)
+            cluster._do_again(parts, limits)
+            cluster.differs = share.difference(cluster.now, end)
+        return cluster
+
+    @classmethod
+    def _prepared(cls, start: Situation) -> Self:
+        """Return a cluster that begins in the situation of a share line, with code that does the same."""
+        cluster = cls.resume(*start)
+        cluster.origin = f'cluster = Cluster.from_share("{share.beginning(cluster.now)};{share.ending(cluster.now)}")'
         return cluster
 
     def share_way(self) -> str:
@@ -209,18 +231,25 @@ class Saving(Clock, TimeTravel):
         """
         parts, end = share.read_way(text)
         with share.explained(text):
-            self._do_again(parts)
+            self._do_again(parts, share.OF_WAYS)
             if difference := share.difference(self.now, end):
                 raise TraceError(difference)
 
-    def _do_again(self, parts: Sequence[Part]) -> None:
+    def _do_again(self, parts: Sequence[Part], limits: Limits) -> None:
         """Perform the parts of a share line. Each is a number of timed steps, or a function that gives an action."""
         for number, (text, move) in enumerate(parts, start=1):
             try:
                 if isinstance(move, int):
-                    self.step(move)
+                    with self.as_one_change():
+                        for _ in range(move):
+                            _check(self.step(), limits)
                 else:
-                    self.perform(move(self.now))
+                    _check(self.perform(move(self.now)), limits)
             except (RaftLabError, Unreadable) as error:
                 shown = text if text.startswith("step:") else repr(text[:60])
                 raise Unreadable(f"its action {number}, {shown}: {error}") from None
+
+
+def _check(step: Step, limits: Limits) -> None:
+    if excess := limits.excess(step):
+        raise Unreadable(excess)

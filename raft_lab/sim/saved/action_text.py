@@ -16,6 +16,7 @@ from raft_lab.base.files import Unreadable
 from raft_lab.raft import Server
 from raft_lab.raft.messages import Envelope, Message
 from raft_lab.sim.actions import ACTIONS, Action, Instruct, Swap
+from raft_lab.sim.saved.limits import OF_LINES, Limits
 from raft_lab.sim.saved.our_classes import register_instructions
 from raft_lab.sim.saved.server_classes import ServerClasses
 from raft_lab.sim.saved.share_settings import escape, read_handlers, read_names, write_handlers, write_names
@@ -87,12 +88,13 @@ def _write_message(message: Message, before: Step) -> str:
 # Reading
 
 
-def read_action(text: str, known: ServerClasses) -> FindAction:
+def read_action(text: str, known: ServerClasses, limits: Limits = OF_LINES) -> FindAction:
     """Return a function that finds the action which `text` means, given the step before it.
 
     Args:
         text: what `action_text` wrote.
         known: the classes that a swap may use.
+        limits: whether it may name other classes.
 
     Raises:
         Unreadable: there is no such action, or it has other fields.
@@ -102,7 +104,7 @@ def read_action(text: str, known: ServerClasses) -> FindAction:
         raise Unreadable(f"there is no action {text!r}"[:100])
     kind = BY_VERB[verb]
     if kind is Swap:
-        swap = _read_swap(text, field_texts, known)
+        swap = _read_swap(text, field_texts, known, limits)
         return lambda _: swap
     if kind is Instruct:
         register_instructions()
@@ -118,11 +120,11 @@ def read_action(text: str, known: ServerClasses) -> FindAction:
     return find_action
 
 
-def _read_swap(text: str, field_texts: list[str], known: ServerClasses) -> Swap:
+def _read_swap(text: str, field_texts: list[str], known: ServerClasses, limits: Limits) -> Swap:
     if not all("~" in field_text for field_text in field_texts):
         raise Unreadable(f"{text!r} should say which rules are switched, as in swap:without~durable+vote"[:200])
     settings = dict(field_text.split("~", 1) for field_text in field_texts)
-    return Swap(read_handlers(settings, known))
+    return Swap(read_handlers(settings, known, limits))
 
 
 def _read_field(text: str, field_type: object, before: Step) -> object:

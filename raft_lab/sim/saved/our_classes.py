@@ -14,7 +14,8 @@ if TYPE_CHECKING:
 SERVERS = (
     "KVServer", "Copy", "Shop", "PrimaryAndBackup", "SwitchesAtOnce", "ForgetsSessions", "Suspect1", "Suspect2",
     "Suspect3", "SuspectShop1", "SuspectShop2", "SuspectShop3", "MosShop1", "MosShop2", "MosShop3", "MosShop4",
-    "MosShop5",
+    "MosShop5", "MosShop", "ShopWithoutADisk", "ShopOnCall", "JonasShop", "RaftWithOrders", "TheosShop0", "TheosShop1",
+    "TheosShop2", "TheosShop3", "TheosShop4", "TheosShop5",
 )  # fmt: skip
 """The names of our subclasses of `Server` whose runs people save."""
 
@@ -39,6 +40,28 @@ def our_server(name: str) -> type[Server]:
             from raft_lab.sim.scenarios.membership import SwitchesAtOnce
 
             return SwitchesAtOnce
+        case _:
+            return _server_of_the_course(name)
+
+
+def _server_of_the_course(name: str) -> type[Server]:
+    match name:
+        case "MosShop" | "ShopWithoutADisk" | "ShopOnCall":
+            from raft_lab.course.scenes.compaction import MosShop, ShopOnCall, ShopWithoutADisk
+
+            return {shop.__name__: shop for shop in (MosShop, ShopOnCall, ShopWithoutADisk)}[name]
+        case "JonasShop":
+            from raft_lab.course.scenes.membership import JonasShop
+
+            return JonasShop
+        case "RaftWithOrders":
+            from raft_lab.course.exercises.with_orders import RaftWithOrders
+
+            return RaftWithOrders
+        case _ if name.startswith("TheosShop"):
+            from raft_lab.course.claims import SHOPS
+
+            return SHOPS[int(name.removeprefix("TheosShop"))]
         case "ForgetsSessions":
             from raft_lab.course.runs.lesson_03 import ForgetsSessions
 

@@ -17,7 +17,9 @@ def saved_name(server: Behaviour) -> str:
     is_users_class = isinstance(server, type) and not is_all_ours(base(server))
     if is_users_class and name in ("Server", *SERVERS):
         return f"your {name}"
-    return name
+    if is_users_class or not isinstance(server, type):
+        return name
+    return str(vars(base(server)).get("saved_as", name))  # several classes of ours can show the same name
 
 
 def servers_by_name(servers: Sequence[type[Server]]) -> ServerClasses:

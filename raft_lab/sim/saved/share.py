@@ -13,7 +13,8 @@ A "way" is a line without the settings. Students hand in ways as answers to puzz
 """
 
 import contextlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
+from dataclasses import replace
 from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError, TraceError
@@ -22,16 +23,16 @@ from raft_lab.raft import Server
 from raft_lab.sim.actions import Instruct
 from raft_lab.sim.behaviour import behaviour_name
 from raft_lab.sim.saved.action_text import FindAction, action_text, read_action
+from raft_lab.sim.saved.limits import OF_LINES, Limits
 from raft_lab.sim.saved.pasted import line_in
-from raft_lab.sim.saved.server_classes import ServerClasses, servers_by_name
-from raft_lab.sim.saved.share_settings import read_start, write_start
+from raft_lab.sim.saved.server_classes import ServerClasses
+from raft_lab.sim.saved.share_settings import is_new_cluster, read_start, write_start
+from raft_lab.sim.saved.situation import Situation
 from raft_lab.sim.saved.values import fingerprint
 from raft_lab.sim.tape import Step
 
 VERSION = 2  # the latest version
-LONGEST = 10_000_000  # lines with more characters are neither read nor written
-MOST_STEPS = 1_000_000  # the same goes for lines with more timed steps
-MOST_STEPS_OF_A_WAY = 100_000  # lower, because the grader repeats every way that students hand in
+OF_WAYS = replace(OF_LINES, most_steps=100_000)  # fewer, because the grader repeats every way that students hand in
 
 _RUN = "raft-lab"  # how the line of a whole run begins
 _WAY = "raft-lab-way"
@@ -44,7 +45,7 @@ _SIGNS_OF_DAMAGE = (
     ValueError,
     AttributeError,
     RecursionError,
-    OverflowError,
+    ArithmeticError,
 )
 
 
@@ -71,7 +72,13 @@ def write(now: Step, with_clients: bool = False) -> str:
     """
     if now.action is not None and now.action.verb == "record":
         raise TraceError("this run was read from logs; share those logs instead")
-    parts = [f"{_RUN}:{VERSION}", *write_start(now.path()[0]), *_write_moves(now, with_clients)]
+    start = now.path()[0]
+    if not is_new_cluster(start):
+        raise TraceError(
+            "this run does not begin with a new cluster, and its first situation is too much for a short string: "
+            "save it as a file instead, cluster.save('run.json'), or make a link with cluster.share(site='https://…')"
+        )
+    parts = [beginning(start), *write_moves(now, with_clients)]
     if not with_clients:
         return _join([*parts, f"end={_hash(now.world)}"])
     line = _join([*parts, ending(now)])
@@ -80,7 +87,7 @@ def write(now: Step, with_clients: bool = False) -> str:
 
 def write_way(now: Step) -> str:
     """Return the line for the steps up to `now`, without the settings. If it is too long, raise a `TraceError`."""
-    return _join([f"{_WAY}:{VERSION}", *_write_moves(now), f"end={_hash(now.world)}"])
+    return _join([f"{_WAY}:{VERSION}", *write_moves(now), f"end={_hash(now.world)}"])
 
 
 def part(step: Step) -> str | None:
@@ -97,9 +104,14 @@ def part(step: Step) -> str | None:
     if step.parent is not None:
         return action_text(step)
     try:
-        return ";".join([f"{_RUN}:{VERSION}", *write_start(step)])
+        return "" if getattr(step.world.behaviour, "is_recorded", False) else beginning(step)
     except TraceError:
         return ""
+
+
+def beginning(start: Step) -> str:
+    """Return the version and the settings of a line that begins at this step, or raise a `TraceError`."""
+    return ";".join([f"{_RUN}:{VERSION}", *write_start(start)])
 
 
 def ending(step: Step) -> str:
@@ -107,19 +119,20 @@ def ending(step: Step) -> str:
     return f"end={_quick_hash(step)}"
 
 
-def _write_moves(now: Step, with_clients: bool = False) -> list[str]:
+def write_moves(now: Step, with_clients: bool = False) -> list[str]:
+    """Return the parts for all steps after the first one, up to `now`."""
     return [f"step:{move}" if isinstance(move, int) else action_text(move) for move in now.moves(with_clients)]
 
 
 def _join(parts: list[str]) -> str:
     """Join parts to a line, unless it would be too long to be read again."""
     line = ";".join(parts)
-    if len(line) > LONGEST or sum(map(_timed_steps, parts)) > MOST_STEPS:
+    if len(line) > OF_LINES.longest or sum(map(timed_steps, parts)) > OF_LINES.most_steps:
         raise TraceError("this run is too long for a share string: save it as a file instead, cluster.save('run.json')")
     return line
 
 
-def _timed_steps(text: str) -> int:
+def timed_steps(text: str) -> int:
     """Return 23 for the part `step:23`, and 0 for any other kind of part."""
     verb, _, count = text.partition(":")
     return int(count) if verb == "step" and count.isdecimal() else 0
@@ -128,41 +141,41 @@ def _timed_steps(text: str) -> int:
 # Reading
 
 
-def read(text: str, servers: Sequence[type[Server]]) -> tuple[dict[str, Any], list[Part], str]:
+def read(text: str, known: ServerClasses, limits: Limits) -> tuple[dict[str, Any] | Situation, list[Part], str]:
     """Read a line of `write`.
 
     Args:
         text: the line, perhaps with quotation marks or other text around it.
-        servers: the user's own classes that the line may need.
+        known: the classes that the line may need, besides ours.
+        limits: how large the run may be.
 
     Returns:
-        The arguments of `Cluster`, the moves, and the hash of the final state ('' if the line has none).
+        The arguments of `Cluster` or a prepared situation, the moves, and the hash of the final state ('' if none).
 
     Raises:
-        TraceError: the line is damaged, has a newer version, or needs another class.
+        Unreadable: the line is damaged, is too large, has a newer version, or needs another class. Damage can also
+            raise other errors, so call this within `explained`.
     """
-    known = servers_by_name(servers)
-    with explained(text):
-        parts, end = _split(text, _RUN)
-        if not parts:
-            raise Unreadable("it does not say how many servers there are; was it cut short?")
-        servers_part, *rest = parts
-        settings = dict(setting.split("=", 1) for setting in rest if "=" in setting)
-        moves = [move for move in rest if "=" not in move]
-        return read_start(servers_part, settings, known), _read_moves(moves, known, MOST_STEPS), end
+    parts, end = _split(text, _RUN)
+    if not parts:
+        raise Unreadable("it does not say how many servers there are; was it cut short?")
+    servers_part, *rest = parts
+    settings = dict(setting.split("=", 1) for setting in rest if "=" in setting)
+    moves = [move for move in rest if "=" not in move]
+    return read_start(servers_part, settings, known, limits), _read_moves(moves, known, limits), end
 
 
 def read_way(text: str) -> tuple[list[Part], str]:
     """Return the moves and the hash of the final state from a line of `write_way`, or raise a `TraceError`."""
     with explained(text):
         parts, end = _split(text, _WAY)
-        return _read_moves(parts, {"Server": Server}, MOST_STEPS_OF_A_WAY), end
+        return _read_moves(parts, {"Server": Server}, OF_WAYS), end
 
 
 def _split(text: str, kind: str) -> tuple[list[str], str]:
     """Check a line's version and its end. Return the parts between them, and the hash of the final state."""
-    if len(text) > LONGEST:
-        raise Unreadable(f"it is longer than {LONGEST} characters")
+    if len(text) > OF_LINES.longest:  # links.py has checked the lower limit of a link, which it spells differently
+        raise Unreadable(f"it is longer than {OF_LINES.longest} characters")
     parts = [part for part in line_in(text, f"{kind}:").split(";") if part]
     first_part = parts[0] if parts else ""
     name, _, version = first_part.partition(":")
@@ -203,22 +216,23 @@ def _why_not_a_line(text: str, kind: str) -> str:
     return refusal
 
 
-def _read_moves(texts: list[str], known: ServerClasses, most_steps: int) -> list[Part]:
-    parts = [_read_move(text, known) for text in texts]
-    if sum(map(_timed_steps, texts)) > most_steps:
-        raise Unreadable(f"it takes more than {most_steps} steps")
-    return parts
+def _read_moves(texts: list[str], known: ServerClasses, limits: Limits) -> list[Part]:
+    if sum(map(timed_steps, texts)) > limits.most_steps:
+        raise Unreadable(f"it takes more than {limits.most_steps} steps")
+    return [_read_move(text, known, limits) for text in texts]
 
 
-def _read_move(text: str, known: ServerClasses) -> Part:
-    if count := _timed_steps(text):
+def _read_move(text: str, known: ServerClasses, limits: Limits) -> Part:
+    if len(text) > limits.longest_action:
+        raise Unreadable(f"one of its actions is longer than {limits.longest_action} characters")
+    if count := timed_steps(text):
         return Part(text, count)
-    return Part(text, read_action(text, known))
+    return Part(text, read_action(text, known, limits))
 
 
 @contextlib.contextmanager
-def explained(text: str) -> Iterator[None]:
-    """Turn every error about a share line into a `TraceError` that explains it in one sentence."""
+def explained(text: str, is_link: bool = False) -> Iterator[None]:
+    """Turn every error about a share line or a link into a `TraceError` that explains it in one sentence."""
     if not isinstance(text, str):
         raise TraceError(f"a share string is text such as 'raft-lab:1;5;seed=7;step:23', not {text!r}"[:200])
     shown = text if len(text) <= 60 else f"{text[:40]}…{text[-15:]}"
@@ -226,7 +240,8 @@ def explained(text: str) -> Iterator[None]:
         yield
     except _SIGNS_OF_DAMAGE as error:
         why = str(error.args[0] if isinstance(error, KeyError) else error)
-        raise TraceError(f"the share string {shown!r} cannot be read: {why[:400]}") from None
+        what = "this link cannot be opened" if is_link else f"the share string {shown!r} cannot be read"
+        raise TraceError(f"{what}: {why[:400]}") from None
 
 
 # The final state

@@ -3,6 +3,7 @@
     3;seed=7;latency_us=1000-2000;speeds=S1:0.5;rules=pre-vote;logs=S1:1.set+x+1,2.no-op|S2:1.set+x+1
 
 The number of servers, or their names, comes first. Apart from the seed, settings that have their defaults are left out.
+If no new cluster starts as the run does, `from=` contains the whole first situation (situation.py) in place of `logs=`.
 """
 
 from collections.abc import Callable, Iterable, Sequence
@@ -14,11 +15,15 @@ from raft_lab.base.errors import RaftLabError, TraceError
 from raft_lab.base.files import Unreadable
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Server, base, switched
+from raft_lab.sim.saved import situation
+from raft_lab.sim.saved.limits import Limits
+from raft_lab.sim.saved.our_classes import SERVERS
 from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_named
+from raft_lab.sim.saved.situation import Situation
+from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.start import first_world, logs_argument, servers_argument
 from raft_lab.sim.tape import Step
 from raft_lab.sim.timing import Timing
-from raft_lab.sim.world import World
 
 Settings = dict[str, str]  # the text of each setting, by its name
 
@@ -45,19 +50,18 @@ def write_start(start: Step) -> list[str]:
     """Return the parts that describe the cluster at its first step.
 
     Raises:
-        TraceError: no call of `Cluster(…)` starts in this situation.
+        TraceError: the servers have no class, or the situation has a value that cannot be saved.
     """
     world, schedule = start.world, start.schedule
     server = world.behaviour
-    if not (isinstance(server, type) and issubclass(server, Server) and _is_new_cluster(world, server)):
-        raise TraceError(
-            "this run does not begin with a new cluster, and its first situation is too much for a short string: "
-            "save it as a file instead, cluster.save('run.json')"
-        )
+    if not (isinstance(server, type) and issubclass(server, Server)):
+        raise TraceError("only a run whose servers are a subclass of Server can be shared")
     settings = {"seed": str(schedule.seed)}
     settings |= {name: _write_value(value) for name, value in schedule.timing.changes().items()}
     settings |= write_handlers(server)
-    if logs := logs_argument(world):
+    if not is_new_cluster(start):
+        settings["from"] = situation.pack(world, schedule)
+    elif logs := logs_argument(world):
         settings["logs"] = "|".join(_write_log(name, entries) for name, entries in logs.items())
     return [_write_servers(servers_argument(world)), *(f"{name}={text}" for name, text in settings.items())]
 
@@ -76,12 +80,17 @@ def write_handlers(server: type[Server]) -> Settings:
     return settings
 
 
-def _is_new_cluster(world: World, server: type[Server]) -> bool:
-    """Return whether `Cluster(…)` with the servers and logs of this world starts in this very world."""
+def is_new_cluster(start: Step) -> bool:
+    """Return whether `Cluster(…)` with the servers, logs, seed and timing of this step starts in this very step."""
+    world, schedule = start.world, start.schedule
+    server = world.behaviour
+    if not (isinstance(server, type) and issubclass(server, Server)):
+        return False
     try:
-        return first_world(tuple(world.servers), server, logs_argument(world)) == world
+        new_world = first_world(tuple(world.servers), server, logs_argument(world))
     except (RaftLabError, ValueError):
         return False
+    return new_world == world and Schedule.begin(world, schedule.seed, schedule.timing) == schedule
 
 
 def _write_servers(servers: int | Sequence[str]) -> str:
@@ -108,33 +117,46 @@ def _write_log(server: str, entries: list[tuple[int, str]]) -> str:
 # Reading. Each function removes the settings that it has read, so that unknown ones remain.
 
 
-def read_start(servers: str, settings: Settings, known: ServerClasses) -> dict[str, Any]:
-    """Return the arguments of `Cluster` that `write_start` described.
+def read_start(servers: str, settings: Settings, known: ServerClasses, limits: Limits) -> dict[str, Any] | Situation:
+    """Return the arguments of `Cluster`, or the prepared situation, that `write_start` described.
 
     Args:
         servers: the first part, with the number or the names of the servers.
         settings: the other parts.
         known: the classes that the line may use.
+        limits: how large the start may be.
 
     Raises:
-        Unreadable: a setting is unknown, or its value is malformed.
+        Unreadable: a setting is unknown, or its value is malformed or too large.
     """
     arguments: dict[str, Any] = {
         "servers": int(servers) if servers.isdecimal() else tuple(map(unquote_plus, servers.split(","))),
         "seed": _read_value("seed", settings.pop("seed", "0"), _SEED),
         "timing": _read_timing(settings),
-        "server": read_handlers(settings, known),
+        "server": read_handlers(settings, known, limits),
     }
-    if logs := settings.pop("logs", ""):
+    limits.check_timing(arguments["timing"])
+    word = settings.pop("from", "")
+    if not word and (logs := settings.pop("logs", "")):
         arguments["logs"] = dict(map(_read_log, logs.split("|")))
+        limits.check_start(_as_lists(arguments["logs"].values()), "term")
     if settings:
         raise Unreadable(f"there is no setting {min(settings)!r}")
+    if word:
+        return situation.unpack(word, arguments["server"], arguments["seed"], arguments["timing"], limits)
     return arguments
 
 
-def read_handlers(settings: Settings, known: ServerClasses) -> type[Server]:
+def _as_lists(logs: Iterable[list[tuple[int, str]]]) -> list[Any]:
+    return [list(entry) for log in logs for entry in log]
+
+
+def read_handlers(settings: Settings, known: ServerClasses, limits: Limits) -> type[Server]:
     """Return the class that `write_handlers` described."""
-    server = server_named(unquote_plus(settings.pop("server", "Server")), known)
+    name = unquote_plus(settings.pop("server", "Server"))
+    if not (limits.allows_other_classes or name in known or name in SERVERS):
+        raise Unreadable(f"it needs the class {name[:40]!r}, and a link never contains code")
+    server = server_named(name, known)
     return switched(server, on=read_names(settings.pop("rules", "")), off=read_names(settings.pop("without", "")))
 
 

@@ -18,7 +18,7 @@ from raft_lab.raft.rules import RULES
 from raft_lab.sim import World, actions
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.cluster.history import step_code
-from raft_lab.sim.saved import share
+from raft_lab.sim.saved import links, share
 from raft_lab.sim.tape import Step, Tape
 from raft_lab.sim.violations import promised_by
 from raft_lab.view.lab.answers import encode_client_traffic
@@ -160,6 +160,7 @@ def encode_step(step: Step) -> Json:
     is_users_choice = bool(code) and not step.is_by_servers
     state = {"frame": frame(step)} if step.parent is None else {"patch": patch(step)}
     customer = marked_customer(step)
+    why_no_link = links.why_no_link(step)
     return {
         "id": step.id,
         "parent": step.parent.id if step.parent else NO_PARENT,
@@ -176,6 +177,7 @@ def encode_step(step: Step) -> Json:
         "code": code,
         "share": share.part(step),
         "shareEnd": share.ending(step),
+        **({"noLink": why_no_link} if why_no_link else {}),
         "marks": marks(step),
         **({"customer": customer} if customer else {}),
         **encode_client_traffic(step),

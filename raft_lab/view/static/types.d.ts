@@ -310,6 +310,8 @@ interface Step {
   share?: string | null;
   /** The last piece of that line, if it ends at this step. */
   shareEnd?: string;
+  /** Why no link can lead through this step, if that is so. */
+  noLink?: string;
   /** Whether it happened because it was due. */
   timed?: boolean;
   /** What the user chose to do at this step, or "" if it happened because it was due. */
@@ -706,6 +708,9 @@ interface Picture {
   sells_tickets?: boolean;
   /** What a lesson shows until the user presses "More"; see view/elections/focus.py. */
   focus?: { controls: string[]; measures: Measure[]; pause_seconds: number; wanted_workers: number };
+  /** What follows the "#" in the run's link, or else why the run has no link. */
+  link?: string;
+  noLink?: string;
   /** What came out of a trial. */
   result?: string;
   /** Whether the run before was another one, or was changed in its past. */

@@ -1,13 +1,15 @@
 import { markup } from "../common/dom.js";
 import { copyButton } from "../lab/drawer.js";
+import { linkPart, playgroundAddress } from "../lab/link.js";
 
 /**
- * Describe how to share a run: as lines of Python, as one line of text, and as a file or a web page. The line of text
- * is shown only after the user has asked the kernel for it.
+ * Describe how to share a run. A page of the site offers a link. A notebook offers lines of Python, one line of text,
+ * a file and a web page. The line of text is shown only after the user has asked the kernel for it.
  * @param {ElectionSession} session
  */
 export function sharePart(session) {
-  const { script } = session.history.picture;
+  const { script, link = "", noLink = "" } = session.history.picture;
+  if (playgroundAddress()) return linkPart({ text: link, whyNot: noLink }, [], "the run up to now");
   const line = session.shareLine;
   const requestButton = markup`
     <button class="rl-button" disabled=${session.hasNoKernel} click=${() => session.stopAndSend({ do: "share" })}>

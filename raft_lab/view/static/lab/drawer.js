@@ -1,3 +1,4 @@
+import { copyText } from "../common/clipboard.js";
 import { fill, make, markup, setText } from "../common/dom.js";
 import { iconPart } from "../common/icons.js";
 
@@ -28,19 +29,18 @@ export class Drawer {
  * @param {string} label
  * @param {string} text
  * @param {string} selector finds the element in the drawer that shows the text
+ * @param {string} [success] what the status line says after copying
  */
-export function copyButton(label, text, selector) {
+export function copyButton(label, text, selector, success = "Copied.") {
   /** @param {any} event */
   const copy = async (event) => {
     const drawer = event.currentTarget.closest("details");
     const status = drawer.querySelector("[role=status]");
-    try {
-      await navigator.clipboard.writeText(text);
-      setText(status, "Copied.");
-    } catch {
-      getSelection()?.selectAllChildren(drawer.querySelector(selector));
-      setText(status, "Selected: press Ctrl+C to copy.");
-    }
+    if (await copyText(text)) return setText(status, success);
+    const shown = drawer.querySelector(selector);
+    shown.hidden = false;
+    getSelection()?.selectAllChildren(shown);
+    setText(status, "Selected: press Ctrl+C to copy.");
   };
   return markup`<button class="rl-button" aria-disabled=${!text} click=${copy}>${iconPart("copy")}${label}</button>`;
 }

@@ -118,7 +118,7 @@ export class Lab {
     const { session } = this;
     const drawers = [
       codeDrawer(session),
-      shareDrawer(session, this.stage.picture, this.root),
+      shareDrawer(session, this.stage.picture, this.root, this.model.get("options")?.link),
       new Drawer("rl-legend", () => "How to read this", legendPart),
     ];
     return session.rules.length ? [rulesDrawer(session, this.controls), ...drawers] : drawers;
@@ -226,6 +226,8 @@ export class Lab {
     if (!isAlreadyUnfolding) this.#showCurrentStep();
     this.transport.update();
     setData(this.root, { playing: session.playing, dead: session.isReadOnly });
+    // The site's playground keeps its address and its switches up to date with this.
+    this.root.dispatchEvent(new CustomEvent("lab-painted", { bubbles: true, detail: session }));
   }
 
   /** Show the current step: little by little if it follows the one on screen or we skipped to it, and else at once. */

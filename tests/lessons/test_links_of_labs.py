@@ -1,0 +1,41 @@
+"""Every lab of every lesson has a link, unless it runs the reader's own code."""
+
+import pytest
+
+from lessons.cells import LESSONS, code_cells, run_alone
+from raft_lab import Cluster
+from raft_lab.course.earlier_cells import EarlierCellNeeded
+from raft_lab.sim.saved import links
+from raft_lab.sim.saved.limits import OF_LINKS
+from raft_lab.view.elections.widget import ElectorsLab
+from raft_lab.view.lab.widget import Lab
+
+LONGEST_IN_A_CHAT = 2000  # characters; Discord allows no longer message
+
+
+def labs_of(lesson):
+    """Yield the id of each cell that only calls a scene or a puzzle, with the lab that it shows."""
+    for cell in code_cells(lesson):
+        if not cell.id.endswith(("-lab", "-puzzle", "-ask", "-run")) or "needs-installation" in cell.metadata.get(
+            "tags", []
+        ):
+            continue
+        try:
+            shown = run_alone(cell.source)
+        except EarlierCellNeeded:
+            continue  # it plays the reader's answer
+        if isinstance(shown, Lab | ElectorsLab):
+            yield cell.id, shown
+
+
+@pytest.mark.repetition
+@pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.stem)
+def test_every_lab_opens_from_its_link(lesson, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    for name, lab in labs_of(lesson):
+        has_pods = isinstance(lab, ElectorsLab)
+        cluster = lab.electors.cluster if has_pods else lab.cluster
+        link = links.write(cluster.now, with_clients=has_pods)
+        again = Cluster.from_share(link, limits=OF_LINKS)
+        assert (again.world, again.schedule) == (cluster.world, cluster.schedule), name
+        assert len(link) < LONGEST_IN_A_CHAT, name
