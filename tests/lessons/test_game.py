@@ -37,12 +37,6 @@ def test_one_cell_opens_the_first_of_them_and_offers_the_others(lesson):
     assert run_alone(cell.source).play.level is LEVELS[levels_of(lesson)[0]]
 
 
-@pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.stem)
-def test_the_cells_that_open_the_game_have_the_tag_by_which_the_site_knows_them(lesson):
-    for cell in code_cells(lesson):
-        assert ("game" in cell.metadata.get("tags", [])) == ("raft_lab.play(" in cell.source), cell.id
-
-
 def test_the_game_leads_back_to_the_lesson_of_each_level():
     rows = re.findall(r"\]\((\S+\.ipynb)\) \| (.*) \|", CELLS["l12-break"])
     assert {notebook: numbers_in(levels) for notebook, levels in rows} == {

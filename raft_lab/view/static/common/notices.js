@@ -5,6 +5,11 @@
  * with `data-waiting` and `data-no-python` on its <body>.
  */
 
+/** Return whether the reader can add a cell and run it. */
+export function hasCells() {
+  return document.body.dataset.noPython === undefined;
+}
+
 /**
  * Return the notice that an answer is overdue.
  * @param {string} inNotebook

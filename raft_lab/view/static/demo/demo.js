@@ -145,7 +145,7 @@ function podSection(pod, send) {
     pod.leads && pod.state === "running" &&
     markup`<span class="demo-hat">${pod.cut ? "thinks it leads" : "leads"}</span>`
   }
-      <h4>${pod.name}<span class="demo-state">${podStateWords(pod)}</span></h4>
+      <h3>${pod.name}<span class="demo-state">${podStateWords(pod)}</span></h3>
       <p class="demo-small">its sidecar says</p>
       <code class="demo-answer">${pod.answer || placeholder}</code>
       ${send && podButtons(pod, send)}
@@ -199,7 +199,7 @@ function recordSection({ kind, name, record }) {
   const rows = record.map(([field, value]) => markup`<tr><th scope="row">${field}</th><td>${value}</td></tr>`);
   return markup`
     <section class="demo-card">
-      <h4>The record: ${kind} ${name}</h4>
+      <h3>The record: ${kind} ${name}</h3>
       <table>
         <caption class="demo-hidden">The record of the election</caption>
         <tbody>${rows}</tbody>
@@ -220,7 +220,7 @@ function serversSection({ servers }, send) {
   );
   return markup`
     <section class="demo-card">
-      <h4>etcd, on Raft</h4>
+      <h3>etcd, on Raft</h3>
       <ol class="demo-servers">${cards}</ol>
       <div class="demo-acts">${send && serversButton(servers, send)}</div>
     </section>`;

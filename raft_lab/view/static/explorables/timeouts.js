@@ -1,6 +1,7 @@
 /** A slider for the range of election timeouts. It shows runs that were recorded for each of its positions. */
 
 import { fill, markup } from "../common/dom.js";
+import { hasCells } from "../common/notices.js";
 import { initialize } from "../common/saved_widget.js";
 import { firstElectionPart, LEGEND_PART } from "./first_election.js";
 import { captionPart, showInFrame } from "./frame.js";
@@ -55,7 +56,9 @@ class TimeoutSlider {
         ${captionPart(summaryOf(runs))}
         <p class="rx-replay">
           <span>Run ${chosen.seed}: ${endingOf(chosen)}.</span>
-          <span>In a new cell: <code>election.replay(${this.longestMs}, seed=${chosen.seed})</code></span>
+          <span hidden=${!hasCells()}>
+            In a new cell: <code>election.replay(${this.longestMs}, seed=${chosen.seed})</code>
+          </span>
         </p>
       </div>`;
   }
