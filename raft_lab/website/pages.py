@@ -5,6 +5,7 @@ from pathlib import Path
 
 from raft_lab.website.front import write_front_pages
 from raft_lab.website.lesson_pages import read_lesson, write_lessons
+from raft_lab.website.playground import write_playground
 from raft_lab.website.site import HERE, Site
 from raft_lab.website.text_pages import write_texts
 
@@ -27,3 +28,4 @@ def write_pages(site: Site, folder: Path) -> None:
     shutil.copy(HERE / "preview.png", site.folder)
     site.write("notebook", "notebook.html", title="Full notebook", titles=titles)
     write_front_pages(site, titles)
+    write_playground(site)

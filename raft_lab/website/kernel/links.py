@@ -7,9 +7,9 @@ The course, the pods and the game are imported only if a link needs them.
 from collections.abc import Callable
 from dataclasses import replace
 
-from raft_lab.base.errors import TraceError
 from raft_lab.base.files import Unreadable
 from raft_lab.sim import Cluster
+from raft_lab.sim.actions import Heartbeat
 from raft_lab.sim.saved import links, share
 from raft_lab.sim.saved.limits import OF_LINKS
 from raft_lab.sim.shop.server import Shop
@@ -91,16 +91,16 @@ def _check_beginning(cluster: Cluster, expected: Cluster) -> None:
     """Refuse a run that begins elsewhere than its task does. It could seem to refute a claim that is true."""
     start = cluster.tape.start
     if (start.world, start.schedule) != (expected.world, expected.schedule):
-        raise TraceError("its run does not begin where its task begins")
+        raise Unreadable("its run does not begin where its task begins")
 
 
 # The starting points
 
 
 def _with_a_leader(cluster: Cluster) -> Cluster:
-    """Run until all servers know their first leader. The election stays on the tape."""
-    cluster.run_until(leader=True)
-    cluster.run(30)
+    """Run until the first leader sends heartbeats. The election stays on the tape."""
+    while not isinstance(cluster.now.action, Heartbeat):
+        cluster.step()
     return cluster
 
 
@@ -114,6 +114,7 @@ def _five_servers() -> Widget:
 
 def _shop() -> Widget:
     cluster = _with_a_leader(Cluster(3, seed=1, server=Shop))
+    cluster.step(4)  # both heartbeats and their replies arrive
     cluster.propose("buy 14 Ben")
     return _lab(cluster)
 

@@ -1,0 +1,15 @@
+/** The page that other sites show in a frame: one run, and a link that opens it in the playground. */
+
+import { addressOf } from "../../lab/link.js";
+import { RunPlace } from "./run_place.js";
+
+const place = new RunPlace(/** @type {HTMLElement} */ (document.querySelector(".run-place")));
+const wayBack = /** @type {HTMLAnchorElement} */ (document.getElementById("in-playground"));
+const open = () => place.open(location.hash.slice(1));
+
+place.addEventListener("change", () => {
+  const { link, firstLink, opened } = place;
+  wayBack.href = addressOf(link.text && link.text !== firstLink ? link.text : opened);
+});
+addEventListener("hashchange", open);
+open();

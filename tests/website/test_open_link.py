@@ -1,0 +1,70 @@
+"""What the playground's Python makes of the text behind the `#`."""
+
+import pytest
+
+from compatibility.test_old_links import OLD_LINKS
+from raft_lab import Cluster, TraceError
+from raft_lab.course import TWO_LEADERS
+from raft_lab.course.claims import CLAIMS, review
+from raft_lab.sim.saved import links
+from raft_lab.sim.scenarios import Director
+from raft_lab.view.elections.widget import ElectorsLab
+from raft_lab.view.game.widget import Game
+from raft_lab.website.kernel.links import STARTS, open_link
+from raft_lab.website.playground import OFFERED
+
+
+def test_the_page_offers_every_starting_point_and_none_is_renamed():
+    assert [start.name for start in OFFERED] == list(STARTS) == ["shop", "three", "five", "figure-8", "pods"]
+
+
+def test_in_figure_8_the_invitation_can_be_followed():
+    cluster = open_link("figure-8").cluster
+    cluster.switch("current-term commit", on=False)
+    director = Director(cluster).ask("S1", "S3", times=2)
+    director.lose_all().attempt("heartbeat", "S1").deliver("S1", "S2").deliver("S2", "S1").lose_all()
+    assert cluster.world.customers.tickets("Ben")
+    director.attempt("crash", "S1").attempt("restart", "S5").elect("S5", "S3", "S4").heartbeat("S5")
+    assert str(cluster["S3"].log.entry(2).value) == "buy 14 Cleo"
+
+
+@pytest.mark.parametrize("text", ["game", "game:2"])
+def test_the_game_opens(text):
+    assert isinstance(open_link(text), Game)
+
+
+def test_a_puzzle_opens_with_its_task_and_keeps_its_name_for_the_next_link():
+    lab = open_link(OLD_LINKS["a puzzle"]["link"])
+    assert (lab.progress["task"], lab.options["link"]) == (TWO_LEADERS.task, "puzzle=TWO_LEADERS")
+
+
+def test_a_claim_opens_with_its_verdict():
+    lab = open_link(OLD_LINKS["a claim"]["link"])
+    assert (lab.title, lab.progress["summary"]) == ("“Each follower has every confirmed sale.”", "Refuted at step 2.")
+    assert lab.options["link"] == review("09-backup").options["link"] == "claim=09-backup"
+
+
+def test_pods_open_with_their_printer_and_have_the_same_link_again():
+    link = OLD_LINKS["pods"]["link"]
+    lab = open_link(link)
+    assert isinstance(lab, ElectorsLab)
+    assert lab.get_state()["picture"]["link"] == link
+
+
+@pytest.mark.parametrize(
+    ("view", "why"),
+    [
+        ("puzzle=REQUEST_VOTE", "there is no puzzle 'REQUEST_VOTE'"),
+        ("puzzle=__import__", "there is no puzzle"),
+        ("claim=09-mine", "there is no claim '09-mine'"),
+        ("claim=09-power", "its run does not begin where its task begins"),
+    ],
+)
+def test_a_link_cannot_invent_a_task_or_its_beginning(view, why):
+    with pytest.raises(TraceError, match=f"this link cannot be opened: {why}"):
+        open_link(links.write(CLAIMS["09-shown"].begin().now, view=[view]))
+
+
+def test_a_run_that_ends_differently_today_says_so():
+    line = Cluster(3, seed=1).share().replace("seed=1", "seed=1;crash:S1")
+    assert "no longer ends as it did" in open_link(line).title

@@ -1,0 +1,126 @@
+"""The playground in a real browser: its address is its run, and no link can do harm."""
+
+import re
+
+import pytest
+from axe_playwright_python.sync_playwright import Axe
+
+from compatibility.test_old_links import OLD_LINKS
+from raft_lab import Cluster
+from raft_lab.kube import Electors
+from raft_lab.sim.saved import links
+from sim.hostile_links import HOSTILE
+from view.random_runs import run_for_a_link
+
+pytestmark = pytest.mark.xdist_group("browser tab")
+
+SLOW = "raft-lab:1;25;step:10000"
+
+
+def button(page, name):
+    return page.get_by_role("button", name=name, exact=True)
+
+
+def go_to(page, text, state="open"):
+    """Change the address as a visitor does, and wait until the page has dealt with it."""
+    page.evaluate(
+        """(text) => new Promise((changed) => {
+          addEventListener("hashchange", changed, { once: true });
+          location.hash = text;
+        }).then(() => {})""",
+        text,
+    )
+    page.locator(f'.run-place[data-state="{state}"]').wait_for()
+
+
+def copied_link(page):
+    page.locator('#copy-link[aria-disabled="false"]').click()
+    page.get_by_text("Copied. The link opens").wait_for()
+    return page.evaluate("navigator.clipboard.readText()")
+
+
+def problems(page):
+    return [violation["id"] for violation in Axe().run(page).response["violations"]]
+
+
+def test_the_address_is_the_run(open_page, server):
+    server.gate.clear()
+    page = open_page("play.html", permissions=["clipboard-read", "clipboard-write"])
+    page.get_by_text("Ben orders seat 14 at S1.").first.wait_for()  # without Python
+    assert sum(size for _, size in server.sent) < 200_000
+    first_link = copied_link(page)
+
+    switch = page.get_by_role("switch", name="one vote per term")
+    switch.click()  # this click waits for Python
+    server.gate.set()
+    page.wait_for_url(re.compile(r"without~one\+vote\+per\+term;end="))
+    assert switch.get_attribute("aria-checked") == "false"
+    button(page, "Back").click()
+    page.wait_for_url(f"{server.address}play.html")
+    page.get_by_role("switch", name="durable vote").click()  # a second branch
+    page.wait_for_url(re.compile(r"without~durable\+vote;end="))
+    button(page, "Step").click()
+    page.wait_for_url(re.compile(r"vote;step:1;end="))
+    link = page.url
+    assert copied_link(page) == link
+    assert Cluster.from_share(link).history[-3].world == Cluster.from_share(first_link).world
+    assert problems(page) == []
+
+    page.get_by_role("link", name="Kubernetes").click()
+    page.get_by_role("button", name="Crash").first.click()
+    page.wait_for_url(re.compile("crash:pod-a"))
+    assert Electors.from_share(page.url)["pod-a"].state == "crashed"
+    page.go_back()
+    page.get_by_role("switch", name="durable vote", checked=False).wait_for()
+    assert copied_link(page) == page.url == link
+
+    button(page, "Embed").first.click()
+    frame = re.search(r'src="(.*?)"', page.locator("dialog textarea").input_value())[1]
+    page.goto(frame)
+    page.locator(".raft-lab[data-step]").wait_for()
+    assert page.get_by_role("link", name="Open this run in the playground").get_attribute("href") == link
+    assert page.locator(".site-header").count() == 0
+    assert problems(page) == []
+
+
+def test_a_bad_link_gets_a_message_and_a_way_on(open_page):
+    page = open_page("play.html#raft-lab:2;3;seed=1;cra", viewport={"width": 390, "height": 844})
+    page.get_by_text("It was cut short. Copy the whole link again.").wait_for()
+    assert problems(page) == []
+    for name, (text, why) in HOSTILE.items():
+        if name != "a cut-off link":
+            go_to(page, text, "refused")
+            assert why.lower() in page.locator(".run-reason").inner_text().lower(), name
+
+    go_to(page, "raft-lab:1;1;timeout:S1;propose:S1:<img+src%3Dx+onerror%3Dalert(1)>")
+    page.get_by_text("<img src=x").first.wait_for()
+    assert page.locator("main img").count() == 0
+
+    page.clock.install()
+    go_to(page, SLOW, "opening")
+    page.get_by_text("Opening the run…").wait_for()
+    page.clock.run_for(31_000)
+    page.get_by_text("This run takes too long to open").wait_for()
+    page.get_by_role("link", name="Start with a new cluster").click()
+    page.get_by_text("Ben orders seat 14 at S1.").first.wait_for()
+    assert page.evaluate("document.documentElement.scrollWidth") == 390
+
+
+def test_without_python_a_link_says_so_and_a_starting_point_is_shown(open_page, server):
+    server.refused.append("python/")
+    page = open_page("play.html#raft-lab:1;3")
+    page.locator(".run-cover").get_by_text("Python could not be loaded").wait_for()
+    page.get_by_role("link", name="5 servers").click()
+    page.locator(".raft-lab[data-step]").wait_for()
+
+
+@pytest.mark.repetition
+def test_old_links_and_a_hundred_random_runs_open_in_the_same_state(open_page):
+    page = open_page("play.html", permissions=["clipboard-read", "clipboard-write"])
+    new_links = [links.write(run_for_a_link(seed).now) for seed in range(100)]
+    for link in [*new_links, *(old["link"] for old in OLD_LINKS.values())]:
+        go_to(page, link)
+        # The page makes this link from the steps that its own Python has repeated. It ends with a hash of their state.
+        again = copied_link(page).partition("#")[2]
+        assert again.partition(";end=")[2][:6] == link.partition(";end=")[2][:6]
+        assert Cluster.from_share(again).world == Cluster.from_share(link).world
