@@ -41,9 +41,13 @@ def write_front_pages(site: Site, titles: Mapping[str, str]) -> None:
     """
     recording = json.dumps(recorded_answers(), ensure_ascii=False, separators=(",", ":"))
     game = {"kind": kind_of(Game), "recording": site.add("assets/game-answers.json", recording.encode())}
-    cards = [_card_of(page, title) for page, title in titles.items()]
-    site.write("index", "front.html", game=game, cards=cards, level_count=len(LEVELS))
+    site.write("index", "front.html", game=game, cards=cards_for(titles), level_count=len(LEVELS))
     site.write("game", "game.html", game=game, title=TEXTS["game"]["title"], description=TEXTS["game"]["description"])
+
+
+def cards_for(titles: Mapping[str, str]) -> list[Card]:
+    """Return the cards of some lessons, which are given as in `write_front_pages`."""
+    return [_card_of(page, title) for page, title in titles.items()]
 
 
 def _card_of(page: str, title: str) -> Card:

@@ -6,14 +6,25 @@ from pathlib import Path
 from playwright.sync_api import sync_playwright
 
 from browser.chromium import ARGUMENTS, find_chromium
-from website.lessons import served
+from website.live import serving
+from website.test_front import WINNING_TAPS, tap
 
 PICTURE = Path(__file__).parents[2] / "raft_lab" / "website" / "preview.png"
+ONLY_TITLE_AND_SHOP = """
+.site-header, .invitation, .doors, .rl-game-flaw, .rl-game-band { display: none !important; }
+.shopfront { height: 100vh; padding-top: 28px; }
+.shopfront h1 { margin-bottom: 26px; font-size: 58px; }
+.shop .rl-game-task { padding-top: 48px; }
+.shop .rl-game-goal { font-size: 26px; }
+"""
 
 if __name__ == "__main__":
-    with served(Path(sys.argv[1])) as address, sync_playwright() as playwright:
+    with serving(Path(sys.argv[1])) as server, sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=find_chromium(), args=ARGUMENTS)
         page = browser.new_page(viewport={"width": 1200, "height": 630}, reduced_motion="reduce")
-        page.goto(address)
-        page.add_style_tag(content="nav, .quiet, .go { visibility: hidden } .hero { padding-top: 76px }")
+        page.goto(server.address)
+        tap(page, *WINNING_TAPS)
+        page.locator("[data-won]").wait_for()
+        page.add_style_tag(content=ONLY_TITLE_AND_SHOP)
+        page.evaluate("scrollTo(0, 0)")
         page.screenshot(path=PICTURE)
