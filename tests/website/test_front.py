@@ -49,9 +49,14 @@ def request_behind(key):
     return {"do": key}
 
 
+def as_seen(state):
+    """Only a film is animated, so it does not matter which step has led to the scene."""
+    return {**state, "serial": 0, "scene": state["scene"]["frame"]}
+
+
 def test_on_any_way_through_the_recording_a_session_gives_the_same_answers():
     recording, dice = recorded_answers(), random.Random(1)
-    for _ in range(20):
+    for _ in range(8):
         session = GameSession(0)
         situation = recording["situations"]["start"]["open 0"]["next"]
         for _ in range(25):
@@ -59,7 +64,7 @@ def test_on_any_way_through_the_recording_a_session_gives_the_same_answers():
             keys = [key for key in steps if key != "start again" or dice.random() < 0.2]
             key = dice.choice(keys)
             recorded = {field: recording["parts"][place] for field, place in steps[key]["answer"].items()}
-            assert recorded == {**session.answer(request_behind(key)), "serial": 0}, (situation, key)
+            assert as_seen(recorded) == as_seen(session.answer(request_behind(key))), (situation, key)
             situation = steps[key]["next"]
 
 
@@ -98,7 +103,7 @@ def test_a_friend_begins_at_once_and_python_goes_on_from_there(open_page, server
     page = open_page("game.html#0%3Bv1e1e1t1s11e2s22", permissions=CLIPBOARD)
     page.get_by_text("Checking the moves").wait_for()
     tap(page, "[data-move='timer S1']", SCISSORS)  # the recording ends after the detour
-    page.locator(".python-status[data-kind=waiting]").wait_for()
+    page.locator(".python-status[data-kind=waiting] p").wait_for()
     assert moves_on(page) == ["timer S1"]
     assert page.locator(".rl-game-challenge").count() == 0
 

@@ -1,6 +1,6 @@
 /** Challenges between friends: a won level has a link, and that link leads to the level with a score to beat. */
 
-import { make, markup } from "../common/dom.js";
+import { markup } from "../common/dom.js";
 import { counted } from "../common/words.js";
 
 /** Return whether the game is on a page of the course's site, and not in a notebook. */
@@ -14,33 +14,6 @@ export function isOnSite() {
  */
 export function challengeAddress({ link }) {
   return link && isOnSite() ? new URL(`${document.body.dataset.game}#${link}`, document.baseURI).href : "";
-}
-
-/**
- * Copy a text during a click, and return whether the browser has allowed that.
- * @param {string} text
- */
-export async function copyText(text) {
-  try {
-    await navigator.clipboard.writeText(text);
-    return true;
-  } catch {
-    return copyThroughField(text); // a page on plain http has no `navigator.clipboard`
-  }
-}
-
-/** @param {string} text */
-function copyThroughField(text) {
-  const focused = /** @type {HTMLElement | null} */ (document.activeElement);
-  const field = make("textarea", { class: "rl-game-unseen", readonly: "" }, text);
-  field.style.position = "fixed";
-  field.style.top = "0";
-  document.body.append(field);
-  field.select();
-  const isCopied = document.execCommand("copy");
-  field.remove();
-  focused?.focus({ preventScroll: true });
-  return isCopied;
 }
 
 /**

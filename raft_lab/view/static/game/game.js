@@ -1,5 +1,6 @@
 /** The game "Sell seat 14 twice". Python knows the rules: each request gets the whole new state as its answer. */
 
+import { copyText } from "../common/clipboard.js";
 import { fill, make, markup, setData, setVisible } from "../common/dom.js";
 import { keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
 import { isDisconnected, listenTo } from "../common/model.js";
@@ -8,7 +9,7 @@ import { initialize } from "../common/saved_widget.js";
 import { bringIntoView } from "../common/scrolling.js";
 import { copyStylesIntoShadowRoot, followTheme, prefersReducedMotion } from "../common/theme.js";
 import { copyButton, Drawer } from "../lab/drawer.js";
-import { challengeAddress, challengePart, copyText, isOnSite } from "./challenge.js";
+import { challengeAddress, challengePart, isOnSite } from "./challenge.js";
 import { mapPart } from "./map.js";
 import { Memory } from "./memory.js";
 import {
