@@ -270,7 +270,7 @@ def test_a_friend_watches_a_challenge_beats_it_and_answers_with_a_link(new_game:
     game.page.context.grant_permissions(["clipboard-read", "clipboard-write"])
     game.follow("0;v1e1t1s11e2s22")
     assert "won this level in 5 moves. Can you beat that?" in game.page.locator(".rl-game-challenge").inner_text()
-    game.press("Watch their moves")
+    game.press("Watch")
     assert "Your friend won in 5 moves." in game.caption
     assert "best" not in (game.page.evaluate("localStorage.getItem('raft-lab-game-1')") or "")
     game.press("Back to your game")

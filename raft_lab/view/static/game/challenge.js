@@ -23,8 +23,8 @@ export function challengeAddress({ link }) {
 export function challengePart({ state: { moves_to_beat, level, phase }, request }) {
   if (moves_to_beat === null) return null;
   const question = moves_to_beat === level.par ? "Can you match that?" : "Can you beat that?";
-  const watch = markup`<button class="rl-button" click=${() =>
-    request({ do: "watch challenger" })}>Watch their moves</button>`;
+  const watch = markup`<button class="rl-button" aria-label="Watch their moves" click=${() =>
+    request({ do: "watch challenger" })}>Watch</button>`;
   return markup`
     <p class="rl-game-challenge">
       <span>

@@ -157,7 +157,7 @@ function resultWords({ phase, is_harmless, stopped, line, level: { par, number }
   if (phase === "playing" && stopped) return `✓ ${stopped}`;
   if (phase === "rematch over" && is_harmless) {
     return number === 0
-      ? "✓ Nobody is cheated. But two Raft servers cannot sell without their cable, so the next levels have three."
+      ? "✓ Nobody is cheated. But two Raft servers cannot sell without their cable. Next, you get three."
       : "✓ The same moves, and no customer is cheated.";
   }
   if (phase !== "won") return "";
