@@ -18,6 +18,11 @@ def test_the_page_offers_every_starting_point_and_none_is_renamed():
     assert [start.name for start in OFFERED] == list(STARTS) == ["shop", "three", "five", "figure-8", "pods"]
 
 
+def test_the_state_of_the_pods_does_not_depend_on_how_often_it_was_read():
+    lab = open_link("pods")  # otherwise it would differ from its recording, and a visitor's first click would be lost
+    assert lab.get_state()["picture"] == lab.get_state()["picture"]
+
+
 def test_in_figure_8_the_invitation_can_be_followed():
     cluster = open_link("figure-8").cluster
     cluster.switch("current-term commit", on=False)

@@ -60,7 +60,7 @@ class ElectionRecording:
     def whole(self) -> Json:
         """Return everything up to now."""
         news = self.news()  # this also adds the new spans, marks and versions to `_sent`
-        return {**news, **self._sent}
+        return {**news, **self._sent, "replaces": True}  # however often it is asked for
 
     def news(self) -> Json:
         """Return what has happened since the last call.
