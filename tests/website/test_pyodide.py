@@ -7,8 +7,6 @@ import hashlib
 import io
 import os
 import tarfile
-import tomllib
-from importlib import metadata
 from pathlib import Path
 
 import pytest
@@ -78,11 +76,3 @@ def test_a_copy_must_be_complete_and_another_version_gets_a_warning(tmp_path):
     assert "has Pyodide 314.0.1" in pyodide.version_warning(tmp_path)
     (tmp_path / "package.json").write_text(f'{{"version": "{pyodide.VERSION}"}}')
     assert pyodide.version_warning(tmp_path) == ""
-
-
-def test_the_pages_and_the_notebook_use_the_same_pyodide():
-    kernel = pytest.importorskip("jupyterlite_pyodide_kernel.constants", reason="JupyterLite needs Python 3.12")
-    assert kernel.PYODIDE_VERSION == pyodide.VERSION
-    project = tomllib.loads((Path(__file__).parents[2] / "pyproject.toml").read_text(encoding="utf-8"))["project"]
-    pin = f"jupyterlite-pyodide-kernel[lock]=={metadata.version('jupyterlite-pyodide-kernel')};"
-    assert any(requirement.startswith(pin) for requirement in project["optional-dependencies"]["site"])

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import email
-import sys
 import zipfile
+from types import SimpleNamespace
 
 import pytest
 from packaging.requirements import Requirement
@@ -43,18 +43,7 @@ def test_the_wheel_needs_what_any_cell_may_need(tmp_path):
     assert in_a_tab == {"anywidget", "ipywidgets", "lazy-loader", "nbformat", "pandas", "plotly", "rpds-py", "tqdm"}
 
 
-def test_what_cannot_be_published_is_said_at_once(tmp_path):
-    if sys.version_info < (3, 12):
-        with pytest.raises(RaftLabError, match=r"needs Python 3\.12"):
-            publish(LESSONS, tmp_path / "site")
-        return
-    with pytest.raises(RaftLabError, match="there is no lesson '77'; there are 00, 01"):
-        publish(LESSONS, tmp_path / "site", ["77"])
-    with pytest.raises(RaftLabError, match="OWNER/REPO"):
-        publish(LESSONS, tmp_path / "site", repository="https://github.com/ada/course")
-    with pytest.raises(RaftLabError, match=r"has no pyodide-lock\.json"):
-        publish(LESSONS, tmp_path / "site", pyodide=tmp_path)
-    (tmp_path / "notes.txt").write_text("mine")
-    with pytest.raises(RaftLabError, match="is not empty"):
-        publish(LESSONS, tmp_path)
-    assert [path.name for path in tmp_path.iterdir()] == ["notes.txt"]
+def test_an_old_python_is_refused(tmp_path, monkeypatch):
+    monkeypatch.setattr(publishing, "sys", SimpleNamespace(version_info=(3, 11)))
+    with pytest.raises(RaftLabError, match=r"needs Python 3\.12"):
+        publish(LESSONS, tmp_path / "site")

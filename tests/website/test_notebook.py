@@ -1,0 +1,191 @@
+"""The full notebook, in JupyterLite. These are the only tests of the site that need Python 3.12."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import sys
+import tomllib
+from importlib import metadata
+from pathlib import Path
+
+import pytest
+from axe_playwright_python.sync_playwright import Axe
+from playwright.sync_api import expect
+
+from raft_lab import RaftLabError
+from raft_lab.website import pyodide
+from raft_lab.website.offline import write_service_worker
+from raft_lab.website.publishing import publish
+from website.lessons import CELLS, count_pythons, open_notebook, run_lesson
+from website.live import LESSONS, serving
+from website.pyodide import assemble
+
+pytestmark = [
+    pytest.mark.xdist_group("full notebook"),
+    pytest.mark.skipif(sys.version_info < (3, 12), reason="JupyterLite needs Python 3.12"),
+]
+LESSON = "00-start-here"
+ADD_A_CELL = """([index, source]) => {
+  jupyterapp.shell.currentWidget.content.model.sharedModel.insertCell(index, { cell_type: "code", source });
+}"""
+SAVE_THREE_TIMES = "() => Promise.all([1, 2, 3].map(() => jupyterapp.shell.currentWidget.context.save())).then(() => 0)"
+READ_FILE = "(path) => jupyterapp.serviceManager.contents.get(path, { content: true }).then((file) => file.content)"
+WRITE_NOTEBOOK = """([path, content]) => {
+  return jupyterapp.serviceManager.contents.save(path, { type: "notebook", format: "json", content }).then(() => 0);
+}"""
+WORK_ON_A_PAGE = """(items) => {
+  for (const [name, item] of items) localStorage.setItem(`raft-lab-work-1 /raft/ ${name}`, JSON.stringify(item));
+}"""
+TABLE_AND_ANSWER = """\
+from raft_lab import Cluster
+from raft_lab.course import MAY_WRITE
+
+record = MAY_WRITE.check(lambda seen, token: (token >= (seen or 0), max(seen or 0, token))).record
+assert record.program and not record.warning, record
+Cluster(3).tables.servers"""
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    folder = tmp_path_factory.mktemp("site")
+    publish(LESSONS, folder / "site", ["00", "12"], assemble(folder / "pyodide"), "ada/course")
+    return folder / "site"
+
+
+@pytest.fixture
+def server(site):
+    with serving(site) as server:
+        yield server
+
+
+@pytest.fixture
+def page(browser):
+    with browser.new_context() as context:
+        context.set_default_timeout(120_000)
+        yield context.new_page()
+
+
+def open_without_python(page, server):
+    """Open the notebook behind a firewall. It can be read and edited, and starts much sooner."""
+    server.refused = ["pyodide.mjs"]
+    page.goto("about:blank")
+    page.goto(f"{server.address}notebook.html#{LESSON}")
+    page.get_by_role("status").filter(has_text="Python could not be downloaded").wait_for()
+    page.get_by_role("button", name="Reset this lesson").wait_for()
+    return page.frames[1]
+
+
+def corrected(site: Path, folder: Path) -> Path:
+    """Return a copy of the site in which the lesson has another first cell."""
+    shutil.copytree(site, folder)
+    file = folder / "files" / f"{LESSON}.ipynb"
+    lesson = json.loads(file.read_bytes())
+    lesson["cells"][0]["source"] = "# Corrected"
+    file.write_text(json.dumps(lesson))
+    write_service_worker(folder)
+    return folder
+
+
+def test_the_pages_and_the_notebook_use_the_same_pyodide():
+    from jupyterlite_pyodide_kernel import constants
+
+    assert f"{constants.PYODIDE_CDN_URL}/" == pyodide.CDN
+    project = tomllib.loads((LESSONS.parent / "pyproject.toml").read_text(encoding="utf-8"))["project"]
+    pin = f"jupyterlite-pyodide-kernel[lock]=={metadata.version('jupyterlite-pyodide-kernel')};"
+    assert any(requirement.startswith(pin) for requirement in project["optional-dependencies"]["site"])
+
+
+def test_what_cannot_be_published_is_said_at_once(tmp_path):
+    with pytest.raises(RaftLabError, match="there is no lesson '77'; there are 00, 01"):
+        publish(LESSONS, tmp_path / "site", ["77"])
+    with pytest.raises(RaftLabError, match="OWNER/REPO"):
+        publish(LESSONS, tmp_path / "site", repository="https://github.com/ada/course")
+    with pytest.raises(RaftLabError, match=r"has no pyodide-lock\.json"):
+        publish(LESSONS, tmp_path / "site", pyodide=tmp_path)
+    (tmp_path / "notes.txt").write_text("mine")
+    with pytest.raises(RaftLabError, match="is not empty"):
+        publish(LESSONS, tmp_path)
+    assert [path.name for path in tmp_path.iterdir()] == ["notes.txt"]
+
+
+def test_an_unknown_lesson_leads_to_a_list_and_loads_nothing(page, server):
+    page.goto(f"{server.address}notebook.html#../<b>%")
+    expect(page.get_by_text("This site has no lesson")).to_be_visible()
+    expect(page.locator("#lessons a")).to_have_count(2)
+    assert Axe().run(page).response["violations"] == []
+    assert not [path for path, _ in server.sent if path.startswith("lab/")]
+
+
+def test_work_is_kept_and_gets_corrections_until_the_reader_resets_it(page, server, site, tmp_path):
+    cells = json.loads((site / "files" / f"{LESSON}.ipynb").read_bytes())["cells"]
+    code_cell = next(cell["id"] for cell in cells if cell["cell_type"] == "code")
+    tick = "my_raft/ticks/lesson_00_seat.json"
+    page.goto(f"{server.address}{LESSON}.html")
+    draft = {"source": "from_the_page", "original": ""}
+    page.evaluate(WORK_ON_A_PAGE, [[f"draft {LESSON} {code_cell}", draft], [f"file {tick}", {"text": "{}"}]])
+
+    notebook = open_without_python(page, server)
+    expect(page.get_by_role("status")).to_contain_text("Your answers from the lesson's page are filled in")
+    assert notebook.evaluate(READ_FILE, tick) == "{}"
+    notebook.evaluate(SAVE_THREE_TIMES)  # a dialog would keep this waiting
+    notebook.evaluate(ADD_A_CELL, [1, "typed_last"])
+    page.get_by_role("link", name="Back to the lesson").click()
+    expect(page.get_by_text("Your copy of that notebook is saved")).to_be_visible(timeout=60_000)
+
+    server.sites["/raft/"] = corrected(site, tmp_path / "corrected")
+    notebook = open_without_python(page, server)
+    expect(page.get_by_role("status")).to_contain_text("Your saved work is here, in 1 cell.")
+    assert notebook.locator(".jp-Notebook").bounding_box()["height"] > 400
+    with page.expect_download() as download:
+        page.get_by_role("button", name="Download my work").click()
+    sources = ["".join(cell["source"]) for cell in json.loads(download.value.path().read_bytes())["cells"]]
+    assert sources[:2] == ["# Corrected", "typed_last"]
+    assert "from_the_page" in sources
+
+    page.once("dialog", lambda dialog: dialog.accept())
+    page.get_by_role("button", name="Reset this lesson").click()
+    page.get_by_role("status").filter(has_text="The lesson was reset").wait_for()
+    assert "typed_last" not in [cell["source"] for cell in notebook.evaluate(CELLS)]
+    assert "typed_last" in str(notebook.evaluate(READ_FILE, f"{LESSON} (before reset 1).ipynb"))
+
+
+@pytest.mark.repetition
+def test_work_from_plain_jupyterlite_opens_unchanged_and_other_sites_keep_their_worker(page, server, site):
+    server.sites["/other/"] = site
+    for address in (server.address.replace("/raft/", "/other/"), server.address):
+        page.goto(address)
+        page.locator("html[data-kept-pages]").wait_for()
+    page.goto(f"{server.address}lab/index.html")
+    page.locator(".jp-Launcher").wait_for()
+    earlier = json.loads((site / "files" / f"{LESSON}.ipynb").read_bytes())
+    earlier["cells"] = [earlier["cells"][0] | {"source": "# My own notes"}]
+    page.evaluate(WRITE_NOTEBOOK, [f"{LESSON}.ipynb", earlier])
+    notebook = open_without_python(page, server)
+    expect(page.get_by_role("status")).to_contain_text("your saved copy of an earlier version")
+    expect(notebook.locator(".jp-Cell")).to_have_text(["My own notes¶"], use_inner_text=True)
+    assert page.evaluate("navigator.serviceWorker.getRegistrations().then((all) => all.length)") == 2
+
+
+def test_the_first_cell_can_show_a_table(page, server):
+    notebook = open_notebook(page, server.address, LESSON)
+    notebook.evaluate(ADD_A_CELL, [0, TABLE_AND_ANSWER])
+    notebook.evaluate("() => { jupyterapp.shell.currentWidget.content.activeCellIndex = 0; }")
+    notebook.evaluate("() => jupyterapp.commands.execute('notebook:run-cell').then(() => 0)")
+    assert notebook.evaluate(CELLS)[0] == {"source": TABLE_AND_ANSWER, "ran": True, "error": ""}
+
+
+@pytest.mark.repetition
+def test_lessons_run_with_one_python_at_a_time_and_then_offline(page, server):
+    pythons = count_pythons(page)
+    cells = run_lesson(page, server.address, LESSON)
+    page.locator("html[data-kept-notebook][data-kept-pages]").wait_for()
+    server.dropped = [""]
+    page.context.new_cdp_session(page).send("Network.clearBrowserCache")
+    other = "12-sell-seat-14-twice"
+    with page.expect_event("load"):
+        page.frames[1].evaluate(f"() => void jupyterapp.commands.execute('docmanager:open', {{ path: '{other}.ipynb' }})")
+    assert page.url.endswith(f"#{other}")
+    cells += run_lesson(page, server.address, other)
+    assert [cell for cell in cells if cell["error"] or not cell["ran"]] == []
+    assert max(pythons) == 1
