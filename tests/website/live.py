@@ -35,7 +35,7 @@ def build(folder: Path, numbers=(), lessons: Path = LESSONS, repository: str = "
     return folder
 
 
-@functools.lru_cache(maxsize=256)
+@functools.lru_cache(maxsize=1024)
 def _compressed(content: bytes) -> bytes:
     return gzip.compress(content, compresslevel=6)
 
@@ -63,6 +63,12 @@ class Server(ThreadingHTTPServer):
         self.dropped: list[str] = []
         self.gate = threading.Event()
         self.gate.set()
+
+    def compress_ahead(self) -> None:
+        """Compress all files now, so that a measurement does not include the server's work."""
+        for file in self.sites[PREFIX].rglob("*"):
+            if file.suffix in COMPRESSED:
+                _compressed(file.read_bytes())
 
 
 class _Handler(BaseHTTPRequestHandler):

@@ -184,7 +184,9 @@ def test_lessons_run_with_one_python_at_a_time_and_then_offline(page, server):
     page.context.new_cdp_session(page).send("Network.clearBrowserCache")
     other = "12-sell-seat-14-twice"
     with page.expect_event("load"):
-        page.frames[1].evaluate(f"() => void jupyterapp.commands.execute('docmanager:open', {{ path: '{other}.ipynb' }})")
+        page.frames[1].evaluate(
+            f"() => void jupyterapp.commands.execute('docmanager:open', {{ path: '{other}.ipynb' }})"
+        )
     assert page.url.endswith(f"#{other}")
     cells += run_lesson(page, server.address, other)
     assert [cell for cell in cells if cell["error"] or not cell["ran"]] == []
