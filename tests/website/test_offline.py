@@ -10,8 +10,9 @@ from playwright.sync_api import expect
 from raft_lab.view.assets import bundle
 from raft_lab.website.offline import write_service_worker
 from website.live import serving
+from website.try_out import find_out
 
-pytestmark = pytest.mark.xdist_group("offline")
+pytestmark = pytest.mark.xdist_group("browser tab")
 
 PAGE = """<!doctype html><title>Page</title><link rel="icon" href="data:,">
 <h1>{name} {version}</h1><script type="module" src="assets/page-{version}.js"></script>"""
@@ -26,6 +27,12 @@ window.loadPython = (name) => {
   return new Promise((resolve) => worker.onmessage = ({ data }) => resolve(data));
 };"""
 """Like the site's Python, this fetches a pack from a worker that starts from a blob, and waits for it."""
+FETCH_AND_WAIT = """(address) => {
+  const request = new XMLHttpRequest();
+  request.open("GET", address, false);
+  request.send();
+  return request.status;
+}"""
 SET_PYTHON = "(state) => document.dispatchEvent(new CustomEvent('python', { detail: state }))"
 CACHED = """async () => {
   const keys = await Promise.all((await caches.keys()).map(async (name) => (await caches.open(name)).keys()));
@@ -94,16 +101,21 @@ def test_pages_work_offline_after_a_visit_and_python_once_it_has_started(profile
     assert page.evaluate("fetch('files/for ü.ipynb').then((response) => response.text())") == "A"
 
 
-def test_nothing_is_kept_while_python_loads(profile, host):
+def test_nothing_is_downloaded_while_the_reader_waits_for_python_or_a_picture(profile, host):
     page = profile.new_page()
+    page.add_init_script("navigator.serviceWorker.register = () => { window.hasRegistered = true; }")
     page.clock.install(time=0)
     page.clock.pause_at(1000)
     page.goto("one.html")
-    assert [path for path, _ in host.sent] == ["one.html", "assets/page-A.js"]
     page.evaluate(SET_PYTHON, "loading")
-    page.clock.run_for(60_000)
-    page.evaluate("navigator.serviceWorker.ready.then(() => true)")
-    assert [path for path, _ in host.sent][2:] == ["service-worker.js"]
+    page.clock.run_for(2000)
+    page.evaluate(SET_PYTHON, "ready")
+    page.locator("h1").evaluate("(heading) => heading.dataset.recorded = ''")
+    page.clock.run_for(2000)
+    assert not page.evaluate("window.hasRegistered")
+    page.evaluate("document.documentElement.dataset.drawn = ''")
+    page.clock.run_for(2000)
+    assert page.evaluate("window.hasRegistered")
 
 
 def test_a_correction_arrives_with_the_next_visit_and_an_open_tab_keeps_its_build(profile, host, tmp_path):
@@ -167,3 +179,29 @@ def test_a_reader_with_only_jupyterlites_worker_gets_the_new_site(profile, host,
     expect(page.locator("h1")).to_have_text("one A", timeout=30_000)
     kept = page.evaluate("caches.open('precache').then((cache) => cache.keys()).then((all) => all.map((r) => r.url))")
     assert kept == [host.address.replace("/raft/", "/other/index.html")]
+
+
+@pytest.mark.repetition
+def test_the_real_labs_are_live_offline(browser, server):
+    with browser.new_context(base_url=server.address, reduced_motion="reduce") as profile:
+        profile.set_default_timeout(180_000)
+        page = profile.new_page()
+        page.goto("01-leader-election.html")
+        find_out(page.locator("#l1-first-lab .raft-lab[data-step]"))
+        page.locator("html[data-kept-pages][data-kept-python]").wait_for()
+        go_offline(page, server)
+        [pack] = (server.sites["/raft/"] / "python").glob("rest.*")
+        [python] = page.workers  # it started before the service worker did
+        assert python.evaluate(FETCH_AND_WAIT, f"{server.address}python/{pack.name}") == 200
+
+        page.goto("07-kubernetes.html")
+        page.locator("html[data-drawn]").wait_for()
+        outputs = page.locator(".outputs:has(.raft-lab)").first
+        outputs.dispatch_event("pointermove")
+        expect(outputs).to_have_attribute("data-run", "ok", timeout=180_000)
+
+
+@pytest.mark.repetition
+@pytest.mark.parametrize("name", ["index", "game", "play", "glossary", "06-etcd"])
+def test_a_visit_to_any_kind_of_page_keeps_the_site(open_page, name):
+    open_page(f"{name}.html", service_workers="allow").locator("html[data-kept-pages]").wait_for()

@@ -4,6 +4,15 @@ import { keepOffline, startServiceWorker } from "./keeping.js";
 
 /** How long the page must have loaded nothing before the download begins. */
 const QUIET_MS = 3000;
+/** Parts of a page that show that the reader waits: for a picture, or for Python's answer. */
+const READER_WAITS = [
+  "html:not([data-drawn]) [data-recorded]",
+  ".game-place:not(:has(.output))",
+  ".run-place[data-state=opening]",
+  ".output.widget:empty",
+  ".outputs[data-run=running]",
+  ".python-status[data-kind=waiting]",
+].join();
 
 let isPythonLoading = false;
 let hasPythonStarted = false;
@@ -12,8 +21,9 @@ let timer = 0;
 const requested = new Set();
 
 function keepWhatIsDue() {
-  const lacksPictures = document.querySelector("[data-recorded]") && !("drawn" in document.documentElement.dataset);
-  if (isPythonLoading || lacksPictures || document.readyState !== "complete") return waitForQuiet();
+  if (isPythonLoading || document.readyState !== "complete" || document.querySelector(READER_WAITS)) {
+    return waitForQuiet();
+  }
   const savesData = /** @type {any} */ (navigator).connection?.saveData;
   if (savesData && !hasPythonStarted) return void startServiceWorker();
   request("pages");
@@ -35,7 +45,6 @@ document.addEventListener("python", (event) => {
   const state = /** @type {CustomEvent<string>} */ (event).detail;
   isPythonLoading = state === "loading";
   hasPythonStarted ||= state === "ready";
-  if (isPythonLoading) startServiceWorker(); // so that it can store Python's files as they arrive
   waitForQuiet();
 });
 new PerformanceObserver(waitForQuiet).observe({ type: "resource" });
