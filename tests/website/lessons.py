@@ -37,7 +37,7 @@ def open_notebook(page: Page, address: str, name: str) -> Frame:
     """Open a lesson's full notebook, wait for its Python, and return JupyterLab's frame."""
     page.goto("about:blank")  # an address that differs only after the # would not load a page
     page.goto(f"{address}notebook.html#{name}")
-    page.locator(HAS_SETTLED).wait_for(timeout=300_000)
+    page.locator(HAS_SETTLED).wait_for(state="attached", timeout=300_000)
     assert page.get_attribute("body", "data-notebook") == "ready", page.inner_text("#state")
     return page.frames[1]
 
