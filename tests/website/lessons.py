@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import contextlib
 import sys
-from collections.abc import Iterator
 from pathlib import Path
 
 from playwright.sync_api import Frame, Page, sync_playwright
@@ -24,13 +22,6 @@ CELLS = """() => {
     return { source: [source].flat().join(""), ran: execution_count !== null, error: told };
   });
 }"""
-
-
-@contextlib.contextmanager
-def served(site: Path) -> Iterator[str]:
-    """Serve a site, and yield its address."""
-    with serving(site) as server:
-        yield server.address
 
 
 def open_notebook(page: Page, address: str, name: str) -> Frame:

@@ -7,7 +7,7 @@ const QUIET_MS = 3000;
 /** Parts of a page that show that the reader waits: for a picture, or for Python's answer. */
 const READER_WAITS = [
   "html:not([data-drawn]) [data-recorded]",
-  ".game-place:not(:has(.output))",
+  ".game-place:empty, .game-place > div:empty",
   ".run-place[data-state=opening]",
   ".output.widget:empty",
   ".outputs[data-run=running]",
