@@ -135,6 +135,18 @@ def test_without_python_the_page_says_so_and_the_first_level_can_still_be_won(op
     page.get_by_text("Two tickets. One seat.").first.wait_for()
 
 
+@pytest.mark.repetition
+def test_the_game_in_a_lesson_challenges_a_friend_too(open_page, server):
+    page = open_page("12-sell-seat-14-twice.html", permissions=CLIPBOARD)
+    page.locator(".outputs").first.scroll_into_view_if_needed()
+    page.click(SCISSORS)
+    page.locator(".rl-game-line li").first.wait_for()
+    tap(page, *WINNING_TAPS[1:])
+    press(page, "Challenge a friend")
+    page.get_by_text("The link is copied.").wait_for()
+    assert page.evaluate("navigator.clipboard.readText()") == f"{server.address}game.html#0;v1t1s11e2s22"
+
+
 def test_each_lesson_has_a_card_with_its_own_picture_and_the_readers_progress(open_page):
     page = open_page()
     cards = page.locator(".lesson-cards li")

@@ -3,17 +3,13 @@
 import { markup } from "../common/dom.js";
 import { counted } from "../common/words.js";
 
-/** Return whether the game is on a page of the course's site, and not in a notebook. */
-export function isOnSite() {
-  return Boolean(document.body.dataset.game);
-}
-
 /**
  * Return the address that challenges a friend, or "" if there is no win or no site.
  * @param {GameState} state
  */
 export function challengeAddress({ link }) {
-  return link && isOnSite() ? new URL(`${document.body.dataset.game}#${link}`, document.baseURI).href : "";
+  const gamePage = document.body.dataset.game;
+  return link && gamePage ? new URL(`${gamePage}#${link}`, document.baseURI).href : "";
 }
 
 /**

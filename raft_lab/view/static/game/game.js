@@ -4,12 +4,12 @@ import { copyText } from "../common/clipboard.js";
 import { fill, make, markup, setData, setVisible } from "../common/dom.js";
 import { keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
 import { isDisconnected, listenTo } from "../common/model.js";
-import { withoutPython } from "../common/notices.js";
+import { hasCells, withoutPython } from "../common/notices.js";
 import { initialize } from "../common/saved_widget.js";
 import { bringIntoView } from "../common/scrolling.js";
 import { copyStylesIntoShadowRoot, followTheme, prefersReducedMotion } from "../common/theme.js";
 import { copyButton, Drawer } from "../lab/drawer.js";
-import { challengeAddress, challengePart, isOnSite } from "./challenge.js";
+import { challengeAddress, challengePart } from "./challenge.js";
 import { mapPart } from "./map.js";
 import { Memory } from "./memory.js";
 import {
@@ -220,7 +220,7 @@ class Game {
         <div class="rl-game-foot">${linePart(panel)}<div>${pausesPart(panel)}</div>${this.#drawer.element}</div>
       </div>`;
     this.#drawer.update();
-    setVisible(this.#drawer.element, !this.#isOurs || state.line.length > 0 && !isOnSite());
+    setVisible(this.#drawer.element, !this.#isOurs || state.line.length > 0 && hasCells());
     if (hadFocus) this.#keepFocus(isSettled);
     if (isSettled && this.#awaitsResult) {
       this.#awaitsResult = false;
