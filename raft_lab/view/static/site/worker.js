@@ -36,7 +36,7 @@ async function arrived(request) {
 function watchDownloads() {
   const reported = (/** @type {unknown} */ error) => {
     fail(error);
-    throw error;
+    return /** @type {Promise<never>} */ (new Promise(() => {})); // the page ends this worker
   };
   const plainFetch = fetch;
   globalThis.fetch = (...request) => arrived(plainFetch(...request)).catch(reported);
@@ -48,6 +48,19 @@ function watchDownloads() {
     if (isKnown) return await instantiateStreaming(response, imports).catch(reported);
     return await WebAssembly.instantiate(await response.arrayBuffer(), imports).catch(reported);
   };
+}
+
+/**
+ * Import a module. A failed import does not say why, so a plain request finds that out.
+ * @param {string} address
+ */
+async function imported(address) {
+  try {
+    return await import(address);
+  } catch (error) {
+    await fetch(address);
+    throw error;
+  }
 }
 
 /**
@@ -76,16 +89,16 @@ function downloadNow(address) {
 async function loadPython(role, { pyodide: folder, lock, packs }) {
   if (typeof WebAssembly === "undefined") throw new Error("This browser has WebAssembly switched off.");
   watchDownloads();
-  const { loadPyodide } = await import(`${folder}pyodide.mjs`).catch(async () => {
-    await fetch(`${folder}pyodide.mjs`); // an import does not say why it has failed
-    throw new Error(whyMissing(0));
-  });
+  const { loadPyodide } = await imported(`${folder}pyodide.mjs`);
   tell({ begun: true });
   const pyodide = await loadPyodide({
     indexURL: folder,
     stdLibURL: packs.boot,
     lockFileContents: lock,
     env: { HOME, PYTHONHASHSEED: "0", RAFT_LAB_ON_A_PAGE: "1" },
+  }).catch(async (/** @type {unknown} */ error) => {
+    await imported(`${folder}pyodide.asm.mjs`);
+    throw error;
   });
   const download = (/** @type {string} */ name) => downloadNow(packs[name]);
   return pyodide.pyimport("raft_lab.website.kernel.start").start(role, postMessage.bind(globalThis), download);
