@@ -41,6 +41,7 @@ def record(path: Path, site: Site, home: Path) -> list[Any]:
     notebook.cells.insert(0, nbformat.v4.new_code_cell(_PREPARATION))  # type: ignore[no-untyped-call]
     client = NotebookClient(
         notebook,
+        coalesce_streams=True,
         kernel_name="python3",
         skip_cells_with_tag=CANNOT_RUN,
         timeout=LONGEST_CELL_S,

@@ -48,7 +48,9 @@ def _package_files() -> dict[str, bytes]:
         for path in sorted(folder.rglob("*")):
             relative = path.relative_to(folder.parent)
             if path.is_file() and _is_needed(relative):
-                files[relative.as_posix()] = path.read_bytes()
+                # Importing a widget reads its style sheets, but only the page uses them.
+                is_for_the_page = relative.is_relative_to("raft_lab/view/static")
+                files[relative.as_posix()] = b"" if is_for_the_page else path.read_bytes()
     return files
 
 

@@ -21,7 +21,7 @@ from importlib.util import MAGIC_NUMBER
 from pathlib import Path
 
 from raft_lab.base.browser import NotInBrowser
-from raft_lab.website.kernel import unpacking
+from raft_lab.website.kernel import generated_code, unpacking
 from raft_lab.website.kernel.packs import HOMES
 from raft_lab.website.kernel.unpacking import BOOT_ZIP, FIRST_PACK, LIBRARY, PACKAGES
 
@@ -41,7 +41,26 @@ USED_FIRST = (
 """The first pack has all libraries that these modules import."""
 
 _OURS = f"{PACKAGES}/raft_lab/"
-_WITHOUT_DOCSTRINGS = 2  # a level of optimization. raft_lab needs its docstrings
+_WITHOUT_DOCSTRINGS = 2  # a level of optimization
+_INTERNAL = (
+    "compare/",
+    "course/progress/",
+    "course/runs/",
+    "histories/formats/",
+    "raft/guard/",
+    "search/",
+    "sim/captions/",
+    "sim/facts/",
+    "sim/saved/",
+    "view/elections/",
+    "view/game/",
+    "view/histories/",
+    "view/lab/",
+    "view/picture/",
+    "view/rehearsals/",
+    "website/",
+)
+"""The folders of raft_lab that lose their docstrings. In the others, `help()` and the invariants need them."""
 _UNCHECKED_HEADER = MAGIC_NUMBER + bytes(12)  # there is no source file to compare the bytecode with
 
 Files = dict[str, bytes]
@@ -50,6 +69,7 @@ Files = dict[str, bytes]
 
 def make_packs() -> dict[str, bytes]:
     """Return "boot", the zip file with the first pack, and the packs "second" and "rest"."""
+    generated_code.reuse()
     files = _standard_library() | _installed_files()
     libraries = [path for path in files if not path.startswith(_OURS)]
     ours = [path for path in files if path.startswith(_OURS) and _folder_of(path) not in UNUSED_FOLDERS]
@@ -57,6 +77,7 @@ def make_packs() -> dict[str, bytes]:
     encodings = _take(files, _paths_of([name for name in sys.modules if name.startswith("encodings")], libraries))
     first = _take(files, [path for path in ours if _folder_of(path) not in LATER_FOLDERS])
     first |= _take(files, _paths_of(_loaded_with(USED_FIRST), libraries))
+    first[generated_code.SAVED] = generated_code.saved()
     second = _take(files, [*ours, *_paths_of(_loaded_with(map(_module_in, ours)), libraries)])
 
     packs = {"first": _compiled(first), "second": _compiled(second), "rest": files}
@@ -112,7 +133,8 @@ def _compiled(files: Files) -> Files:
     compiled = {}
     for path, content in files.items():
         if path.endswith(".py"):
-            level = 0 if path.startswith(_OURS) else _WITHOUT_DOCSTRINGS
+            needs_docstrings = path.startswith(_OURS) and not path.removeprefix(_OURS).startswith(_INTERNAL)
+            level = 0 if needs_docstrings else _WITHOUT_DOCSTRINGS
             code = compile(content, path, "exec", dont_inherit=True, optimize=level)
             compiled[f"{path}c"] = _UNCHECKED_HEADER + marshal.dumps(code)
         else:

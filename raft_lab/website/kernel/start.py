@@ -5,6 +5,7 @@ from collections.abc import Callable
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.website.kernel import generated_code
 from raft_lab.website.kernel.packs import PackFinder
 
 
@@ -27,6 +28,7 @@ def start(role: str, post: Callable[[str], object], download: Callable[[str], An
             raise PackMissing(pack)
         return bytes(pack.to_bytes())
 
+    generated_code.reuse()
     sys.meta_path.append(PackFinder(fetch))
     from raft_lab.website.kernel.conversation import Conversation  # it may need the finder
 

@@ -1,5 +1,6 @@
 /** A lesson as a page. Its pictures are drawn from recordings, and come alive when the reader turns to them. */
 
+import { openInTurn } from "./in_turn.js";
 import { fetchRecorded } from "./outputs.js";
 import { Python } from "./python.js";
 import { Cell } from "./work/cell.js";
@@ -26,22 +27,6 @@ function pythonWithProgress(filesOfTheSite) {
   return python;
 }
 
-/**
- * Show the outputs of the cells one after the other, those nearest to the reader first.
- * @param {Iterable<Cell>} cells
- */
-async function openInTurn(cells) {
-  const distance = (/** @type {Cell} */ cell) => Math.abs(cell.element.getBoundingClientRect().top);
-  const waiting = new Set(cells);
-  while (waiting.size > 0) {
-    const [nearest] = [...waiting].sort((one, other) => distance(one) - distance(other));
-    waiting.delete(nearest);
-    await nearest.open();
-    await new Promise((resolve) => setTimeout(resolve)); // lets the browser paint
-  }
-  document.documentElement.dataset.drawn = "";
-}
-
 function openLesson() {
   const panel = /** @type {HTMLElement} */ (document.getElementById("my-work"));
   const { lesson: name = "", files = "" } = panel.dataset;
@@ -55,7 +40,7 @@ function openLesson() {
     if (cell.facts.kind !== "figure") new Workbench(cell);
   }
   showWork(panel, name, [...cells.values()].map(({ facts }) => facts));
-  openInTurn(cells.values());
+  openInTurn(cells.values(), python);
 }
 
 openLesson();

@@ -42,6 +42,11 @@ export class Python extends EventTarget {
     this.files = files;
   }
 
+  /** Is Python loading, or carrying out a request? */
+  get isBusy() {
+    return this.state === "loading" || this.#pending.size > 0;
+  }
+
   /** Begin to load Python, unless that has happened already. */
   wake() {
     if (this.state !== "idle") return;
