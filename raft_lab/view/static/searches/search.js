@@ -65,7 +65,7 @@ function chartPart(levels, scale, film, gaveUp) {
       From there, a second search looks for a cheated customer.
     </p>`;
   return markup`
-    <div class="rs-chart" style="grid-template-columns: repeat(${steps.length}, minmax(50px, 76px))">
+    <div class="rs-chart" tabindex="0" style="grid-template-columns: repeat(${steps.length}, minmax(50px, 76px))">
       ${piles}${sequel}${steps.map((step) => film?.stepPart(step) ?? markup`<b class="rs-number">${step}</b>`)}
     </div>`;
 }
