@@ -20,7 +20,7 @@ from website.test_prose import ONLY_IN_A_NOTEBOOK
 pytestmark = pytest.mark.xdist_group("browser tab")
 
 HEADER = ["index.html#lessons", "game.html", "play.html", "manual.html", "teach.html"]
-READ_THEIR_ADDRESS = ("game.html", "play.html", "notebook.html")  # to them, what follows the # is no anchor
+READ_THEIR_ADDRESS = ("game.html", "play.html", "embed.html", "notebook.html")  # to them, a # begins no anchor
 
 
 class Page(HTMLParser):
