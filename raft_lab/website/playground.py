@@ -40,7 +40,8 @@ OFFERED = (  # the page opens with the first one
 def write_playground(site: Site) -> None:
     """Write play.html and embed.html, with a recording of each starting point."""
     recordings = {start.name: _add_recording(site, start.name) for start in OFFERED}
-    values = {"starts": OFFERED, "recordings": recordings, "lab_script": site.widgets[kind_of(Lab)]["script"]}
+    lab_script = site.shared["facts"]["widgets"][kind_of(Lab)]["script"]
+    values = {"starts": OFFERED, "recordings": recordings, "lab_script": lab_script}
     description = "A live Raft cluster in your browser. Crash servers, turn rules off, and share the run as a link."
     site.write("play", "play.html", title="Playground", description=description, **values)
     site.write("embed", "embed.html", title="A live Raft cluster", description=description, **values)

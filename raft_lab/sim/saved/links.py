@@ -87,7 +87,7 @@ def write(now: Step, with_clients: bool = False, view: Iterable[str] = ()) -> st
         what, _, _ = str(error).partition(" cannot be saved")
         raise TraceError(f"This run needs {what}, and a link never contains code.") from None
     parts = [share.beginning(path[0]), *view, *map(_with_listed_arguments, moves), share.ending(now)]
-    text = ";".join(parts).translate(str.maketrans(_SPELLING))
+    text = "".join(_SPELLING.get(character, character) for character in ";".join(parts))
     text = f"{text}-{_checksum(text)}"
     is_too_long = len(text) > OF_LINKS.longest or any(len(move) > OF_LINKS.longest_action for move in moves)
     if is_too_long or sum(map(share.timed_steps, moves)) > OF_LINKS.most_steps:

@@ -19,6 +19,7 @@ from raft_lab.sim import World, actions
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.cluster.history import step_code
 from raft_lab.sim.saved import links, share
+from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.tape import Step, Tape
 from raft_lab.sim.violations import promised_by
 from raft_lab.view.lab.answers import encode_client_traffic
@@ -137,7 +138,7 @@ def names(tape: Tape) -> Json:
 
 def rule_book(world: World | None = None) -> list[Json]:
     """Return the texts of all rules, unless the servers of this world cannot switch them."""
-    if world is not None and "swap" in world.lacks:
+    if world is not None and ("swap" in world.lacks or has_backup(world.behaviour)):
         return []
     return [
         {

@@ -15,7 +15,7 @@ const LIMITS = { longest: 16_000, longestAction: 4_000, mostSteps: 10_000 };
 /** @type {Record<string, string>} */
 const SPELLING = { "|": "//", ">": "/", "#": "@", "{": "?", "%": "!" };
 const CHECKSUM_DIVISOR = 65521;
-const TOO_LONG = "This run is too long for a link. Go back to an earlier step to get one.";
+const TOO_LONG = "This run is too long for a link.";
 const EMBEDDED_HEIGHT_PX = 810;
 
 /**
@@ -44,7 +44,7 @@ export function addressOf(text) {
  */
 export function embeddingOf(text) {
   const address = `${new URL("embed.html", playgroundAddress())}#${text}`;
-  const look = { width: "100%", height: EMBEDDED_HEIGHT_PX, style: "border:0" };
+  const look = { width: "100%", height: String(EMBEDDED_HEIGHT_PX), style: "border:0" };
   return make("iframe", { src: address, title: "A live Raft cluster", ...look, loading: "lazy" }).outerHTML;
 }
 

@@ -19,14 +19,19 @@ let firstStep = 0;
 function showInvitation() {
   const chosen = starts.find((start) => start.hash === `#${place.opened}`);
   for (const start of starts) start.ariaCurrent = String(start === chosen);
-  const aboutLink = place.link.text.includes(";from=") ? PREPARED : FROM_A_LINK;
-  const isAsOpened = place.link.text === place.firstLink;
-  if (chosen) setText(find("#invitation"), chosen.dataset.invitation ?? "");
-  else if (place.state !== "open") setText(find("#invitation"), "");
-  else if (isAsOpened) setText(find("#invitation"), aboutLink);
-
-  if (isAsOpened) firstStep = place.session?.cursor ?? 0;
+  setText(find("#invitation"), invitationText(chosen));
+  if (place.link.text === place.firstLink) firstStep = place.session?.cursor ?? 0;
   find("#replay").hidden = Boolean(chosen) || place.state !== "open" || firstStep === 0;
+}
+
+/** @param {HTMLElement | undefined} start the link to the starting point, if one was opened */
+function invitationText(start) {
+  const { state, link, firstLink } = place;
+  const hasOutgrownAddress = firstLink !== "" && link.text === "";
+  if (hasOutgrownAddress) return `${link.whyNot} The address has stopped following it.`;
+  if (start) return start.dataset.invitation ?? "";
+  if (state !== "open") return "";
+  return firstLink.includes(";from=") ? PREPARED : FROM_A_LINK;
 }
 
 function showRules() {
