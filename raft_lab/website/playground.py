@@ -31,7 +31,7 @@ OFFERED = (  # the page opens with the first one
     Start(
         "figure-8",
         "Figure 8",
-        "The trickiest case in the Raft paper. Turn off “current-term commit”, and get Ben a ticket that S5 can take away.",
+        "The paper’s trickiest case. Turn off “current-term commit”, and get Ben a ticket that S5 can take away.",
     ),
     Start("pods", "Kubernetes", "Three pods share one lease. Pause the leader, and see whether two pods work at once."),
 )
