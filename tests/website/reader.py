@@ -1,0 +1,84 @@
+"""What a reader does with the editors of a lesson's page."""
+
+import csv
+import re
+from pathlib import Path
+
+import nbformat
+from playwright.sync_api import expect
+
+from raft_lab.cli.dispatch import main
+from raft_lab.grading.answer_cells import BEGIN, split
+from raft_lab.grading.register import GRADED
+
+PATIENCE_MS = 90_000
+
+
+def with_answer(draft: str, lines: str) -> str:
+    """Return an exercise's code with other lines between its marks."""
+    before, _, after = split(draft)
+    indent = before[-1].removesuffix(BEGIN)
+    return "\n".join([*before, *(indent + line for line in lines.splitlines()), *after])
+
+
+class Bench:
+    """A cell with an editor."""
+
+    def __init__(self, page, cell_id: str) -> None:
+        self.root = page.locator(f"#{cell_id}")
+        self.field = self.root.locator("textarea")
+        self.outputs = self.root.locator(".outputs")
+
+    def press(self, name: str) -> None:
+        self.root.get_by_role("button", name=name, exact=True).click()
+
+    def write(self, lines: str) -> None:
+        self.field.fill(with_answer(self.field.input_value(), lines))
+
+    def run(self) -> None:
+        """Press Check or Run, and wait for the result."""
+        self.root.locator(".workbench .primary").click()
+        expect(self.root).not_to_have_attribute("data-running", "", timeout=PATIENCE_MS)
+
+
+def solve(page, task: str) -> Bench:
+    bench = Bench(page, GRADED[task].cell)
+    bench.write(GRADED[task].solution)
+    bench.run()
+    return bench
+
+
+def expect_to_see(page, cell_id: str, text: str) -> None:
+    """Scroll to a cell, and wait until it shows a text."""
+    cell = page.locator(f"#{cell_id}")
+    cell.evaluate("(cell) => cell.scrollIntoView()")
+    expect(cell).to_contain_text(text, use_inner_text=True, timeout=PATIENCE_MS)
+
+
+def points_shown(page) -> dict[str, float]:
+    """Return the points of each task in the list at the end of the lesson."""
+    points = {}
+    for row in page.locator("#my-work li").all():
+        task = row.locator("a").get_attribute("href").removeprefix("#exercise-")
+        earned = re.search(r"([\d.]+) of [\d.]+ point", row.locator("span").inner_text())
+        points[task] = float(earned[1]) if earned else 0.0
+    return points
+
+
+def download(page, folder: Path, student: str) -> Path:
+    """Press "Download my work", and hand the notebook in."""
+    with page.expect_download() as begun:
+        page.get_by_role("button", name="Download my work").click()
+    file = folder / "handed-in" / student / begun.value.suggested_filename
+    begun.value.save_as(file)
+    nbformat.validate(nbformat.read(file, as_version=4))
+    return file
+
+
+def points_graded(folder: Path, lesson: str, *options: str) -> dict[str, dict[str, float]]:
+    """Run `raft-lab grade` on all that was handed in, and return the points by student and task."""
+    table = folder / "grades.csv"
+    command = ["grade", str(folder / "handed-in"), "--out", str(table), "--lessons", lesson, "--workers", "1"]
+    assert main([*command, *options]) == 0
+    rows = csv.DictReader(table.read_text(encoding="utf-8-sig").splitlines())
+    return {row["student"]: {task: float(row[task]) for task in row if task in GRADED} for row in rows}

@@ -1,0 +1,95 @@
+"""What a page knows about its cells, and what their outputs say there."""
+
+import ast
+import re
+import sys
+from pathlib import Path
+
+import nbformat
+import pytest
+
+from raft_lab import Cluster, Timing
+from raft_lab.base.browser import PAGE_VARIABLE
+from raft_lab.course import scenes, sweep
+from raft_lab.grading.nbgrader_cells import with_nbgrader_cells
+from raft_lab.grading.register import GRADED
+from raft_lab.view.charts import bars
+from raft_lab.website.cells import READ_PROGRESS, RUN_AN_ANSWER, cell_on_page
+from raft_lab.website.wording import worded_for_page
+from website.live import LESSONS
+
+
+def described(cells):
+    return {cell.id: cell_on_page(cell, cells) for cell in cells if cell.cell_type == "code"}
+
+
+def lesson(number):
+    return nbformat.read(next(LESSONS.glob(f"{number}-*.ipynb")), as_version=4)
+
+
+@pytest.fixture
+def on_a_page(monkeypatch):
+    monkeypatch.setenv(PAGE_VARIABLE, "1")
+    for library in ("pandas", "plotly", "plotly.graph_objects"):
+        monkeypatch.setitem(sys.modules, library, None)
+
+
+def test_a_cell_knows_which_cells_it_continues_and_whose_variables_it_replaces():
+    cells = described(lesson("02").cells) | described(lesson("06").cells) | described(lesson("07").cells)
+    assert {name: cell.continues for name, cell in cells.items() if cell.continues} == {
+        "l2-ticket-run": ("l2-commit-answer",),
+        "l2-build-lab": ("l2-build-answer",),
+        "l6-first-put": ("l6-first-page",),
+        "l7-fence-lab": ("l7-fence-answer",),
+        "l7-build-lab": ("l7-build-answer",),
+    }
+    assert cells["l6-kill-run"].overwrites == ("l6-first-page",)
+
+
+def test_every_scene_that_uses_the_readers_work_is_listed():
+    modules = [ast.parse(path.read_text(encoding="utf-8")) for path in Path(scenes.__file__).parent.rglob("*.py")]
+    functions = {node.name: ast.unparse(node) for tree in modules for node in tree.body if hasattr(node, "name")}
+    uses = {name: re.search(r"\bmy_(?:shop|answer)\((\w+)", source) for name, source in functions.items()}
+    readers = {name for name, source in functions.items() if re.search(r"\b(passed_answer|rehearse)\(", source)}
+
+    assert {name: use[1] for name, use in uses.items() if use} == RUN_AN_ANSWER
+    assert readers | {"course_map"} == READ_PROGRESS.keys()
+
+
+def test_a_students_copy_hides_the_cells_for_nbgrader_and_has_one_anchor_for_each_task():
+    copy = nbformat.from_dict(with_nbgrader_cells(lesson("02"), "02-log-replication"))
+    for cell in copy.cells:
+        cell.source = "".join(cell.source)
+    copy.cells[[cell.id for cell in copy.cells].index("l2-build-points")].metadata.nbgrader.points = 12
+    cells = described(copy.cells)
+
+    tasks = [task.name for task in GRADED.values() if task.lesson == "02-log-replication"]
+    assert sorted(cell.anchor for cell in cells.values() if cell.anchor) == sorted(f"exercise-{name}" for name in tasks)
+    assert sum(cell.kind == "hidden" for cell in cells.values()) == 2 * len(tasks)
+    assert cells["l2-build-answer"].task.points == 12
+    instruction = next(cell for cell in copy.cells if cell.id == "l2-figure-8-run-in-task")
+    assert not re.search("cell|notebook", worded_for_page(instruction, "02"))
+
+
+@pytest.mark.usefixtures("on_a_page")
+def test_a_sweep_shows_its_table_and_its_chart_without_pandas_and_plotly():
+    results = sweep({"<usual>": Timing(), "equal": Timing(election_timeout_ms=(150, 150))}, trials=3)
+    chart = results.figure._repr_html_()
+
+    assert "<td>&lt;usual&gt;</td><td>3 of 3</td>" in results._repr_html_()
+    assert chart.count("<circle") == 3
+    assert "equal (none finished)" in chart
+    assert "<usual>" not in chart
+
+
+@pytest.mark.usefixtures("on_a_page")
+def test_the_timeline_and_the_bars_draw_their_values_without_plotly():
+    cluster = Cluster(3)
+    cluster.run_until(leader=True)
+    cluster.run(100)
+    rows = [{"seat": 1, "server": "S1", "entries": 5}, {"seat": 2, "server": "S1", "entries": 1}]
+
+    assert f"<title>{cluster.leader}: leader in term 1" in cluster.timeline()._repr_html_()
+    drawn = bars(rows, x="seat", y="entries", group="server")._repr_html_()
+    assert re.findall(r'height="([\d.]+)" fill="[#\w]+"><title>', drawn) == ["220.0", "44.0"]
+    assert "<svg" in bars([], x="seat", y="entries", group="server")._repr_html_()

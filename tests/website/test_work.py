@@ -1,0 +1,163 @@
+"""A reader's work on a lesson's page: it is checked, kept, used by other cells, and handed in."""
+
+import json
+
+import pytest
+from axe_playwright_python.sync_playwright import Axe
+from playwright.sync_api import expect
+
+from raft_lab.grading.register import GRADED
+from website.reader import Bench, download, expect_to_see, points_graded, points_shown, solve
+
+pytestmark = pytest.mark.xdist_group("browser tab")
+
+LESSON = "07-kubernetes.html"
+FENCE = "l7-fence-answer"
+KEY = "raft-lab-work-1 /raft/ {} 07-kubernetes {}"
+FORBID_STORAGE = "Object.defineProperty(window, 'localStorage', { get() { throw new DOMException('Forbidden'); } })"
+FILL_STORAGE = "Storage.prototype.setItem = () => { throw new DOMException('Full', 'QuotaExceededError'); }"
+
+
+@pytest.fixture
+def without_python(server):
+    server.refused.append("python/")
+
+
+def reload(page):
+    page.reload()
+    page.wait_for_selector("html[data-drawn]")
+
+
+def test_the_download_earns_the_points_that_the_page_shows(open_page, tmp_path):
+    page = open_page(LESSON)
+    fence = Bench(page, FENCE)
+    shown = {}
+
+    def hand_in(student):
+        shown[student] = points_shown(page)
+        return download(page, tmp_path, student).read_text(encoding="utf-8")
+
+    expect(fence.outputs).to_have_text("")
+    fence.run()
+    expect(fence.outputs).to_contain_text("✗")
+    hand_in("wrong")
+
+    solve(page, "may-write")
+    expect(fence.outputs).to_contain_text("✓")
+    assert "✓" in hand_in("right")
+    expect_to_see(page, "l7-friday-lab", "behind your own fence")
+    expect_to_see(page, "l7-map", "You have 1 of")
+    assert page.locator("#l7-map a", has_text="Continue").get_attribute("href") == f"{LESSON}#exercise-may-take-over"
+
+    fence.write("allowed = False")
+    expect(fence.outputs).to_be_hidden()
+    expect(fence.root).to_contain_text("An earlier version earned 3 of 3 points, and still counts.")
+    assert "✓ " not in json.dumps([cell.get("outputs") for cell in json.loads(hand_in("edited"))["cells"]])
+
+    fence.field.evaluate("(field) => field.scrollIntoView()")
+    reload(page)
+    expect(fence.outputs).to_be_hidden()
+    hand_in("returned")
+    fence.press("Bring it back")
+    expect(fence.outputs.get_by_text("✓")).to_be_visible()
+
+    assert points_graded(tmp_path, "07") == shown
+    assert [points["may-write"] for points in shown.values()] == [0, 3, 3, 3]
+
+
+def test_errors_name_the_line_and_after_stop_the_page_works_again(open_page):
+    page = open_page("06-etcd.html")
+    put, kill = Bench(page, "l6-first-put"), Bench(page, "l6-kill-run")
+    original = put.field.input_value()
+
+    put.field.fill("x = 1\nimport pandas")
+    put.run()
+    expect(put.root.locator("[data-faulty]")).to_have_text("import pandas")
+    expect(put.root.get_by_role("link", name="The full notebook")).to_have_attribute("href", "notebook.html#06-etcd")
+
+    put.field.fill("while True:\n    pass")
+    put.field.press("Shift+Enter")
+    expect(put.root).to_contain_text("Running…")
+    put.press("Stop")
+    expect(put.root).to_contain_text("Stopped.")
+
+    put.field.fill(original)
+    put.run()
+    expect_to_see(page, "l6-first-page", "lightgreen")
+    kill.run()  # it has a `store` of its own
+    put.field.fill(original.replace('"lightgreen"', '"skyblue"'))
+    put.run()
+    expect_to_see(page, "l6-first-page", "skyblue")
+    expect(kill.outputs).not_to_contain_text("skyblue")
+
+
+@pytest.mark.usefixtures("without_python")
+def test_drafts_and_guesses_come_back_and_reach_other_tabs(open_page):
+    page = open_page(LESSON, viewport={"width": 390, "height": 700})
+    fence = Bench(page, FENCE)
+    draft = fence.field.input_value()
+    other_tab = page.context.new_page()
+    other_tab.goto(page.url)
+    page.bring_to_front()
+
+    page.locator("#l7-way-ask").get_by_text("etcd: it refuses").click()
+    fence.write("allowed = 1")
+    mine = fence.field.input_value()
+    expect(Bench(other_tab, FENCE).field).to_have_value(mine)
+    other_tab.close()
+    expect(page.locator("#my-work")).to_contain_text("Not checked since your last change")
+    reload(page)
+    expect(page.locator("#l7-way-ask")).to_contain_text("Right.")
+    assert page.locator("html").get_attribute("data-python") is None
+
+    fence.press("Reset")
+    expect(fence.field).to_have_value(draft)
+    fence.press("Undo reset")
+    expect(fence.field).to_have_value(mine)
+    assert page.evaluate("document.documentElement.scrollWidth") == 390
+    assert Axe().run(page, context=f"#{FENCE}, #my-work").response["violations"] == []
+
+
+@pytest.mark.usefixtures("without_python")
+def test_work_from_an_earlier_edition_is_kept_but_its_verdict_is_not(open_page):
+    page = open_page("glossary.html")
+    verdict = {"output_type": "display_data", "data": {"text/html": "✓ Right"}, "metadata": {}}
+    stored = {
+        KEY.format("draft", FENCE): '{"source": "mine", "original": "old"}',
+        KEY.format("result", FENCE): json.dumps(
+            {"source": "mine", "original": "old", "outputs": [verdict], "hasWidgets": False}
+        ),
+        KEY.format("draft", "l7-build-answer"): '{"source": 7',
+        KEY.format("earned", "may-write").replace("/raft/", "/other/"): json.dumps(
+            {"cell": FENCE, "source": "", "share": 1, "isDoubtful": False, "record": ""}
+        ),
+    }
+    page.evaluate("(stored) => Object.assign(localStorage, stored)", stored)
+    page.goto(page.url.replace("glossary.html", LESSON))
+    page.wait_for_selector("html[data-drawn]")
+    fence = Bench(page, FENCE)
+
+    expect(fence.field).to_have_value("mine")
+    expect(fence.root).to_contain_text("has been corrected since you began")
+    expect(fence.outputs).to_have_text("")
+    assert "MAY_TAKE_OVER.check" in Bench(page, "l7-build-answer").field.input_value()
+    assert points_shown(page) == {"may-write": 0, "may-take-over": 0}
+
+    fence.press("Reset")
+    fence.run()
+    expect(fence.root).to_contain_text("Python could not be loaded")
+    expect(fence.outputs).to_contain_text("✗")  # the recorded verdict on the draft
+
+
+@pytest.mark.usefixtures("without_python")
+@pytest.mark.parametrize("trouble", [FORBID_STORAGE, FILL_STORAGE], ids=["forbidden", "full"])
+def test_without_storage_the_page_says_so_and_the_download_has_the_work(open_page, tmp_path, trouble):
+    page = open_page("glossary.html")
+    page.add_init_script(trouble)
+    page.goto(page.url.replace("glossary.html", LESSON))
+    fence = Bench(page, FENCE)
+
+    fence.write(GRADED["may-write"].solution)
+
+    expect(fence.root).to_contain_text("does not let the page save your work")
+    assert "token >= seen" in download(page, tmp_path, "ada").read_text(encoding="utf-8")
