@@ -42,11 +42,13 @@ class TaskOnPage(Value):
         name: as in its records.
         title: what it asks for.
         points: what it is worth in this course.
+        is_question: whether it is a multiple-choice question, whose right answer only the grader knows.
     """
 
     name: str
     title: str
     points: float
+    is_question: bool = False
 
 
 class CellOnPage(Value):
@@ -116,9 +118,12 @@ def _task_of(cell: Any, cells: Sequence[Any]) -> TaskOnPage | None:
     name = ours.name if ours else _grade_id(cell)
     if ours is None and _kind_of(cell) != "exercise":
         return None
-    # The copies of `raft-lab assign` have a cell with the points of that course.
-    in_course = (other.metadata.nbgrader.get("points", 0) for other in cells if _grade_id(other) == f"{name}-points")
-    return TaskOnPage(name, ours.title if ours else name, next(in_course, ours.points if ours else 0))
+    title = ours.title if ours else name
+    for other in cells:
+        if _grade_id(other) == f"{name}-points":  # the copies of `raft-lab assign` have the points of that course
+            points = other.metadata.nbgrader.get("points", 0)
+            return TaskOnPage(name, title, points, is_question=".check(" not in other.source)
+    return TaskOnPage(name, title, ours.points) if ours else None
 
 
 def _belongs_to(task: Task, cell: Any) -> bool:

@@ -37,6 +37,8 @@ def record(path: Path, site: Site, home: Path) -> list[Any]:
         CannotPublish: a cell has failed, and does not have the tag "raises-exception".
     """
     notebook = nbformat.read(path, as_version=4)  # type: ignore[no-untyped-call]
+    for number, cell in enumerate(notebook.cells):
+        cell.setdefault("id", f"cell-{number}")  # older notebooks have no ids; static/site/work/notebook.js agrees
     (home / THIS_LESSON).write_text(path.stem, encoding="utf-8")
     notebook.cells.insert(0, nbformat.v4.new_code_cell(_PREPARATION))  # type: ignore[no-untyped-call]
     client = NotebookClient(

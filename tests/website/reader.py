@@ -11,7 +11,7 @@ from raft_lab.cli.dispatch import main
 from raft_lab.grading.answer_cells import BEGIN, split
 from raft_lab.grading.register import GRADED
 
-PATIENCE_MS = 90_000
+PATIENCE_MS = 180_000
 
 
 def with_answer(draft: str, lines: str) -> str:

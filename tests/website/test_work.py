@@ -37,7 +37,7 @@ def test_the_download_earns_the_points_that_the_page_shows(open_page, tmp_path):
         shown[student] = points_shown(page)
         return download(page, tmp_path, student).read_text(encoding="utf-8")
 
-    expect(fence.outputs).to_have_text("")
+    expect(fence.outputs.locator(".output")).to_have_count(0)
     fence.run()
     expect(fence.outputs).to_contain_text("✗")
     hand_in("wrong")
@@ -125,7 +125,7 @@ def test_work_from_an_earlier_edition_is_kept_but_its_verdict_is_not(open_page):
     stored = {
         KEY.format("draft", FENCE): '{"source": "mine", "original": "old"}',
         KEY.format("result", FENCE): json.dumps(
-            {"source": "mine", "original": "old", "outputs": [verdict], "hasWidgets": False}
+            {"source": "mine", "original": "old", "outputs": [verdict], "isComplete": True}
         ),
         KEY.format("draft", "l7-build-answer"): '{"source": 7',
         KEY.format("earned", "may-write").replace("/raft/", "/other/"): json.dumps(
@@ -139,7 +139,7 @@ def test_work_from_an_earlier_edition_is_kept_but_its_verdict_is_not(open_page):
 
     expect(fence.field).to_have_value("mine")
     expect(fence.root).to_contain_text("has been corrected since you began")
-    expect(fence.outputs).to_have_text("")
+    expect(fence.outputs.locator(".output")).to_have_count(0)
     assert "MAY_TAKE_OVER.check" in Bench(page, "l7-build-answer").field.input_value()
     assert points_shown(page) == {"may-write": 0, "may-take-over": 0}
 

@@ -9,6 +9,7 @@ from raft_lab.course.exercises.puzzle import PlayOptions, Puzzle, RunExercise
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.record_keeper import RecordKeeper
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.catalog import imported_name_of
 from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.progress.answers import remember
 from raft_lab.sim import Cluster
@@ -39,6 +40,8 @@ class PuzzleLab(RecordKeeper, Lab):
             self._line = self._task.exercise.saved_solution()  # running the cell again has cleared its output
             self._add_invisible_output()
         super().__init__(cluster, goal=self._judge, **options)
+        if name := imported_name_of(puzzle):  # so that its link opens as a puzzle
+            self.options = {**self.options, "link": f"puzzle={name}"}
 
     def _judge(self, cluster: Cluster) -> Progress:
         """Return the run's progress, and keep the run if it solves the puzzle."""

@@ -19,7 +19,7 @@ import { onWorkChanged, readItem, savedFiles, writeItem } from "./store.js";
  * @property {string} id
  * @property {string} source
  * @property {"exercise" | "experiment" | "figure"} kind
- * @property {{name: string, title: string, points: number} | null} task
+ * @property {{name: string, title: string, points: number, is_question: boolean} | null} task
  * @property {string} anchor
  * @property {string[]} continues
  * @property {string[]} overwrites
@@ -29,6 +29,8 @@ import { onWorkChanged, readItem, savedFiles, writeItem } from "./store.js";
 
 /** A result is updated when it is this close to the window. */
 const NEAR = "400px";
+/** Longer outputs are not saved, because the browser has room for only a few million characters. */
+const MOST_SAVED_CHARACTERS = 50_000;
 
 export class Cell {
   /**
@@ -42,8 +44,8 @@ export class Cell {
   #isLive = false;
   /** The reader's work from which the outputs were made, as `#basis` describes it. */
   #shownBasis = "";
-  /** Does a saved result lack its widgets, which only Python can make? */
-  #lacksWidgets = false;
+  /** Does a saved result lack something, such as its lab, that Python must make again? */
+  #isIncomplete = false;
   /** @type {"" | "running" | "stopped" | "failed"} */
   #update = "";
   #isNear = false;
@@ -62,6 +64,9 @@ export class Cell {
     this.recorded = recorded;
     /** Its name in the store. */
     this.name = `${lesson.name} ${facts.id}`;
+    const puzzle = facts.kind === "figure" && facts.task;
+    /** A puzzle's solution from an earlier visit. The lab itself tells of a new one. */
+    this.earlierSolution = puzzle && readItem("earned", `${lesson.name} ${puzzle.name}`);
     const area = /** @type {HTMLElement} */ (element.querySelector(".outputs"));
     area.before(this.#note);
     this.outputs = new Outputs(area, lesson.python, { prepare: () => this.#prepare() });
@@ -88,14 +93,14 @@ export class Cell {
 
   /** The code that other cells continue: the last one that has run without an error. */
   get goodSource() {
-    return this.result?.source ?? this.facts.source;
+    return readItem("result", this.name)?.source ?? this.facts.source;
   }
 
   /** Show the saved result or else the recording. An exercise does not give away what its check will say. */
   async showSaved() {
     const { result, facts } = this;
     this.#isLive = false;
-    this.#lacksWidgets = result?.hasWidgets ?? false;
+    this.#isIncomplete = result?.isComplete === false;
     this.#shownBasis = result ? this.#basis() : this.#basisOfTheRecording();
     this.#paint();
     if (result) return await this.outputs.showRecorded(result.outputs, result.source);
@@ -109,7 +114,7 @@ export class Cell {
    * @returns {Promise<Ending>}
    */
   async run(source) {
-    this.#lacksWidgets = false;
+    this.#isIncomplete = false;
     this.#shownBasis = this.#basis();
     const ending = await this.outputs.run(source);
     if (ending !== "ok") this.#inPython = undefined;
@@ -122,9 +127,10 @@ export class Cell {
   /** @param {string} source */
   #saveResult(source) {
     const all = this.outputs.outputs;
-    const outputs = all.filter(({ data }) => !data?.[WIDGET]).map(({ display_id: _, ...inNotebook }) => inNotebook);
-    const hasWidgets = outputs.length < all.length;
-    writeItem("result", this.name, { source, original: this.facts.source, outputs, hasWidgets });
+    const plain = all.filter(({ data }) => !data?.[WIDGET]).map(({ display_id: _, ...inNotebook }) => inNotebook);
+    const outputs = JSON.stringify(plain).length > MOST_SAVED_CHARACTERS ? [] : plain;
+    const isComplete = outputs.length === all.length;
+    writeItem("result", this.name, { source, original: this.facts.source, outputs, isComplete });
   }
 
   // Cells that continue others
@@ -185,14 +191,14 @@ export class Cell {
 
   /** Update the outputs if the reader may look at them soon. */
   #follow() {
-    if (this.#isNear && this.#update !== "running" && (this.#isOutdated || this.#lacksWidgets)) this.#makeAgain();
+    if (this.#isNear && this.#update !== "running" && (this.#isOutdated || this.#isIncomplete)) this.#makeAgain();
     this.#paint();
   }
 
   async #makeAgain() {
-    const hasSameBasis = this.#lacksWidgets && !this.#isOutdated;
+    const hasSameBasis = this.#isIncomplete && !this.#isOutdated;
     this.#shownBasis = this.#basis();
-    this.#lacksWidgets = false;
+    this.#isIncomplete = false;
     this.#update = "running";
     this.#paint();
     const ending = await (hasSameBasis ? this.outputs.connect() : this.outputs.run(this.goodSource));
@@ -212,7 +218,7 @@ export class Cell {
   }
 
   #words() {
-    const { python, name } = this.lesson;
+    const { python } = this.lesson;
     const { kind, task } = this.facts;
     if (this.#update === "running") {
       return markup`Python is updating this with your work. <button click=${() => python.stop()}>Stop</button>`;
@@ -221,7 +227,7 @@ export class Cell {
       return markup`Python was stopped. <button click=${() => this.#makeAgain()}>Show this with my work</button>`;
     }
     if (this.#update === "failed" && kind === "figure") return "Without Python, this cannot show your latest work.";
-    const solution = kind === "figure" && task && readItem("earned", `${name} ${task.name}`);
-    return solution && `✓ You have solved this puzzle, and earned ${pointsInWords(solution, task.points)}.`;
+    const solution = this.earlierSolution;
+    return task && solution && `✓ You have solved this puzzle, and earned ${pointsInWords(solution, task.points)}.`;
   }
 }

@@ -14,27 +14,29 @@ export async function notebookWithWork(lesson) {
   const response = await fetch(`files/${lesson}.ipynb`);
   if (!response.ok) throw new Error(`The server answered with status ${response.status}.`);
   const notebook = await response.json();
-  const cells = notebook.cells.filter((/** @type {any} */ cell) => cell.cell_type === "code");
-  for (const cell of cells) addCodeAndResult(lesson, cell);
+  const cells = new Map();
+  for (const [number, cell] of notebook.cells.entries()) {
+    if (cell.cell_type === "code") cells.set(cell.id ?? `cell-${number}`, cell); // as in website/recording.py
+  }
+  for (const [id, cell] of cells) addCodeAndResult(`${lesson} ${id}`, cell);
   for (const answer of readItems("earned", `${lesson} `).values()) {
     // If the author has removed the cell since, any other one will do.
-    addRecord(answer, cells.find((/** @type {any} */ cell) => cell.id === answer.cell) ?? cells.at(-1));
+    addRecord(answer, cells.get(answer.cell) ?? [...cells.values()].at(-1));
   }
   return notebook;
 }
 
 /**
- * @param {string} lesson
+ * @param {string} name "LESSON CELL"
  * @param {any} cell
  */
-function addCodeAndResult(lesson, cell) {
-  const name = `${lesson} ${cell.id}`;
+function addCodeAndResult(name, cell) {
   const original = sourceOf(cell);
   const draft = readItem("draft", name);
   if (draft) cell.source = draft.source.split(/^/m);
   const result = readItem("result", name);
   const isOfThisCode = result?.source === sourceOf(cell) && result.original === original;
-  if (isOfThisCode && !result.hasWidgets) cell.outputs = result.outputs; // the text would speak of a missing lab
+  if (isOfThisCode && result.isComplete) cell.outputs = result.outputs; // or else it would speak of a missing lab
 }
 
 /**

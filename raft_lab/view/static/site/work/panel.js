@@ -25,9 +25,10 @@ export function showWork(panel, lesson, cells) {
   const tasks = new Map(cells.flatMap(({ task, id }) => task ? [[task.name, { ...task, id }]] : []));
 
   function paint() {
-    const rows = [...tasks.values()].map(({ name, title, points, id }) => {
+    const rows = [...tasks.values()].map(({ name, title, points, is_question, id }) => {
       const earned = readItem("earned", `${lesson} ${name}`);
-      const words = standingOf(earned, points, `${lesson} ${id}`);
+      const cellName = `${lesson} ${id}`;
+      const words = is_question ? standingOfQuestion(cellName) : standingOf(earned, points, cellName);
       return markup`<li><a href="#exercise-${name}">${title}</a> <span data-earned=${!!earned}>${words}</span></li>`;
     });
     fill(list)`${rows}`;
@@ -61,6 +62,14 @@ function standingOf(earned, points, cellName) {
   const isUnchecked = draft && draft.source !== readItem("result", cellName)?.source;
   if (earned) return pointsInWords(earned, points) + (isUnchecked ? ", and changed since" : "");
   return isUnchecked ? "Not checked since your last change" : "No points yet";
+}
+
+/**
+ * Say whether a multiple-choice question is answered. Only the grader knows the right answer.
+ * @param {string} cellName
+ */
+function standingOfQuestion(cellName) {
+  return readItem("draft", cellName) ? "Graded when you hand it in" : "Not answered yet";
 }
 
 /** @param {string} lesson */

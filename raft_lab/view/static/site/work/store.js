@@ -17,7 +17,7 @@
  * @property {string} source
  * @property {string} original the lesson's code at that time
  * @property {any[]} outputs in the format of a notebook, without widgets
- * @property {boolean} hasWidgets whether there were widgets, too
+ * @property {boolean} isComplete false if there were widgets, too, or if the outputs were too long to keep
  */
 /**
  * The best answer to an exercise or a puzzle. Its name is "LESSON TASK".
@@ -37,7 +37,7 @@
 /** The fields of each kind of item, with their types. An item that lacks one is damaged, and is ignored. */
 const FIELDS = {
   draft: { source: "string", original: "string" },
-  result: { source: "string", original: "string", outputs: "list", hasWidgets: "boolean" },
+  result: { source: "string", original: "string", outputs: "list", isComplete: "boolean" },
   earned: { cell: "string", source: "string", share: "number", isDoubtful: "boolean", record: "string" },
   guess: { chosen: "list" },
   file: { text: "string" },
