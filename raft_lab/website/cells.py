@@ -61,6 +61,7 @@ class CellOnPage(Value):
             nbgrader needs is "hidden".
         task: what the reader can earn points for in this cell, if anything.
         anchor: the id to which links to that task lead, if this is its first cell; otherwise ''.
+        setup: the code of the hidden cell that imports what this one needs, or ''.
         continues: the ids of the cells that must have run before it.
         overwrites: the ids of the cells whose variables it replaces, although other cells need them.
         reads: what it uses of the reader's progress, if anything.
@@ -71,6 +72,7 @@ class CellOnPage(Value):
     kind: Kind
     task: TaskOnPage | None
     anchor: str
+    setup: str
     continues: tuple[str, ...]
     overwrites: tuple[str, ...]
     reads: Literal["answers", "ticks"] | None
@@ -93,6 +95,7 @@ def cell_on_page(cell: Any, cells: Sequence[Any]) -> CellOnPage:
         kind=_kind_of(cell),
         task=task,
         anchor=anchor_of(task.name) if task and is_first_of_its_task else "",
+        setup=next((other.source for other in above if _grade_id(other) == f"{_grade_id(cell)}-setup"), ""),
         continues=tuple(dict.fromkeys([*_makers_of_variables(cell, above).values(), *_answers_run_by(cell, above)])),
         overwrites=tuple(sorted({maker for variable, maker in needed if variable in _variables_of(cell)} - {cell.id})),
         reads=next((READ_PROGRESS[name] for name, _ in _calls_in(cell) if name in READ_PROGRESS), None),

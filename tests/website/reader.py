@@ -81,4 +81,5 @@ def points_graded(folder: Path, lesson: str, *options: str) -> dict[str, dict[st
     command = ["grade", str(folder / "handed-in"), "--out", str(table), "--lessons", lesson, "--workers", "1"]
     assert main([*command, *options]) == 0
     rows = csv.DictReader(table.read_text(encoding="utf-8-sig").splitlines())
-    return {row["student"]: {task: float(row[task]) for task in row if task in GRADED} for row in rows}
+    tasks = rows.fieldnames[1 : rows.fieldnames.index("max_points") - 1]  # the total comes between them
+    return {row["student"]: {task: float(row[task]) for task in tasks} for row in rows}

@@ -67,6 +67,7 @@ def test_a_students_copy_hides_the_cells_for_nbgrader_and_has_one_anchor_for_eac
     assert sorted(cell.anchor for cell in cells.values() if cell.anchor) == sorted(f"exercise-{name}" for name in tasks)
     assert sum(cell.kind == "hidden" for cell in cells.values()) == 2 * len(tasks)
     assert cells["l2-build-answer"].task.points == 12
+    assert "import FIGURE_8_RUN" in cells["l2-figure-8-run-in-answer"].setup
     instruction = next(cell for cell in copy.cells if cell.id == "l2-figure-8-run-in-task")
     assert not re.search("cell|notebook", worded_for_page(instruction, "02"))
 

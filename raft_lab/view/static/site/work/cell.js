@@ -21,6 +21,7 @@ import { onWorkChanged, readItem, savedFiles, writeItem } from "./store.js";
  * @property {"exercise" | "experiment" | "figure"} kind
  * @property {{name: string, title: string, points: number, is_question: boolean} | null} task
  * @property {string} anchor
+ * @property {string} setup
  * @property {string[]} continues
  * @property {string[]} overwrites
  * @property {"answers" | "ticks" | null} reads
@@ -69,7 +70,13 @@ export class Cell {
     this.earlierSolution = puzzle && readItem("earned", `${lesson.name} ${puzzle.name}`);
     const area = /** @type {HTMLElement} */ (element.querySelector(".outputs"));
     area.before(this.#note);
-    this.outputs = new Outputs(area, lesson.python, { prepare: () => this.#prepare() });
+    /** @type {Outputs} */
+    this.outputs = new Outputs(area, lesson.python, {
+      prepare: () => {
+        this.#isLive = true;
+        return this.#prepare(this.outputs.text);
+      },
+    });
     this.outputs.addEventListener("change", () => this.#onOutputsChanged());
     rememberGuesses(area, this.name);
   }
@@ -135,34 +142,37 @@ export class Cell {
 
   // Cells that continue others
 
-  /** Let Python run what this cell continues. `Outputs` calls this before each run. */
-  async #prepare() {
+  /**
+   * Let Python run what this cell continues, and note that its own code comes next.
+   * @param {string} source that code
+   * @returns {Promise<boolean>} false if the reader has pressed Stop meanwhile
+   */
+  async #prepare(source) {
     const { python, cells } = this.lesson;
     const { generation } = python;
-    this.#isLive = true;
+    if (this.facts.setup) await python.run(this.facts.setup);
     for (const earlier of this.#continued()) {
-      if (python.generation === generation) await earlier.#provideVariables(); // unless the reader has pressed Stop
+      if (python.generation === generation) await earlier.#provideVariables();
     }
     for (const id of this.facts.overwrites) {
       const other = cells.get(id);
       if (other) other.#isOverwritten = true;
     }
-    this.#inPython = { generation, source: this.outputs.text };
+    this.#inPython = { generation, source };
     this.#isOverwritten = false;
+    return python.generation === generation;
   }
 
+  /** Make sure that Python has the variables of this cell, and the answer that was checked in it. */
   async #provideVariables() {
     const { python } = this.lesson;
     const source = this.goodSource;
     const isThere = this.#inPython?.generation === python.generation && this.#inPython.source === source;
     if (this.facts.kind === "figure") { // the later cell may change what this one shows
-      if (isThere && this.#isOverwritten || this.outputs.text !== source) await this.outputs.run(source);
-      else await this.outputs.connect();
+      const needsNewPicture = (isThere && this.#isOverwritten) || this.outputs.text !== source;
+      await (needsNewPicture ? this.outputs.run(source) : this.outputs.connect());
     } else if (!isThere || this.#isOverwritten) {
-      for (const earlier of this.#continued()) await earlier.#provideVariables();
-      this.#inPython = { generation: python.generation, source };
-      this.#isOverwritten = false;
-      await python.run(source);
+      if (await this.#prepare(source)) await python.run(source);
     }
   }
 

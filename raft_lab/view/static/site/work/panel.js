@@ -35,7 +35,7 @@ export function showWork(panel, lesson, cells) {
     fill(alert)`${hasUnsavedWork() && NOT_SAVED}`;
   }
   paint();
-  setVisible(panel, tasks.size > 0);
+  setVisible(panel, cells.some(({ kind, task }) => task || kind !== "figure"));
   onWorkChanged(paint);
   button.addEventListener("click", () => download(lesson).then(paint, () => fill(alert)`${NOT_FETCHED}`));
 }
