@@ -1,6 +1,7 @@
 /** The editor of an exercise or an experiment, with its buttons, and with what the reader must know about the result. */
 
 import { fill, make, markup, setText, setVisible } from "../../common/dom.js";
+import { prefersReducedMotion } from "../../common/theme.js";
 import { Editor } from "./editor.js";
 import { NOT_SAVED, pointsInWords } from "./panel.js";
 import { recordsIn } from "./records.js";
@@ -14,6 +15,8 @@ const STOPPED = "Stopped. If the code took too long, look for a loop that never 
 const CORRECTED = "The lesson's code has been corrected since you began. Reset shows the new version.";
 /** How errors and verdicts name a line: "Line 7: code", "line 7 of function: code" or "stopped in line 7". */
 const NAMED_LINE = /\b[Ll]ine (\d+)(?: of [\w<>.]+)?: (?=(.*))|stopped in line (\d+)/g;
+/** The height in pixels of the part of a new result that must be in the window. */
+const SEEN_OF_A_RESULT = 140;
 const ONLY_IN_THE_NOTEBOOK = /\b(pandas|plotly|numpy)\b/;
 
 export class Workbench {
@@ -112,7 +115,18 @@ export class Workbench {
     const verdict = texts.find((text) => /^[✓✗]/.test(text));
     const hasError = outputs.some(({ traceback }) => traceback); // an error announces itself
     if (!hasError) setText(this.#announcement, verdict?.split("\n")[0] ?? "Done. The result follows.");
-    if (source === this.editor.source) this.editor.markLine(lineNamedIn(texts.join("\n"), source));
+    if (source !== this.editor.source) return; // the reader is typing again
+    this.editor.markLine(lineNamedIn(texts.join("\n"), source));
+    requestAnimationFrame(() => this.#revealResult());
+  }
+
+  /** Scroll a little if the result begins below the window, unless the reader has moved on. */
+  #revealResult() {
+    const { element, outputs } = this.cell;
+    const isHere = element.contains(document.activeElement) && element.getBoundingClientRect().top < innerHeight;
+    const missing = outputs.element.getBoundingClientRect().top + SEEN_OF_A_RESULT - innerHeight;
+    if (!isHere || missing <= 0 || outputs.outputs.length === 0) return;
+    scrollBy({ top: missing, behavior: prefersReducedMotion() ? "instant" : "smooth" });
   }
 
   #paint() {
