@@ -41,6 +41,7 @@ def test_the_game_opens(text):
 def test_a_puzzle_opens_with_its_task_and_keeps_its_name_for_the_next_link():
     lab = open_link(OLD_LINKS["a puzzle"]["link"])
     assert (lab.progress["task"], lab.options["link"]) == (TWO_LEADERS.task, "puzzle=TWO_LEADERS")
+    assert TWO_LEADERS.play(TWO_LEADERS.begin()).options["link"] == "puzzle=TWO_LEADERS"
 
 
 def test_a_primary_and_its_backup_get_no_switches_for_rules_that_they_do_not_have():
