@@ -163,7 +163,7 @@ def test_work_from_plain_jupyterlite_opens_unchanged_and_other_sites_keep_their_
     page.evaluate(WRITE_NOTEBOOK, [f"{LESSON}.ipynb", earlier])
     notebook = open_without_python(page, server)
     expect(page.get_by_role("status")).to_contain_text("your saved copy of an earlier version")
-    expect(notebook.locator(".jp-Cell")).to_have_text(["My own notes¶"], use_inner_text=True)
+    expect(notebook.locator(".jp-Cell")).to_have_text(["My own notes"], use_inner_text=True)
     assert page.evaluate("navigator.serviceWorker.getRegistrations().then((all) => all.length)") == 2
 
 
@@ -179,7 +179,7 @@ def test_the_first_cell_can_show_a_table(page, server):
 def test_lessons_run_with_one_python_at_a_time_and_then_offline(page, server):
     pythons = count_pythons(page)
     cells = run_lesson(page, server.address, LESSON)
-    page.locator("html[data-kept-notebook][data-kept-pages]").wait_for()
+    page.locator("html[data-kept-notebook][data-kept-pages]").wait_for(state="attached")
     server.dropped = [""]
     page.context.new_cdp_session(page).send("Network.clearBrowserCache")
     other = "12-sell-seat-14-twice"
