@@ -178,6 +178,6 @@ def _variables_of(cell: Any) -> set[str]:
 
 def _syntax_of(cell: Any) -> ast.Module:
     try:
-        return ast.parse(cell.source)
+        return ast.parse(str(cell.source))
     except SyntaxError:  # such as a magic command of IPython; the cell then fails when the lesson is recorded
         return ast.Module([], [])
