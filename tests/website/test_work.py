@@ -90,6 +90,11 @@ def test_errors_name_the_line_and_after_stop_the_page_works_again(open_page):
     expect_to_see(page, "l6-first-page", "skyblue")
     expect(kill.outputs).not_to_contain_text("skyblue")
 
+    kill.field.fill("while True:\n    pass")
+    kill.press("Run")
+    kill.press("Stop")
+    expect_to_see(page, "l6-kill-run", "plum")  # its last result is back
+
 
 @pytest.mark.usefixtures("without_python")
 def test_drafts_and_guesses_come_back_and_reach_other_tabs(open_page):

@@ -123,11 +123,13 @@ export class Cell {
   async run(source) {
     this.#isIncomplete = false;
     this.#shownBasis = this.#basis();
+    if (this.#update !== "running") this.#update = "";
     const ending = await this.outputs.run(source);
     if (ending !== "ok") this.#inPython = undefined;
     if (ending === "ok") this.#saveResult(source);
     // Otherwise, a lab of the earlier result would run the endless code again when the reader touches it.
     if (ending === "stopped" || ending === "failed") await this.showSaved();
+    this.#follow();
     return ending;
   }
 
