@@ -37,7 +37,7 @@ def click_in_a_lab(page: Page, address: str, lessons: list[str]) -> str:
     for lesson in lessons:
         page.goto(f"{address}{lesson}.html")
         page.locator("html[data-drawn]").wait_for()
-        asking = page.locator(".raft-lab[data-step]", has=page.get_by_role("button", name="Find out"))
+        asking = page.locator(".raft-lab[data-step]", has=page.get_by_role("radio"))
         if asking.count():
             cell = asking.first.evaluate("(lab) => lab.closest('.cell').id")
             find_out(page.locator(f"[id='{cell}'] .raft-lab[data-step]").first)
