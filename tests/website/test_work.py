@@ -166,3 +166,13 @@ def test_without_storage_the_page_says_so_and_the_download_has_the_work(open_pag
 
     expect(fence.root).to_contain_text("does not let the page save your work")
     assert "token >= seen" in download(page, tmp_path, "ada").read_text(encoding="utf-8")
+
+
+@pytest.mark.usefixtures("without_python")
+def test_a_result_that_the_reader_should_guess_is_not_shown_at_first(open_page):
+    page = open_page("12-sell-seat-14-twice.html")
+    for cell in ("l12-proof-run", "l12-python-run"):
+        Bench(page, cell).outputs.evaluate("(outputs) => outputs.scrollIntoView()")
+    page.wait_for_selector("html[data-drawn]")
+    expect(Bench(page, "l12-python-run").outputs).to_contain_text("Possible now")
+    expect(Bench(page, "l12-proof-run").outputs.locator(".output")).to_have_count(0)
