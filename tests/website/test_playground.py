@@ -7,6 +7,7 @@ from axe_playwright_python.sync_playwright import Axe
 
 from compatibility.test_old_links import OLD_LINKS
 from raft_lab import Cluster
+from raft_lab.course.figure_8 import with_five_servers
 from raft_lab.kube import Electors
 from raft_lab.sim.saved import links
 from sim.hostile_links import HOSTILE
@@ -80,7 +81,13 @@ def test_the_address_is_the_run(open_page, server):
     page.locator(".raft-lab[data-step]").wait_for()
     assert page.get_by_role("link", name="Open this run in the playground").get_attribute("href") == link
     assert page.locator(".site-header").count() == 0
+    assert page.locator("#caveat").inner_text() == ""
     assert problems(page) == []
+
+    with_logs = Cluster(3, logs={"S1": [(1, "set x 1")]})
+    for cluster in (with_logs, with_five_servers()):
+        go_to(page, links.write(cluster.now))
+        page.get_by_text("This run begins in a prepared situation").wait_for()
 
 
 def test_a_bad_link_gets_a_message_and_a_way_on(open_page):

@@ -2,13 +2,11 @@
 
 import { setText } from "../../common/dom.js";
 import { tieToAddress } from "./address.js";
-import { RunPlace } from "./run_place.js";
+import { PREPARED, RunPlace } from "./run_place.js";
 import { offerSharing } from "./sharing.js";
 import { showSwitches } from "./switches.js";
 
 const FROM_A_LINK = "This run comes from a link. You can go on from here.";
-/** Anyone can prepare a situation that Raft would never reach, so the page must not present that as Raft's work. */
-const PREPARED = "This run comes from a link, and begins in a prepared situation. You can go on from here.";
 
 const find = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
 const place = new RunPlace(find(".run-place"));
@@ -31,7 +29,7 @@ function invitationText(start) {
   if (hasOutgrownAddress) return `${link.whyNot} The address has stopped following it.`;
   if (start) return start.dataset.invitation ?? "";
   if (state !== "open") return "";
-  return firstLink.includes(";from=") ? PREPARED : FROM_A_LINK;
+  return place.isPrepared ? `${PREPARED} You can go on from here.` : FROM_A_LINK;
 }
 
 function showRules() {

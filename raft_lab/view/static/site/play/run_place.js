@@ -18,6 +18,8 @@ const NO_LINK = { text: "", whyNot: "There is no run to share yet." };
 const CANNOT_OPEN = "This link cannot be opened";
 const PYTHONS_BEGINNING = "this link cannot be opened: ";
 
+export const PREPARED = "This run begins in a prepared situation, which Raft itself might never reach.";
+
 /** It dispatches "change" when `state`, `link` or the step on screen has changed. */
 export class RunPlace extends EventTarget {
   /** @type {"opening" | "open" | "refused"} */
@@ -59,6 +61,14 @@ export class RunPlace extends EventTarget {
   /** Is a starting point open, or being opened? */
   get hasStartingPoint() {
     return Object.hasOwn(this.#recordings, this.opened);
+  }
+
+  /**
+   * Does a link say what its servers had at the start? Anyone can write down a situation that Raft would never reach,
+   * so a page must not present that as Raft's work.
+   */
+  get isPrepared() {
+    return !this.hasStartingPoint && /;(from|logs)=/.test(this.firstLink);
   }
 
   /** @param {string} text what follows the "#" in the address; "" for the first starting point */
