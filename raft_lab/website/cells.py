@@ -5,6 +5,7 @@ page must know which other cells have to run first, and whose results depend on 
 """
 
 import ast
+import builtins
 import dataclasses
 from collections.abc import Iterator, Sequence
 from itertools import takewhile
@@ -16,6 +17,7 @@ from raft_lab.course.progress.places import anchor_of
 from raft_lab.grading.nbgrader_cells import plays
 from raft_lab.grading.register import OURS
 from raft_lab.view.payload import Json
+from raft_lab.website.recording import CANNOT_RUN
 
 RUN_AN_ANSWER = {
     "noors_last_try": "REQUEST_VOTE",
@@ -89,6 +91,7 @@ def cell_on_page(cell: Any, cells: Sequence[Any]) -> CellOnPage:
     task = _task_of(cell, code)
     is_first_of_its_task = task and all(_task_of(other, code) != task for other in above)
     needed = [pair for other in code for pair in _makers_of_variables(other, _above(other, code)).items()]
+    continued = [*_makers_of_variables(cell, above).values(), *_answers_run_by(cell, above), *_relied_on(cell, above)]
     return CellOnPage(
         id=cell.id,
         source=cell.source,
@@ -96,7 +99,7 @@ def cell_on_page(cell: Any, cells: Sequence[Any]) -> CellOnPage:
         task=task,
         anchor=anchor_of(task.name) if task and is_first_of_its_task else "",
         setup=next((other.source for other in above if _grade_id(other) == f"{_grade_id(cell)}-setup"), ""),
-        continues=tuple(dict.fromkeys([*_makers_of_variables(cell, above).values(), *_answers_run_by(cell, above)])),
+        continues=tuple(dict.fromkeys(continued)),
         overwrites=tuple(sorted({maker for variable, maker in needed if variable in _variables_of(cell)} - {cell.id})),
         reads=next((READ_PROGRESS[name] for name, _ in _calls_in(cell) if name in READ_PROGRESS), None),
     )
@@ -142,6 +145,41 @@ def _makers_of_variables(cell: Any, above: Sequence[Any]) -> dict[str, str]:
     arguments = [argument for name, call in _calls_in(cell) if name == "needs" for argument in call.args]
     variables = [str(argument.value) for argument in arguments if isinstance(argument, ast.Constant)]
     return {variable: other.id for other in above for variable in variables if variable in _variables_of(other)}
+
+
+def _relied_on(cell: Any, above: Sequence[Any]) -> list[str]:
+    """Return the ids of the cells whose names a cell uses without calling `needs`, as most notebooks do."""
+    above = [other for other in above if CANNOT_RUN not in other.metadata.get("tags", [])]
+    found = set()
+    for name in _borrowed_names(cell) - _makers_of_variables(cell, above).keys():
+        makers = [other for other in above if name in _variables_of(other) | _imports_of(other)]
+        if not makers:
+            if not hasattr(builtins, name):
+                found |= {other.id for other in above if "*" in _imports_of(other)}
+            continue
+        found.add(makers[-1].id)
+        if name in _variables_of(makers[-1]):  # the cells between the two may have changed its value
+            between = above[len(_above(makers[-1], above)) :]
+            found |= {other.id for other in between if name in _borrowed_names(other)}
+    return [other.id for other in above if other.id in found and _kind_of(other) != "hidden"]
+
+
+def _borrowed_names(cell: Any) -> set[str]:
+    """Return the names that a cell reads, but does not define anywhere."""
+    read, defined = set(), _imports_of(cell)
+    for node in ast.walk(_syntax_of(cell)):
+        match node:
+            case ast.Name(id=name, ctx=ast.Load()):
+                read.add(name)
+            case ast.Name(id=name) | ast.arg(arg=name) | ast.FunctionDef(name=name) | ast.ClassDef(name=name):
+                defined.add(name)
+    return read - defined
+
+
+def _imports_of(cell: Any) -> set[str]:
+    """Return the names that a cell imports. Among them is "*" if it imports all names of a module."""
+    aliases = [node for node in ast.walk(_syntax_of(cell)) if isinstance(node, ast.alias)]
+    return {alias.asname or alias.name.partition(".")[0] for alias in aliases}
 
 
 def _answers_run_by(cell: Any, above: Sequence[Any]) -> Iterator[str]:

@@ -9,7 +9,7 @@ import re
 import shutil
 import sys
 import tempfile
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from importlib.util import find_spec
 from pathlib import Path
 
@@ -19,6 +19,7 @@ from raft_lab.base.terminal import pip_install
 from raft_lab.website.errors import CannotPublish
 from raft_lab.website.jupyterlite import build_lite
 from raft_lab.website.offline import write_service_worker
+from raft_lab.website.page_names import published_names, with_published_links
 from raft_lab.website.pyodide import core
 from raft_lab.website.wheel import build_wheel
 
@@ -113,21 +114,22 @@ def _copy_lessons(lessons: Path, notebooks: list[Path], target: Path) -> None:
         shutil.copy(path, target)
     if (lessons / "skeletons").is_dir():
         shutil.copytree(lessons / "skeletons", target / "skeletons")
-    for path in lessons.glob("*.md"):
-        if path.name not in NOT_FOR_STUDENTS:
-            (target / path.name).write_text(_read_for_students(path), encoding="utf-8")
+    texts = [path for path in sorted(lessons.glob("*.md")) if path.name not in NOT_FOR_STUDENTS]
+    names = published_names([*notebooks, *texts])
+    for path in texts:
+        (target / names[path.name]).write_text(_read_for_students(path, names), encoding="utf-8")
     for path in notebooks:
         try:
-            notebook = json.loads(_read_for_students(path))
+            notebook = json.loads(_read_for_students(path, names))
             notebook["metadata"]["kernelspec"] = _KERNEL
         except (ValueError, TypeError, KeyError):
             raise CannotPublish(f"{path} is not a notebook") from None
-        (target / path.name).write_text(json.dumps(notebook, indent=1, ensure_ascii=False), encoding="utf-8")
+        (target / names[path.name]).write_text(json.dumps(notebook, indent=1, ensure_ascii=False), encoding="utf-8")
 
 
-def _read_for_students(path: Path) -> str:
-    """Return a file's text without its links to the instructors' page."""
-    return LINK.sub("", path.read_text(encoding="utf-8-sig"))
+def _read_for_students(path: Path, names: Mapping[str, str]) -> str:
+    """Return a file's text without its links to the instructors' page, and with links to the files' `names`."""
+    return with_published_links(LINK.sub("", path.read_text(encoding="utf-8-sig")), names)
 
 
 def _copy_whole(site: Path, out: Path) -> None:

@@ -94,3 +94,23 @@ def test_the_timeline_and_the_bars_draw_their_values_without_plotly():
     drawn = bars(rows, x="seat", y="entries", group="server")._repr_html_()
     assert re.findall(r'height="([\d.]+)" fill="[#\w]+"><title>', drawn) == ["220.0", "44.0"]
     assert "<svg" in bars([], x="seat", y="entries", group="server")._repr_html_()
+
+
+def test_a_cell_of_an_ordinary_notebook_continues_the_cells_whose_names_it_uses():
+    sources = {
+        "star": "from raft_lab.course import *",
+        "import": "from raft_lab import Cluster",
+        "make": "shop = Cluster(3)",
+        "other": "print(Cluster(5))",
+        "change": "shop.step()",
+        "show": "shop.lab()",
+        "scene": "review('09-backup')",
+    }
+    cells = described([nbformat.v4.new_code_cell(source, id=name) for name, source in sources.items()])
+    assert {name: cell.continues for name, cell in cells.items() if cell.continues} == {
+        "make": ("import",),
+        "other": ("import",),
+        "change": ("make",),
+        "show": ("make", "change"),
+        "scene": ("star",),
+    }

@@ -53,6 +53,20 @@ def test_cells_share_their_variables_and_show_what_a_notebook_would(talk):
     assert [item["ok"] for item in heard["news"] if "done" in item] == [True, True, True, False, False, True]
 
 
+def test_a_cell_cannot_check_a_class_that_only_its_earlier_version_has_defined(talk):
+    sources = ["class Right: pass\nRight", "class Renamed: pass\nRight", "Right"]
+    heard = talk("cells", *({"do": "run", "text": text, "cell": "answer"} for text in sources), "Right, Renamed")
+    assert [item["ok"] for item in heard["news"] if "done" in item] == [True, False, False, True]
+
+
+def test_a_cell_cannot_flood_the_page_or_wait_for_the_keyboard(talk):
+    floods = ["print(14)", "print(14, end='')", "display(14)", "print(14); display(14)"]
+    heard = talk("cells", *(f"for _ in range(30_000): {flood}" for flood in floods), "input()")
+    assert [len(outputs_of(heard, run)) for run in (1, 2, 3, 4)] == [4001, 20_001, 201, 301]
+    assert all("more than this page" in outputs_of(heard, run)[-1]["text"] for run in (1, 2, 3, 4))
+    assert "cannot read from the keyboard" in outputs_of(heard, 5)[-1]["evalue"]
+
+
 def test_a_lab_answers_without_jupyter_and_repeats_silently(talk):
     step = {"do": "send", "message": {"do": "step", "count": 1}}
     heard = talk("cells", "from raft_lab import Cluster\nCluster(3).lab()", {**step, "is_repeated": True}, step)

@@ -1,5 +1,7 @@
 """A lesson's page draws its labs at once, and they come alive when the reader turns to them."""
 
+import re
+
 import pytest
 from playwright.sync_api import expect
 
@@ -84,3 +86,12 @@ def test_the_page_s_python_makes_the_widgets_that_were_recorded(browser, tmp_pat
             if not all(widget.evaluate("widget => widget.isConnected") for widget in widgets):
                 redrawn.append(cell.get_attribute("id"))
     assert redrawn == []
+
+
+def test_a_picture_that_does_not_arrive_says_so_and_the_others_are_drawn(open_page, server, live_site):
+    html = (live_site / "01-leader-election.html").read_text(encoding="utf-8")
+    server.refused.append(re.search(r'id="l1-first-lab".*?data-recorded="(.*?)"', html)[1])
+    page = open_page("01-leader-election.html")
+    page.locator("html[data-drawn]").wait_for()
+    expect(page.locator("#l1-first-lab")).to_contain_text("This picture could not be loaded.")
+    expect(page.locator(".raft-lab[data-step]").first).to_be_visible()

@@ -75,7 +75,7 @@ def test_errors_name_the_line_and_after_stop_the_page_works_again(open_page):
     expect(put.root.locator("[data-faulty]")).to_have_text("import pandas")
     expect(put.root.get_by_role("link", name="The full notebook")).to_have_attribute("href", "notebook.html#06-etcd")
 
-    put.field.fill("while True:\n    pass")
+    put.field.fill("while True:\n    print(14)")
     put.field.press("Shift+Enter")
     expect(put.root).to_contain_text("Running…")
     put.press("Stop")

@@ -7,6 +7,8 @@ import itertools
 import linecache
 import sys
 import traceback
+from collections.abc import Iterator
+from types import FunctionType
 
 from raft_lab.view.payload import Json
 from raft_lab.website.kernel.display import display
@@ -15,16 +17,30 @@ from raft_lab.website.kernel.shell import SHELL
 
 MOST_PRINTED = 100_000
 """How many characters a cell may print. A loop that prints for ever would otherwise freeze the page."""
+MOST_LINES = 2_000
+"""How many lines it may print."""
 
+_MOST_WRITES = 20_000  # each one is a message to the page
 _FILE_PREFIX = "<cell "
 _MOST_FRAMES = 5  # of a traceback
 _numbers = itertools.count(1)
+_definitions: dict[str, dict[str, object]] = {}  # the classes and functions that each cell has defined, by its id
 
 
-def run_cell(source: str) -> bool:
-    """Run a cell in the module `__main__`, and show its outputs. Return whether it has ended without an error."""
+def run_cell(source: str, cell: str = "") -> bool:
+    """Run a cell in the module `__main__`, and show its outputs. Return whether it has ended without an error.
+
+    Args:
+        source: its code.
+        cell: its id, if it has a place on the page.
+    """
+    sys.stdin = _NoInput()
     try:
-        with contextlib.redirect_stdout(_Stream("stdout")), contextlib.redirect_stderr(_Stream("stderr")):
+        with (
+            contextlib.redirect_stdout(_Stream("stdout")),
+            contextlib.redirect_stderr(_Stream("stderr")),
+            _without_earlier_definitions(cell) if cell else contextlib.nullcontext(),
+        ):
             _execute(source)
     except BaseException as error:  # `sys.exit()` must not end the worker
         PAGE.add_output(_error_output(error))
@@ -32,6 +48,29 @@ def run_cell(source: str) -> bool:
     finally:
         SHELL.events.trigger("post_run_cell")
     return True
+
+
+@contextlib.contextmanager
+def _without_earlier_definitions(cell: str) -> Iterator[None]:
+    """Hide the classes and functions that earlier versions of a cell have defined, while it runs.
+
+    Otherwise, if the reader renames a class, the check would judge the old one. Labs may need them again afterwards.
+    """
+    names = vars(sys.modules["__main__"])
+    own = _definitions.setdefault(cell, {})
+    hidden = {name: names.pop(name) for name, value in own.items() if names.get(name) is value}
+    before = dict(names)
+    try:
+        yield
+    finally:
+        for name, value in names.items():
+            if (
+                isinstance(value, type | FunctionType)
+                and value.__module__ == "__main__"
+                and value is not before.get(name)
+            ):
+                own[name] = value
+        names.update(hidden | names)
 
 
 def _execute(source: str) -> None:
@@ -53,16 +92,31 @@ class _Stream(io.TextIOBase):
 
     def __init__(self, name: str) -> None:
         self._name = name
-        self._room = MOST_PRINTED
+        self._characters_left = MOST_PRINTED
+        self._lines_left = MOST_LINES
+        self._writes_left = _MOST_WRITES
+        self._is_full = False
 
     def write(self, text: str) -> int:
-        if text and self._room > 0:
-            shown = text[: self._room]
-            self._room -= len(shown)
-            if self._room == 0:
-                shown += f"\n… The page shows only the first {MOST_PRINTED:,} characters.\n"
-            PAGE.add_output({"output_type": "stream", "name": self._name, "text": shown})
+        if not text or self._is_full:
+            return len(text)
+        lines = text[: self._characters_left].splitlines(keepends=True)
+        shown = "".join(lines[: self._lines_left]) if self._writes_left else ""
+        self._characters_left -= len(shown)
+        self._lines_left -= shown.count("\n")
+        self._writes_left -= 1
+        self._is_full = shown != text
+        if self._is_full:
+            shown += "\n… The code prints more than this page can show.\n"
+        PAGE.add_output({"output_type": "stream", "name": self._name, "text": shown})
         return len(text)
+
+
+class _NoInput(io.TextIOBase):
+    """Explains why `input()` and the debugger do not work."""
+
+    def readline(self, _size: int = -1, /) -> str:  # type: ignore[override]
+        raise OSError("code on this page cannot read from the keyboard. Write the value into the code instead")
 
 
 def _error_output(error: BaseException) -> Json:

@@ -44,11 +44,8 @@ class Conversation:
     def _carry_out(self, request: Json) -> Json:
         match request:
             case {"do": "run", "number": int(number), "text": str(text)}:
-                PAGE.run = number
-                try:
-                    return {"ok": self._run_text(text)}
-                finally:
-                    PAGE.run = 0
+                with PAGE.running(number):
+                    return {"ok": self._run_text(text, request.get("cell", ""))}
             case {"do": "send", "widget": str(widget), "message": message} if widget in OPEN:
                 OPEN[widget]._handle_custom_msg(message, [])
             case {"do": "set", "widget": str(widget), "state": dict(state)} if widget in OPEN:
@@ -60,13 +57,13 @@ class Conversation:
         return {"ok": True}
 
 
-def _runner_of_cells() -> Callable[[str], bool]:
+def _runner_of_cells() -> Callable[[str, str], bool]:
     from raft_lab.website.kernel.cells import run_cell  # a worker that gets links never imports this
 
     return run_cell
 
 
-def _show_link(text: str) -> bool:
+def _show_link(text: str, _cell: str) -> bool:
     """Show the run that a link describes, or why it cannot be opened. Return whether it could."""
     from raft_lab.website.kernel.links import open_link  # it imports widgets, so the stand-ins come first
 

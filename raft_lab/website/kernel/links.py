@@ -18,6 +18,7 @@ from raft_lab.view.lab.widget import Lab
 from raft_lab.view.widget import Widget
 
 _PARTS = ("logs", "commands", "network", "next-event", "timeline")
+_END_OF_SENTENCE = ".,;:!?)]/"  # chat programs may take these for a part of the link
 
 
 def open_link(text: str) -> Widget:
@@ -34,8 +35,8 @@ def open_link(text: str) -> Widget:
         from raft_lab.view.game.widget import linked_game
 
         return linked_game(rest)
-    if text in STARTS:
-        return STARTS[text]()
+    if (start := text.lower().rstrip(_END_OF_SENTENCE)) in STARTS:
+        return STARTS[start]()
     cluster = Cluster.from_share(text, limits=OF_LINKS)
     with share.explained(text, is_link=True):
         return _shown(cluster, links.read(text, OF_LINKS).view)

@@ -6,6 +6,11 @@ from collections.abc import Callable, Iterator
 
 from raft_lab.view.payload import Json
 
+MOST_OUTPUTS = 200
+"""How many outputs a run may show. A loop that displays values for ever would otherwise freeze the page."""
+
+_TOO_MANY = {"output_type": "stream", "name": "stderr", "text": "… The code shows more than this page has room for.\n"}
+
 
 class Page:
     """The page that this Python serves.
@@ -19,6 +24,17 @@ class Page:
         self.post: Callable[[str], object] = lambda _text: None
         self.run = 0
         self._is_muted = False
+        self._output_count = 0  # of this run
+        self._latest_stream: str | None = None  # the page joins what is printed to it, so that counts as one output
+
+    @contextlib.contextmanager
+    def running(self, number: int) -> Iterator[None]:
+        """Let the outputs belong to the request with this number."""
+        self.run, self._output_count, self._latest_stream = number, 0, None
+        try:
+            yield
+        finally:
+            self.run = 0
 
     def tell(self, **news: object) -> None:
         """Send news to the page."""
@@ -27,8 +43,17 @@ class Page:
 
     def add_output(self, output: Json) -> None:
         """Show an output, which has the form of those in a notebook file. Between runs, there is no place for it."""
-        if self.run:
+        if not self.run:
+            return
+        stream = output.get("name")
+        is_new = stream is None or stream != self._latest_stream
+        self._latest_stream = stream
+        if is_new:
+            self._output_count += 1
+        if self._output_count <= MOST_OUTPUTS or output["output_type"] == "error":
             self.tell(run=self.run, output=output)
+        elif is_new and self._output_count == MOST_OUTPUTS + 1:
+            self.tell(run=self.run, output=_TOO_MANY)
 
     @contextlib.contextmanager
     def muted(self) -> Iterator[None]:

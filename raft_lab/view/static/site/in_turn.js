@@ -23,7 +23,7 @@ export async function openInTurn(cells, python) {
       continue;
     }
     waiting.delete(nearest);
-    await nearest.open();
+    await nearest.open().catch(reportError); // the other cells must still open
     firstOpenedMs ??= performance.now();
     await pause(0); // lets the browser paint
   }

@@ -41,13 +41,15 @@ export class Outputs extends EventTarget {
   /**
    * @param {HTMLElement} element
    * @param {import("./python.js").Python} python
-   * @param {{prepare?: () => unknown}} [options] `prepare` is awaited before the text runs
+   * @param {{prepare?: () => unknown, cell?: string}} [options] `prepare` is awaited before the text runs, and `cell` is
+   *   the id of the cell
    */
-  constructor(element, python, { prepare } = {}) {
+  constructor(element, python, { prepare, cell } = {}) {
     super();
     this.element = element;
     this.python = python;
     this.prepare = prepare;
+    this.cell = cell;
     this.status = new Status(python);
     element.classList.add("outputs");
     element.prepend(this.status.element);
@@ -93,9 +95,10 @@ export class Outputs extends EventTarget {
       const drawings = [];
       const ending = await this.python.run(text, (output) => {
         if (!isWanted()) return;
+        const before = made;
         made = this.#followedBy(made, output);
-        drawings.push(this.#show(made));
-      });
+        if (made !== before) drawings.push(this.#show(made)); // a new layout for each printed word would block the page
+      }, this.cell);
       const hasEnded = ending === "ok" || ending === "error";
       if (isWanted() && hasEnded && made.length === 0) this.#show([]);
       await Promise.all(drawings);
@@ -114,7 +117,7 @@ export class Outputs extends EventTarget {
     return this.#begin(async (isWanted) => {
       /** @type {Shown[]} */
       let made = [];
-      const ending = await this.python.run(this.text, (output) => made = this.#followedBy(made, output));
+      const ending = await this.python.run(this.text, (output) => made = this.#followedBy(made, output), this.cell);
       if (ending === "ok" && isWanted()) {
         await this.#takeOver(made, isWanted);
         return ending;

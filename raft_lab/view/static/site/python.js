@@ -71,9 +71,10 @@ export class Python extends EventTarget {
    * Run a cell's source, or open a link.
    * @param {string} text
    * @param {(output: Output) => void} [onOutput]
+   * @param {string} [cell] the cell's id. Its code then cannot use what earlier versions of it have defined
    */
-  run(text, onOutput) {
-    return this.request({ do: "run", text }, onOutput);
+  run(text, onOutput, cell) {
+    return this.request({ do: "run", text, cell }, onOutput);
   }
 
   /**

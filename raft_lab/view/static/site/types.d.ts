@@ -45,7 +45,7 @@ interface WidgetOutput {
 type PythonRequest =
   & { is_repeated?: boolean }
   & (
-    | { do: "run"; text: string }
+    | { do: "run"; text: string; cell?: string }
     | { do: "send"; widget: string; message: unknown }
     | { do: "set"; widget: string; state: Record<string, unknown> }
     | { do: "close"; widget: string }

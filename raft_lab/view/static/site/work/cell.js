@@ -32,6 +32,7 @@ import { onWorkChanged, readItem, savedFiles, writeItem } from "./store.js";
 const NEAR = "400px";
 /** Longer outputs are not saved, because the browser has room for only a few million characters. */
 const MOST_SAVED_CHARACTERS = 50_000;
+const NOT_LOADED = "This picture could not be loaded. You may be offline, or the site has been updated.";
 
 export class Cell {
   /**
@@ -72,6 +73,7 @@ export class Cell {
     area.before(this.#note);
     /** @type {Outputs} */
     this.outputs = new Outputs(area, lesson.python, {
+      cell: facts.id,
       prepare: () => {
         this.#isLive = true;
         return this.#prepare(this.outputs.text);
@@ -111,8 +113,10 @@ export class Cell {
     this.#shownBasis = result ? this.#basis() : this.#basisOfTheRecording();
     this.#paint();
     if (result) return await this.outputs.showRecorded(result.outputs, result.source);
-    const outputs = facts.kind === "exercise" ? [] : await this.recorded();
-    if (!this.#isLive) await this.outputs.showRecorded(outputs, facts.source);
+    const outputs = facts.kind === "exercise" ? [] : await this.recorded().catch(() => undefined);
+    if (this.#isLive) return;
+    await this.outputs.showRecorded(outputs ?? [], facts.source);
+    if (!outputs) this.outputs.status.showTrouble(NOT_LOADED);
   }
 
   /**
@@ -174,7 +178,7 @@ export class Cell {
       const needsNewPicture = (isThere && this.#isOverwritten) || this.outputs.text !== source;
       await (needsNewPicture ? this.outputs.run(source) : this.outputs.connect());
     } else if (!isThere || this.#isOverwritten) {
-      if (await this.#prepare(source)) await python.run(source);
+      if (await this.#prepare(source)) await python.run(source, undefined, this.facts.id);
     }
   }
 

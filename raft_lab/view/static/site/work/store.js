@@ -74,7 +74,7 @@ export function readItem(kind, name) {
 
 /** @param {unknown} value */
 function typeOf(value) {
-  return Array.isArray(value) ? "list" : typeof value;
+  return Array.isArray(value) && !value.includes(null) ? "list" : typeof value;
 }
 
 /**

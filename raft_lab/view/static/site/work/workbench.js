@@ -12,6 +12,7 @@ const WORDS = {
   experiment: { button: "Run", verb: "runs", busy: "Running…" },
 };
 const STOPPED = "Stopped. If the code took too long, look for a loop that never ends.";
+const NOT_CHECKED = "The code has run, but nothing was checked. Its last line must call check(…), as it did at first.";
 const CORRECTED = "The lesson's code has been corrected since you began. Reset shows the new version.";
 /** How errors and verdicts name a line: "Line 7: code", "line 7 of function: code" or "stopped in line 7". */
 const NAMED_LINE = /\b[Ll]ine (\d+)(?: of [\w<>.]+)?: (?=(.*))|stopped in line (\d+)/g;
@@ -26,6 +27,7 @@ export class Workbench {
   #announcement = make("p", { class: "work-unseen", role: "status" });
   #isRunning = false;
   #wasStopped = false;
+  #hasEndedWell = false;
   /**
    * The reader's code before Reset, until the next change. A phone has no key to undo.
    * @type {import("./store.js").Draft | undefined}
@@ -97,6 +99,7 @@ export class Workbench {
     if (ending === "failed" && source === cell.facts.source) await this.#showRecording();
     this.#isRunning = false;
     this.#wasStopped = ending === "stopped";
+    this.#hasEndedWell = ending === "ok";
     if (ending === "ok" || ending === "error") this.#pointToTheResult(source);
     const hadFocus = this.#bar.contains(document.activeElement);
     this.#paint();
@@ -105,7 +108,7 @@ export class Workbench {
 
   async #showRecording() {
     const { outputs, recorded, facts } = this.cell;
-    await outputs.showRecorded(await recorded(), facts.source);
+    await outputs.showRecorded(await recorded().catch(() => []), facts.source);
   }
 
   /** @param {string} source the code that has run */
@@ -161,7 +164,7 @@ export class Workbench {
   }
 
   #remarkOnTheResult() {
-    const { outputs, lesson, facts: { id, task } } = this.cell;
+    const { outputs, lesson, facts: { id, task, kind, source: original } } = this.cell;
     const { source } = this.editor;
     const isCurrent = outputs.text === source;
     const error = outputs.outputs.find(({ ename }) => ename === "ModuleNotFoundError");
@@ -169,6 +172,8 @@ export class Workbench {
     if (library) {
       return markup`This page has no ${library}. <a href="notebook.html#${lesson.name}">The full notebook</a> has it.`;
     }
+    const hasNoResult = isCurrent && this.#hasEndedWell && outputs.outputs.length === 0;
+    if (hasNoResult && kind === "exercise" && original.includes(".check(")) return NOT_CHECKED;
     const earned = task && readItem("earned", `${lesson.name} ${task.name}`);
     if (earned?.cell === id && !earned.isDoubtful && task) {
       const points = pointsInWords(earned, task.points);
