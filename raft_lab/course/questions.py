@@ -29,14 +29,19 @@ if TYPE_CHECKING:
     from raft_lab.view.quiz import Quiz
 
 
+_FILES = sorted(Path(__file__).with_name("predictions").glob("*.toml"))  # one for each lesson
+
+
 @cache
 def questions() -> dict[str, Question]:
     """Return all questions by name."""
-    by_name = {}
-    for path in sorted(Path(__file__).with_name("predictions").glob("*.toml")):
-        for name, table in tomllib.loads(path.read_text(encoding="utf-8")).items():
-            by_name[name] = _read_question(name, table)
-    return by_name
+    return {name: asked for path in _FILES for name, asked in _questions_in(path).items()}
+
+
+@cache
+def _questions_in(path: Path) -> dict[str, Question]:
+    tables = tomllib.loads(path.read_text(encoding="utf-8"))
+    return {name: _read_question(name, table) for name, table in tables.items()}
 
 
 def _read_question(name: str, table: dict[str, Any]) -> Question:
@@ -109,9 +114,10 @@ def question(name: str) -> Question:
         >>> [option.text for option in question("01-first").options]
         ['1: itself', 'At least 2', 'At least 3', 'All 4']
     """
-    if name not in questions():
-        raise ValueError(f"there is no question {name!r}; there are {', '.join(questions())}")
-    return questions()[name]
+    for path in _FILES:  # reading only the lesson's own file lets its first lab open sooner
+        if path.name[:2] == str(name)[:2] and name in _questions_in(path):
+            return _questions_in(path)[name]
+    raise ValueError(f"there is no question {name!r}; there are {', '.join(questions())}")
 
 
 def ask(name: str | Question, cluster: Cluster | None = None) -> Quiz:
