@@ -10,6 +10,8 @@ from typing import Any
 
 import pytest
 
+from raft_lab import Shop, without
+from raft_lab.course import figure_8
 from raft_lab.raft import Command, Entry, Leader, Log
 from raft_lab.raft.state import Accepted, Applied, ReadDone, Rejected
 from raft_lab.sim import Step, World, actions
@@ -382,6 +384,20 @@ def test_reasons_for_waiting_are_true():
                 newest = max(leaders, key=lambda state: state.current_term)
                 assert newest.current_term > client["term"]
                 assert newest.log.matches(client["index"], client["term"]) == ("may not commit" in why)
+
+
+@pytest.mark.parametrize(
+    ("server", "why", "blames_the_rule"),
+    [
+        (Shop, "S1 may not commit it yet.", True),
+        (without(Shop, "current-term commit"), "S1 has not heard back from enough servers yet.", False),
+    ],
+)
+def test_a_rule_that_is_off_is_not_the_reason_for_waiting(server, why, blames_the_rule):
+    cluster = figure_8.with_five_servers(server)
+    cluster.step(4)  # S3 confirms Ben's order. S2 has it, too, but has not told S1 so in this term
+    assert frames.frame(cluster.now)["clients"]["Ben"]["copies"]["why"] == why
+    assert ("Raft does not let" in cluster.now.sentence.reason) == blames_the_rule
 
 
 def test_a_crashed_server_shows_what_it_knew_to_be_committed():

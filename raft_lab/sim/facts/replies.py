@@ -115,7 +115,9 @@ def _why_not_committed(step: ServerStep, confirmed_index: int) -> list[Fact]:
         return []
     if index <= leader.commit_index or index <= log.snapshot.last_included_index:
         return []  # the entry is already committed
-    if log.term(index) != leader.current_term and leader.configuration.has_quorum(step.holders(index)):
+    counts_old_terms = "current-term commit" in getattr(step.done.world.behaviour, "rules_off", ())
+    is_held_back = log.term(index) != leader.current_term and not counts_old_terms
+    if is_held_back and leader.configuration.has_quorum(step.holders(index)):
         return [step.fact("majority_of_old_term", index=index, term=log.term(index))]
     if leader.durable_index < index:
         return [step.fact("waits_for_own_disk", index=index)]

@@ -131,9 +131,12 @@ def _leads_term_of_entry(request: Request, world: World) -> bool:
 
 
 def _lacks_acknowledgements(server: State, request: Request, world: World) -> bool:
-    """Return whether the server leads the term of the entry, and does not know that a majority has it."""
+    """Return whether the server is a leader that counts the entry's copies, and does not know of a majority."""
     role = server.role
-    if not isinstance(role, Leader) or request.entry is None or request.entry.term != server.current_term:
+    if not isinstance(role, Leader) or request.entry is None:
+        return False
+    counts_old_terms = "current-term commit" in getattr(world.behaviour, "rules_off", ())
+    if request.entry.term != server.current_term and not (counts_old_terms and request.is_in(server.log)):
         return False
     if is_program(world.behaviour) and not role.progress:  # a program need not report what it knows
         return False
