@@ -29,7 +29,7 @@ function invitationText(start) {
   if (hasOutgrownAddress) return `${link.whyNot} The address has stopped following it.`;
   if (start) return start.dataset.invitation ?? "";
   if (state !== "open") return "";
-  return place.isPrepared ? `${PREPARED} You can go on from here.` : FROM_A_LINK;
+  return place.isPrepared ? PREPARED : FROM_A_LINK;
 }
 
 function showRules() {

@@ -18,7 +18,7 @@ const NO_LINK = { text: "", whyNot: "There is no run to share yet." };
 const CANNOT_OPEN = "This link cannot be opened";
 const PYTHONS_BEGINNING = "this link cannot be opened: ";
 
-export const PREPARED = "This run begins in a prepared situation, which Raft itself might never reach.";
+export const PREPARED = "This run begins in a prepared situation. The lab does not check whether Raft can reach it.";
 
 /** It dispatches "change" when `state`, `link` or the step on screen has changed. */
 export class RunPlace extends EventTarget {
@@ -65,10 +65,11 @@ export class RunPlace extends EventTarget {
 
   /**
    * Does a link say what its servers had at the start? Anyone can write down a situation that Raft would never reach,
-   * so a page must not present that as Raft's work.
+   * so a page must not present that as Raft's work. Python has already compared the start of a claim or a puzzle with ours.
    */
   get isPrepared() {
-    return !this.hasStartingPoint && /;(from|logs)=/.test(this.firstLink);
+    const isOurs = this.hasStartingPoint || /;(claim|puzzle)=/.test(this.firstLink);
+    return !isOurs && /;(from|logs)=/.test(this.firstLink);
   }
 
   /** @param {string} text what follows the "#" in the address; "" for the first starting point */
