@@ -16,7 +16,7 @@ const LIMITS = { longest: 16_000, longestAction: 4_000, mostSteps: 10_000 };
 const SPELLING = { "|": "//", ">": "/", "#": "@", "{": "?", "%": "!" };
 const CHECKSUM_DIVISOR = 65521;
 const TOO_LONG = "This run is too long for a link.";
-const EMBEDDED_HEIGHT_PX = 810;
+const EMBEDDED_HEIGHT_PX = 840;
 
 /**
  * @typedef {object} RunLink
