@@ -129,12 +129,16 @@ def test_figure_2_links_to_the_code_that_it_asks_us_to_read(live_site):
     assert "on_request_vote" in (live_site / "code-election.html").read_text(encoding="utf-8")
 
 
+def scroll_like_safari(page) -> None:
+    no_anchoring = "* { overflow-anchor: none; }"
+    page.route(
+        "**/essay.*.css", lambda route: route.fulfill(response=(css := route.fetch()), body=css.text() + no_anchoring)
+    )
+
+
 def test_a_link_to_a_heading_stays_there_while_the_pictures_above_it_are_drawn(open_page, server):
     page = open_page("manual.html", viewport={"width": 390, "height": 800})
-    like_safari = "html { overflow-anchor: none; }"
-    page.route(
-        "**/essay.*.css", lambda route: route.fulfill(response=(css := route.fetch()), body=css.text() + like_safari)
-    )
+    scroll_like_safari(page)
     page.goto(server.address + "01-leader-election.html#Friday,-once-more")
     page.locator("html[data-drawn]").wait_for(state="attached")
     heading = page.get_by_role("heading", name="Friday, once more")
@@ -148,6 +152,26 @@ def test_a_link_to_a_heading_stays_there_while_the_pictures_above_it_are_drawn(o
     expect(page.get_by_role("heading", name="Noor tries other ranges")).to_be_in_viewport()
     expect(page.get_by_role("link", name="Previous lesson")).to_have_attribute("href", "00-start-here.html")
     expect(page.get_by_role("link", name="Next lesson")).to_have_attribute("href", "06-etcd.html")
+
+
+def test_a_reader_who_has_jumped_ahead_stays_there_while_the_pictures_above_are_drawn(open_page, server):
+    page = open_page("manual.html", viewport={"width": 390, "height": 800})
+    scroll_like_safari(page)
+    held = []
+    page.route("**/outputs.*.json", lambda route: held.append(route))
+    page.goto(server.address + "01-leader-election.html")
+    page.get_by_text("Contents", exact=True).click()
+    page.get_by_role("link", name="Friday, once more").click()
+    heading = page.get_by_role("heading", name="Friday, once more")
+    expect(heading).to_be_in_viewport()
+    top = heading.bounding_box()["y"]
+
+    page.route("**/outputs.*.json", lambda route: route.continue_())
+    for route in held:
+        route.continue_()
+    page.locator("html[data-drawn]").wait_for(state="attached")
+    page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+    assert heading.bounding_box()["y"] == pytest.approx(top, abs=20)
 
 
 @pytest.mark.parametrize(("width", "scheme"), [(1280, "light"), (390, "dark")])

@@ -1,9 +1,13 @@
 /**
- * Keeps the heading that the address names on screen while the pictures above it are drawn.
- * Some browsers do that by themselves, but Safari does not.
+ * Keeps the reader's place on screen while the pictures above it are drawn: at first the heading that the address
+ * names, and later the text that the reader has scrolled to. Most browsers do that, but Safari does not.
  */
 
-const READER_TAKES_OVER = ["wheel", "touchstart", "pointerdown", "keydown"];
+const READER_TAKES_OVER = ["wheel", "touchstart", "pointerdown", "keydown", "hashchange"];
+
+const takenOver = new Promise((resolve) => {
+  for (const event of READER_TAKES_OVER) addEventListener(event, resolve, { once: true, passive: true });
+});
 
 /** @returns {Element | null} */
 function namedElement() {
@@ -23,9 +27,26 @@ function holdAnchor() {
     if ("drawn" in document.documentElement.dataset) observer.disconnect();
   });
   observer.observe(document.body);
-  for (const event of [...READER_TAKES_OVER, "hashchange"]) {
-    addEventListener(event, () => observer.disconnect(), { once: true, passive: true });
-  }
+  takenOver.then(() => observer.disconnect());
+}
+
+/** When a cell above the window grows or shrinks, scroll by as much. */
+function holdPlace() {
+  if (getComputedStyle(document.documentElement).overflowAnchor === "auto") return; // the browser does that
+  const cells = [...document.querySelectorAll(".cell")];
+  const heights = new Map(cells.map((cell) => [cell, cell.getBoundingClientRect().height]));
+  const observer = new ResizeObserver(() => {
+    let shift = 0;
+    for (const [cell, heightBefore] of heights) {
+      const { top, height } = cell.getBoundingClientRect();
+      const bottomBefore = top - shift + heightBefore;
+      if (bottomBefore <= 0) shift += height - heightBefore;
+      heights.set(cell, height);
+    }
+    if (shift !== 0) scrollBy({ top: shift, behavior: "instant" });
+  });
+  for (const cell of cells) observer.observe(cell);
 }
 
 holdAnchor();
+takenOver.then(holdPlace); // until then, the browser may be restoring a place that counts on the pictures
