@@ -3,6 +3,17 @@
 const HOME = "/home/reader";
 const NOT_FOUND = 404;
 
+/**
+ * Python keeps looking into this buffer for a signal, and never finds one. WebKit cannot end a worker while that runs
+ * only WebAssembly, so an endless loop would occupy a processor long after Stop. A call of `JSON.parse` lets it do so.
+ */
+const NO_SIGNAL = {
+  get 0() {
+    return JSON.parse("0");
+  },
+  set 0(_signal) {},
+};
+
 /** @param {PythonNews} news */
 function tell(news) {
   postMessage(JSON.stringify(news));
@@ -78,7 +89,7 @@ function downloadNow(address) {
     // The status is 0 then.
   }
   if (request.status === 200) return new Uint8Array(request.response);
-  return `A part of Python could not be loaded. ${whyMissing(request.status)}`;
+  return whyMissing(request.status);
 }
 
 /**
@@ -100,6 +111,7 @@ async function loadPython(role, { pyodide: folder, lock, packs }) {
     await imported(`${folder}pyodide.asm.mjs`);
     throw error;
   });
+  if (role === "cells") pyodide.setInterruptBuffer(NO_SIGNAL);
   const download = (/** @type {string} */ name) => downloadNow(packs[name]);
   return pyodide.pyimport("raft_lab.website.kernel.start").start(role, postMessage.bind(globalThis), download);
 }
