@@ -16,6 +16,7 @@ PAPER = "background-color:rgba(128,128,128,0.04);background-color:var(--jp-layou
 QUIET = "font-size:12px;opacity:0.8"
 FRAME = f"{FONT};max-width:1040px;box-sizing:border-box;border:1px solid {LINE};border-radius:14px;text-align:left"
 
+_LINK = "color:inherit;text-decoration:underline;text-underline-offset:0.35em"  # below the _ in a handler's name
 _SIGN = "display:inline-block;flex:none;box-sizing:border-box;width:16px;height:16px;border-radius:8px"
 _TICK = f"{_SIGN};background-color:{HUES[2]};color:#16181c;font-size:12px;font-weight:700;line-height:16px"
 
@@ -33,6 +34,6 @@ def unseen(text: str) -> str:
     return f'<span style="{style}">{escape(text)}. </span>'
 
 
-def link(address: str, content: str, style: str = "color:inherit;text-decoration:underline") -> str:
+def link(address: str, content: str, style: str = _LINK) -> str:
     """Return a link around some HTML, or that HTML alone if the `address` is ''."""
     return f'<a href="{escape(address)}" style="{style}">{content}</a>' if address else content
