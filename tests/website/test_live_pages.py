@@ -95,3 +95,19 @@ def test_a_picture_that_does_not_arrive_says_so_and_the_others_are_drawn(open_pa
     page.locator("html[data-drawn]").wait_for()
     expect(page.locator("#l1-first-lab")).to_contain_text("This picture could not be loaded.")
     expect(page.locator(".raft-lab[data-step]").first).to_be_visible()
+
+
+def test_a_reader_who_returns_finds_the_same_picture_at_the_top(open_page, server):
+    server.refused.append("python/")
+    page = open_page("07-kubernetes.html")
+    drawn = page.locator("html[data-drawn]")
+    picture = page.locator(".cell").filter(has_text="Will two pods work at the same time?")
+    drawn.wait_for(state="attached")
+    picture.evaluate("picture => scrollBy({top: picture.getBoundingClientRect().top + 150, behavior: 'instant'})")
+    page.get_by_role("link", name="Previous lesson").dispatch_event("click")
+    page.wait_for_url("**/06-etcd.html")
+
+    for come_back in (page.go_back, page.reload):
+        come_back()
+        drawn.wait_for(state="attached")
+        assert picture.bounding_box()["y"] == pytest.approx(-150, abs=3)

@@ -3,6 +3,8 @@
  * names, and later the text that the reader has scrolled to. Most browsers do that, but Safari does not.
  */
 
+import { rememberPlace, wayToLastPlace } from "./last_place.js";
+
 const READER_TAKES_OVER = ["wheel", "touchstart", "pointerdown", "keydown", "hashchange"];
 
 const takenOver = new Promise((resolve) => {
@@ -18,12 +20,19 @@ function namedElement() {
   }
 }
 
-function holdAnchor() {
+/** Return a function that scrolls to where the page should open. A reader who returns gets the place where they were. */
+function wayToFirstPlace() {
   const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+  if (navigation?.type !== "navigate") return wayToLastPlace();
   const target = namedElement();
-  if (!target || navigation?.type !== "navigate") return; // a reader who returns gets the place where they were
+  return target && (() => target.scrollIntoView());
+}
+
+function holdAnchor() {
+  const scrollToPlace = wayToFirstPlace();
+  if (!scrollToPlace) return;
   const observer = new ResizeObserver(() => {
-    target.scrollIntoView();
+    scrollToPlace();
     if ("drawn" in document.documentElement.dataset) observer.disconnect();
   });
   observer.observe(document.body);
@@ -49,4 +58,5 @@ function holdPlace() {
 }
 
 holdAnchor();
+rememberPlace();
 takenOver.then(holdPlace); // until then, the browser may be restoring a place that counts on the pictures
