@@ -496,3 +496,22 @@ def test_a_text_that_cannot_be_copied_is_selected(lab: LabPage) -> None:
     lab.page.evaluate("delete document.execCommand")
     lab.page.get_by_text("Selected: press Ctrl+C to copy.").wait_for()
     assert lab.page.evaluate("getSelection().toString()") == lab.text(".rl-share-text")
+
+
+def test_a_second_attempt_does_not_repeat_the_later_actions_of_the_first(lab: LabPage) -> None:
+    cluster = Cluster(3)
+    show(lab, cluster)
+    first = cluster.crash("S1")
+    due = cluster.step()
+    cluster.crash("S2")
+    answer(lab, cluster, steps=frames.Recording(cluster).steps()[1:])
+    lab.page.get_by_label("Step on this branch").fill("0")
+
+    lab.server("S1").click()
+    lab.page.get_by_role("menuitem", name="Crash").click()
+    cluster.goto(first)
+    answer(lab, cluster, steps=[])
+    assert lab.step == first.id
+
+    lab.page.keyboard.press("End")
+    assert lab.step == due.id

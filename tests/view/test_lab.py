@@ -263,3 +263,12 @@ def test_while_the_lab_plays_clients_go_on_too():
 
 def test_the_help_of_a_lab_names_every_part_and_every_prediction():
     assert [name for name in (*PARTS, *QUESTIONS) if f'"{name}"' not in Lab.__doc__] == []
+
+
+def test_a_goal_is_judged_at_the_step_that_the_user_looks_at():
+    lab = Heard(Cluster(3), goal=lambda cluster: "S1" in cluster.world.crashed)
+    lab.ask(do="act", at=0, verb="crash", args=["S1"])
+
+    for step, is_solved in [(0, False), (1, True)]:
+        lab.ask(do="look", at=step)
+        assert lab.progress["solved"] is is_solved

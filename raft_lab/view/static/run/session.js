@@ -93,6 +93,8 @@ export class Session {
   #cursorReport = NO_MESSAGE;
   /** Runs while that message is still to be sent, and is 0 otherwise. */
   #reportTimer = 0;
+  /** How many steps the tape had when it was loaded. */
+  #loadedSize = 0;
 
   /**
    * @param {TapeState} state
@@ -246,6 +248,7 @@ export class Session {
     this.title = title;
     this.names = names;
     this.confirmedSize = this.tape.size;
+    this.#loadedSize = this.tape.size;
     this.cursor = this.tape.has(cursor) ? cursor : this.tape.size - 1;
     if (this.isReady) this.tape.chooseBranch(this.cursor);
   }
@@ -546,6 +549,8 @@ export class Session {
    */
   #followKernel(cursor, answered) {
     if (!answered) this.pause(); // something other than this lab has changed the cluster
+    // A repeated action leads to its old step. Playing on from there must not repeat the user's later actions, too.
+    if (answered === "act") this.tape.beginAttempt(cursor, this.#loadedSize);
     this.#moveCursor(cursor, { skips: answered === "run" });
   }
 }

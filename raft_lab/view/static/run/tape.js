@@ -27,6 +27,11 @@ export class Tape {
   #children = [];
   /** @type {number[]} */
   #depths = [];
+  /**
+   * The actions of earlier attempts. A branch is not extended with them.
+   * @type {Set<number>}
+   */
+  #setAside = new Set();
 
   /** @param {Step[]} steps in order; in a long run, the oldest ones may be missing */
   constructor(steps) {
@@ -90,11 +95,24 @@ export class Tape {
    */
   chooseBranch(id) {
     if (!this.isOnBranch(id)) this.branch = this.path(id);
-    let next = this.children(this.tip).at(-1);
-    while (next !== undefined) {
-      this.branch.push(next);
-      next = this.children(next).at(-1);
+    const newestChild = () => this.children(this.tip).findLast((child) => !this.#setAside.has(child));
+    for (let next = newestChild(); next !== undefined; next = newestChild()) this.branch.push(next);
+  }
+
+  /**
+   * Show the branch of a step without the actions that the user chose after it in earlier attempts.
+   * @param {number} id
+   * @param {number} firstOwn the first step that the user has added; older ones belong to the lab's story
+   */
+  beginAttempt(id, firstOwn) {
+    const later = [...this.children(id)];
+    for (const descendant of later) {
+      if (descendant >= firstOwn && this.step(descendant).chosen) this.#setAside.add(descendant);
+      else later.push(...this.children(descendant));
     }
+    this.#setAside.delete(id);
+    this.branch = this.path(id);
+    this.chooseBranch(id);
   }
 
   // Single steps
