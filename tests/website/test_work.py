@@ -61,6 +61,11 @@ def test_the_download_earns_the_points_that_the_page_shows(open_page, tmp_path):
     fence.press("Bring it back")
     expect(fence.outputs.get_by_text("✓")).to_be_visible()
 
+    fence.write("allowed = (")
+    fence.run()
+    fence.press("Bring it back")
+    expect(fence.root).to_contain_text("The result below is from before your last change.")
+
     assert points_graded(tmp_path, "07") == shown
     assert [points["may-write"] for points in shown.values()] == [0, 3, 3, 3]
 

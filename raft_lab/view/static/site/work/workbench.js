@@ -13,6 +13,7 @@ const WORDS = {
 };
 const STOPPED = "Stopped. If the code took too long, look for a loop that never ends.";
 const NOT_CHECKED = "The code has run, but nothing was checked. Its last line must call check(…), as it did at first.";
+const OUTDATED = "The result below is from before your last change.";
 const CORRECTED = "The lesson's code has been corrected since you began. Reset shows the new version.";
 /** How errors and verdicts name a line: "Line 7: code", "line 7 of function: code" or "stopped in line 7". */
 const NAMED_LINE = /\b[Ll]ine (\d+)(?: of [\w<>.]+)?: (?=(.*))|stopped in line (\d+)/g;
@@ -150,7 +151,8 @@ export class Workbench {
         click=${() => undone ? this.#undoReset(undone) : this.#reset()}>${undone ? "Undo reset" : "Reset"}</button>
       <span role="status">${this.#isRunning && busy}</span>
       ${this.editor.keysHint}`;
-    const remarks = this.#isRunning ? [] : [...this.#warnings(), this.#remarkOnTheResult()];
+    const showsOldResult = isChanged && !hasPassed && outputs.outputs.length > 0;
+    const remarks = this.#isRunning ? [] : [...this.#warnings(), this.#remarkOnTheResult(), showsOldResult && OUTDATED];
     fill(this.#note)`${remarks.filter(Boolean).map((remark) => markup`<span>${remark}</span>`)}`;
   }
 
@@ -181,7 +183,7 @@ export class Workbench {
       if (earned.source !== source) return markup`An earlier version earned ${points}, and still counts. ${restore}`;
       if (!isCurrent || !recordsIn(outputs.outputs).length) return `This answer has earned ${points}.`;
     }
-    return !isCurrent && outputs.outputs.length > 0 && "The result below is from before your last change.";
+    return "";
   }
 }
 
