@@ -161,9 +161,13 @@ def _probability(name: str, value: float) -> float:
 
 def _by_server(name: str, chosen: object, is_valid: Callable[[Any], bool], wanted: str) -> FrozenMap[str, Any]:
     """Return a setting that has a value for some servers. `wanted` describes these values."""
-    if isinstance(chosen, Mapping) and all(isinstance(key, str) and is_valid(chosen[key]) for key in chosen):
-        return FrozenMap(chosen)
-    raise ValueError(f"{name} maps servers to {wanted}")
+    rule = f"{name} maps servers to {wanted}"
+    if not isinstance(chosen, Mapping):
+        raise ValueError(rule)
+    for server, value in chosen.items():
+        if not (isinstance(server, str) and is_valid(value)):
+            raise ValueError(f"{rule}; it cannot map {server!r:.30} to {value!r:.30}")
+    return FrozenMap(chosen)
 
 
 def _is_pair(value: object, is_valid: Callable[[Any], bool]) -> bool:

@@ -2,6 +2,8 @@
 
 import json
 
+import pytest
+
 from raft_lab import Cluster, Timing
 from raft_lab.sim import scenarios
 
@@ -98,3 +100,8 @@ def test_a_run_without_latencies_is_saved_as_before(tmp_path):
     schedule = json.loads((tmp_path / "run.json").read_text(encoding="utf-8"))["schedule"]
     assert "latencies" not in schedule
     assert "regions" not in schedule["timing"]
+
+
+def test_an_unknown_region_is_named():
+    with pytest.raises(ValueError, match="it cannot map 'S3' to 'Paris'"):
+        Timing(regions={**WORLD, "S3": "Paris"})
