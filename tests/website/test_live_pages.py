@@ -5,7 +5,9 @@ import re
 import pytest
 from playwright.sync_api import expect
 
+from raft_lab.grading.register import GRADED
 from website import live
+from website.reader import solve
 
 pytestmark = pytest.mark.xdist_group("browser tab")
 SLOWLY = {"timeout": 90_000}
@@ -111,3 +113,16 @@ def test_a_reader_who_returns_finds_the_same_picture_at_the_top(open_page, serve
         come_back()
         drawn.wait_for(state="attached")
         assert picture.bounding_box()["y"] == pytest.approx(-150, abs=3)
+
+
+def test_a_check_needs_no_third_pack_and_a_missing_pack_gives_no_verdict(open_page, server):
+    server.refused.append("python/rest")
+    page = open_page("01-leader-election.html")
+    bench = solve(page, "up-to-date")
+    expect(bench.outputs).to_contain_text("✓")
+
+    bench.write(f"import xml.dom\n{GRADED['up-to-date'].solution}")
+    bench.run()
+    expect(page.locator("html")).to_have_attribute("data-python", "failed")
+    expect(bench.root).to_contain_text("Its files did not arrive", use_inner_text=True)
+    expect(bench.root).not_to_contain_text("✗")

@@ -18,6 +18,11 @@ def test_the_page_offers_every_starting_point_and_none_is_renamed():
     assert [start.name for start in OFFERED] == list(STARTS) == ["shop", "three", "five", "figure-8", "pods"]
 
 
+@pytest.mark.parametrize("text", ["five.", "Five", "five)."])
+def test_a_starting_point_opens_at_the_end_of_a_sentence(text):
+    assert len(open_link(text).cluster.world.servers) == 5
+
+
 def test_the_state_of_the_pods_does_not_depend_on_how_often_it_was_read():
     lab = open_link("pods")  # otherwise it would differ from its recording, and a visitor's first click would be lost
     assert lab.get_state()["picture"] == lab.get_state()["picture"]

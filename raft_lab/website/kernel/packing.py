@@ -39,6 +39,8 @@ USED_FIRST = (
     "encodings.utf_8_sig",
 )
 """The first pack has all libraries that these modules import."""
+USED_BY_CHECKS = ("_ast_unparse", "multiprocessing.synchronize", "tqdm.auto")
+"""A check imports these only while it runs. They are in the second pack, so that it does not need the third."""
 
 _OURS = f"{PACKAGES}/raft_lab/"
 _WITHOUT_DOCSTRINGS = 2  # a level of optimization
@@ -78,7 +80,8 @@ def make_packs() -> dict[str, bytes]:
     first = _take(files, [path for path in ours if _folder_of(path) not in LATER_FOLDERS])
     first |= _take(files, _paths_of(_loaded_with(USED_FIRST), libraries))
     first[generated_code.SAVED] = generated_code.saved()
-    second = _take(files, [*ours, *_paths_of(_loaded_with(map(_module_in, ours)), libraries)])
+    used_later = _loaded_with([*map(_module_in, ours), *USED_BY_CHECKS]) | set(USED_BY_CHECKS)  # also if they fail
+    second = _take(files, [*ours, *_paths_of(used_later, libraries)])
 
     packs = {"first": _compiled(first), "second": _compiled(second), "rest": files}
     homes = {_module_in(path): (name, path) for name, pack in packs.items() for path in pack if _module_in(path)}

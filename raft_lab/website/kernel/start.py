@@ -1,5 +1,6 @@
 """What the worker calls when Pyodide has started."""
 
+import json
 import sys
 from collections.abc import Callable
 from typing import Any
@@ -25,6 +26,7 @@ def start(role: str, post: Callable[[str], object], download: Callable[[str], An
     def fetch(name: str) -> bytes:
         pack = download(name)
         if isinstance(pack, str):
+            post(json.dumps({"failed": pack}))  # the page ends this Python, before a check can blame the reader's code
             raise PackMissing(pack)
         return bytes(pack.to_bytes())
 

@@ -13,6 +13,7 @@ import { Status } from "./status.js";
 const SIGNS_OF_INTEREST = ["pointermove", "pointerdown", "focusin"];
 /** A lab sends these messages by itself, and the reader does not wait for an answer to them. */
 const UNASKED = ["hello", "look"];
+const CANNOT_RUN = "The code of this picture fails on this page:";
 
 /**
  * An output on the page. A widget has a model, and `close` ends its drawing.
@@ -123,7 +124,7 @@ export class Outputs extends EventTarget {
         return ending;
       }
       for (const { model } of made) model?.close();
-      if (ending === "error" && isWanted()) this.#giveUp(made.at(-1)?.output.evalue ?? "");
+      if (ending === "error" && isWanted()) this.#giveUp(`${CANNOT_RUN} ${made.at(-1)?.output.evalue ?? ""}`);
       return ending;
     });
   }
