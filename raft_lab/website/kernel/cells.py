@@ -136,4 +136,4 @@ def _places(error: BaseException) -> list[str]:
 def _message(error: BaseException) -> str:
     if isinstance(error, SyntaxError):
         return f"{type(error).__name__}: {error.msg}"
-    return "".join(traceback.format_exception_only(error)).strip()
+    return "".join(traceback.format_exception_only(error)).strip().removeprefix(f"{type(error).__module__}.")

@@ -244,6 +244,8 @@ export class Cell {
     }
     if (this.#update === "failed" && kind === "figure") return "Without Python, this cannot show your latest work.";
     const solution = this.earlierSolution;
-    return task && solution && `✓ You have solved this puzzle, and earned ${pointsInWords(solution, task.points)}.`;
+    if (!task || !solution) return undefined;
+    const points = pointsInWords(solution, task.points);
+    return `✓ You have solved this puzzle, and earned ${points}. The lab starts again, but you keep these points.`;
   }
 }
