@@ -11,7 +11,9 @@ const NO_SIGNAL = {
   get 0() {
     return JSON.parse("0");
   },
-  set 0(_signal) {},
+  set 0(_signal) {
+    // The value is not needed.
+  },
 };
 
 /** @param {PythonNews} news */
