@@ -131,6 +131,10 @@ export class Cell {
     const ending = await this.outputs.run(source);
     if (ending !== "ok") this.#inPython = undefined;
     if (ending === "ok") this.#saveResult(source);
+    if (ending === "failed" && this.facts.kind === "exercise") {
+      await this.outputs.showRecorded([], source); // an earlier ✓ would be hidden, and the notice of the failure with it
+      return ending;
+    }
     // Otherwise, a lab of the earlier result would run the endless code again when the reader touches it.
     if (ending === "stopped" || ending === "failed") await this.showSaved();
     this.#follow();
