@@ -30,7 +30,7 @@ _WASH = "color-mix(in srgb, currentColor 5%, transparent)"
 _LINK = "color-mix(in srgb, #2b93d1 65%, currentColor)"
 _FONT = "14px/1.45 Inter, system-ui, sans-serif"
 _CODE_FONT = "0.92em ui-monospace, Menlo, Consolas, monospace"
-_QUIET = "font-size:13px;opacity:0.8"
+_QUIET = "font-size:13px;color:color-mix(in srgb, currentColor 80%, transparent)"  # opacity would make links too pale
 
 
 def card_of(verdict: "Verdict") -> str:
