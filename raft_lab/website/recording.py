@@ -6,6 +6,7 @@ import re
 from pathlib import Path
 from typing import Any
 
+import mistune
 import nbformat
 from nbclient import NotebookClient
 from nbclient.exceptions import CellExecutionError, CellTimeoutError, DeadKernelError
@@ -83,10 +84,12 @@ def _failure(path: Path, cell: Any, what: str) -> CannotPublish:
 
 def _for_the_page(output: Json, widgets: dict[str, Json], site: Site) -> Json:
     if output["output_type"] == "stream":
-        return dict(output)
+        return {**output, "text": _COLOURS.sub("", output["text"])}
     if output["output_type"] == "error":
         return {**output, "traceback": [f"{output['ename']}: {_COLOURS.sub('', output['evalue'])}"]}
     data = dict(output["data"])
+    if "text/markdown" in data:
+        data.setdefault("text/html", mistune.html(data["text/markdown"]))
     state = widgets.get(data.pop(VIEW, {}).get("model_id"), {})
     if "_esm" in state:
         data = {VIEW: _widget_output(state, site), "text/plain": data.get("text/plain", "")}

@@ -33,6 +33,13 @@ def test_each_cell_is_recorded_as_it_ended(tmp_path):
     assert left_out == []
 
 
+def test_markdown_becomes_html_and_a_terminal_s_colours_are_dropped(tmp_path):
+    source = "from IPython.display import Markdown\nprint('\\x1b[31mred\\x1b[0m')\nMarkdown('*Ben*')"
+    [[printed, shown]] = recorded(tmp_path, code(source))
+    assert printed["text"] == "red\n"
+    assert "<em>Ben</em>" in shown["data"]["text/html"]
+
+
 def test_a_cell_that_fails_stops_the_build(tmp_path):
     with pytest.raises(
         CannotPublish, match=r"in 01-short\.ipynb, the cell that ends with 'seats\[14\]' fails with Key"

@@ -174,7 +174,7 @@ export class Outputs extends EventTarget {
   }
 
   #onFailure() {
-    this.#giveUp(`Python could not be loaded. ${this.python.whyFailed}`);
+    this.#giveUp(`${this.python.failure}. ${this.python.whyFailed}`);
   }
 
   /** @param {string} why */

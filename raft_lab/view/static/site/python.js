@@ -16,6 +16,8 @@ const READY_WITHIN_MS = 180_000;
 export class Python extends EventTarget {
   /** @type {"idle" | "loading" | "ready" | "failed"} */
   state = "idle";
+  /** What has gone wrong, as a sentence without its full stop, and why. */
+  failure = "";
   whyFailed = "";
   /** This number grows with each `stop()`. What was made in an earlier generation is gone. */
   generation = 0;
@@ -105,6 +107,7 @@ export class Python extends EventTarget {
       clearTimeout(this.#timer);
       this.#setState("ready");
     }
+    if (news.crashed) this.#fail("Please reload the page.", "Python has crashed");
     if (news.failed) this.#fail(news.failed);
     if (news.run && news.output) this.#pending.get(news.run)?.onOutput?.(news.output);
     if (news.update) this.#announce("update", news.update);
@@ -122,8 +125,12 @@ export class Python extends EventTarget {
     this.#timer = setTimeout(() => this.#fail("Its files did not arrive in time."), timeMs);
   }
 
-  /** @param {string} why */
-  #fail(why) {
+  /**
+   * @param {string} why
+   * @param {string} [failure]
+   */
+  #fail(why, failure = "Python could not be loaded") {
+    this.failure = failure;
     this.whyFailed = why;
     this.#end("failed");
     this.#setState("failed");

@@ -56,7 +56,8 @@ interface PythonNews {
   /** The worker has started to load Python. */
   begun?: true;
   ready?: true;
-  /** Why Python cannot be loaded, or cannot go on. */
+  crashed?: true;
+  /** Why Python, or a part of it, cannot be loaded. */
   failed?: string;
   /** The number of the request that has made `output`. */
   run?: number;

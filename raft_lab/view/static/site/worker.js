@@ -131,7 +131,7 @@ export async function start(role, files, early) {
       try {
         receive(data);
       } catch (error) {
-        if (/** @type {any} */ (error).pyodide_fatal_error) fail(new Error("It has crashed. Please reload the page."));
+        if (/** @type {any} */ (error).pyodide_fatal_error) tell({ crashed: true });
         else console.error(error); // a widget has failed, and the others can go on
       }
     };

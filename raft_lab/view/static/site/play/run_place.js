@@ -126,7 +126,7 @@ export class RunPlace extends EventTarget {
     clearTimeout(timer);
 
     if (ending === "failed") {
-      return { headline: "Python could not be loaded", reason: python.whyFailed, mayRetry: true };
+      return { headline: python.failure, reason: python.whyFailed, mayRetry: true };
     }
     if (ending === "stopped") {
       const reason = `Your browser gave up after ${OPEN_WITHIN_MS / 1000} seconds.`;
