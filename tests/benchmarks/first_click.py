@@ -83,8 +83,11 @@ def click_on_the_page(page: Page, address: str) -> None:
 
 def click_in_jupyterlite(page: Page, address: str) -> None:
     page.goto(f"{address}lab/index.html?path={LESSON}.ipynb", wait_until="commit")
-    page.locator(".jp-Notebook .jp-CodeCell").first.click()
-    page.keyboard.press("Shift+Enter")
+    cell = page.locator(".jp-Notebook .jp-CodeCell").first
+    while "[ ]" in cell.locator(".jp-InputPrompt").inner_text():  # JupyterLab ignores keys that come too early
+        cell.click()
+        page.keyboard.press("Shift+Enter")
+        page.wait_for_timeout(300)
     find_out(page.locator(f".jp-OutputArea {LAB}").first)
 
 

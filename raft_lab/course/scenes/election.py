@@ -3,7 +3,7 @@
 from functools import partial
 
 from raft_lab import Cluster, Server, Shop, with_rules
-from raft_lab.course import REQUEST_VOTE, my_shop, timeouts
+from raft_lab.course import timeouts
 from raft_lab.course.majorities import two_majorities_picture
 from raft_lab.course.questions import question
 from raft_lab.course.sweeps import until_led
@@ -206,6 +206,8 @@ def _plug_s5_in(cluster: Cluster) -> None:
 
 def noors_last_try() -> Lab:
     """Show Noor's attack on five servers that vote with the reader's latest answer to `REQUEST_VOTE`."""
+    from raft_lab.course import REQUEST_VOTE, my_shop  # with these, the first lab would wait for the whole checker
+
     cluster = _attack_on_bens_seat(my_shop(REQUEST_VOTE))
     return cluster.lab(show="ring", title=_outcome_of_the_attack(cluster))
 
