@@ -82,6 +82,9 @@ def _check_installation() -> None:
         raise CannotPublish("raft-lab site needs Python 3.12 or later, because JupyterLite's packages do")
     if find_spec("jupyterlite_pyodide_kernel") is None:
         raise CannotPublish(f"JupyterLite is missing: {pip_install('raft_lab[site]')}")
+    for module in ("deno", "minify_html"):
+        if find_spec(module) is None:
+            raise CannotPublish(f"{module} is missing: {pip_install('raft_lab[site]')}")
 
 
 def _check_arguments(out: Path, repository: str) -> None:
@@ -111,7 +114,9 @@ def _copy_lessons(lessons: Path, notebooks: list[Path], target: Path) -> None:
     """Copy what readers may see into a new folder: the chosen notebooks, their checks, pages and skeletons."""
     target.mkdir()
     for path in lessons.glob("checks_*.py"):
-        shutil.copy(path, target)
+        module = re.compile(re.escape(path.stem).encode() + rb"\b")
+        if any(module.search(notebook.read_bytes()) for notebook in notebooks):  # other homework may not be out yet
+            shutil.copy(path, target)
     if (lessons / "skeletons").is_dir():
         shutil.copytree(lessons / "skeletons", target / "skeletons")
     texts = [path for path in sorted(lessons.glob("*.md")) if path.name not in NOT_FOR_STUDENTS]

@@ -43,10 +43,28 @@ def test_a_correction_keeps_a_solved_puzzle_but_a_new_answer_drops_the_old_verdi
     copy = call("freshCopy", notebook(puzzle="PUZZLE", task="first answer"))
     for cell in copy["cells"]:
         cell["outputs"] = SOLVED
-    fresh = call("freshCopy", notebook(puzzle="PUZZLE  # corrected", task="second answer"))
+    fresh = call("freshCopy", notebook(puzzle="PUZZLE  # corrected", task="second answer"), ["task"])
     merged = call("updated", copy, fresh, ["task"])
     assert texts(merged) == texts(fresh)
     assert [cell["outputs"] for cell in merged["cells"]] == [SOLVED, []]
+
+
+def test_a_puzzle_that_is_solved_on_the_page_reaches_a_cell_that_has_run_in_the_notebook(call):
+    record = {"output_type": "display_data", "data": {"text/html": '<span hidden data-raft-lab-record-1="Abc=">'}}
+    unsolved = {"output_type": "stream", "name": "stdout", "text": "Not solved yet"}
+    copy, fresh = (call("freshCopy", notebook(puzzle="PUZZLE")) for _ in range(2))
+    copy["cells"][0]["outputs"], fresh["cells"][0]["outputs"] = [unsolved], [record]
+    merged = call("updated", copy, fresh, [])
+    assert merged["cells"][0]["outputs"] == [unsolved, record]
+    assert call("updated", merged, fresh, []) == merged
+
+
+def test_a_reset_on_the_page_leaves_the_answer_in_the_notebook(call):
+    copy = call("freshCopy", notebook(task="answer"), ["task"])
+    copy["cells"][0]["outputs"] = SOLVED
+    fresh = call("freshCopy", notebook(task="draft"))
+    merged = call("updated", copy, fresh, [])
+    assert merged["cells"] == call("updated", merged, fresh, [])["cells"] == copy["cells"]
 
 
 def test_a_copy_that_does_not_remember_its_beginning_stays_as_it_is(call):

@@ -19,8 +19,9 @@ pytestmark = pytest.mark.xdist_group("browser tab")
 
 
 def test_the_readers_files_have_the_lessons_checks_but_nothing_for_instructors(tmp_path):
-    (tmp_path / "homework.ipynb").write_bytes((LESSONS / "00-start-here.ipynb").read_bytes())
-    for name in ("checks_homework.py", "my_tasks.py", "for-instructors.md"):
+    notebook = (LESSONS / "00-start-here.ipynb").read_bytes().replace(b"import raft_lab", b"import checks_homework")
+    (tmp_path / "homework.ipynb").write_bytes(notebook)
+    for name in ("checks_homework.py", "checks_home.py", "checks_next_week.py", "my_tasks.py", "for-instructors.md"):
         (tmp_path / name).touch()
     publishing._copy_lessons(tmp_path, [tmp_path / "homework.ipynb"], tmp_path / "files")
     assert {path.name for path in (tmp_path / "files").iterdir()} == {"checks_homework.py", "homework.ipynb"}

@@ -50,8 +50,6 @@ class Conversation:
                 OPEN[widget]._handle_custom_msg(message, [])
             case {"do": "set", "widget": str(widget), "state": dict(state)} if widget in OPEN:
                 OPEN[widget].set_state(state)
-            case {"do": "close", "widget": str(widget)} if widget in OPEN:
-                OPEN[widget].close()
             case {"do": "fill", "files": dict(files)}:
                 self._folder.fill(files)
         return {"ok": True}

@@ -23,8 +23,7 @@ const CANNOT_RUN = "The code of this picture fails on this page:";
 /**
  * It dispatches these events:
  * - "change", when `outputs` has changed;
- * - "widget", with the model of each widget as `detail`, just before the widget is drawn;
- * - "answered", with a widget's message as `detail`, when Python has dealt with it.
+ * - "widget", with the model of each widget as `detail`, just before the widget is drawn.
  */
 export class Outputs extends EventTarget {
   /** The source or the link that makes these outputs. */
@@ -170,7 +169,6 @@ export class Outputs extends EventTarget {
     if (!this.#hasInterest) return; // the message is in the widget's journal
     const answered = ended ?? this.connect();
     if (!UNASKED.includes(message?.do)) this.status.waitFor(answered);
-    answered.then(() => this.#announce("answered", message));
   }
 
   #onFailure() {

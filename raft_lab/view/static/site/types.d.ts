@@ -48,7 +48,6 @@ type PythonRequest =
     | { do: "run"; text: string; cell?: string }
     | { do: "send"; widget: string; message: unknown }
     | { do: "set"; widget: string; state: Record<string, unknown> }
-    | { do: "close"; widget: string }
     | { do: "fill"; files: Record<string, string> }
   );
 

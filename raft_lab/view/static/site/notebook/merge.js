@@ -11,6 +11,8 @@
 /** The key in a notebook's metadata, and the version of what it holds. */
 const HANDED_OUT = "raft_lab_handed_out";
 const FORMAT = 1;
+/** A record for the grader, in JSON; see course/exercises/record.py. */
+const RECORD = /data-raft-lab-record-1=\\"[\w=-]+/g;
 
 /** @param {Cell} cell */
 function textOf(cell) {
@@ -40,11 +42,12 @@ function handedOut(copy) {
 /**
  * Return a new copy of a lesson, which remembers its cells.
  * @param {Notebook} lesson
+ * @param {string[]} [answered] the ids of the cells that the reader has changed on the lesson's page
  * @returns {Notebook}
  */
-export function freshCopy(lesson) {
+export function freshCopy(lesson, answered = []) {
   const cells = Object.fromEntries(lesson.cells.map((cell) => [cell.id, fingerprint(cell)]));
-  return { ...lesson, metadata: { ...lesson.metadata, [HANDED_OUT]: { version: FORMAT, cells } } };
+  return { ...lesson, metadata: { ...lesson.metadata, [HANDED_OUT]: { version: FORMAT, cells, answered } } };
 }
 
 /**
@@ -83,6 +86,8 @@ export function updated(copy, fresh, answered) {
   const current = new Map(fresh.cells.map((cell) => [cell.id, cell]));
   const cells = copy.cells.flatMap((cell) => {
     if (original.get(cell.id) !== fingerprint(cell)) return [cell];
+    const wasResetOnThePage = copy.metadata[HANDED_OUT].answered?.includes(cell.id) && !answered.includes(cell.id);
+    if (wasResetOnThePage) return [cell]; // this may be the only copy of the answer
     const replacement = current.get(cell.id);
     return replacement ? [updatedCell(cell, replacement, answered.includes(cell.id))] : [];
   });
@@ -104,7 +109,19 @@ export function updated(copy, fresh, answered) {
  */
 function updatedCell(cell, replacement, isAnswered) {
   const hasOutputs = Boolean(cell.outputs?.length);
-  if (textOf(cell) === textOf(replacement)) return hasOutputs || !replacement.outputs?.length ? cell : replacement;
-  if (isAnswered || !hasOutputs || !replacement.outputs) return replacement;
-  return { ...replacement, outputs: cell.outputs };
+  const isSame = textOf(cell) === textOf(replacement);
+  if (isSame && !replacement.outputs?.length) return cell;
+  if (!hasOutputs || !replacement.outputs || (isAnswered && !isSame)) return replacement;
+  const known = recordsOf(cell.outputs);
+  const fromThePage = replacement.outputs.filter((output) => recordsOf([output]).some((one) => !known.includes(one)));
+  return { ...(isSame ? cell : replacement), outputs: [...cell.outputs ?? [], ...fromThePage] };
+}
+
+/**
+ * Return the records of answers in some outputs, as text.
+ * @param {unknown[]} [outputs]
+ * @returns {string[]}
+ */
+function recordsOf(outputs = []) {
+  return JSON.stringify(outputs).match(RECORD) ?? [];
 }

@@ -68,7 +68,7 @@ export class Work {
 
   /** Replace the copy with a fresh one. Keep the old one in another file, and return that file's name. */
   async reset() {
-    const fresh = freshCopy(await notebookWithWork(this.lesson));
+    const { fresh } = await this.#fromThePage();
     await this.save();
     const { content: files } = await this.contents.get("", { content: true });
     const taken = new Set(files.map((/** @type {any} */ file) => file.name));
@@ -82,6 +82,16 @@ export class Work {
     return backup;
   }
 
+  /** Return a fresh copy with the work from the lesson's page, and the ids of the cells that were changed there. */
+  async #fromThePage() {
+    const lesson = await notebookWithWork(this.lesson);
+    const drafts = readItems("draft", `${this.lesson} `);
+    /** @type {string[]} */
+    const ids = lesson.cells.map((/** @type {any} */ cell) => cell.id);
+    const answered = ids.filter((id) => drafts.has(id));
+    return { fresh: freshCopy(lesson, answered), answered };
+  }
+
   /** Return the copy as it is now. The reader may have closed its tab. */
   async #present() {
     if (!this.panel.isDisposed && this.panel.context.path === this.path) return this.panel.context.model.toJSON();
@@ -91,9 +101,7 @@ export class Work {
   /** Give the copy the lesson's corrections, and the answers from the lesson's page. */
   async #update() {
     const published = await (await fetch(`files/${this.path}`, { cache: "no-cache" })).json();
-    const fresh = freshCopy(await notebookWithWork(this.lesson));
-    const drafts = readItems("draft", `${this.lesson} `);
-    const answered = fresh.cells.map((cell) => cell.id).filter((id) => drafts.has(id));
+    const { fresh, answered } = await this.#fromThePage();
     const { content: stored } = await this.contents.get(this.path, { content: true });
     const isFirstVisit = JSON.stringify(stored) === JSON.stringify(published); // JupyterLite then returns that file
     const copy = isFirstVisit ? fresh : updated(stored, fresh, answered);

@@ -102,7 +102,9 @@ export class Cell {
 
   /** The code that other cells continue: the last one that has run without an error. */
   get goodSource() {
-    return readItem("result", this.name)?.source ?? this.facts.source;
+    const result = readItem("result", this.name);
+    const isOwn = result && result.source !== result.original; // otherwise, a correction replaces it
+    return isOwn ? result.source : this.facts.source;
   }
 
   /** Show the saved result or else the recording. An exercise does not give away what its check will say. */
@@ -110,7 +112,7 @@ export class Cell {
     const { result, facts } = this;
     this.#isLive = false;
     this.#isIncomplete = result?.isComplete === false;
-    this.#shownBasis = result ? this.#basis() : this.#basisOfTheRecording();
+    this.#shownBasis = result ? result.basis ?? this.#basis() : this.#basisOfTheRecording();
     this.#paint();
     if (result) return await this.outputs.showRecorded(result.outputs, result.source);
     const outputs = facts.kind === "exercise" ? [] : await this.recorded().catch(() => undefined);
@@ -147,7 +149,8 @@ export class Cell {
     const plain = all.filter(({ data }) => !data?.[WIDGET]).map(({ display_id: _, ...inNotebook }) => inNotebook);
     const outputs = JSON.stringify(plain).length > MOST_SAVED_CHARACTERS ? [] : plain;
     const isComplete = outputs.length === all.length;
-    writeItem("result", this.name, { source, original: this.facts.source, outputs, isComplete });
+    const basis = this.#shownBasis;
+    writeItem("result", this.name, { source, original: this.facts.source, outputs, isComplete, basis });
   }
 
   // Cells that continue others

@@ -18,6 +18,7 @@
  * @property {string} original the lesson's code at that time
  * @property {any[]} outputs in the format of a notebook, without widgets
  * @property {boolean} isComplete false if there were widgets, too, or if the outputs were too long to keep
+ * @property {string} [basis] the reader's other work from which the outputs were made
  */
 /**
  * The best answer to an exercise or a puzzle. Its name is "LESSON TASK".
