@@ -13,6 +13,7 @@ from __future__ import annotations
 import argparse
 import contextlib
 import os
+import re
 import statistics
 import sys
 import time
@@ -83,8 +84,8 @@ def click_on_the_page(page: Page, address: str) -> None:
 
 def click_in_jupyterlite(page: Page, address: str) -> None:
     page.goto(f"{address}lab/index.html?path={LESSON}.ipynb", wait_until="commit")
-    cell = page.locator(".jp-Notebook .jp-CodeCell").first
-    while "[ ]" in cell.locator(".jp-InputPrompt").inner_text():  # JupyterLab ignores keys that come too early
+    cell = page.locator(".jp-Notebook .jp-CodeCell", has_text="five_servers_start")  # at first, there is an empty cell
+    while not re.search(r"[*\d]", cell.locator(".jp-InputPrompt").inner_text()):  # keys can come too early
         cell.click()
         page.keyboard.press("Shift+Enter")
         page.wait_for_timeout(300)
