@@ -162,7 +162,7 @@ def test_a_hostile_link_gets_a_short_message(text, why):
 def test_a_run_with_a_class_of_yours_has_no_link(name):
     cluster = Cluster(3)
     cluster.swap(type(name, (Server,), {}))
-    with pytest.raises(TraceError, match=f"needs your own class {name}, and a link never contains code"):
+    with pytest.raises(TraceError, match=f"needs the class {name}, and a link never contains code"):
         cluster.share(site=SITE)
 
 

@@ -57,7 +57,7 @@ def test_a_link_and_a_frame_are_copied_even_without_the_modern_clipboard(on_the_
 
 def test_a_run_with_a_class_of_yours_says_why_it_has_no_link(on_the_site):
     drawer = share_drawer(on_the_site, Cluster(3, server=type("Mine", (Server,), {})))
-    assert "This run needs your own class Mine, and a link never contains code." in drawer.inner_text()
+    assert "This run needs the class Mine, and a link never contains code." in drawer.inner_text()
     assert "Copy link" not in drawer.inner_text()
 
 

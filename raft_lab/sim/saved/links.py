@@ -14,7 +14,6 @@ from collections.abc import Iterable
 from typing import NamedTuple
 from urllib.parse import unquote, unquote_plus, urlsplit
 
-from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.errors import TraceError
 from raft_lab.base.files import Unreadable
 from raft_lab.raft import Server, base
@@ -124,9 +123,7 @@ def _why_not_named(behaviour: Behaviour) -> str:
     server, name = base(behaviour), saved_name(behaviour)
     if server is Server or (name in SERVERS and server is our_server(name)):
         return ""
-    is_ours = isinstance(server, type) and is_all_ours(server)
-    whose = "the special class" if is_ours else "your own class"
-    return f"This run needs {whose} {behaviour_name(behaviour)}, and a link never contains code."
+    return f"This run needs the class {behaviour_name(behaviour)}, and a link never contains code."
 
 
 def _with_listed_arguments(part: str) -> str:
