@@ -39,7 +39,7 @@ def record(path: Path, site: Site, home: Path) -> list[Any]:
     """
     notebook = nbformat.read(path, as_version=4)  # type: ignore[no-untyped-call]
     for number, cell in enumerate(notebook.cells):
-        cell.setdefault("id", f"cell-{number}")  # older notebooks have no ids; static/site/work/notebook.js agrees
+        cell.setdefault("id", f"cell-{number}")  # older notebooks have no ids; static/site/workbook/notebook.js agrees
     (home / THIS_LESSON).write_text(path.stem, encoding="utf-8")
     notebook.cells.insert(0, nbformat.v4.new_code_cell(_PREPARATION))  # type: ignore[no-untyped-call]
     client = NotebookClient(

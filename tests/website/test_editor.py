@@ -19,8 +19,8 @@ def page(browser):
         page.add_style_tag(
             content=":root { --code-font: monospace; --gutter-width: 30px } * { box-sizing: border-box }"
         )
-        page.add_style_tag(path=STATIC / "site/work/work.css")
-        page.add_script_tag(content=bundle("site/work/editor.js") + OPEN, type="module")
+        page.add_style_tag(path=STATIC / "site/workbook/work.css")
+        page.add_script_tag(content=bundle("site/workbook/editor.js") + OPEN, type="module")
         page.wait_for_selector("textarea")
         yield page
 

@@ -5,7 +5,7 @@ import { followTheme } from "../common/theme.js";
 import { GameModel } from "./game_model.js";
 import { showGame } from "./game_place.js";
 import { lessonPicture } from "./lesson_pictures.js";
-import { onWorkChanged, ticksIn } from "./work/store.js";
+import { onWorkChanged, ticksIn } from "./workbook/store.js";
 
 /** The first page has room for only the first level. The others open on the game's page. */
 class FirstLevel extends GameModel {

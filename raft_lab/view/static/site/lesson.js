@@ -3,10 +3,10 @@
 import { openInTurn } from "./in_turn.js";
 import { fetchRecorded } from "./outputs.js";
 import { Python } from "./python.js";
-import { Cell } from "./work/cell.js";
-import { showWork } from "./work/panel.js";
-import { onWorkChanged, savedFiles, saveFiles } from "./work/store.js";
-import { Workbench } from "./work/workbench.js";
+import { Cell } from "./workbook/cell.js";
+import { showWork } from "./workbook/panel.js";
+import { onWorkChanged, savedFiles, saveFiles } from "./workbook/store.js";
+import { Workbench } from "./workbook/workbench.js";
 
 /** Tells Python which lesson this is; see course/progress/folder.py. */
 const THIS_LESSON = "this-lesson.txt";

@@ -1,7 +1,7 @@
 /** The page `notebook.html#NN-name`: one lesson in JupyterLab, below a bar that says how things stand. */
 
 import { keepOffline, startServiceWorker } from "../keeping.js";
-import { askToKeepWork } from "../work/store.js";
+import { askToKeepWork } from "../workbook/store.js";
 import { isPythonComplete, makeRoom, onPythonFailed, startJupyterLab } from "./jupyterlab.js";
 import { Work } from "./work.js";
 

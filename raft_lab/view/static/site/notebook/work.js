@@ -4,8 +4,8 @@
  * JupyterLab's own objects have no types here, so they are declared as `any`.
  */
 
-import { notebookWithWork } from "../work/notebook.js";
-import { readItems, savedFiles } from "../work/store.js";
+import { notebookWithWork } from "../workbook/notebook.js";
+import { readItems, savedFiles } from "../workbook/store.js";
 import { countOwnCells, differingCells, freshCopy, updated } from "./merge.js";
 
 /** How long after the last change the notebook is saved. */
