@@ -1,7 +1,7 @@
 """A site that is being built: its folder, and what all its pages share.
 
 Everything but the pages has a hash of its content in its name. So a page never mixes the files of two builds, and
-browsers can keep these files for ever.
+browsers can keep these files forever.
 """
 
 import hashlib

@@ -67,7 +67,7 @@ def test_every_change_can_be_undone(page, field):
 def test_the_keyboard_is_not_trapped(page, field):
     press(field, "Escape", "Tab")
     assert page.evaluate("document.activeElement.id") == "after"
-    press(field, "Shift+Tab", "Shift+Tab")  # whoever only passes through needs no Escape
+    press(field, "Shift+Tab", "Shift+Tab")  # a reader who only passes through does not need Escape
     assert page.evaluate("document.activeElement.id") == "before"
     assert field.input_value() == ""
 

@@ -73,7 +73,7 @@ def test_without_python_the_page_says_so_and_plays_its_recording(open_page, serv
 @pytest.mark.repetition
 @pytest.mark.parametrize("lesson", sorted(path.stem for path in live.LESSONS.glob("*.ipynb")))
 def test_the_page_s_python_makes_the_widgets_that_were_recorded(browser, tmp_path, lesson):
-    """Otherwise a widget is drawn anew, and the reader's early clicks are lost."""
+    """Otherwise a widget is redrawn, and the reader's early clicks are lost."""
     with live.serving(live.build(tmp_path, [lesson[:2]])) as server, browser.new_context() as context:
         page = context.new_page()
         page.set_default_timeout(300_000)

@@ -186,7 +186,8 @@ class Saving(Clock, TimeTravel):
         Args:
             text: the line or the link. It may be wrapped, in quotes or backticks, or quoted with `>` as in an e-mail.
             *servers: your own classes of servers, if the run needs them.
-            limits: how large the run may be; see `raft_lab.sim.saved.limits`.
+            limits: how large the run may be; see `raft_lab.sim.saved.limits`. With other limits than the default, the
+                text is always read as a link.
 
         Raises:
             TraceError: the text was cut short, is damaged, is too large, has a newer version, or needs another class.

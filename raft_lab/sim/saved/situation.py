@@ -119,7 +119,8 @@ def _inflated(word: str, most_bytes: int) -> bytes:
         raise Unreadable(f"its first situation has version {version!r}, and this raft_lab reads {_VERSION}")
     unpacker = zlib.decompressobj(zdict=_USUAL_TEXT)
     try:
-        padding = "=" * (-len(letters) % 4)
+        missing = -len(letters) % 4  # Base64 needs groups of four letters, and a link leaves out the padding
+        padding = "=" * missing
         text = unpacker.decompress(base64.b64decode(letters + padding, _LAST_LETTERS, validate=True), most_bytes + 1)
     except (zlib.error, ValueError):
         raise Unreadable("its first situation is damaged") from None

@@ -16,7 +16,7 @@ from raft_lab.website.kernel.page import PAGE
 from raft_lab.website.kernel.shell import SHELL
 
 MOST_PRINTED = 100_000
-"""How many characters a cell may print. A loop that prints for ever would otherwise freeze the page."""
+"""How many characters a cell may print. A loop that prints forever would otherwise freeze the page."""
 MOST_LINES = 2_000
 """How many lines it may print."""
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from raft_lab.view.payload import Json
 
 MOST_OUTPUTS = 200
-"""How many outputs a run may show. A loop that displays values for ever would otherwise freeze the page."""
+"""How many outputs a run may show. A loop that displays values forever would otherwise freeze the page."""
 
 _TOO_MANY = {"output_type": "stream", "name": "stderr", "text": "… The code shows more than this page has room for.\n"}
 

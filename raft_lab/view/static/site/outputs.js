@@ -109,7 +109,7 @@ export class Outputs extends EventTarget {
   }
 
   /**
-   * Make the outputs in Python, unless it has them already. A widget that turns out differently is drawn anew.
+   * Make the outputs in Python, unless it has them already. A widget that turns out differently is redrawn.
    * @returns {Promise<Ending>}
    */
   connect() {

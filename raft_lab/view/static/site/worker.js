@@ -43,7 +43,7 @@ async function arrived(request) {
 }
 
 /**
- * Notice if one of Pyodide's files cannot be loaded. Pyodide itself only logs that, and may then wait for ever. This
+ * Notice if one of Pyodide's files cannot be loaded. Pyodide itself only logs that, and may then wait forever. This
  * also puts up with a server that does not know the media type of WebAssembly.
  */
 function watchDownloads() {

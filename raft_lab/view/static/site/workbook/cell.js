@@ -2,7 +2,7 @@
  * A code cell on a lesson's page. It decides what is shown and what runs: the recording, or the reader's own work.
  *
  * In a notebook, the reader runs the cells in order, and again after a change. Here, a cell first runs the cells that
- * it continues, and a result that depends on the reader's work is made anew when it comes into view.
+ * it continues, and a result that depends on the reader's work is updated when it comes into view.
  */
 
 import { fill, make, markup } from "../../common/dom.js";
