@@ -6,7 +6,7 @@ import dataclasses
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from raft_lab import Cluster, Server
+from raft_lab import Cluster, History, Server
 
 
 class Counting(Server):
@@ -38,6 +38,13 @@ def facts(cluster: Cluster) -> Iterator[str]:
     yield f"violations: {[(step.id, broken.invariant) for step, broken in cluster.violations]}"
     yield from (f"on its way: {plain(message)}" for message in cluster.messages)
     yield from stored(world)
+
+
+def history_facts(history: History) -> Iterator[str]:
+    """Yield every operation and mark of a history, and then its other fields."""
+    yield from map(plain, (*history.operations, *history.marks))
+    for name in ("source", "times_us", "steps", "start", "nil_is_unknown"):
+        yield f"{name}: {plain(getattr(history, name))}"
 
 
 def server(state: Any) -> str:

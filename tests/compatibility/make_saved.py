@@ -9,13 +9,16 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from compatibility.facts import Counting, facts, stored
-from raft_lab import RULES, Cluster, Timing
+from compatibility.facts import Counting, facts, history_facts, server, stored
+from raft_lab import RULES, Cluster, History, Operation, Timing
 from raft_lab.cli import main
+from raft_lab.game import LEVELS, Play
+from raft_lab.game.links import link_to
 from raft_lab.kube import Electors, Patch, stages
 from raft_lab.kv import KV, KVServer, Put, Range, Txn, mod_revision
 from raft_lab.serve.journal import Journal
 from raft_lab.sim import scenarios
+from raft_lab.website.kernel.links import STARTS
 
 
 def faults() -> Cluster:
@@ -181,12 +184,41 @@ def save_pods(folder: Path) -> None:
 
 
 def save_history(folder: Path) -> None:
-    """Write what clients asked and were told: those of a plain cluster, and those of etcd's store."""
-    snapshots().operations.save(folder / "cluster.json")
+    """Write what clients asked and were told: those of a plain cluster, of etcd's store, and of a faulty register."""
     kv = KV(Cluster(3, server=KVServer, seed=2))
     kv.put("x", "1")
     kv.get("x")
-    kv.history().save(folder / "store.json")
+    operations = [
+        Operation("ada", "write", "x", 1, called=0, returned=1),
+        Operation("ben", "write", "x", 2, called=2, returned=3, failed=True),
+        Operation("cleo", "write", "x", 3, called=4),
+        Operation("dan", "read", "x", called=5, returned=6, result=2),
+    ]
+    faulty = History(operations, source="a faulty register", start=0, nil_is_unknown=True)
+    for name, history in {"cluster": snapshots().operations, "store": kv.history(), "faulty": faulty}.items():
+        history.save(folder / f"{name}.json")
+        (folder / f"{name}.txt").write_text("\n".join(history_facts(history)) + "\n", encoding="utf-8")
+
+
+def save_links(folder: Path) -> None:
+    """Write links to some runs, to the playground's starting points, and to a win of each level that has one."""
+    runs = {}
+    for make in (faults, rules, members, snapshots, store):
+        cluster = make()
+        runs[make.__name__] = {
+            "link": cluster.share(site="https://example.org/raft/"),
+            "now_us": cluster.schedule.now_us,
+            "servers": [server(state) for state in cluster.world.servers.values()],
+        }
+    write_json(folder / "playground.json", runs)
+    write_json(folder / "starts.json", list(STARTS))
+    wins = [Play(level, level.solution) for level in LEVELS if level.solution]
+    write_json(folder / "game.json", {link_to(win): {"level": win.level.number, "moves": win.line} for win in wins})
+
+
+def write_json(file: Path, content: object) -> None:
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text(json.dumps(content, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
 
 
 def save_data(folder: Path) -> None:
@@ -243,7 +275,7 @@ def notebook(cell: str, source: str) -> str:
 
 if __name__ == "__main__":
     saved = Path(sys.argv[1])
-    for save in (save_runs, save_pods, save_history, save_data, save_grades):
+    for save in (save_runs, save_pods, save_history, save_links, save_data, save_grades):
         place = saved / save.__name__.removeprefix("save_")
         place.mkdir(parents=True)
         save(place)

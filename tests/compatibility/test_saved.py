@@ -8,9 +8,8 @@ import shutil
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser
 
-from compatibility.facts import Counting, facts, stored
+from compatibility.facts import Counting, facts, history_facts, stored
 from raft_lab import Cluster, History, Model, check_linearizable
 from raft_lab.grading.reports import write_reports
 from raft_lab.grading.results import Result, Results
@@ -21,7 +20,7 @@ from raft_lab.sim.actions import ACTIONS
 
 SAVED = Path(__file__).parent / "saved"
 RUNS = sorted(path for path in (SAVED / "runs").glob("*.json") if path.stem != "shared")
-LATER = ("96031e0", "fb2dd5f", "72fde016", "1.0.0")
+LATER = ("96031e0", "fb2dd5f", "72fde016", "1.0.0", "d5bcf69a")
 VERSIONS = [SAVED, *(SAVED.with_name(f"saved-{name}") for name in LATER)]  # the oldest comes first
 
 
@@ -105,12 +104,20 @@ def test_a_data_folder_has_the_same_logs_and_members(tmp_path: Path) -> None:
     assert journal.peers == {"S1": ("http://127.0.0.1:2380",)}
 
 
-@each_version_with("history/*")
+@each_version_with("history/store.json")
 @pytest.mark.parametrize(("name", "model", "count"), [("cluster", None, 4), ("store", etcd(), 2)])
 def test_a_history_is_still_judged(version: Path, name: str, model: Model | None, count: int) -> None:
     history = History.load(saved(version, f"history/{name}.json"))
     assert len(history.operations) == count
     assert check_linearizable(history, model).linearizable
+
+
+@each_version_with("history/*.txt")
+@pytest.mark.parametrize("name", ["cluster", "store", "faulty"])
+def test_a_history_has_the_same_operations_and_marks(version: Path, name: str) -> None:
+    history = History.load(saved(version, f"history/{name}.json"))
+    expected = saved(version, f"history/{name}.txt").read_text(encoding="utf-8").splitlines()
+    assert list(history_facts(history)) == expected
 
 
 @each_version_with("grades/*")
@@ -124,7 +131,7 @@ def test_grades_are_the_same_and_make_reports(version: Path, tmp_path: Path) -> 
     assert "alice.html" in write_reports(results, tmp_path).read_text(encoding="utf-8")
 
 
-def test_the_run_in_a_saved_grade_still_plays(browser: Browser, tmp_path: Path) -> None:
+def test_the_run_in_a_saved_grade_still_plays(browser, tmp_path: Path) -> None:
     write_reports(Results((Result.load(SAVED / "grades" / "results" / "alice.json"),)), tmp_path)
     page, errors = browser.new_page(), []
     page.on("pageerror", lambda error: errors.append(str(error)))
