@@ -1,0 +1,47 @@
+"""What `make_coursework.py` and its tests both do: grade a class, and read a student's progress."""
+
+import contextlib
+import csv
+import json
+from pathlib import Path
+
+from nbformat.v4 import new_code_cell, new_notebook
+
+from lessons.running import run
+from raft_lab.cli import main
+
+GRADING_OPTIONS = {
+    "records": ["--seed", "1", "--workers", "1"],
+    "quiz": ["--quiz", ".", "--roster", "class.csv"],
+    "own-tasks": ["--tasks", "my_tasks.py", "--seed", "1", "--workers", "1"],
+}
+
+
+def command(folder: Path, *words: str) -> None:
+    """Run a command of raft-lab in a folder."""
+    with contextlib.chdir(folder):
+        assert main(list(words)) == 0
+
+
+def grade(folder: Path, table: str, *options: str) -> Path:
+    """Grade `folder/submissions`, and return the table of grades."""
+    command(folder, "grade", "submissions", "--out", table, *GRADING_OPTIONS[folder.name], *options)
+    return folder / table
+
+
+def rows_in(table: Path) -> list[dict[str, str]]:
+    return list(csv.DictReader(table.read_text(encoding="utf-8-sig").splitlines()))
+
+
+def progress_in(folder: Path, exercises: list[str]) -> dict:
+    """Return what a new kernel finds in `folder/my_raft`: the ticks, and the answers to these exercises."""
+    cell = new_code_cell(f"""
+import json
+from raft_lab import course
+
+ticks = sorted(item.name for card in course.course_map().cards for item in card.done)
+answers = {{name: course.my_answer(getattr(course, name)) for name in {exercises!r}}}
+print(json.dumps({{"ticks": ticks, "answers": answers}}, default=lambda answer: answer.__name__))
+""")
+    run(new_notebook(cells=[cell]), folder)
+    return json.loads("".join(output.text for output in cell.outputs))

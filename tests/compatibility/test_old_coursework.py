@@ -1,0 +1,91 @@
+"""Progress, records, quizzes and own tasks of d5bcf69a still count. `make_coursework.py` says what the files are."""
+
+import json
+import os
+import re
+import shutil
+from pathlib import Path
+
+import nbformat
+import pytest
+
+from compatibility.coursework import command, grade, progress_in, rows_in
+from grading.own_tasks import kernel_in
+from raft_lab.course import quiz_puzzle
+
+SAVED = Path(__file__).with_name("saved-d5bcf69a")
+SHEET = "students/Ada_raft-quiz.ipynb"
+
+runs_answers = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+
+
+def copy_of(name: str, folder: Path) -> Path:
+    return shutil.copytree(SAVED / name, folder / name)
+
+
+def points_in(table: Path, tasks: str) -> dict[tuple[str, str], float]:
+    """Return each student's points for some tasks, whose names are separated by commas."""
+    return {(row["student"], task): float(row[task]) for row in rows_in(table) for task in tasks.split(",")}
+
+
+def assert_same_grades(folder: Path, tasks: str) -> None:
+    today = grade(folder, "today.csv", "--exercises", tasks)
+    assert points_in(today, tasks) == points_in(folder / "grades.csv", tasks)
+
+
+def codes_on(sheet: Path) -> list[str]:
+    cells = nbformat.read(sheet, as_version=4).cells
+    return re.findall(r"quiz1-[\w=-]+", "\n".join(cell.source for cell in cells))
+
+
+def test_a_student_keeps_every_tick_and_every_answer(tmp_path):
+    shutil.copytree(SAVED / "progress", tmp_path / "my_raft")
+    then = json.loads((SAVED / "progress.json").read_text(encoding="utf-8"))
+    assert progress_in(tmp_path, list(then["answers"])) == then
+
+
+@runs_answers
+@pytest.mark.parametrize("tasks", ["stale-read,may-write", pytest.param("up-to-date", marks=pytest.mark.repetition)])
+def test_recorded_answers_earn_the_same_points(tasks, tmp_path):
+    assert_same_grades(copy_of("records", tmp_path), tasks)
+
+
+def test_a_quiz_gets_the_same_grades(tmp_path):
+    folder, tasks = copy_of("quiz", tmp_path), "quiz-puzzle-1,quiz-puzzle-2,quiz-puzzle-3"
+    assert points_in(grade(folder, "today.csv"), tasks) == points_in(folder / "grades.csv", tasks)
+
+
+def test_the_key_of_a_quiz_still_solves_its_sheet():
+    for code, row in zip(codes_on(SAVED / "quiz" / SHEET), rows_in(SAVED / "quiz/key.csv"), strict=True):
+        assert quiz_puzzle(code=code, moves=row["a solution"]).play.won
+
+
+@pytest.mark.repetition
+def test_the_secret_of_a_quiz_gives_the_same_puzzles(tmp_path):
+    for name in ("secret.txt", "class.csv"):
+        shutil.copy(SAVED / "quiz" / name, tmp_path)
+    command(tmp_path, "assign", ".", "--quiz", "--roster", "class.csv")
+    assert codes_on(tmp_path / SHEET) == codes_on(SAVED / "quiz" / SHEET) != []
+
+
+@runs_answers
+@pytest.mark.parametrize(
+    "tasks", ["majority,rivals,four-servers,on-disk", pytest.param("campaign", marks=pytest.mark.repetition)]
+)
+def test_own_tasks_get_the_same_grades_even_if_options_have_moved(tasks, tmp_path):
+    folder = copy_of("own-tasks", tmp_path)
+    file = folder / "my_tasks.py"
+    before, after = file.read_text(encoding="utf-8").split('["None", "One", "Two"]')
+    file.write_text(f'{before}["None", "Two", "One"]{after}', encoding="utf-8")  # Ben's letter would now be right
+    assert_same_grades(folder, tasks)
+
+
+def test_a_module_of_checks_still_accepts_and_records_a_right_answer(tmp_path):
+    folder = copy_of("own-tasks", tmp_path)
+    book = nbformat.read(folder / "submissions/ada/homework-1.ipynb", as_version=4)
+    with kernel_in(folder / "students") as kernel:
+        for cell in book.cells:
+            if cell.cell_type == "code" and "CAMPAIGN." not in cell.source:  # that check takes seconds
+                kernel.run(cell.source)
+                assert kernel.error is None
+        assert "majority" in {record.task for record in kernel.records}
