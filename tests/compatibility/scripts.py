@@ -1,0 +1,22 @@
+"""Run the package's scripts in a browser, without the time that it takes to build a site."""
+
+import contextlib
+from collections.abc import Iterator
+from pathlib import Path
+
+from playwright.sync_api import Browser, Page
+
+import raft_lab
+from website import live
+
+SCRIPTS = Path(raft_lab.__file__).parent / "view" / "static"
+
+
+@contextlib.contextmanager
+def page_with_scripts(browser: Browser) -> Iterator[Page]:
+    """Open an empty page that can import the scripts, as in `import("./game/memory.js")`."""
+    with live.serving(SCRIPTS) as server, browser.new_context() as context:
+        page = context.new_page()
+        page.route(server.address, lambda route: route.fulfill(content_type="text/html", body=""))
+        page.goto(server.address)
+        yield page

@@ -1,0 +1,60 @@
+"""Today's scripts read what a browser has kept for the site and the game of d5bcf69a."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from compatibility.scripts import page_with_scripts
+
+SAVED = Path(__file__).with_name("saved-d5bcf69a") / "browser"
+READ_GAME = """async (storage) => {
+  Object.assign(localStorage, storage);
+  const { Memory } = await import("./game/memory.js");
+  const memory = new Memory({});
+  return {
+    best: [0, 1, 3].map((level) => memory.bestOf(level)),
+    seen: ["send", "tear"].filter((tip) => memory.hasSeen(tip)),
+  };
+}"""
+READ_WORK = """async (storage) => {
+  Object.assign(localStorage, storage);
+  const { readItems, ticksIn } = await import("./site/workbook/store.js");
+  const kinds = ["draft", "result", "earned", "guess", "file"];
+  const items = kinds.map((kind) => [kind, Object.fromEntries(readItems(kind))]);
+  return { items: Object.fromEntries(items), ticks: ticksIn("07") };
+}"""
+UPDATE_COPY = """async (copy) => {
+  const { freshCopy, updated } = await import("./site/notebook/merge.js");
+  const lesson = { metadata: {}, cells: copy.cells.map((cell) => ({ ...cell, source: "corrected" })) };
+  return updated(copy, freshCopy(lesson), []).cells.map((cell) => cell.source);
+}"""
+
+
+@pytest.fixture(scope="module")
+def page(browser):
+    with page_with_scripts(browser) as page:
+        yield page
+
+
+def saved(name: str) -> dict:
+    return json.loads((SAVED / name).read_text(encoding="utf-8"))
+
+
+def test_the_game_remembers_best_results_and_tips(page):
+    assert page.evaluate(READ_GAME, saved("game.json")) == {"best": [4, None, 6], "seen": ["send"]}
+
+
+def test_the_site_finds_every_item_of_a_readers_work(page):
+    storage, items = saved("site.json"), {}
+    for key, text in storage.items():
+        if key.startswith("raft-lab-work-1 "):
+            _format, _site, kind, name = key.split(" ", 3)
+            items.setdefault(kind, {})[name] = json.loads(text)
+    assert page.evaluate(READ_WORK, storage) == {"items": items, "ticks": 1}
+
+
+def test_a_copy_of_a_lesson_gets_corrections_and_keeps_the_readers_cell(page):
+    copy = saved("copy.ipynb")
+    copy["cells"][1]["source"] = "mine"
+    assert page.evaluate(UPDATE_COPY, copy) == ["corrected", "mine"]
