@@ -78,7 +78,7 @@ class TimeoutSlider(Widget):
 
     _esm = Script("explorables/timeouts.js")
     _css = explorable_styles()
-    runs = traitlets.List[Json]().tag(sync=True)
+    runs: "traitlets.List[Json]" = traitlets.List().tag(sync=True)  # Colab's traitlets has no List[...]
     opens_at_ms = traitlets.Int(_OPENS_AT_MS).tag(sync=True)
 
     def __init__(self) -> None:
