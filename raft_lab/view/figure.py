@@ -1,11 +1,15 @@
 """A plotly figure that explains itself where it cannot be drawn. This module imports plotly, so import it late."""
 
+from importlib import metadata
 from typing import Any
 
 import plotly.graph_objects as go
+import plotly.io
 from IPython.display import display
 
 _CHART = "application/vnd.plotly.v1+json"
+_DEFAULT_OF_PLOTLY_5 = "plotly_mimetype+notebook"
+"""The second of these renderers adds almost 5 MB of scripts to the notebook, which JupyterLab does not use."""
 _NOT_DRAWN = """\
 This chart cannot be drawn here. It needs JupyterLab with the extension of plotly.
 Install plotly in the environment of Jupyter itself, or run this line in a cell:
@@ -19,7 +23,12 @@ class Figure(go.Figure):
     """A plotly figure with a text for notebooks that cannot draw it. Without one, they show nothing at all."""
 
     def _repr_mimebundle_(self, *arguments: Any, **options: Any) -> dict[str, Any]:
-        bundle: dict[str, Any] = super()._repr_mimebundle_(*arguments, **options)  # type: ignore[misc]
+        renderers: Any = plotly.io.renderers
+        bundle: dict[str, Any]
+        if renderers.default == _DEFAULT_OF_PLOTLY_5 and metadata.version("plotly").startswith("5."):
+            bundle = renderers["plotly_mimetype"].to_mimebundle(self.to_dict())
+        else:
+            bundle = super()._repr_mimebundle_(*arguments, **options)  # type: ignore[misc]
         if _CHART in bundle:
             bundle.setdefault("text/plain", _NOT_DRAWN)
         return bundle

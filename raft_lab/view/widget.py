@@ -28,6 +28,9 @@ class Widget(anywidget.AnyWidget):
     # A subclass that listens to a cluster replaces this with the function that ends the listening.
     _stop_listening: Callable[[], object] = staticmethod(lambda: None)
 
+    # ipywidgets 7 has this method. IPython would prefer it to `_repr_mimebundle_`, and the output would lack `still`.
+    _ipython_display_ = None
+
     # The JupyterLab that opens the notebook may have another version of anywidget than this kernel.
     _model_module_version = _view_module_version = traitlets.Unicode(anywidget.__version__.split(".")[0]).tag(sync=True)
     own_id = traitlets.Unicode().tag(sync=True)
