@@ -108,7 +108,7 @@ with serve.etcd(cluster) as etcd, serve.kubernetes(cluster) as k8s:
 def test_clusters_are_served_with_the_lowest_versions_that_the_project_allows(fresh_venv: Path, tmp_path: Path) -> None:
     asked = map(Requirement, PROJECT["optional-dependencies"]["serve"] + PROJECT["dependencies"])
     lowest = {one.name: f"{one.name}=={next(iter(one.specifier)).version}" for one in asked}
-    of_serve = ("aiohttp", "grpcio", "jsonpatch", "prometheus-client", "protobuf", "pyyaml")
+    of_serve = ("aiohttp", "grpcio", "jsonpatch", "jsonpointer", "prometheus-client", "protobuf", "pyyaml")
     needed = [lowest[name] for name in (*of_serve, "lazy-loader", "rpds-py", "tqdm")]
     install = [str(fresh_venv / "python"), "-m", "pip", "install", "-q", "--only-binary=:all:", *needed]
     done = subprocess.run(install, capture_output=True, text=True, check=False)
@@ -173,7 +173,8 @@ def test_binder_pins_what_the_project_asks_for() -> None:
     asked = PROJECT["dependencies"] + PROJECT["optional-dependencies"]["serve"]
     on_binder = {"sys_platform": "linux"}
     wanted = {r.name: r for r in map(Requirement, asked) if r.marker is None or r.marker.evaluate(on_binder)}
-    del wanted["jupyterlab"], wanted["jinja2"]  # the image brings them
+    for in_the_image in ("ipython", "jinja2", "jupyter-core", "jupyterlab", "traitlets"):
+        del wanted[in_the_image]
     assert wanted.keys() <= pins.keys()
     assert [name for name, requirement in wanted.items() if pins[name] not in requirement.specifier] == []
 
