@@ -82,7 +82,7 @@ def pip_install(what: str) -> str:
 
 
 def _packages_of(extra: str) -> list[str]:
-    """Return the requirements of an extra, without their conditions. A checkout need not be installed."""
+    """Return the requirements of an extra. A checkout need not be installed."""
     import tomllib
     from importlib import metadata
 
@@ -92,7 +92,14 @@ def _packages_of(extra: str) -> list[str]:
     except metadata.PackageNotFoundError:
         project = tomllib.loads((Path(__file__).parents[2] / "pyproject.toml").read_text(encoding="utf-8"))
         wanted = project["project"]["optional-dependencies"][extra]
-    return [line.partition(";")[0].strip() for line in wanted]
+    return [_as_argument(line) for line in wanted]
+
+
+def _as_argument(requirement: str) -> str:
+    """Keep only a requirement's condition on Python, so that pip skips a package that this Python cannot have."""
+    package, _, conditions = requirement.partition(";")
+    on_python = re.search(r"python_version [<>=!]+ '[\d.]+'", conditions.replace('"', "'"))
+    return f"{package.strip()}; {on_python[0]}" if on_python else package.strip()
 
 
 def _was_made_by_uv() -> bool:

@@ -16,7 +16,6 @@ from importlib.resources import files
 from pathlib import Path, PurePosixPath
 
 import jinja2
-import minify_html
 
 from raft_lab.view.assets import STATIC, Script
 from raft_lab.view.payload import Json
@@ -139,9 +138,13 @@ def _our_widgets() -> Iterator[type[Widget]]:
 
 
 def _minified(script: Script) -> bytes:
-    """Return a script's module without comments and spaces. The minifier accepts scripts only as a part of a page."""
-    start, end = "<script type=module>", "</script>"
+    """Return a script's module. If minify-html is installed, remove its comments and spaces."""
     module = Script(script.entry, _CSS_COMMENT.sub("", script.style)).module()
+    try:
+        import minify_html
+    except ModuleNotFoundError:  # it has no wheels for the newest Python
+        return module.encode()
+    start, end = "<script type=module>", "</script>"  # the minifier accepts scripts only as a part of a page
     return minify_html.minify(start + module + end, minify_js=True).removeprefix(start).removesuffix(end).encode()
 
 

@@ -108,6 +108,12 @@ def test_the_hint_for_an_extra_names_its_packages_and_not_ours(extra: str, packa
     assert "raft_lab" not in packages
 
 
+def test_the_hint_lets_pip_skip_a_package_that_has_no_wheel_for_this_python() -> None:
+    hint = terminal.pip_install("raft_lab[site]")
+    assert "\"minify-html>=0.18; python_version < '3.15'\"" in hint
+    assert "extra ==" not in hint
+
+
 def test_without_pip_the_hint_uses_uv(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "pyvenv.cfg").write_text("home = /usr/bin\nuv = 0.9.0\n", encoding="utf-8")
     monkeypatch.setattr(terminal, "find_spec", lambda name: None)

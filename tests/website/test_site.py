@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import email
+import sys
 import zipfile
 from types import SimpleNamespace
 
@@ -10,7 +11,8 @@ import pytest
 from packaging.requirements import Requirement
 
 from raft_lab import RaftLabError
-from raft_lab.website import publishing
+from raft_lab.view.assets import Script
+from raft_lab.website import publishing, site
 from raft_lab.website.publishing import publish
 from raft_lab.website.wheel import build_wheel
 from website.live import LESSONS
@@ -57,6 +59,24 @@ def test_the_wheel_needs_what_any_cell_may_need(tmp_path):
     in_a_tab = {need.name for need in needs if not need.marker or need.marker.evaluate({"sys_platform": "emscripten"})}
     libraries = {"lazy-loader", "nbformat", "pandas", "plotly", "pyyaml", "rpds-py", "tqdm"}
     assert in_a_tab == {"anywidget", "ipython", "ipywidgets", "traitlets", *libraries}
+
+
+def test_without_the_minifier_scripts_are_published_as_they_are(monkeypatch):
+    monkeypatch.setitem(sys.modules, "minify_html", None)
+    script = Script("site/worker.js")
+    assert site._minified(script) == script.module().encode()
+
+
+def test_publishing_does_not_ask_for_the_minifier(monkeypatch):
+    monkeypatch.setattr(publishing, "sys", SimpleNamespace(version_info=(3, 15)))
+    monkeypatch.setattr(publishing, "find_spec", lambda module: None if module == "minify_html" else object())
+    publishing._check_installation()
+
+
+@pytest.mark.skipif(sys.version_info >= (3, 15), reason="minify-html has no wheel for this Python")
+def test_the_minifier_makes_scripts_smaller():
+    script = Script("site/worker.js")
+    assert len(site._minified(script)) < 0.8 * len(script.module())
 
 
 def test_an_old_python_is_refused(tmp_path, monkeypatch):
