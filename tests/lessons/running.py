@@ -12,10 +12,10 @@ TESTS = Path(__file__).parents[1]
 AS_ON_WINDOWS = f"import sys; sys.path.insert(0, {str(TESTS)!r}); import like_windows; del sys.path[0], sys"
 
 
-def run(book: NotebookNode, folder: Path, as_on_windows: bool = False) -> None:
+def run(book: NotebookNode, folder: Path, as_on_windows: bool = False, kernel: str = "python3") -> None:
     """Run all cells in `folder`. None may fail or write to stderr. The outputs are in `book` afterwards."""
     if as_on_windows:
         book.cells.insert(0, new_code_cell(AS_ON_WINDOWS))
-    NotebookClient(book, timeout=300, kernel_name="python3", resources={"metadata": {"path": str(folder)}}).execute()
+    NotebookClient(book, timeout=300, kernel_name=kernel, resources={"metadata": {"path": str(folder)}}).execute()
     outputs = [output for cell in book.cells for output in cell.get("outputs", [])]
     assert [output["text"] for output in outputs if output.get("name") == "stderr"] == []

@@ -1,0 +1,99 @@
+"""raft_lab works with the packages that Google Colab has, and replaces none of them.
+
+These tests download the versions in colab-versions.txt. They use neither Colab itself nor its page.
+"""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import nbformat
+import pytest
+from nbformat.v4 import new_code_cell, new_notebook
+
+from lessons.running import run
+
+TESTS = Path(__file__).parent
+ROOT = TESTS.parent
+VERSIONS = TESTS / "colab-versions.txt"
+PYTHON_OF_COLAB = (3, 13)
+KERNEL = "like-colab"
+LESSONS = [
+    pytest.param(path, id=path.stem, marks=() if path.name.startswith("01-") else pytest.mark.repetition)
+    for path in sorted((ROOT / "lessons").glob("*.ipynb"))
+]
+
+pytestmark = [pytest.mark.external, pytest.mark.xdist_group("colab")]
+
+
+def uv(*arguments: str | Path) -> str:
+    """Return what uv prints. If it fails, pytest shows its message."""
+    return subprocess.check_output([sys.executable, "-m", "uv", "--no-python-downloads", *arguments], text=True)
+
+
+def closest_python() -> str:
+    """Return Colab's version of Python if this machine has it, and otherwise the running one."""
+    version = ".".join(map(str, PYTHON_OF_COLAB))
+    try:
+        return uv("python", "find", "--no-project", version).strip()
+    except subprocess.CalledProcessError:
+        if sys.version_info[:2] > PYTHON_OF_COLAB:
+            give_up = pytest.fail if os.environ.get("CI") else pytest.skip
+            give_up(f"Colab's packages have no wheels for this Python: install Python {version}")
+        return sys.executable
+
+
+@pytest.fixture(scope="module")
+def colab(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """An environment that had Colab's packages, and then got what the manual's line for Colab installs."""
+    folder = tmp_path_factory.mktemp("colab")
+    python = folder / ("Scripts/python.exe" if os.name == "nt" else "bin/python")
+    uv("venv", "--quiet", "--python", closest_python(), folder)
+    install = ("pip", "install", "--quiet", "--python", python)
+    uv(*install, "--requirements", VERSIONS)
+    uv(*install, "--refresh-package", "raft_lab", f"raft_lab[serve] @ {ROOT.as_uri()}")
+    subprocess.run([python, "-m", "ipykernel", "install", "--sys-prefix", "--name", KERNEL], check=True)
+    return folder
+
+
+@pytest.fixture(autouse=True)
+def _kernel_like_colab(colab: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("JUPYTER_PATH", str(colab / "share" / "jupyter"))
+    monkeypatch.setenv("IPYTHONDIR", str(colab / "ipython"))
+    monkeypatch.setenv("PLOTLY_RENDERER", "colab")  # plotly chooses it if it finds Colab's own package
+    monkeypatch.delenv("PYTHONDONTWRITEBYTECODE", raising=False)  # otherwise, each kernel compiles everything again
+
+
+def shown_by(folder: Path, *cells: str) -> list[dict[str, str]]:
+    """Run these cells, and return each output of the last one, by media type."""
+    book = new_notebook(cells=[new_code_cell(cell) for cell in cells])
+    run(book, folder, kernel=KERNEL)
+    return [output.data for output in book.cells[-1].outputs]
+
+
+def test_installing_replaces_no_package(colab: Path) -> None:
+    of_colab = {line for line in VERSIONS.read_text(encoding="utf-8").splitlines() if not line.startswith("#")}
+    assert of_colab - set(uv("pip", "freeze", "--python", colab).splitlines()) == set()
+
+
+def test_every_widget_is_shown_with_its_preview(tmp_path: Path) -> None:
+    module = (TESTS / "view" / "every_widget.py").read_text(encoding="utf-8")
+    *shown, count = shown_by(tmp_path, module, "widgets = every_widget()", "display(*widgets)\nlen(widgets)")
+
+    widgets = [output for output in shown if "application/vnd.jupyter.widget-view+json" in output]
+    assert len(widgets) == int(count["text/plain"])
+    assert [widget["text/plain"] for widget in widgets if "text/html" not in widget] == []
+
+
+def test_in_jupyterlab_the_old_plotly_adds_no_scripts(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delenv("PLOTLY_RENDERER")
+    shown = shown_by(tmp_path, "from raft_lab import Cluster\nCluster(3).timeline()")
+    assert [set(output) for output in shown] == [{"application/vnd.plotly.v1+json", "text/plain"}]
+
+
+@pytest.mark.parametrize("path", LESSONS)
+def test_a_lesson_runs_without_errors(path: Path, tmp_path: Path) -> None:
+    run(nbformat.read(path, as_version=4), tmp_path, kernel=KERNEL)

@@ -1,0 +1,67 @@
+"""One widget of each class. This module needs no package but raft_lab, so any kernel can run it."""
+
+from __future__ import annotations
+
+import pkgutil
+from importlib import import_module
+
+from raft_lab import Cluster, explore, play
+from raft_lab.course import FIGURE_8_RUN, ask, quiz_puzzle
+from raft_lab.course.design_pictures import CitiesPicture, SearchesPicture
+from raft_lab.course.leases import LeasePicture
+from raft_lab.course.majorities import two_majorities_picture
+from raft_lab.course.quorum_grid import QuorumGrid
+from raft_lab.course.scenes import clients, etcd, incident, kubernetes
+from raft_lab.course.scenes.breaking import pictures
+from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
+from raft_lab.course.scenes.breaking.search_chart import SearchChart
+from raft_lab.course.timeouts import TimeoutSlider
+from raft_lab.game.personal.puzzle import PersonalPuzzle
+from raft_lab.grading.quiz.secret import Secret
+from raft_lab.view.pair import side_by_side
+from raft_lab.view.widget import Widget
+
+
+def widget_classes() -> set[type[Widget]]:
+    """Return all classes of widgets that have a script."""
+    found = set()
+    for folder in ("raft_lab.view", "raft_lab.course"):
+        for module in pkgutil.walk_packages(import_module(folder).__path__, f"{folder}."):
+            found |= {value for value in vars(import_module(module.name)).values() if isinstance(value, type)}
+    return {kind for kind in found if issubclass(kind, Widget) and hasattr(kind, "_esm")}
+
+
+def every_widget() -> list[Widget]:
+    quiz_code = Secret(b"key").sealed(PersonalPuzzle.read("old-leader||ticket:Ben:S2"), "ada", 1)
+    _, _, shop_page = etcd.shop_page()
+    widgets = [
+        Cluster(3).lab(),
+        side_by_side({"one": Cluster(3), "other": Cluster(3)}),
+        FIGURE_8_RUN.play(),
+        play(1),
+        quiz_puzzle(code=str(quiz_code)),
+        ask("06-follower"),
+        CitiesPicture(),
+        FuzzChart(),
+        LeasePicture(),
+        QuorumGrid(size=3),
+        SearchChart(explore(Cluster(1), term=1)),
+        SearchesPicture(),
+        TimeoutSlider(),
+        two_majorities_picture(),
+        clients.monday(),
+        shop_page,
+        etcd.follow_one_put(),
+        etcd.the_last_rehearsal(),
+        incident.checkout_hangs(),
+        incident.the_mailer_reconnects(),
+        kubernetes.the_demo_of_the_talk(),
+        kubernetes.three_pods_and_a_printer(),
+        pictures.hiding_places(),
+        pictures.ravis_bugs(),
+        pictures.ravis_test(),
+    ]
+    # anywidget gives each widget a subclass of its own, with the same name.
+    missing = {kind.__name__ for kind in widget_classes()} - {type(widget).__name__ for widget in widgets}
+    assert not missing, f"add a widget of these classes: {sorted(missing)}"
+    return widgets
