@@ -1,6 +1,7 @@
 """A lesson's page draws its labs at once, and they come alive when the reader turns to them."""
 
 import re
+import sys
 
 import pytest
 from playwright.sync_api import expect
@@ -42,6 +43,7 @@ def test_an_early_click_waits_for_python_and_is_then_answered_in_the_same_pictur
     assert kilobytes(server) <= 6000
 
 
+@pytest.mark.skipif(sys.version_info >= (3, 15), reason="minify-html has no wheel for this Python")
 def test_the_first_picture_needs_at_most_200_kilobytes(browser, server):
     with browser.new_context(service_workers="block") as context:
         page = context.new_page()
