@@ -28,7 +28,10 @@ def _parse(words: list[str]) -> argparse.Namespace:
     """Return the options. The words after `--` are not parsed: `raft-lab lessons` passes them on to JupyterLab."""
     end_of_ours = words.index("--") if "--" in words else len(words)
     parser = build_parser()
-    options = parser.parse_args(words[:end_of_ours])
+    try:
+        options = parser.parse_args(words[:end_of_ours])
+    except BrokenPipeError:  # the reader of the help has left. Unlike later versions, Python 3.11.2 passes that on
+        parser.exit(0 if {"-h", "--help", "--version"} & set(words) else 2)
     options.for_jupyterlab = words[end_of_ours + 1 :]
     if options.for_jupyterlab and options.command != "lessons":
         parser.error(f"raft-lab {options.command} accepts no arguments after --")
