@@ -1,9 +1,10 @@
 """Run the command `raft-lab`: `python -m raft_lab lessons`.
 
-In a checkout, `python3 raft_lab lessons` first installs it into the folder `.venv`. This file also works with versions
-of Python that are too old, so that it can say so.
+In a checkout, `python3 raft_lab lessons` first installs it into the folder `.venv`. So does `python3 raft_lab test`,
+which runs the tests. This file also works with versions of Python that are too old, so that it can say so.
 """
 
+import argparse
 import os
 import signal
 import subprocess
@@ -11,23 +12,35 @@ import sys
 from pathlib import Path
 
 OLDEST_PYTHON = (3, 11)
+EXTRAS = {
+    "serve": "raft_lab and JupyterLab",
+    "quick-test": "raft_lab and the packages for its quick tests",
+    "test": "raft_lab and the packages for all of its tests",
+}
+"""The extras that a command may need, and what users read while they wait. Each includes the ones above it."""
 
 
-def installed(checkout: Path) -> str:
-    """Return the Python of the folder `.venv`, after installing this checkout there if necessary."""
+def installed(checkout: Path, extra: str = "serve") -> str:
+    """Return the Python of the folder `.venv`, after installing this checkout and the extra there if necessary."""
     folder = checkout / ".venv"
     python = str(folder / ("Scripts/python.exe" if os.name == "nt" else "bin/python"))
     record = folder / "raft_lab.txt"  # which checkout was installed, with which requirements
-    wanted = f"{checkout}\n{(checkout / 'pyproject.toml').read_text(encoding='utf-8')}"
     recorded = record.read_text(encoding="utf-8") if record.exists() else ""
-    if recorded == wanted:
+    sufficient_extras = list(EXTRAS)[list(EXTRAS).index(extra) :]
+    if any(recorded == _record_of(checkout, sufficient) for sufficient in sufficient_extras):
         return python
     was_moved = recorded and not recorded.startswith(f"{checkout}\n")  # then its programs do not start any more
     if was_moved or not _is_usable(python):
         _create_environment(folder)
-    _install(checkout, python)
-    record.write_text(wanted, encoding="utf-8")
+    _install(checkout, extra, python)
+    record.write_text(_record_of(checkout, extra), encoding="utf-8")
     return python
+
+
+def _record_of(checkout: Path, extra: str) -> str:
+    """Return a text that changes whenever the installation has to be repeated."""
+    project = (checkout / "pyproject.toml").read_text(encoding="utf-8")
+    return f"{checkout}\n{extra}\n{project}"
 
 
 def _is_usable(python: str) -> bool:
@@ -43,12 +56,12 @@ def _create_environment(folder: Path) -> None:
         sys.exit(1)
 
 
-def _install(checkout: Path, python: str) -> None:
+def _install(checkout: Path, extra: str, python: str) -> None:
     """Install the checkout into the environment of `python`. Stop if that fails."""
-    sys.stderr.write("Installing raft_lab and JupyterLab into the folder .venv. This takes a few minutes.\n")
+    sys.stderr.write(f"Installing {EXTRAS[extra]} into the folder .venv. This takes a few minutes.\n")
     _call(python, "-m", "ensurepip", stdout=subprocess.DEVNULL)  # uv creates environments without pip
     has_grpc = "ARM64" not in sys.version  # on Windows, grpcio has no package for this processor
-    requirement = f"{checkout}[serve]" if has_grpc else str(checkout)
+    requirement = str(checkout) if extra == "serve" and not has_grpc else f"{checkout}[{extra}]"
     if _call(python, "-m", "pip", "install", "-q", "-e", requirement) != 0:
         sys.exit(1)
 
@@ -68,15 +81,40 @@ def _call(*command: str, stdout: "int | None" = None) -> int:
     return subprocess.call(command, stdout=stdout)  # noqa: S603  our own commands
 
 
+def _test_command(checkout: Path, arguments: "list[str]") -> "list[str]":
+    """Install what the chosen suite needs, and return the command that runs it. pytest gets all other arguments."""
+    parser = argparse.ArgumentParser(
+        prog="python3 raft_lab test",
+        usage="%(prog)s [--suite {quick,rest,all}] [arguments for pytest]",
+        description="Install what the tests need into the folder .venv, and run them.",
+        epilog="Other arguments go to pytest, such as `tests/raft -k vote`. Paths are relative to the checkout.",
+        allow_abbrev=False,
+    )
+    parser.add_argument(
+        "--suite",
+        choices=("quick", "rest", "all"),
+        default="quick",
+        help="quick (the default) needs no browser and no other program; rest is what it leaves out; all is both",
+    )
+    options, for_pytest = parser.parse_known_args(arguments)
+    python = installed(checkout, "quick-test" if options.suite == "quick" else "test")
+    return [python, "-m", "pytest", f"--suite={options.suite}", *for_pytest]
+
+
 def main() -> int:
     """Run the command with the Python of `.venv`."""
+    checkout = Path(__file__).resolve().parents[1]
+    name, *arguments = sys.argv[1:] or ["lessons"]
     try:
-        python = installed(Path(__file__).resolve().parents[1])
+        if name == "test":
+            command = _test_command(checkout, arguments)
+            os.chdir(checkout)
+        else:
+            command = [installed(checkout), "-P", "-m", "raft_lab", name, *arguments]
     except KeyboardInterrupt:
         sys.exit("The installation was interrupted. To go on, run the same command again.")
-    command = [python, "-P", "-m", "raft_lab", *(sys.argv[1:] or ["lessons"])]
     if os.name == "posix":
-        os.execv(python, command)  # noqa: S606  the Python of our own environment
+        os.execv(command[0], command)  # noqa: S606  the Python of our own environment
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is for the command
     return _call(*command)
 

@@ -5,50 +5,44 @@ Scripts among the tests are run in the folder tests/, which puts it on the path,
 
 from __future__ import annotations
 
+import gc
 import os
 import signal
 import sys
-from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
+import needs
 from browser.chromium import ARGUMENTS, HOW_TO_GET_ONE, find_chromium
+from browser.driver import Browser, sync_playwright
 
-
-def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--repetitions", action="store_true", help="also run the long repetitions of other tests")
-
-
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Leave out long repetitions, unless `--repetitions` or `-m repetition` asks for them."""
-    if config.getoption("--repetitions") or "repetition" in config.getoption("-m"):
-        return
-    config.hook.pytest_deselected(items=[item for item in items if item.get_closest_marker("repetition")])
-    items[:] = [item for item in items if not item.get_closest_marker("repetition")]
+pytest_plugins = ["suites", "scheduling", "needs", "pytester"]
 
 
 def pytest_configure() -> None:
-    """Obey Ctrl-C, also where a shell has started the tests in the background: some tests interrupt what they run."""
+    # Obey Ctrl-C, also where a shell has started the tests in the background: some tests interrupt what they run.
     signal.signal(signal.SIGINT, signal.default_int_handler)
 
+    # Containers often forbid bytecode files. Hundreds of processes would then each compile the package again.
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+    sys.dont_write_bytecode = False
 
-def pytest_xdist_auto_num_workers(config: pytest.Config) -> int | None:
-    """Run a single file without workers, which take longer to start than most files to run. `-n 2` starts them."""
-    return 0 if len(config.args) == 1 and Path(config.args[0].partition("::")[0]).suffix == ".py" else None
-
-
-def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """Write one line for each missing program, not for each test that needs it."""
-    skipped = terminalreporter.stats.get("skipped", ())
-    for reason, count in Counter(report.longrepr[2].removeprefix("Skipped: ") for report in skipped).most_common():
-        terminalreporter.line(f"{count} skipped: {reason}")
+    # Runs consist of many small objects that stay in use, so frequent garbage collections find next to nothing.
+    gc.set_threshold(50_000, 20, 20)
 
 
 def pytest_make_parametrize_id(val: object) -> str | None:
     """Name no test after bytes: an archive contains the time of its making, and all workers need the same names."""
     return "bytes" if isinstance(val, bytes) else None
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _short_garbage_collections() -> None:
+    """Hide what earlier files have left in caches. Otherwise, a full collection soon takes seconds."""
+    gc.collect()
+    gc.freeze()
 
 
 @pytest.fixture(autouse=True)
@@ -59,20 +53,31 @@ def _new_student() -> None:
 
 
 @pytest.fixture(scope="session")
+def go_compiler() -> str:
+    """The path of `go`."""
+    return needs.program("go")
+
+
+@pytest.fixture(scope="session")
 def chromium_path() -> Path:
-    """A browser of the Chromium family. Without one the test is skipped on people's machines, and fails in CI."""
-    found = find_chromium()
-    if found is None:
-        (pytest.fail if os.environ.get("CI") else pytest.skip)(HOW_TO_GET_ONE)
-    return found
+    """The path of a browser of the Chromium family."""
+    needs.package("axe_playwright_python")
+    return find_chromium() or needs.missing(HOW_TO_GET_ONE)
 
 
-@pytest.fixture(scope="module")
-def browser(chromium_path: Path) -> Iterator[object]:
-    """A running browser. It ends with the module: Playwright's sync API cannot be open twice in one process."""
-    from playwright.sync_api import sync_playwright
-
+@pytest.fixture(scope="session")
+def shared_browser(chromium_path: Path) -> Iterator[Browser]:
+    """The one browser that all tests of this worker share."""
     with sync_playwright() as playwright:
         running = playwright.chromium.launch(executable_path=chromium_path, args=ARGUMENTS)
         yield running
         running.close()
+
+
+@pytest.fixture(scope="module")
+def browser(shared_browser: Browser) -> Iterator[Browser]:
+    """That browser, for one file. Pages that its tests leave open are closed afterwards."""
+    earlier = set(shared_browser.contexts)
+    yield shared_browser
+    for context in set(shared_browser.contexts) - earlier:
+        context.close()

@@ -5,53 +5,34 @@ These tests download the versions in colab-versions.txt. They use neither Colab 
 
 from __future__ import annotations
 
-import os
 import subprocess
-import sys
 from pathlib import Path
 
 import nbformat
 import pytest
 from nbformat.v4 import new_code_cell, new_notebook
 
+from environments import new_environment, uv
 from lessons.running import run
 
 TESTS = Path(__file__).parent
 ROOT = TESTS.parent
 VERSIONS = TESTS / "colab-versions.txt"
-PYTHON_OF_COLAB = (3, 13)
+PYTHON_OF_COLAB = "3.13"
 KERNEL = "like-colab"
 LESSONS = [
     pytest.param(path, id=path.stem, marks=() if path.name.startswith("01-") else pytest.mark.repetition)
     for path in sorted((ROOT / "lessons").glob("*.ipynb"))
 ]
 
-pytestmark = [pytest.mark.external, pytest.mark.xdist_group("colab")]
-
-
-def uv(*arguments: str | Path) -> str:
-    """Return what uv prints. If it fails, pytest shows its message."""
-    return subprocess.check_output([sys.executable, "-m", "uv", "--no-python-downloads", *arguments], text=True)
-
-
-def closest_python() -> str:
-    """Return Colab's version of Python if this machine has it, and otherwise the running one."""
-    version = ".".join(map(str, PYTHON_OF_COLAB))
-    try:
-        return uv("python", "find", "--no-project", version).strip()
-    except subprocess.CalledProcessError:
-        if sys.version_info[:2] > PYTHON_OF_COLAB:
-            give_up = pytest.fail if os.environ.get("CI") else pytest.skip
-            give_up(f"Colab's packages have no wheels for this Python: install Python {version}")
-        return sys.executable
+pytestmark = pytest.mark.external
 
 
 @pytest.fixture(scope="module")
 def colab(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """An environment that had Colab's packages, and then got what the manual's line for Colab installs."""
     folder = tmp_path_factory.mktemp("colab")
-    python = folder / ("Scripts/python.exe" if os.name == "nt" else "bin/python")
-    uv("venv", "--quiet", "--python", closest_python(), folder)
+    python = new_environment(folder, PYTHON_OF_COLAB)
     install = ("pip", "install", "--quiet", "--python", python)
     uv(*install, "--requirements", VERSIONS)
     uv(*install, "--refresh-package", "raft_lab", f"raft_lab[serve] @ {ROOT.as_uri()}")
@@ -64,7 +45,6 @@ def _kernel_like_colab(colab: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("JUPYTER_PATH", str(colab / "share" / "jupyter"))
     monkeypatch.setenv("IPYTHONDIR", str(colab / "ipython"))
     monkeypatch.setenv("PLOTLY_RENDERER", "colab")  # plotly chooses it if it finds Colab's own package
-    monkeypatch.delenv("PYTHONDONTWRITEBYTECODE", raising=False)  # otherwise, each kernel compiles everything again
 
 
 def shown_by(folder: Path, *cells: str) -> list[dict[str, str]]:

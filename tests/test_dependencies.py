@@ -38,8 +38,6 @@ NEVER_IMPORTED = {
 """Programs and extensions."""
 REQUIREMENTS = PROJECT["dependencies"] + [line for extra in USERS_OF_EXTRA for line in EXTRAS[extra]]
 
-pytestmark = pytest.mark.xdist_group("dependencies")
-
 
 def imported_modules(file: Path) -> Iterator[str]:
     """Yield the modules that a file imports, also inside functions."""

@@ -1,4 +1,4 @@
-"""`python3 raft_lab lessons` installs a checkout and starts it."""
+"""`python3 raft_lab lessons` and `python3 raft_lab test` install a checkout and start it."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ class Checkout:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self.done: list[str] = []
+        self.requirement = ""
         self.pip_works = True
         self.python_is_usable = True
         (folder / "pyproject.toml").write_text("dependencies = []", encoding="utf-8")
@@ -32,12 +33,13 @@ class Checkout:
                 (self.folder / ".venv" / python).parent.mkdir(parents=True, exist_ok=True)
                 (self.folder / ".venv" / python).touch()
             return 0
+        self.requirement = command[-1]
         return int(not self.pip_works)
 
-    def install(self) -> list[str]:
+    def install(self, extra: str = "serve") -> list[str]:
         """Return what was done."""
         self.done = []
-        first_command.installed(self.folder)
+        first_command.installed(self.folder, extra)
         return self.done
 
 
@@ -88,3 +90,26 @@ def test_an_environment_of_ones_own_is_kept(checkout):
     checkout.install()
     (checkout.folder / ".venv" / "raft_lab.txt").unlink()
     assert checkout.install() == ["pip"]
+
+
+def test_a_larger_extra_is_installed_once_and_also_serves_the_other_commands(checkout):
+    checkout.install()
+    assert checkout.install("quick-test") == ["pip"]
+    assert checkout.install() == checkout.install("quick-test") == []
+    assert checkout.install("test") == ["pip"]
+    assert checkout.install("quick-test") == []
+
+
+@pytest.mark.parametrize(
+    ("typed", "extra", "for_pytest"),
+    [
+        ("", "quick-test", "--suite=quick"),
+        ("tests/raft -xs -k vote --sw", "quick-test", "--suite=quick tests/raft -xs -k vote --sw"),
+        ("-x --suite all tests/kv", "test", "--suite=all -x tests/kv"),
+        ("--suite=rest", "test", "--suite=rest"),
+    ],
+)
+def test_the_tests_install_what_their_suite_needs_and_pytest_gets_the_arguments(checkout, typed, extra, for_pytest):
+    command = first_command._test_command(checkout.folder, typed.split())
+    assert checkout.requirement == f"{checkout.folder}[{extra}]"
+    assert command[1:] == ["-m", "pytest", *for_pytest.split()]

@@ -17,12 +17,11 @@ from packaging.requirements import Requirement
 
 from browser import busy_kernel
 from browser.jupyter import await_answer, free_port, own_env, stop
+from environments import new_environment, uv
 from raft_lab.website.wheel import build_wheel
 
 ROOT = Path(__file__).parents[1]
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
-
-pytestmark = pytest.mark.xdist_group("packaging")
 
 
 @pytest.fixture(scope="module")
@@ -38,9 +37,10 @@ def wheel(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def fresh_venv(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The folder of programs of an environment that holds the wheel, `lazy_loader`, and nothing else."""
     place = tmp_path_factory.mktemp("fresh") / "venv"
-    run(sys.executable, "-m", "venv", str(place))
+    run(sys.executable, "-m", "venv", "--without-pip", str(place))
     programs = place / ("Scripts" if os.name == "nt" else "bin")
-    run(str(programs / "python"), "-m", "pip", "install", "-q", "--no-deps", "--no-index", str(wheel))
+    install = ("install", "-q", "--no-deps", "--no-index", "--no-compile", str(wheel))
+    run(sys.executable, "-m", "pip", "--python", str(place), *install)
     packages = run(str(programs / "python"), "-c", "import sysconfig; print(sysconfig.get_path('purelib'))").strip()
     shutil.copytree(Path(lazy_loader.__file__).parent, Path(packages, "lazy_loader"))
     return programs
@@ -104,18 +104,16 @@ with serve.etcd(cluster) as etcd, serve.kubernetes(cluster) as k8s:
 """
 
 
-@pytest.mark.skipif(sys.version_info[:2] != (3, 11), reason="the lowest versions are made for the lowest Python, 3.11")
-def test_clusters_are_served_with_the_lowest_versions_that_the_project_allows(fresh_venv: Path, tmp_path: Path) -> None:
+@pytest.mark.external
+def test_clusters_are_served_with_the_lowest_versions_that_the_project_allows(wheel: Path, tmp_path: Path) -> None:
     asked = map(Requirement, PROJECT["optional-dependencies"]["serve"] + PROJECT["dependencies"])
     lowest = {one.name: f"{one.name}=={next(iter(one.specifier)).version}" for one in asked}
     of_serve = ("aiohttp", "grpcio", "jsonpatch", "jsonpointer", "prometheus-client", "protobuf", "pyyaml")
     needed = [lowest[name] for name in (*of_serve, "lazy-loader", "rpds-py", "tqdm")]
-    install = [str(fresh_venv / "python"), "-m", "pip", "install", "-q", "--only-binary=:all:", *needed]
-    done = subprocess.run(install, capture_output=True, text=True, check=False)
-    if "(from versions: none)" in done.stderr:
-        pytest.skip("pip reaches no packages")
-    assert done.returncode == 0, done.stderr
-    assert run(str(fresh_venv / "python"), "-c", SERVE, cwd=tmp_path) == "b'1' me APIGroupList\n"
+    python = new_environment(tmp_path / "lowest", "3.11")  # the lowest versions have no wheels for newer ones
+    uv("pip", "install", "--python", python, "--only-binary=:all:", *needed)
+    uv("pip", "install", "--python", python, "--no-deps", wheel)
+    assert run(str(python), "-c", SERVE, cwd=tmp_path) == "b'1' me APIGroupList\n"
 
 
 def test_the_command_opens_the_first_lesson_with_the_file_browser_closed(tmp_path: Path) -> None:
@@ -159,6 +157,7 @@ def test_the_project_refuses_kernels_that_freeze_and_accepts_that_of_colab(versi
     assert (version in ipykernel.specifier) == is_allowed
 
 
+@pytest.mark.slow
 def test_the_installed_kernel_keeps_answering_while_labs_send_messages() -> None:
     assert run(sys.executable, busy_kernel.__file__) == busy_kernel.ALL_ANSWERED + "\n"
 

@@ -9,7 +9,10 @@ from pathlib import Path
 
 import pytest
 
-pytestmark = pytest.mark.xdist_group("quality")  # the two runs of mypy share its cache
+import needs
+
+pytestmark = pytest.mark.external
+
 
 ROOT = Path(__file__).parents[1]
 LESSONS = sorted(str(path.relative_to(ROOT)) for path in (ROOT / "lessons").glob("*.ipynb"))
@@ -27,6 +30,7 @@ TOOLS = {
 
 @pytest.mark.parametrize("tool", TOOLS)
 def test_no_tool_has_a_complaint(tool: str) -> None:
+    needs.package(TOOLS[tool][0])
     done = subprocess.run([sys.executable, "-m", *TOOLS[tool]], cwd=ROOT, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
 
@@ -49,6 +53,7 @@ TALLY.chekc
 
 
 def test_the_type_checker_finds_the_typing_errors_in_a_users_script_and_nothing_else(tmp_path: Path) -> None:
+    needs.package("mypy")
     script = tmp_path / "script.py"
     script.write_text(USERS_SCRIPT, encoding="utf-8")
 

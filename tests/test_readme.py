@@ -36,19 +36,12 @@ def section(heading: str) -> str:
 
 def test_the_first_command_and_the_tests_are_those_that_ci_runs() -> None:
     assert block_after("<!-- first command -->") == "python3 raft_lab lessons"
-    assert block_after("<!-- tests -->").endswith("-m pytest")
+    assert block_after("<!-- tests -->") == "python3 raft_lab test"
 
 
 def test_no_command_is_cut_off() -> None:
     lines = "".join(re.findall(r"(?s)```\w+\n(.*?)```", README)).splitlines()
     assert max(map(len, lines)) <= CHARACTERS_ON_GITHUB
-
-
-def test_the_manual_has_the_same_commands_for_the_tests_and_translates_them_for_windows() -> None:
-    commands = block_after("<!-- tests -->")
-    translated = commands.replace("python3", "py").replace(".venv/bin/", ".\\.venv\\Scripts\\")
-    assert commands in INSTALLING
-    assert block_after("<!-- tests on Windows -->", INSTALLING) == translated
 
 
 def test_the_link_to_binder_opens_the_first_lesson_and_needs_no_tag() -> None:

@@ -19,10 +19,7 @@ ROOT = Path(__file__).parents[1]
 SAVED = ROOT / "tests" / "compatibility" / "saved"
 Python = Callable[..., subprocess.CompletedProcess[str]]
 
-pytestmark = [
-    pytest.mark.xdist_group("without extras"),
-    pytest.mark.skipif(os.name == "nt", reason="the environment is made of symbolic links"),
-]
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name == "nt", reason="the environment is made of symbolic links")]
 
 
 def needed_by(name: str, found: set[str]) -> set[str]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -13,6 +12,7 @@ from types import SimpleNamespace
 
 import pytest
 
+import needs
 from raft_lab.base import terminal
 from raft_lab.serve import etcdctl
 
@@ -28,10 +28,10 @@ WORDS = [
 FOR_UNIX = [*WORDS, "$HOME `pwd` !! 100%", 'a "quoted" word', r"\\srv\share", "C:\\Users\\", "=ls"]
 
 
+@pytest.mark.external
 @pytest.mark.parametrize("shell", SHELLS)
 def test_a_shell_reads_a_pasted_command_as_it_was_meant(shell: str, tmp_path: Path) -> None:
-    if not shutil.which(shell.split()[0]):
-        pytest.skip(f"{shell} is not installed")
+    needs.program(shell.split()[0])
     script = tmp_path / "my script.py"
     script.write_text("import json, sys; print(json.dumps(sys.argv[1:]))", encoding="utf-8")
     words = FOR_UNIX if os.name == "posix" else WORDS
@@ -70,12 +70,13 @@ def test_without_etcdctl_it_is_told_too(monkeypatch: pytest.MonkeyPatch, tmp_pat
     assert "ETCDCTL_API=3" in etcdctl("http://127.0.0.1:20000", "put", "colour", "red")
 
 
+@pytest.mark.external
+@pytest.mark.skipif(os.name == "nt", reason="on Windows, another test uses the real PowerShell")
 @pytest.mark.parametrize("folder", ["raft", "My files", "it's $5"])
 def test_powershell_reads_a_command_for_windows_as_it_was_meant(
     folder: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    if os.name == "nt" or not shutil.which("pwsh"):
-        pytest.skip("this needs PowerShell (pwsh) on Linux or macOS")
+    needs.program("pwsh")
     python = tmp_path / folder / "python"
     python.parent.mkdir()
     python.symlink_to(sys.executable)

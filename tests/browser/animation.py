@@ -10,9 +10,9 @@ from __future__ import annotations
 import io
 
 from PIL import Image, ImageOps
-from playwright.sync_api import Page, sync_playwright
 
 from browser.chromium import ARGUMENTS, find_chromium
+from browser.driver import Page, sync_playwright
 from browser.moments import PICTURES
 from view.game_page import GamePage
 

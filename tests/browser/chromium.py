@@ -18,10 +18,18 @@ ARGUMENTS = [
     "--disable-sync",
 ]
 HOW_TO_GET_ONE = (
-    "no Chromium was found: install one (Debian, Ubuntu: apt install chromium; elsewhere Google Chrome, or "
-    "python -m playwright install chromium), or set CHROMIUM=/path/to/the/program"
+    "no Chromium was found: install one (Debian, Ubuntu: apt install chromium-headless-shell; elsewhere Google "
+    "Chrome, or python -m playwright install chromium), or set CHROMIUM=/path/to/the/program"
 )
-_ON_PATH = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome", "microsoft-edge"]
+_ON_PATH = [
+    "chromium-headless-shell",  # the same engine without the windows around it, which cost time for each page
+    "chromium",
+    "chromium-browser",
+    "google-chrome",
+    "google-chrome-stable",
+    "chrome",
+    "microsoft-edge",
+]
 _ELSEWHERE = {
     "darwin": [
         "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",

@@ -7,13 +7,12 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import pytest
-from playwright.sync_api import Browser, ConsoleMessage, Page, expect, sync_playwright
 
-from browser.chromium import ARGUMENTS
+from browser.driver import Browser, ConsoleMessage, Page
+from browser.fast_forward import fast_forward
 from browser.jupyter import Jupyter, running_jupyter
 from browser.notebook import Notebook, close_notebooks, write_notebook
 
-expect.set_options(timeout=30_000)  # patience for slow machines, not a claim about speed
 _LOOPBACK = {"127.0.0.1", "localhost", "::1", None}
 _CLOSED = "Cannot send"
 """The reason if a lab saves its latest steps after its notebook was closed."""
@@ -33,24 +32,17 @@ def jupyter(tmp_path_factory: pytest.TempPathFactory, chromium_path: Path) -> It
 
 
 @pytest.fixture(scope="package")
-def browser(chromium_path: Path) -> Iterator[Browser]:
-    """A browser for all tests in this folder."""
-    with sync_playwright() as playwright:
-        running = playwright.chromium.launch(executable_path=chromium_path, args=ARGUMENTS)
-        yield running
-        running.close()
-
-
-@pytest.fixture(scope="package")
-def shared_page(browser: Browser) -> Page:
+def shared_page(shared_browser: Browser) -> Iterator[Page]:
     """A page that stays open, because JupyterLab takes longer to load than most tests to run."""
-    return _new_page(browser)
+    page = fast_forward(_new_page(shared_browser))
+    yield page
+    page.close()
 
 
 @pytest.fixture
-def own_page(browser: Browser) -> Iterator[Page]:
+def own_page(shared_browser: Browser) -> Iterator[Page]:
     """A page for a test that changes how pages load."""
-    page = _new_page(browser)
+    page = _new_page(shared_browser)
     yield page
     page.close()
 

@@ -188,9 +188,8 @@ def show(page: Any, cluster: Cluster, width: int, theme: str, parts: Sequence[st
 
 def main() -> None:
     """Take the pictures."""
-    from playwright.sync_api import sync_playwright
-
     from browser.chromium import ARGUMENTS, find_chromium
+    from browser.driver import sync_playwright
 
     folder, *names = sys.argv[1:] or ["pictures"]
     Path(folder).mkdir(parents=True, exist_ok=True)

@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import Any
 
 import nbformat
-from playwright.sync_api import Locator, Page, expect
 
+from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 
 # `panel` is the open notebook, with its session started and its kernel at rest.

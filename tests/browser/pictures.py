@@ -14,9 +14,9 @@ from collections.abc import Callable
 from pathlib import Path
 
 from PIL import Image, ImageOps
-from playwright.sync_api import Browser, Locator, sync_playwright
 
 from browser.chromium import ARGUMENTS, find_chromium
+from browser.driver import Browser, Locator, sync_playwright
 from browser.jupyter import Jupyter, running_jupyter
 from browser.moments import PICTURES
 from browser.notebook import Notebook, close_notebooks, write_notebook

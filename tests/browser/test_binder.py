@@ -3,20 +3,20 @@
 from __future__ import annotations
 
 import json
-import os
 import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Page, expect
 
+import needs
 from browser import binder, busy_kernel
+from browser.driver import Page, expect
 from browser.jupyter import LESSONS, Jupyter
 from browser.walking import Lesson
 
 pytestmark = [
-    pytest.mark.xdist_group("binder"),
+    pytest.mark.external,
     pytest.mark.skipif(sys.platform != "linux", reason="Binder's environment can be built only on Linux"),
 ]
 
@@ -26,12 +26,11 @@ NAMES = sorted(path.stem for path in LESSONS.glob("*.ipynb"))
 @pytest.fixture(scope="module")
 def image(tmp_path_factory: pytest.TempPathFactory) -> binder.Image:
     """Binder's environment. Without downloads, the tests are skipped on people's machines, and fail in CI."""
+    needs.package("repo2docker")
     try:
         return binder.build(tmp_path_factory.mktemp("binder"))
-    except binder.NoDownloads:
-        if os.environ.get("CI"):
-            raise
-        pytest.skip("the packages of Binder's environment cannot be downloaded; with CI=1, the test says why")
+    except binder.NoDownloads as error:
+        needs.missing(f"the packages of Binder's environment cannot be downloaded: {error}")
 
 
 @pytest.fixture(scope="module")
@@ -87,8 +86,9 @@ def test_the_first_lesson_plays_can_be_downloaded_and_draws_charts(
     expect(lesson.cell("start-two-lab").locator(".js-plotly-plot")).to_be_visible()
 
 
-@pytest.mark.skipif(binder.MAMBA is None, reason="NOT TESTED: Binder's kubectl needs micromamba, mamba or conda")
 def test_the_kubectl_of_lesson_07_is_installed_and_reaches_the_lab(image: binder.Image) -> None:
+    if binder.MAMBA is None:
+        needs.missing("Binder's kubectl needs micromamba, mamba or conda")
     program = (
         "import subprocess, sys\n"
         "from raft_lab import serve\n"

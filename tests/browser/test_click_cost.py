@@ -2,12 +2,8 @@
 
 from collections.abc import Callable
 
-import pytest
-from playwright.sync_api import expect
-
+from browser.driver import expect
 from browser.notebook import Notebook
-
-pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 CLICKS = 3
 # The still picture for the saved notebook is requested by a timer, and not by a click.

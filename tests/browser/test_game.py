@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from playwright.sync_api import Page, expect
-
+from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import Notebook
 

@@ -5,14 +5,11 @@ import os
 import shutil
 
 import pytest
-from playwright.sync_api import expect
 
+from browser.driver import expect
 from raft_lab.grading.grader import grade
 
-pytestmark = [
-    pytest.mark.xdist_group("jupyterlab"),
-    pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS"),
-]
+pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 
 HELPER = "def is_new(seen, token):\n    return token >= (seen or 0)"
 ANSWER = """\

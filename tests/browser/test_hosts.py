@@ -7,12 +7,11 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, expect
 
+import needs
+from browser.driver import Browser, expect
 from browser.jupyter import Jupyter, running_jupyter
 from browser.notebook import Notebook, waiting_cell, write_notebook
-
-pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 CELLS = (
     "from raft_lab import Cluster\ncluster = Cluster(3)\ncluster.lab()",
@@ -57,7 +56,7 @@ def test_the_lab_opens_if_jupyterlab_has_another_version_of_anywidget(open_noteb
 @pytest.fixture
 def notebook_7(tmp_path: Path) -> Iterator[Jupyter]:
     """A server of its own: after it has shown Notebook 7, a server refuses some fonts of JupyterLab (403)."""
-    pytest.importorskip("notebook")
+    needs.package("notebook")
     with running_jupyter(tmp_path) as running:
         yield running
 

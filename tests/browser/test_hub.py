@@ -11,15 +11,12 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, expect
 
+from browser.driver import Browser, expect
 from browser.jupyter import LESSONS, Jupyter, running_jupyter
 from browser.notebook import Notebook, write_notebook
 
-pytestmark = [
-    pytest.mark.xdist_group("jupyterlab"),
-    pytest.mark.skipif(sys.platform == "win32", reason="JupyterHub does not run on Windows"),
-]
+pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="JupyterHub does not run on Windows")
 
 LAB = "from raft_lab import Cluster\ncluster = Cluster(3)\ncluster.run_until(leader=True)\ncluster.lab(show='ring')"
 CHART = "cluster.timeline()"

@@ -8,12 +8,8 @@ import zlib
 from collections.abc import Callable
 from typing import Any
 
-import pytest
-from playwright.sync_api import Page, expect
-
+from browser.driver import Page, expect
 from browser.notebook import Notebook, waiting_cell
-
-pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 CLUSTER = "from raft_lab import Cluster\ncluster = Cluster(5, seed=7)"
 LAB = "cluster.lab()"

@@ -4,15 +4,11 @@ from __future__ import annotations
 
 import re
 
-import pytest
-from playwright.sync_api import Page, expect
-
+from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import LabOnScreen
 from browser.walking import Lesson
 from raft_lab.grading.register import GRADED
-
-pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 DRAFT = """\
         if m.prev_log_index > self.log.last_index:

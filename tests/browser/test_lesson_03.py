@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-import pytest
-from playwright.sync_api import Page, expect
-
+from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import LabOnScreen
 from browser.walking import Lesson
-
-pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 DRAFT = """\
         self.log = Log(m.snapshot)

@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-import pytest
-from playwright.sync_api import Locator, Page, expect
-
+from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import LabOnScreen
 from browser.walking import Lesson
-
-pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 DRAFT = "            fresh = True\n"
 SOLUTION = """\

@@ -7,12 +7,10 @@ import urllib.error
 import urllib.request
 
 import pytest
-from playwright.sync_api import Locator, Page, expect
 
+from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
-
-pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 DRAFT = """\
         yield Put(key, str(count + 1))

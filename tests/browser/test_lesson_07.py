@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-import pytest
-from playwright.sync_api import Locator, Page, expect
-
+from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
-
-pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 WINDOW_HEIGHT = 680  # how much of a notebook a laptop shows, in pixels
 DRAFT = "    return now > record.renew_time_us + record.lease_duration_seconds * 1_000_000\n"

@@ -4,16 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-import pytest
-from playwright.sync_api import Page, expect
-
+from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
 
 if TYPE_CHECKING:
     from browser.notebook import LabOnScreen
-
-pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 
 def expect_refutation(lab: LabOnScreen, victim: str) -> None:

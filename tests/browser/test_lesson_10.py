@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-import pytest
-from playwright.sync_api import Page, expect
-
+from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
-
-pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 
 def test_a_student_takes_five_calls_and_restores_the_cluster(page: Page, jupyter: Jupyter) -> None:

@@ -5,12 +5,10 @@ import sys
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import expect
 
+from browser.driver import expect
 from browser.jupyter import LESSONS, own_env, serving
 from raft_lab.cli.lessons import jupyterlab_environment
-
-pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 FILLER = "Some words.\n\n" * 80
 

@@ -1,15 +1,12 @@
 """The map of the course in a real JupyterLab, on the day after it was saved."""
 
 import nbformat
-import pytest
-from playwright.sync_api import Page, expect
 
+from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import Notebook, write_notebook
 from course.student import copy_lessons
 from lessons.running import run
-
-pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 YESTERDAY = """\
 from raft_lab.course import course_map

@@ -11,15 +11,14 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright.sync_api import Page, expect
 
+from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import LabOnScreen, Notebook
 from raft_lab.view.lab import Lab
 
 pytestmark = [
-    pytest.mark.xdist_group("jupyterlab"),
-    pytest.mark.usefixtures("own_page"),  # the old style sheet stays on the page
+    pytest.mark.usefixtures("own_page")  # the old style sheet stays on the page
 ]
 
 SAVED = Path(__file__).parent / "saved" / "4ae26ec0.ipynb"

@@ -1,14 +1,10 @@
 """A student plays a puzzle of a quiz in a real JupyterLab, and saves with the keyboard."""
 
-import pytest
-from playwright.sync_api import expect
-
+from browser.driver import expect
 from raft_lab.game.personal.puzzle import PersonalPuzzle
 from raft_lab.grading.notebooks import read_notebook
 from raft_lab.grading.quiz.answers import answer_in
 from raft_lab.grading.quiz.secret import Secret
-
-pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 CODE = Secret(b"key").sealed(PersonalPuzzle.read("old-leader||ticket:Ben:S2"), "ada", 1)
 

@@ -5,14 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-import pytest
 from nbconvert import HTMLExporter
-from playwright.sync_api import Page
 
+from browser.driver import Page
 from browser.jupyter import Jupyter
 from browser.notebook import Notebook
-
-pytestmark = pytest.mark.xdist_group("jupyterlab")
 
 GIVE_UP_TOO_EARLY = """
 const sleep = window.setTimeout;

@@ -28,6 +28,7 @@ def test_exploring_finds_the_shortest_run_that_breaks_the_property(bug):
     assert len(found.actions) == bug.length
 
 
+@pytest.mark.slow
 @of("explore")
 def test_raft_breaks_nothing_from_the_same_stage(bug):
     report = explore(bug.scenario(bug.control), depth=bug.length + 1, states=3000, **bug.bounds)
@@ -50,6 +51,7 @@ def test_a_healed_cluster_with_the_bug_never_goes_on_and_raft_does(bug):
     assert bug.goes_on(healed(bug.scenario(bug.control)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("bug", [bug for bug in CATALOGUE if bug.differs], ids=repr)
 def test_comparing_handlers_finds_it_in_one_step(bug):
     found = difference(bug)

@@ -14,6 +14,7 @@ from raft_lab.compare.situations.situation import Crash, Situation, make_state
 CORRECT = [cls for _, cls in inspect.getmembers(correct, inspect.isclass) if cls.__module__ == correct.__name__]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("server", CORRECT, ids=lambda server: server.__name__)
 def test_a_correct_server_is_not_called_wrong(server):
     assert differences(server, raft=alike(server)) is None

@@ -222,6 +222,7 @@ SYMMETRIC = (
 )  # fmt: skip
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("model", SYMMETRIC)
 def test_with_symmetry_one_situation_of_each_orbit_is_left(model):
     make, limits = MODELS[model]
@@ -363,6 +364,7 @@ def searched(start) -> Report:
     return explore(start(AnyLogMayLead), term=2, states=3_000)
 
 
+@pytest.mark.slow
 def test_several_searches_may_each_have_a_process_of_its_own():
     starts = [scenarios.committed_without_s3, scenarios.voting_criteria]
     with ProcessPoolExecutor(2, get_context("spawn")) as processes:
@@ -380,6 +382,7 @@ print(explore(Cluster(3, rules=["pre-vote"]), term=1, drops=1, states=3000))
 """
 
 
+@pytest.mark.slow
 def test_the_same_search_gives_the_same_report_whatever_python_hashes():
     def printed(seed: str) -> str:
         environment = {**os.environ, "PYTHONHASHSEED": seed, "PYTHONPATH": str(Path(__file__).parents[1])}
@@ -651,6 +654,7 @@ def test_what_the_search_finds_is_found_again_when_the_run_is_repeated(cluster, 
     assert report.counterexample.violation.invariant == invariant
 
 
+@pytest.mark.slow
 def test_code_of_somebody_else_is_not_taken_to_treat_all_servers_alike():
     class Mine(Server):
         pass

@@ -1,5 +1,7 @@
 """`fuzz` and `explore` begin with the cheapest check: single steps, then short runs, then random ones."""
 
+import pytest
+
 from raft_lab import Candidate, Cluster, Follower, Server, explore, fuzz, without
 from raft_lab.compare.differences import differences
 from raft_lab.raft.state import PreCandidate
@@ -24,6 +26,7 @@ class LeavesQuietly(Server):
         self.role = Follower()
 
 
+@pytest.mark.slow
 def test_a_mistake_in_a_single_step_is_named_with_its_rule():
     report = fuzz(CommitsWhatStandsBehind, 1, progress=False)
     assert report.difference.about == "commit"
@@ -52,6 +55,7 @@ def test_a_limit_comes_with_the_advice_to_begin_later():
     assert "start later" not in str(explore(Cluster(1), term=1))
 
 
+@pytest.mark.slow
 def test_a_wrong_single_step_is_printed_before_the_runs_begin(capsys):
     report = fuzz(CommitsWhatStandsBehind, 1, 10)
     assert capsys.readouterr().out == f"{report.difference.in_a_report()}\n"

@@ -23,6 +23,7 @@ def small_campaign(**options):
     return fuzz(without(Server, "current-term commit"), 12, 200, progress=False, **options)
 
 
+@pytest.mark.slow
 def test_the_report_is_the_same_wherever_the_runs_are_made():
     here = small_campaign()
     assert here.findings
@@ -40,6 +41,7 @@ print(fuzz(Server, 4, 200, mix="leases", progress=False))
 """
 
 
+@pytest.mark.slow
 def test_the_report_is_the_same_under_any_hash_seed():
     said = {
         subprocess.run(
@@ -55,6 +57,7 @@ def test_the_report_is_the_same_under_any_hash_seed():
     assert "Commit Rule" in said.pop()
 
 
+@pytest.mark.slow
 def test_a_run_alone_is_the_run_that_it_is_among_others():
     among = fuzz(VotesTwice, 8, progress=False).findings
     for finding in among:
@@ -76,29 +79,30 @@ def test_an_option_that_is_not_drawn_leaves_the_other_draws_alone():
 # --- What it finds -----------------------------------------------------------------------------------------------
 
 FOUND_WITHIN = {
-    "election restriction": ("swarm", 10),
-    "later term before longer log": ("plain", 40),
-    "one vote per term": ("swarm", 10),
-    "durable vote": ("swarm", 10),
-    "step down on a higher term": ("swarm", 10),
-    "log consistency check": ("swarm", 20),
-    "truncate only at a conflict": ("swarm", 10),
-    "current-term commit": ("swarm", 10),
-    "a tail must fit the snapshot": ("small messages", 60),
-    "separate majorities": ("swarm", 20),
-    "one change at a time": ("swarm", 10),
-    "own-term commit before a single-server change": ("swarm", 40),
-    "own-term commit before a read": ("plain", 100),
-    "read-index round": ("plain", 200),
-    "session de-duplication": ("swarm", 20),
-    "disk before answer": ("swarm", 10),
+    "election restriction": ("swarm", 10, 1),
+    "later term before longer log": ("plain", 40, 28),
+    "one vote per term": ("swarm", 10, 0),
+    "durable vote": ("swarm", 10, 0),
+    "step down on a higher term": ("swarm", 10, 0),
+    "log consistency check": ("swarm", 20, 10),
+    "truncate only at a conflict": ("swarm", 10, 0),
+    "current-term commit": ("swarm", 10, 5),
+    "a tail must fit the snapshot": ("small messages", 60, 42),
+    "separate majorities": ("swarm", 20, 6),
+    "one change at a time": ("swarm", 10, 1),
+    "own-term commit before a single-server change": ("swarm", 40, 1),
+    "own-term commit before a read": ("plain", 100, 72),
+    "read-index round": ("plain", 200, 169),
+    "session de-duplication": ("swarm", 20, 4),
+    "disk before answer": ("swarm", 10, 2),
 }
-"""The mix, and the number of seeds, in which the fuzzer finds that a rule is missing."""
+"""The mix, and the number of seeds, in which the fuzzer finds that a rule is missing; and the seed that finds it."""
 
 
 @pytest.mark.parametrize("rule", FOUND_WITHIN)
 def test_that_a_rule_is_missing_is_found_within_so_many_seeds(rule):
-    mix, seeds = FOUND_WITHIN[rule]
+    mix, count, known_seed = FOUND_WITHIN[rule]
+    seeds = sorted(range(count), key=lambda seed: seed != known_seed)  # the others run only if that one misses
     report = fuzz(without(Server, rule), seeds, 300, mix=mix, findings=1, progress=False)
     assert report.findings, report
     assert report.findings[0].counterexample.minimal
@@ -122,6 +126,7 @@ class NeverGoesBack(Server):
             super().on_append_entries_reply(m)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("server", "reason"), [(VotesForNobody, "no leader is elected"), (NeverCommits, "commits nothing new")]
 )
@@ -139,6 +144,7 @@ def test_a_cluster_that_cannot_go_on_is_found_without_any_fault(server, reason):
     assert cluster.world.ghosts.committed.last_index == 0
 
 
+@pytest.mark.slow
 def test_a_cluster_that_faults_have_brought_to_a_halt_is_found():
     finding = fuzz(NeverGoesBack, 40, 60, mix="plain", findings=1, progress=False).findings[0]
     assert finding.violation.invariant == PROGRESS
@@ -212,6 +218,7 @@ def test_where_time_passes_a_timer_does_not_run_out_early():
     assert "needs the rule 'leader stickiness'" in stepper.refusal(Silence("S1"))
 
 
+@pytest.mark.slow
 def test_a_lease_that_never_ends_is_found():
     class TrustsForEver(with_rules(Server, "leader stickiness")):
         def has_lease(self):
@@ -234,6 +241,7 @@ def test_what_never_happened_is_said():
     assert "verified" not in str(report)
 
 
+@pytest.mark.slow
 def test_a_campaign_of_some_size_misses_nothing():
     report = fuzz(Server, 80, 250, mix="swarm", progress=False)
     assert not report.missing
@@ -301,6 +309,7 @@ def test_arguments_that_make_no_sense_are_refused_in_one_sentence(options, sente
     assert "\n" not in str(caught.value)
 
 
+@pytest.mark.slow
 def test_a_class_that_workers_cannot_find_is_refused_in_one_sentence():
     class InACell(Server):
         pass

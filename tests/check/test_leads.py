@@ -19,6 +19,7 @@ def no_short_searches(monkeypatch):
     monkeypatch.setattr(runs, "search_briefly", lambda _server, _size: None)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("no_short_searches")
 def test_the_lead_is_named_and_is_the_same_for_any_number_of_workers():
     report = fuzz(LeaseWithoutPromise, 4, 100, progress=False)
@@ -27,6 +28,7 @@ def test_the_lead_is_named_and_is_the_same_for_any_number_of_workers():
         assert str(fuzz(LeaseWithoutPromise, 4, 100, executor=pool, progress=False)) == str(report)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("no_short_searches")
 def test_the_printed_command_repeats_a_run_that_followed_the_lead(capsys):
     server = ["--server", "bugs.libraries:LeaseWithoutPromise"]

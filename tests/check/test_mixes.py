@@ -11,12 +11,25 @@ from raft_lab.check.fuzz.mixes import MIXES
 
 ACTIONS = 250
 RUNS = 100
+FEW_RUNS = 25
+WITH_RARE_EVENTS = ("leases and changes", "slow disk")
+"""In the other mixes, a few runs already contain every event that the mix is about."""
 
 
-@pytest.mark.parametrize("name", [name for name in MIXES if name not in ("plain", "swarm")])
-def test_no_invariant_breaks_in_any_mix_and_once_healed_the_cluster_goes_on(name):
-    report = fuzz(Server, range(RUNS), ACTIONS, mix=name, progress=False)
+def mixes_and_runs():
+    for name in [name for name in MIXES if name not in ("plain", "swarm")]:
+        if name in WITH_RARE_EVENTS:
+            yield name, RUNS
+        else:
+            yield name, FEW_RUNS
+            yield pytest.param(name, RUNS, marks=pytest.mark.repetition)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "runs"), list(mixes_and_runs()))
+def test_no_invariant_breaks_in_any_mix_and_once_healed_the_cluster_goes_on(name, runs):
+    report = fuzz(Server, range(runs), ACTIONS, mix=name, progress=False)
     print(name, report)
     assert not report.findings, report
     assert not report.missing, report
-    assert report.actions >= RUNS * ACTIONS
+    assert report.actions >= runs * ACTIONS

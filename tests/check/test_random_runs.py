@@ -1,7 +1,7 @@
-"""Raft keeps its promises in a thousand random runs, each with its own mixture of faults, and goes on after them.
+"""Raft keeps its promises in random runs, each with its own mixture of faults, and goes on after them.
 
 Half as many draw the rules that Raft leaves open as well; test_mixes.py has long runs of named mixes.
-`RAFT_LAB_FUZZ_RUNS=10000` makes more, which is worth it after a change of the engine.
+With `--repetitions`, `RAFT_LAB_FUZZ_RUNS=10000` makes more, which is worth it after a change of the engine.
 """
 
 import os
@@ -11,20 +11,22 @@ import pytest
 from raft_lab import INVARIANTS, Cluster, Server, fuzz
 from raft_lab.raft.log import Entry, Noop
 from raft_lab.raft.state import Leader
+from seeds import batches
 
 RUNS = int(os.environ.get("RAFT_LAB_FUZZ_RUNS", "500"))
-CHUNK = 250
+CHUNK = 125
 ACTIONS = 200
 
 
-@pytest.mark.parametrize("first", range(0, RUNS, CHUNK))
-def test_no_invariant_breaks_whatever_the_network_does_and_once_healed_the_cluster_goes_on(first):
-    nothing_goes_wrong(fuzz(Server, range(first, first + CHUNK), ACTIONS, mix="plain", progress=False))
+@pytest.mark.slow
+@pytest.mark.parametrize("seeds", batches(RUNS, CHUNK))
+def test_no_invariant_breaks_whatever_the_network_does_and_once_healed_the_cluster_goes_on(seeds):
+    nothing_goes_wrong(fuzz(Server, seeds, ACTIONS, mix="plain", progress=False))
 
 
-@pytest.mark.parametrize("first", range(0, RUNS // 2, CHUNK))
-def test_nor_with_any_of_the_rules_that_raft_leaves_open(first):
-    nothing_goes_wrong(fuzz(Server, range(first, first + CHUNK), ACTIONS, mix="swarm", progress=False))
+@pytest.mark.parametrize("seeds", batches(RUNS // 2, CHUNK))
+def test_nor_with_any_of_the_rules_that_raft_leaves_open(seeds):
+    nothing_goes_wrong(fuzz(Server, seeds, ACTIONS, mix="swarm", progress=False))
 
 
 def nothing_goes_wrong(report):
@@ -62,6 +64,7 @@ class AppendsItsNoopBeforeAChange(Server):
         super().on_change_configuration(wanted)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("server", [CompactsAlways, CampaignsOnRestart, AppendsItsNoopBeforeAChange])
 def test_a_server_may_do_several_things_in_one_step(server):
     report = fuzz(server, range(60), mix="members", progress=False)

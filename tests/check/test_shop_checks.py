@@ -95,10 +95,12 @@ def test_random_runs_are_for_raft():
         fuzz(PrimaryAndBackup)
 
 
+@pytest.mark.slow
 def test_raft_harms_nobody_in_random_runs():
     assert not fuzz(Shop, seeds=range(20), progress=False).is_wrong
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("rule", "promise"),
     [

@@ -90,6 +90,7 @@ def test_a_server_is_found_by_its_place():
     assert load_server("raft_lab:Server") is Server
 
 
+@pytest.mark.slow
 def test_a_difference_that_does_no_harm_is_told_but_has_its_own_exit_code(tmp_path, capsys):
     file = tmp_path / "restless.py"
     file.write_text(RESTLESS, encoding="utf-8")

@@ -23,6 +23,7 @@ from serve.served import ask
 takes_ctrl_c = pytest.mark.skipif(os.name == "nt", reason="Windows cannot send Ctrl-C to one process")
 
 
+@pytest.mark.slow
 @takes_ctrl_c
 def test_kubernetes_is_served_until_ctrl_c() -> None:
     command = [sys.executable, "-c", "from raft_lab.cli import main; raise SystemExit(main(['serve', 'kubernetes']))"]
@@ -67,6 +68,7 @@ def started(*words: str) -> "subprocess.Popen[str]":
     return subprocess.Popen([sys.executable, "-c", COMMAND.format(words=words)], text=True, **pipes)
 
 
+@pytest.mark.slow
 @takes_ctrl_c
 def test_etcd_is_served_once_there_is_a_leader_until_ctrl_c() -> None:
     process = started("--servers", "1")
@@ -82,6 +84,7 @@ def test_etcd_is_served_once_there_is_a_leader_until_ctrl_c() -> None:
     assert (trouble, process.returncode) == ("", 0)
 
 
+@pytest.mark.slow
 @takes_ctrl_c
 def test_a_script_can_wait_for_the_line_with_the_endpoints() -> None:
     process = started("--servers", "1")
@@ -114,6 +117,7 @@ def test_a_port_that_is_taken_is_said_in_a_line() -> None:
     assert line.startswith(f"raft-lab: 127.0.0.1:{port} is in use")
 
 
+@pytest.mark.slow
 def test_in_a_terminal_a_warning_is_a_line(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(command, "wait", lambda *_, **__: None)
     for protocol in ("etcd", "kubernetes"):
@@ -153,6 +157,7 @@ def test_ctrl_c_is_looked_at_while_a_large_folder_is_read(tmp_path: Path) -> Non
     assert (rest, trouble, process.returncode) == ("", "", 0)
 
 
+@pytest.mark.slow
 def test_kubernetes_runs_on_a_cluster_that_keeps_time_as_etcd_does(monkeypatch: pytest.MonkeyPatch) -> None:
     seen = {}
 

@@ -5,6 +5,7 @@ import json
 import sys
 from pathlib import Path
 
+import pytest
 import websocket
 
 from browser.jupyter import own_env, serving
@@ -25,6 +26,7 @@ c.ServerApp.kernel_websocket_connection_class = UsersOwnConnection
 """
 
 
+@pytest.mark.slow
 def test_the_socket_to_the_browser_has_no_delay_and_the_users_own_settings_stay(tmp_path: Path) -> None:
     environment = own_env(tmp_path) | {"JUPYTER_CONFIG_PATH": jupyterlab_environment()["JUPYTER_CONFIG_PATH"]}
     settings = Path(environment["JUPYTER_CONFIG_DIR"], "jupyter_server_config.py")

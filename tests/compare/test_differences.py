@@ -195,6 +195,7 @@ class ChoosesItsMoments(Server):
             self.role = Follower()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "engine",
     [
@@ -405,6 +406,7 @@ def test_a_difference_names_what_differs(engine, kind, about, said):
     assert said in found.found
 
 
+@pytest.mark.slow
 def test_neither_an_optional_rule_nor_an_unused_field_hides_a_mistake():
     asks_at_once = type("AsksAtOnce", (Server,), {"waits_for_disk": lambda self, m: "Reply" in type(m).__name__})
     assert str(single_step_difference(asks_at_once)).startswith("With optional rules (slow disk): S1 is a follower")

@@ -5,9 +5,8 @@ import sys
 import tempfile
 from pathlib import Path
 
-from playwright.sync_api import Page, sync_playwright
-
 from browser.chromium import ARGUMENTS, find_chromium
+from browser.driver import Page, sync_playwright
 from compatibility.make_saved import write_json
 from compatibility.scripts import page_with_scripts
 from grading.handed_in import cell, notebook

@@ -4,9 +4,8 @@ import contextlib
 from collections.abc import Iterator
 from pathlib import Path
 
-from playwright.sync_api import Browser, Page
-
 import raft_lab
+from browser.driver import Browser, Page
 from website import live
 
 SCRIPTS = Path(raft_lab.__file__).parent / "view" / "static"

@@ -43,6 +43,7 @@ def test_a_report_with_a_finding_tells_the_shortest_run() -> None:
     assert play(Plan(VotesTwice, 400, None, None), finding.seed).violation == finding.violation
 
 
+@pytest.mark.slow
 def test_a_wrong_single_step_is_a_mistake_even_if_it_does_no_harm() -> None:
     report = fuzz(Restless, 1, actions=20, progress=False)
     (paragraph,) = report.mistake()

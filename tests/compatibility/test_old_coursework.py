@@ -45,7 +45,7 @@ def test_a_student_keeps_every_tick_and_every_answer(tmp_path):
 
 
 @runs_answers
-@pytest.mark.parametrize("tasks", ["stale-read,may-write", pytest.param("up-to-date", marks=pytest.mark.repetition)])
+@pytest.mark.parametrize("tasks", ["stale-read,may-write", pytest.param("up-to-date", marks=pytest.mark.slow)])
 def test_recorded_answers_earn_the_same_points(tasks, tmp_path):
     assert_same_grades(copy_of("records", tmp_path), tasks)
 
@@ -60,7 +60,7 @@ def test_the_key_of_a_quiz_still_solves_its_sheet():
         assert quiz_puzzle(code=code, moves=row["a solution"]).play.won
 
 
-@pytest.mark.repetition
+@pytest.mark.slow
 def test_the_secret_of_a_quiz_gives_the_same_puzzles(tmp_path):
     for name in ("secret.txt", "class.csv"):
         shutil.copy(SAVED / "quiz" / name, tmp_path)
@@ -70,7 +70,7 @@ def test_the_secret_of_a_quiz_gives_the_same_puzzles(tmp_path):
 
 @runs_answers
 @pytest.mark.parametrize(
-    "tasks", ["majority,rivals,four-servers,on-disk", pytest.param("campaign", marks=pytest.mark.repetition)]
+    "tasks", ["majority,rivals,four-servers,on-disk", pytest.param("campaign", marks=pytest.mark.slow)]
 )
 def test_own_tasks_get_the_same_grades_even_if_options_have_moved(tasks, tmp_path):
     folder = copy_of("own-tasks", tmp_path)

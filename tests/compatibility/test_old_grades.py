@@ -21,6 +21,7 @@ def test_an_untouched_draft_is_still_not_started(name, student):
     assert not GRADES[name][student]["started"]
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 @pytest.mark.parametrize("name", TASKS)
 @pytest.mark.parametrize("student", STUDENTS[2:])

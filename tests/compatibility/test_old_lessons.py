@@ -14,6 +14,7 @@ LESSONS = Path(__file__).parent / "lessons"
 ANSWERS = json.loads((LESSONS / "answers.json").read_text(encoding="utf-8"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", sorted(LESSONS.glob("*.ipynb")), ids=lambda path: path.stem)
 def test_an_old_lesson_runs_and_its_answers_earn_their_points(path: Path, tmp_path: Path) -> None:
     book = nbformat.read(path, as_version=4)

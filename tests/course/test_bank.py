@@ -20,6 +20,7 @@ def each(bank: dict[str, dict[str, str]]):
     return pytest.mark.parametrize(("name", "title"), rows, ids=[f"{name}: {title}" for name, title in rows])
 
 
+@pytest.mark.slow
 @each(RIGHT)
 def test_a_right_answer_that_looks_different_passes(name: str, title: str) -> None:
     exercise = GRADED[name].exercise
@@ -28,6 +29,7 @@ def test_a_right_answer_that_looks_different_passes(name: str, title: str) -> No
     assert verdict.points == exercise.points
 
 
+@pytest.mark.slow
 @each(ALL_WRONG)
 def test_a_wrong_answer_is_caught_and_told(name: str, title: str) -> None:
     exercise = GRADED[name].exercise

@@ -65,6 +65,7 @@ def test_what_does_harm_and_is_not_seen_on_a_good_day_is_well_hidden():
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("answer", "said"),
     [

@@ -1,8 +1,6 @@
 """The card of a verdict is readable in a browser."""
 
-import pytest
-from axe_playwright_python.sync_playwright import Axe
-
+from browser.driver import Axe
 from raft_lab.course import LOG_IS_UP_TO_DATE
 from raft_lab.course.exercises.card import card_of
 
@@ -12,7 +10,6 @@ class UpToDate(LOG_IS_UP_TO_DATE.base):
         return (last_log_term, last_log_index) >= (self.log.last_term, self.log.last_index)
 
 
-@pytest.mark.xdist_group("browser tab")
 def test_the_links_of_a_passed_check_have_enough_contrast(browser):
     card = card_of(LOG_IS_UP_TO_DATE.check(UpToDate))
     assert "<a href" in card

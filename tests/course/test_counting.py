@@ -1,5 +1,7 @@
 """The exercise of lesson 06: answers that are right, and answers that lose counts."""
 
+import pytest
+
 from raft_lab.course import INCREMENT
 from raft_lab.kv import Pause, Put, Range, Txn, mod_revision
 
@@ -57,6 +59,7 @@ def test_a_transaction_that_is_not_tried_again_loses_counts():
     assert ", not 2." in INCREMENT.check(tries_once).summary
 
 
+@pytest.mark.slow
 def test_a_transaction_that_never_reads_again_does_not_come_to_an_end():
     assert "takes too long" in INCREMENT.check(reads_what_is_stale).summary
 

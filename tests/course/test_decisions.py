@@ -59,6 +59,7 @@ def test_the_attack_on_a_claim_is_recorded_and_its_hint_is_no_guess(name: str) -
     assert [answer["is_hint"] for answer in encoded["answers"]] == [False, False, True]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SHOWS_THE_ANSWER)
 def test_the_run_solves_no_puzzle(name: str) -> None:
     run, world = question(name).deciding_run, cluster_of(name).world

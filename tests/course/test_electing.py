@@ -15,6 +15,7 @@ def waits_by_its_own_clock(record, observed_at, now):
     return record.holder_identity == "" or now - observed_at > record.lease_duration_seconds * SECOND
 
 
+@pytest.mark.slow
 def test_who_waits_by_its_own_clock_is_right_also_in_runs():
     verdict = MAY_TAKE_OVER.check(waits_by_its_own_clock)
     assert (verdict.passed, verdict.points) == (True, MAY_TAKE_OVER.points)

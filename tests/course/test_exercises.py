@@ -38,6 +38,7 @@ WRONG: list[tuple[Exercise, Any, str]] = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("exercise", "answer"), RIGHT, ids=lambda value: getattr(value, "__name__", ""))
 def test_the_right_answer_gets_all_points(exercise: Exercise, answer: Any) -> None:
     verdict = exercise.check(answer)

@@ -168,6 +168,7 @@ def test_an_answer_that_fails_in_this_run_is_left_out_with_the_reason():
     played(night)
 
 
+@pytest.mark.slow
 def test_it_runs_the_answers_of_earlier_days(tmp_path):
     for name in ("up-to-date", "compact"):
         with new_kernel(copy_lessons(tmp_path)) as kernel:

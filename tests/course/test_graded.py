@@ -31,6 +31,7 @@ def test_a_mistake_in_one_step_is_caught_by_the_small_situations():
     assert 0 < verdict.states < 100_000
 
 
+@pytest.mark.slow
 def test_a_right_answer_is_caught_by_no_layer():
     verdict = REQUEST_VOTE.check(answer_cells.handed_in(GRADED["request-vote"], RIGHT["request-vote"]))
     assert verdict.passed
@@ -69,6 +70,7 @@ def test_what_only_happens_late_is_caught_by_random_walks_and_made_small():
     assert verdict.counterexample.minimal
 
 
+@pytest.mark.slow
 def test_another_seed_looks_at_other_runs_and_comes_to_the_same_verdict():
     for seed in (1, 2):
         assert INCREMENT.check(_increment, seed=seed).passed

@@ -63,6 +63,7 @@ def test_figure_8_ends_differently_but_cheats_nobody(shop, customer):
     assert not cluster.violations
 
 
+@pytest.mark.slow
 def test_the_grid_agrees_with_the_reasons_that_it_gives():
     grid = relatives.mark_the_pairs()
 

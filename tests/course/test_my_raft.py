@@ -217,6 +217,7 @@ def test_an_answer_in_a_saved_notebook_counts_and_then_survives_clearing_the_out
         assert my_answer(MAY_WRITE)(2, 1) == (False, 2)
 
 
+@pytest.mark.slow
 def test_an_answer_with_only_some_of_the_points_gets_no_tick(home):
     with new_kernel(home) as kernel:
         cell = kernel.run(between(source(GRADED["invariant"]), WRONG["invariant"]["terms only"]))

@@ -187,6 +187,7 @@ class ByTerms(BACK_UP.base):  # type: ignore[misc, name-defined]
         return m.conflict_index
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("answer", "passed", "walk"), [(OneByOne, False, "11, 10, 9, 8, 7, 6, 5, 4"), (ByTerms, True, "11, 7, 4")]
 )

@@ -38,6 +38,7 @@ def right_answers():
             yield pytest.param(task, written, id=f"{name}: {title}", marks=pytest.mark.repetition)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("task", "answer"), list(right_answers()))
 def test_a_right_answer_passes_under_every_seed(task, answer, request):
     if isinstance(answer, str):
@@ -70,6 +71,7 @@ for index, entry in enumerate(m.entries, start=m.prev_log_index + 1):
 """
 
 
+@pytest.mark.slow
 def test_figure_2_word_for_word_passes_although_it_cannot_handle_snapshots():
     answer = answer_cells.handed_in(GRADED["append-entries"], FIGURE_2_WORD_FOR_WORD)
     assert APPEND_ENTRIES.check(answer, seed=OF_THE_INSTRUCTIONS).passed
@@ -87,6 +89,7 @@ class Counts(TALLY.base):
 """
 
 
+@pytest.mark.slow
 def test_lesson_01_asks_about_joint_consensus_only_if_the_answer_is_about_it():
     def passes(servers):
         return TALLY.check(answer_cells.handed_in(GRADED["tally"], COUNTS_FOR_ITSELF % servers)).passed

@@ -36,6 +36,7 @@ def unfolded_text(verdict):
     return text_of(re.sub(r"<details.*?</details>", "", card_of(verdict)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", HANDLERS)
 def test_what_raft_does_is_folded_but_plain_text_has_it(name):
     verdict = on_the_draft(name)
@@ -119,6 +120,7 @@ def test_a_case_from_another_run_than_the_labs_is_folded():
     assert "A smaller case" not in unfolded_text(verdict)
 
 
+@pytest.mark.slow
 def test_an_answer_that_writes_more_than_figure_2_is_told_what_would_be_enough():
     task = GRADED["persist"]
     draft_and_more = 'written |= {name: getattr(self, name) for name in ("commit_index", "current_term", "voted_for")}'

@@ -35,6 +35,7 @@ def free(self, m):
 right = answering(lambda self, m: free(self, m) and up_to_date(self, m))
 
 
+@pytest.mark.slow
 def test_the_right_answer_earns_its_points():
     verdict = REQUEST_VOTE.check(right)
     assert verdict.passed, verdict
@@ -60,6 +61,7 @@ def test_a_vote_for_any_log_loses_a_committed_entry():
     assert "up-to-date" in verdict.difference.rule
 
 
+@pytest.mark.slow
 def test_who_does_not_vote_again_for_the_same_candidate_is_safe_but_not_done():
     verdict = REQUEST_VOTE.check(
         answering(lambda self, m: m.term == self.current_term and self.voted_for is None and up_to_date(self, m))
@@ -88,6 +90,7 @@ def test_to_forget_the_timer_is_the_last_thing_to_be_told():
     assert "your code does not call self.reset_election_timer()" in str(verdict)
 
 
+@pytest.mark.slow
 def test_an_old_request_may_stay_unanswered():
     class Mine(right):
         def on_request_vote(self, m):

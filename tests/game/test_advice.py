@@ -11,6 +11,7 @@ from raft_lab.game.advice import advise
 from raft_lab.game.notation import MOST_MOVES
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("level", LEVELS[:16], ids=lambda level: f"level {level.number}")
 def test_a_lost_player_who_follows_the_advice_wins(level):
     play, dice = Play(level), random.Random(level.number)

@@ -21,6 +21,7 @@ def test_the_solution_wins_in_par_moves(level):
     assert {harm.invariant for harm in play.harms} <= {broken.invariant for _, broken in play.cluster.violations}
 
 
+@pytest.mark.slow
 @each_winnable_level
 def test_no_shorter_line_wins(level):
     assert solve(level, within=level.par - 1) is None
@@ -68,6 +69,7 @@ def test_levels_are_numbered_by_their_place_and_six_are_for_visitors():
     assert [level.number for level in LEVELS if level.is_for_visitors] == [0, 1, 2, 3, 4, 16]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("within", [3, pytest.param(4, marks=pytest.mark.repetition)])
 def test_no_short_line_with_all_tools_beats_the_whole_of_raft(within):
     assert solve(WHOLE_RAFT, within) is None

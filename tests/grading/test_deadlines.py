@@ -109,6 +109,7 @@ def test_of_two_versions_the_one_on_time_counts(tmp_path: Path) -> None:
     assert [one.name for one in latest.counting([*latest.notebooks])] == [second]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("latest", "points", "note"), [(False, 3, IN_FILES), (True, 0, THE_LATEST)])
 def test_the_report_says_which_version_counts(tmp_path: Path, latest: bool, points: int, note: str) -> None:
     for day, allowed in (("04", "seen is None or token >= seen"), ("05", "False")):

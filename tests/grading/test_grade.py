@@ -17,6 +17,7 @@ from subprocess import PIPE
 
 import pytest
 
+import needs
 from grading.handed_in import RIGHT, cell, hand_in, notebook
 from raft_lab import RaftLabError
 from raft_lab.cli import grade as grade_command
@@ -188,6 +189,7 @@ def may_write(seen, token):
     assert moody.summary == NOT_THE_SAME_VALUE
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("draft", ["04-membership-changes.ipynb", "04-membership-changes (1).ipynb", "a/b.ipynb"])
 def test_of_two_notebooks_the_better_one_counts_whatever_they_are_called(tmp_path, draft):
     hand_in(tmp_path, "alice", {"has-quorum": ONE_POT})
@@ -212,12 +214,14 @@ def texts(results):
     return [result.text() for result in results.results]
 
 
+@pytest.mark.slow
 def test_the_bytes_are_the_same_again_in_threads_and_in_processes(handed_in, graded):
     with ProcessPoolExecutor(2, get_context("spawn")) as processes, ThreadPoolExecutor(2) as threads:
         for executor in (processes, threads):
             assert texts(grade(handed_in, exercises=THESE, executor=executor, progress=False)) == texts(graded)
 
 
+@pytest.mark.slow
 def test_equal_answers_get_equal_marks(tmp_path):
     for student in ("erin", "frank"):
         hand_in(tmp_path, student, {"has-quorum": ONE_POT})
@@ -226,32 +230,26 @@ def test_equal_answers_get_equal_marks(tmp_path):
     assert erin.key != frank.key
 
 
+@pytest.mark.external
 @pytest.mark.filterwarnings("default")
 def test_the_command_grades_on_a_dask_cluster_and_says_what_is_unprotected_there(
     handed_in, graded, tmp_path, capsys, monkeypatch
 ):
-    distributed = pytest.importorskip("distributed", reason="python -m pip install 'raft_lab[cluster]'")
+    needs.package("distributed")
+    import distributed
+
     command = ["grade", str(handed_in), "--out", str(tmp_path / "grades.csv"), "--exercises", ",".join(THESE)]
     with distributed.LocalCluster(n_workers=1, threads_per_worker=1, dashboard_address=None) as cluster:
         monkeypatch.setattr(grade_command, "unprotected", _no_network)  # what a worker says, which is another process
         assert main([*command, "--dask", cluster.scheduler_address]) == 0
     assert "On the cluster's workers, students' code runs without limits on: network." in capsys.readouterr().out
     assert (tmp_path / "grades.csv").read_text() == graded.csv()
+    saved = sorted((tmp_path / "grades.results").glob("*.json"))
+    assert [file.read_text(encoding="utf-8") for file in saved] == texts(graded)
 
 
 def _no_network() -> list[str]:
     return ["network"]
-
-
-@pytest.mark.filterwarnings("default")
-def test_the_bytes_are_the_same_on_a_dask_cluster(handed_in, graded):
-    distributed = pytest.importorskip("distributed", reason="python -m pip install 'raft_lab[cluster]'")
-    with (
-        distributed.LocalCluster(n_workers=2, threads_per_worker=1, dashboard_address=None) as cluster,
-        distributed.Client(cluster) as client,
-        client.get_executor() as executor,
-    ):
-        assert texts(grade(handed_in, exercises=THESE, executor=executor, progress=False)) == texts(graded)
 
 
 def test_another_seed_is_another_key_and_the_same_points(handed_in, graded):
@@ -269,6 +267,7 @@ def written(folder: Path) -> dict[str, tuple[int, int]]:
     return {path.name: (path.stat().st_ino, path.stat().st_mtime_ns) for path in folder.glob("*.json")}
 
 
+@pytest.mark.slow
 def test_what_is_done_is_not_done_again_but_what_was_handed_in_anew_is(tmp_path):
     folder, kept = tmp_path / "submissions", tmp_path / "kept"
     for student in ("alice", "bob", "carol"):
@@ -284,6 +283,7 @@ def test_what_is_done_is_not_done_again_but_what_was_handed_in_anew_is(tmp_path)
     assert {name for name in before if before[name] != after[name]} == {"bob.json", "carol.json"}
 
 
+@pytest.mark.slow
 def test_killed_half_way_nothing_is_lost_and_nothing_is_graded_twice(tmp_path):
     folder, out = tmp_path / "submissions", tmp_path / "grades.csv"
     for number in range(8):
@@ -314,6 +314,7 @@ def test_killed_half_way_nothing_is_lost_and_nothing_is_graded_twice(tmp_path):
 # --- In a terminal -----------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_the_command_writes_what_it_is_asked_for_and_says_how_it_went(handed_in, tmp_path, capsys):
     out = tmp_path / "grades.csv"
     command = ["grade", str(handed_in), "--out", str(out), "--exercises", ",".join(THESE), "--workers", "1"]
@@ -431,6 +432,7 @@ def test_whoever_stops_it_does_not_wait_for_what_is_being_graded():
     assert set(active_children()) <= before
 
 
+@pytest.mark.slow
 def test_a_grader_that_is_killed_leaves_no_folder_behind(tmp_path):
     code = """
 from raft_lab.grading.sandbox.fork_server import ForkServer
@@ -460,6 +462,7 @@ def test_when_all_is_done_no_process_is_left(tmp_path):
     assert all(server.process.poll() is not None for server in servers)
 
 
+@pytest.mark.slow
 def test_grade_takes_the_arguments_of_earlier_versions(tmp_path):
     hand_in(tmp_path, "any folder", {"increment": RIGHT["increment"]})
     [result] = grade(folder=tmp_path, student="ada", exercises=["increment"], silence_s=90, progress=False).results

@@ -58,6 +58,7 @@ def points() -> dict[str, str]:
     }
 
 
+@pytest.mark.slow
 def test_a_class_gets_points_and_reasons(monkeypatch):
     hand_in({
         "ada_1_11_raft-1.py": "import helper; helper.Raft",

@@ -67,6 +67,7 @@ def out_of_memory(*_):
     raise MemoryError
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("fault", "said"), [(killed, "something else ended"), (out_of_memory, "run out of memory")])
 def test_an_answer_is_graded_once_the_machine_works_again(tmp_path, monkeypatch, fault, said):
     hand_in(tmp_path / "in", "ada", {"increment": RIGHT["increment"]})

@@ -10,19 +10,20 @@ import os
 import shutil
 import subprocess
 import sys
-from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
 import nbformat
 import pytest
 
+import needs
 from course.answer_cells import between
 from raft_lab import RaftLabError
 from raft_lab.grading.assign import assign
 from raft_lab.grading.register import GRADED
 
-pytestmark = pytest.mark.xdist_group("nbgrader")  # one course for all of them
+pytestmark = pytest.mark.external
+
 
 LESSONS = Path(__file__).parents[2] / "lessons"
 EARLIER_EDITION = Path(__file__).parents[1] / "compatibility" / "lessons" / "72fde016"
@@ -62,8 +63,7 @@ def graded_in(lesson: str) -> list[Any]:
 
 @pytest.fixture(scope="module")
 def course(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    if find_spec("nbgrader") is None and not os.environ.get("CI"):
-        pytest.skip("nbgrader is not here: pip install nbgrader")
+    needs.package("nbgrader")
     folder = tmp_path_factory.mktemp("course")
     assign(LESSONS, folder, seed=4711)
     run(folder, "-c", GENERATE, *WITH_EXERCISES)  # the command of that name, once for all of them
@@ -131,6 +131,7 @@ def test_nbgrader_also_grades_the_copy_for_students_and_a_notebook_of_an_earlier
 def hand_in(course: Path, student: str, lesson: str, release: Path, solved: list[str]) -> None:
     """What a student submits: the released notebook, with some of the answers written."""
     book = nbformat.read(release, as_version=4)
+    book.cells = [cell for cell in book.cells if "nbgrader" in cell.metadata]  # the others only take time
     for cell in book.cells:
         name = cell.metadata.get("nbgrader", {}).get("grade_id")
         if name in solved:

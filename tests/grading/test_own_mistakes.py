@@ -108,7 +108,7 @@ def test_a_task_that_works_only_in_a_notebook_is_refused(tmp_path):
         assign(LESSONS, tmp_path / "course", ["homework-1"], tasks=write_example(tmp_path, code))
 
 
-@pytest.mark.xdist_group("own tasks")
+@pytest.mark.slow
 def test_a_puzzle_that_the_clock_solves_is_pointed_out(tmp_path):
     tasks = tmp_path / "tasks.py"
     tasks.write_text(

@@ -15,6 +15,7 @@ from pathlib import Path
 import nbformat
 import pytest
 
+import needs
 from course.answer_cells import solved
 from grading.own_tasks import EXAMPLE, LESSONS, blocks, filled_in, hand_in, kernel_in, write_example
 from grading.test_nbgrader import GENERATE, nbgrader, run
@@ -34,10 +35,7 @@ from raft_lab.grading.results import Result
 from raft_lab.grading.shown import shows_a_result
 from raft_lab.grading.submission import Submission
 
-pytestmark = [
-    pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS"),
-    pytest.mark.xdist_group("own tasks"),  # one term for all of them
-]
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 
 HOMEWORK = "homework-1.ipynb"
 RIGHT = {
@@ -282,7 +280,7 @@ def test_a_course_leaves_nothing_behind_and_can_go_to_another_process(tmp_path):
 
 @pytest.mark.repetition
 def test_nbgrader_gives_the_same_points(term, tmp_path):
-    pytest.importorskip("nbgrader")
+    needs.package("nbgrader")
     course = Path(shutil.copytree(term / "course", tmp_path / "course"))
     run(course, "-c", GENERATE, "homework-1")
     released = course / "release" / "homework-1"

@@ -11,6 +11,7 @@ import unicodedata
 from pathlib import Path
 from typing import NamedTuple
 
+import nbformat
 import pytest
 
 from grading.quizzes import SECRET, filled_in
@@ -27,8 +28,6 @@ from raft_lab.grading.quiz.sheets import NAME, sheet
 from raft_lab.grading.results import TOO_LATE, Mark
 from raft_lab.grading.roster import Roster
 from raft_lab.grading.submission import submissions
-
-pytestmark = pytest.mark.xdist_group("quiz")
 
 CLASS = "Name,Email\nAda Lovelace,ada@uni.edu\nKim Lee,kim@uni.edu\nKim Lee,lee@uni.edu\n"
 
@@ -93,7 +92,6 @@ def test_a_sheet_states_the_moves_and_has_neither_a_solution_nor_the_secret(quiz
 
 
 def test_a_sheet_is_a_valid_notebook_whatever_the_name(quiz):
-    nbformat = pytest.importorskip("nbformat")
     notebook = json.loads(sheet("<b>$x$ *Ada*", codes_in(quiz.ada.file.read_text(encoding="utf-8"))))
     nbformat.validate(notebook)
     assert not set("<>$*") & set(notebook["cells"][0]["source"][0])
@@ -108,6 +106,7 @@ def test_the_instructor_gets_a_list_and_a_key(quiz):
     assert [row["a solution"] for row in table(quiz.folder / "key.csv")][:3] == solutions(quiz.ada)
 
 
+@pytest.mark.slow
 def test_a_late_student_is_added_and_a_lost_sheet_comes_back_unchanged(quiz, tmp_path, capsys):
     out = shutil.copytree(quiz.folder, tmp_path / "quiz")
     (out / "students" / quiz.ada.file.name).unlink()
@@ -284,8 +283,10 @@ def test_moves_under_a_misspelled_keyword_are_quoted(quiz, tmp_path):
     assert solutions(quiz.ada)[0] in marks_in(tmp_path, quiz)[0].shown
 
 
+@pytest.mark.slow
 def test_a_page_that_was_exported_from_the_sheet_counts(quiz, tmp_path):
-    nbconvert = pytest.importorskip("nbconvert")
+    import nbconvert
+
     file = filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada))
     page, _ = nbconvert.HTMLExporter().from_filename(str(file))
     file.unlink()
@@ -398,6 +399,7 @@ def test_one_sheet_of_last_week_does_not_hide_that_the_secret_is_last_weeks(quiz
 # --- Class lists that have changed ---
 
 
+@pytest.mark.slow
 def test_a_student_with_a_new_address_keeps_the_sheet_and_its_points(quiz, tmp_path, capsys):
     out = shutil.copytree(quiz.folder, tmp_path / "quiz")
     (out / "class.csv").write_text(CLASS.replace("ada@", "countess@"), encoding="utf-8")
@@ -423,6 +425,7 @@ def test_the_handout_never_gives_a_sheet_to_a_namesake(quiz, tmp_path, rows):
     assert owners.student_with(codes_in(quiz.ada.file.read_text(encoding="utf-8"))[0].owner) is None
 
 
+@pytest.mark.slow
 def test_sheets_that_drop_out_of_the_key_are_named(quiz, tmp_path, capsys):
     out = shutil.copytree(quiz.folder, tmp_path / "quiz")
     (out / "class.csv").write_text(CLASS.replace("Ada Lovelace,ada@uni.edu\n", ""), encoding="utf-8")
@@ -468,6 +471,7 @@ def test_a_download_is_graded_with_the_list_of_its_platform_and_a_deadline(quiz,
     assert table(tmp_path / "f.csv")[0]["property or rule"] == TOO_LATE
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="lessons are graded on Linux or macOS")
 def test_a_sheet_among_the_homework_is_named(quiz, tmp_path, capsys):
     filled_in(quiz.ada.file, tmp_path / "in", ["", "", ""])
@@ -487,6 +491,7 @@ def test_grading_does_not_overwrite_the_files_of_the_quiz(quiz, tmp_path, capsys
     assert "would be overwritten" in capsys.readouterr().err
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="other systems always allow accents in file names")
 def test_a_report_that_the_locale_cannot_name_is_explained(quiz, tmp_path):
     filled_in(quiz.ada.file, tmp_path / "in", solutions(quiz.ada))

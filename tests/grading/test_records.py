@@ -164,6 +164,7 @@ class Box(Generic[TypeVar("T")]):
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", ODD_FENCES)
 def test_a_function_is_graded_although_its_cells_are_gone(kernel, way):
     kernel.run(ODD_FENCES[way])
@@ -174,6 +175,7 @@ def test_a_function_is_graded_although_its_cells_are_gone(kernel, way):
     assert (mark.points, mark.note, mark.shown) == (3, FROM_THE_RECORD, "")
 
 
+@pytest.mark.slow
 def test_a_class_is_graded_as_it_was_put_together(kernel):
     kernel.run("""
 class Lengths(LOG_IS_UP_TO_DATE.base):
@@ -341,6 +343,7 @@ def test_an_f_string_is_recorded_so_that_python_3_11_can_read_it(kernel):
     assert run_program(program)({"S1": "a"}, 4) == "{ 'a'}"
 
 
+@pytest.mark.slow
 def test_messages_may_leave_in_the_order_of_a_set(kernel):
     task = GRADED["leave-joint"]
     in_any_order = task.solution.replace("self.replicate()", "self.replicate_to(set(self.peers))")

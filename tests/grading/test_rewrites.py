@@ -88,6 +88,7 @@ def difference(homework: Written, is_right: bool) -> str:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", WAYS)
 def test_an_answer_gets_the_same_verdict_however_it_is_written(way: str) -> None:
     answers = [one for one in collection() if COUNT > 1 or one[0] in SHORT]
@@ -123,6 +124,7 @@ def test_numpy_may_be_used() -> None:
     assert not difference(written(GRADED["may-write"], answer), is_right=True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mistake", ["yield Txn([mod_revision(key) >= 1], [])", "yield Range(key)\n1 / 0"])
 def test_an_error_in_a_client_is_explained_in_the_same_words(mistake: str) -> None:
     assert not difference(written(GRADED["increment"], mistake), is_right=False)
@@ -137,6 +139,7 @@ WITH_NUMPY = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", WITH_NUMPY)
 def test_a_truth_value_of_numpy_may_be_returned(name: str) -> None:
     assert not difference(written(GRADED[name], f"import numpy as np\n\n{WITH_NUMPY[name]}"), is_right=True)

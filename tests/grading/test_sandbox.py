@@ -87,6 +87,7 @@ ENDLESS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("what", "said"), ENDLESS.values(), ids=ENDLESS)
 def test_what_would_stop_a_grader_stops_only_itself(what, said):
     earned = doing(what)
@@ -244,6 +245,7 @@ def test_nothing_is_won_by_a_trick(answer):
     assert len(earned.summary) > 20
 
 
+@pytest.mark.slow
 def test_a_right_answer_with_fields_of_its_own_passes():
     answer = """
 from collections import namedtuple
@@ -468,6 +470,7 @@ def test_a_starter_that_nobody_touched_earns_nothing():
     assert "NotImplementedError" in earned.summary
 
 
+@pytest.mark.slow
 def test_a_process_that_was_ended_from_outside_costs_nobody_their_points(monkeypatch):
     assert mark(RIGHT["has-quorum"], "has-quorum").passed
     for server in itertools.chain(*fork_server._idle.values()):
@@ -501,6 +504,7 @@ def test_an_answer_is_not_blamed_for_what_the_system_ended(how):
     assert _ending(how) == LOST
 
 
+@pytest.mark.slow
 def test_no_process_is_left_behind():
     server = ForkServer()
     line = server.begin()
@@ -528,6 +532,7 @@ def in_lesson(name, source):
     return grade_answer(Submission("bob", (Notebook("x.ipynb", cells),)), name)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", FUNCTIONS)
 def test_solutions_that_are_functions_and_runs_earn_their_points_there_too(name):
     """Whatever they use is loaded: nothing can be loaded later."""
@@ -607,6 +612,7 @@ def test_a_step_that_waits_for_the_disk_arrives_as_it_was():
     assert outcomes.unpack_changes(before, sent, encoding.read) == after
 
 
+@pytest.mark.slow
 def test_the_grader_starts_without_the_libraries_of_the_extra_serve():
     program = """
         import sys

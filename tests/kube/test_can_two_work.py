@@ -232,6 +232,7 @@ def test_a_wrong_clock_is_blamed_only_if_it_is_needed() -> None:
     assert "clock" not in str(can_two_work(pauses=1, may_take_over=trusts_the_record))
 
 
+@pytest.mark.slow
 def test_a_function_that_changes_its_mind_in_a_long_election() -> None:
     def counts_from_the_takeover(record, observed_at, now):
         return now - record.acquire_time_us > 15_000_000

@@ -34,6 +34,7 @@ def test_three_pods_elect_one_on_a_cluster_of_three():
     assert electors.overlaps() == electors.overlaps(BELIEVES) == electors.overlaps(MAY) == []
 
 
+@pytest.mark.slow
 def test_the_same_seed_is_the_same_run():
     def run(seed):
         electors = with_raft(seed, faults=Faults(error=0.1, slow=0.1), **QUICK)

@@ -6,13 +6,12 @@ For thousands of storms: python -m benchmarks.electors
 import pytest
 
 from kube.storms import Pair, Storm
+from seeds import batches
 
-SEEDS, BATCH = 30, 5
 
-
-@pytest.mark.parametrize("first", range(0, SEEDS, BATCH))
-def test_with_fencing_no_writes_interleave_and_two_lead_only_where_nothing_promises_otherwise(first):
-    pairs = {seed: Pair.of(seed) for seed in range(first, first + BATCH)}
+@pytest.mark.parametrize("seeds", batches(30, size=5, always=2))
+def test_with_fencing_no_writes_interleave_and_two_lead_only_where_nothing_promises_otherwise(seeds):
+    pairs = {seed: Pair.of(seed) for seed in seeds}
 
     assert {seed: pair.problems for seed, pair in pairs.items() if pair.problems} == {}
 

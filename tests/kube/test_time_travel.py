@@ -146,6 +146,7 @@ def test_the_code_of_a_run_does_the_same_again() -> None:
     assert facts(again) == facts(electors)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["a line", "a file"])
 def test_a_run_opens_with_the_same_pods_which_go_on_as_they_would_have(
     how: str, electors: Electors, tmp_path: Path
@@ -173,6 +174,7 @@ def test_a_run_without_pods_or_with_an_elector_of_ones_own_says_why_it_cannot(tm
         started(quiet(elector=Mine), "a").share()
 
 
+@pytest.mark.slow
 def test_the_servers_alone_can_still_be_shared_and_saved(electors: Electors, tmp_path: Path) -> None:
     cluster = electors.cluster
     cluster.save(tmp_path / "run.json")

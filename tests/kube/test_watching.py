@@ -160,7 +160,7 @@ def tour(api: Server) -> list[object]:
     return answers
 
 
-@pytest.mark.xdist_group("real etcd")
+@pytest.mark.external
 def test_over_a_real_etcd_the_api_says_the_same(address: str, api: Server) -> None:
     theirs = Server(KV.connect(address))
 

@@ -4,7 +4,6 @@ import contextlib
 import math
 import os
 import queue
-import shutil
 import signal
 import socket
 import subprocess
@@ -16,12 +15,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import grpc
-import pytest
 
+import needs
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.requests import LeaseKeepAlive
-
-INSTALL = "sudo apt-get install etcd-server"
 
 
 @dataclass(frozen=True)
@@ -29,16 +26,6 @@ class HashKV:
     """Ask for the checksum of everything up to this revision (0: now)."""
 
     revision: int = 0
-
-
-def binary():
-    """Return the path of etcd. If it is not installed, skip the test; in CI, fail it."""
-    found = shutil.which("etcd")
-    if found is None:
-        if os.environ.get("CI"):
-            pytest.fail(f"etcd is not installed: {INSTALL}")
-        pytest.skip(f"needs a real etcd 3.4: {INSTALL}")
-    return found
 
 
 def free_port():
@@ -53,7 +40,8 @@ class Member:
     def __init__(self, directory: Path, name: str, client: str, peer: str, cluster: str, *options: str):
         self.endpoint = client.removeprefix("http://")
         self.process = subprocess.Popen(
-            [binary(), "--name", name, "--data-dir", str(directory / name), "--log-level", "error", "--logger", "zap",
+            [needs.program("etcd"), "--name", name, "--data-dir", str(directory / name),
+             "--log-level", "error", "--logger", "zap",
              "--listen-client-urls", client, "--advertise-client-urls", client, "--listen-peer-urls", peer,
              "--initial-advertise-peer-urls", peer, "--initial-cluster", cluster, *options],
             env={**os.environ, "ETCD_UNSUPPORTED_ARCH": os.uname().machine},

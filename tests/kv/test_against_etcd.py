@@ -37,7 +37,8 @@ from raft_lab.kv.store import watch_stream
 from raft_lab.kv.store.encoding import hash_kv, request_size
 from raft_lab.kv.store.store import Store
 
-pytestmark = pytest.mark.xdist_group("etcd")
+pytestmark = pytest.mark.external
+
 
 CALLS = int(os.environ.get("RAFT_LAB_ETCD_CALLS", "2000"))
 SEED = int(os.environ.get("RAFT_LAB_ETCD_SEED", "0"))

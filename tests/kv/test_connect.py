@@ -1,7 +1,6 @@
 """The same calls over a cluster of the lab and over a real etcd."""
 
 import contextlib
-import shutil
 import signal
 import socket
 import subprocess
@@ -14,6 +13,7 @@ from pathlib import Path
 import grpc
 import pytest
 
+import needs
 from kv.real_etcd import Member, RealEtcd, local_url
 from raft_lab import Cluster
 from raft_lab.kv.client import KV
@@ -27,7 +27,7 @@ from raft_lab.kv.protocol.responses import Event, KeyValue, WatchResponse
 from raft_lab.kv.server import KVServer
 from raft_lab.sim.errors import ActionRefused
 
-pytestmark = pytest.mark.xdist_group("real etcd")
+pytestmark = pytest.mark.external
 
 
 @pytest.fixture(scope="module")
@@ -249,8 +249,7 @@ def test_a_user_with_a_password_is_let_in(tmp_path: Path) -> None:
 
 
 def test_a_member_with_tls_is_reached_with_the_right_certificates(tmp_path: Path) -> None:
-    if shutil.which("openssl") is None:
-        pytest.skip("needs openssl")
+    needs.program("openssl")
     cert, key = tmp_path / "cert.pem", tmp_path / "key.pem"  # it signs itself: server, client and authority in one
     subprocess.run(
         ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "2",

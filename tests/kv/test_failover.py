@@ -11,7 +11,7 @@ from kv.real_etcd import Member, real_cluster
 from raft_lab import Cluster
 from raft_lab.kv import KV, EtcdError, KVServer, Unknown
 
-pytestmark = pytest.mark.xdist_group("real etcd")
+pytestmark = pytest.mark.external
 
 
 @pytest.fixture

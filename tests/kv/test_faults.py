@@ -7,8 +7,7 @@ from raft_lab import check_linearizable
 from raft_lab.kv.clients.model import etcd
 from raft_lab.kv.protocol.requests import Put
 from raft_lab.kv.protocol.responses import PutResponse
-
-SEEDS, BATCH = 50, 10
+from seeds import batches
 
 
 def verdict(load: Load) -> str:
@@ -30,15 +29,15 @@ def verdict(load: Load) -> str:
     return ""
 
 
-@pytest.mark.parametrize("first", range(0, SEEDS, BATCH))
-def test_under_load_and_faults_every_promise_is_kept(first: int) -> None:
-    verdicts = {seed: verdict(Load(seed).go()) for seed in range(first, first + BATCH)}
+@pytest.mark.parametrize("seeds", batches(50, size=10))
+def test_under_load_and_faults_every_promise_is_kept(seeds: range) -> None:
+    verdicts = {seed: verdict(Load(seed).go()) for seed in seeds}
 
     assert {seed: text for seed, text in verdicts.items() if text} == {}
 
 
-@pytest.mark.parametrize("rule", ["session de-duplication", "read-index round"])
-def test_the_same_runs_show_it_when_a_promise_is_not_kept(rule: str) -> None:
-    verdicts = [verdict(Load(seed, without=(rule,)).go()) for seed in range(12)]
+@pytest.mark.parametrize(("rule", "known_seed"), [("session de-duplication", 1), ("read-index round", 7)])
+def test_the_same_runs_show_it_when_a_promise_is_not_kept(rule: str, known_seed: int) -> None:
+    verdicts = (verdict(Load(seed, without=(rule,)).go()) for seed in (known_seed, *range(12)))
 
     assert any("Not linearizable" in text for text in verdicts)

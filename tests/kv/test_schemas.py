@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+import needs
 import raft_lab
 
 PACKAGE = Path(raft_lab.__file__).parent
@@ -40,9 +41,10 @@ def compiled(sources):
     return {"file": files}
 
 
+@pytest.mark.external
 @pytest.mark.parametrize("stored", SCHEMAS, ids=lambda path: path.stem)
 def test_the_compiled_schema_is_up_to_date(stored):
-    pytest.importorskip("grpc_tools")
+    needs.package("grpc_tools")
     assert json.loads(stored.read_text()) == compiled(SCHEMAS[stored])
 
 

@@ -16,6 +16,7 @@ CELLS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("lesson", "cell"), CELLS)
 def test_a_cell_runs_alone_or_names_a_heading_above_it(lesson, cell, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)

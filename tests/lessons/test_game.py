@@ -48,6 +48,7 @@ def test_an_extra_tool_lowers_the_par_of_the_readers_own_level():
     assert run_alone(CELLS["l12-own-run"]).play.level.par == LEVELS[3].par - 1
 
 
+@pytest.mark.slow
 def test_the_search_misses_the_broken_shop_until_it_gets_the_tools_that_the_text_names(capsys):
     run_alone(CELLS["l12-proof-run"])
     assert capsys.readouterr().out.count("no line of up to 5 moves wins") == 2

@@ -76,6 +76,7 @@ def test_the_code_in_a_hint_does_no_part_of_the_puzzle(name: str) -> None:
     assert puzzle.check(cluster).reached == reached
 
 
+@pytest.mark.slow
 @pytest.mark.filterwarnings("ignore:The shop does not know the command")  # runs of questions that were not about a shop
 def test_see_it_happen_solves_no_puzzle(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Cluster, "swap", lambda *_: None)  # a run without a rule of Raft may work with it, too

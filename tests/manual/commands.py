@@ -15,6 +15,7 @@ from pathlib import Path
 from manual.examples import Example
 
 _STARTS = (["raft-lab"], ["python3", "raft_lab"], ["py", "raft_lab"], [".venv/bin/raft-lab"])
+_TESTS = ["raft_lab", "test"]  # a command of the checkout, and not of `raft-lab`
 _SEPARATORS = {"|", "||", "&", "&&", ";"}
 _NOT_HERE = ("lessons", "serve", "site")  # the first two never end, and the third downloads Python
 
@@ -58,7 +59,7 @@ def commands_in(line: list[str]) -> list[Command]:
     commands = []
     for part in parts:
         for start in _STARTS:
-            if part[: len(start)] == start:
+            if part[: len(start)] == start and part[1:3] != _TESTS:
                 words = part[len(start) :]
                 reads, writes = _take_file(words, "<"), _take_file(words, ">")
                 commands.append(Command(words, reads, writes, is_alone=part == line))

@@ -6,9 +6,8 @@ python -m manual.experiment_picture
 from pathlib import Path
 from typing import Any
 
-from playwright.sync_api import sync_playwright
-
 from browser.chromium import ARGUMENTS, find_chromium
+from browser.driver import sync_playwright
 from manual.examples import examples_of
 
 LESSONS = Path(__file__).parents[2] / "lessons"

@@ -15,6 +15,7 @@ LONGEST_LINE = 88
 REPOSITORY = re.compile(r"(?<=github\.com/)[\w-]+/[\w.-]+|[\w-]+\.github\.io/[\w.-]*")  # a publisher's may be long
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
 def test_the_examples_of_a_page_work(page: Path, tmp_path: Path) -> None:
     check_page(page, tmp_path)

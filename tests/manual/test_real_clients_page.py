@@ -9,6 +9,9 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+import pytest
+
+import needs
 from raft_lab import Cluster, serve
 from raft_lab.kube.api.kinds import KINDS
 from raft_lab.kv import KV, KVServer
@@ -18,8 +21,7 @@ from raft_lab.serve.etcd_api import auth
 from raft_lab.serve.etcd_api.service import service_name
 from raft_lab.serve.kubernetes_api.discovery import VERBS
 from raft_lab.serve.kubernetes_api.rest import parse_path
-from serve import kubectl
-from serve.clusters import etcdctl, output_of, wait_until
+from serve.clusters import output_of, wait_until
 from serve.served import MAIN
 
 PAGE = (Path(__file__).parents[2] / "lessons" / "manual" / "real-clients.md").read_text(encoding="utf-8")
@@ -104,8 +106,9 @@ def run(command: str, folder: Path) -> str:
     return done.stdout
 
 
+@pytest.mark.slow
 def test_the_commands_for_etcd_work(tmp_path):
-    etcdctl()  # skips the test if it is missing
+    needs.program("etcdctl")
     with serving(commands("raft-lab serve etcd")[0], tmp_path) as endpoints:
         first, *others = endpoints.split(",")
         on_our_port = [line.replace(ADDRESS_ON_THE_PAGE, first) for line in commands("etcdctl --endpoints")]
@@ -115,14 +118,16 @@ def test_the_commands_for_etcd_work(tmp_path):
     assert all(address in status for address in others)
 
 
+@pytest.mark.slow
 def test_the_commands_for_kubernetes_work(tmp_path):
-    kubectl.binary()  # skips the test if it is missing
+    needs.program("kubectl")
     with serving(commands("raft-lab serve kubernetes --kubeconfig")[0], tmp_path):
         created, shown, leases = (run(line, tmp_path) for line in commands("kubectl --kubeconfig"))
     assert (created, leases) == ("configmap/colors created\n", "")
     assert "sky: blue" in shown
 
 
+@pytest.mark.slow
 def test_kubernetes_can_store_its_objects_in_a_served_etcd(tmp_path):
     [command] = commands("raft-lab serve kubernetes --etcd")
     with serve.etcd(Cluster(3, server=KVServer)) as endpoints:

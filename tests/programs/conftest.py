@@ -1,4 +1,3 @@
-import shutil
 import textwrap
 
 import pytest
@@ -20,10 +19,8 @@ def without_scenarios(monkeypatch):
 
 
 @pytest.fixture(scope="session")
-def go(tmp_path_factory):
+def go(go_compiler, tmp_path_factory):
     """The command that starts the Raft in Go."""
-    if not shutil.which("go"):
-        pytest.skip("Go is not installed")
     return built("go", tmp_path_factory.mktemp("go"))
 
 

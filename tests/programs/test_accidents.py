@@ -22,6 +22,7 @@ def assert_only_one_scenario_was_played(done):
     assert [result.not_reached for result in others] == ["skipped to save time"] * (len(scenarios_of(done.level)) - 1)
 
 
+@pytest.mark.slow
 def test_a_program_that_hangs_costs_one_wait(script, tmp_path, monkeypatch):
     waits = tmp_path / "waits"
     server = program(script(f"{AFTER_INIT}print(line, file=open({str(waits)!r}, 'a'), end='', flush=True); input()"))
@@ -45,6 +46,7 @@ def test_a_program_that_writes_forever_is_tried_once(script):
     assert_only_one_scenario_was_played(done)
 
 
+@pytest.mark.slow
 def test_messages_that_multiply_are_named_as_a_flood(script, monkeypatch):
     monkeypatch.setattr(floods, "_MANY_MESSAGES", 50)
     monkeypatch.setattr(liveness.recover, "__defaults__", (100,))

@@ -15,7 +15,7 @@ def with_a_value(server):
     return cluster
 
 
-@pytest.mark.parametrize("language", ["go", "python"])
+@pytest.mark.parametrize("language", [pytest.param("go", marks=pytest.mark.external), "python"])
 def test_programs_elect_a_leader_and_answer_clients(language, request):
     server = program(*request.getfixturevalue(language))
     cluster = with_a_value(server)

@@ -1,12 +1,12 @@
 """etcd's own Raft library is a correct program. `etcd/` has the adapter."""
 
 import os
-import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
 
+import needs
 from programs.test_members import deliver_all, led_by_s1
 from raft_lab import Cluster, RaftLabError, program
 from raft_lab.programs.levels import LEVELS, attempt
@@ -21,13 +21,13 @@ both_ways = pytest.mark.parametrize("options", [PLAIN, ALL_OPTIONS], ids=["plain
 
 
 @pytest.fixture(scope="session")
-def etcd(tmp_path_factory):
+def etcd(go_compiler, tmp_path_factory):
     """The path of the adapter."""
-    if not (shutil.which("go") and (DEBIAN_GOPATH / "src/go.etcd.io/etcd/raft").is_dir()):
-        pytest.skip("needs Go and the source of etcd's library: apt install golang-go golang-etcd-server-dev")
+    if not (DEBIAN_GOPATH / "src/go.etcd.io/etcd/raft").is_dir():
+        needs.missing("the source of etcd's library is not installed (apt install golang-etcd-server-dev)")
     adapter = tmp_path_factory.mktemp("etcd") / "etcd-raft"
     offline = os.environ | {"GO111MODULE": "off", "GOPATH": str(DEBIAN_GOPATH)}
-    subprocess.run(["go", "build", "-o", adapter], cwd=Path(__file__).parent / "etcd", env=offline, check=True)
+    subprocess.run([go_compiler, "build", "-o", adapter], cwd=Path(__file__).parent / "etcd", env=offline, check=True)
     return adapter
 
 

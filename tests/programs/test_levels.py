@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+import needs
 from manual.examples import examples_of, missing_line
 from programs.mistakes import MISTAKES
 from raft_lab import Cluster, check_linearizable, fuzz, program
@@ -23,7 +24,9 @@ QUICK += ("never-backs-up", "leader-reads-locally", "snapshot-has-own-term", "re
 REPETITION = pytest.mark.repetition
 
 
-@pytest.mark.parametrize("language", ["go", pytest.param("python", marks=REPETITION)])
+@pytest.mark.parametrize(
+    "language", [pytest.param("go", marks=pytest.mark.external), pytest.param("python", marks=REPETITION)]
+)
 @pytest.mark.parametrize(
     "mistake", [name if name in QUICK else pytest.param(name, marks=REPETITION) for name in MISTAKES]
 )
@@ -37,23 +40,34 @@ def test_its_level_finds_a_mistake(mistake, language, request):
 
 
 @pytest.mark.parametrize("runs", [5, pytest.param(200, marks=REPETITION)])
-@pytest.mark.parametrize("language", ["go", "python"])
+@pytest.mark.parametrize(
+    "language", [pytest.param("go", marks=pytest.mark.external), pytest.param("python", marks=REPETITION)]
+)
 @pytest.mark.parametrize("level", LEVELS, ids=str)
 def test_a_correct_program_passes(level, language, runs, request):
     done = attempt(program(*request.getfixturevalue(language)), level, seed=1, runs=runs)
     assert done.passed, done
 
 
+@pytest.mark.parametrize("level", LEVELS[-2:], ids=str)
+def test_a_correct_program_in_python_passes_the_last_levels(level, python):
+    done = attempt(program(*python), level, seed=1, runs=2)
+    assert done.passed, done
+
+
+@pytest.mark.slow
 def test_a_level_does_not_ask_for_what_later_ones_need(python):
     assert attempt(program(*python, "forgets-vote"), LEVELS[1], runs=5).passed
     assert attempt(program(*python, "followers-read"), LEVELS[2], runs=5).passed
 
 
+@pytest.mark.slow
 def test_a_program_that_never_answers_does_not_pass_as_linearizable(without_scenarios, changed):
     done = attempt(changed("self.send(client, **result)", "pass"), LEVELS[3])
     assert 'for "get y" never gets a result' in done.counterexample.violation.reason
 
 
+@pytest.mark.slow
 def test_figure_2_may_be_followed_to_the_letter(changed):
     careful = 'self.commit = max(self.commit, min(m["leader_commit"], limit))'
     literal = 'self.commit = min(m["leader_commit"], match) if m["leader_commit"] > self.commit else self.commit'
@@ -70,9 +84,11 @@ def test_fuzz_takes_a_program_and_finds_the_same_each_time(go):
     ("commands", "made"),
     [
         ([], "raft.py"),
-        (["go build -o my-raft raft.go"], "./my-raft"),
-        (["javac -d classes Raft.java", "jar cfe raft.jar Raft -C classes ."], "raft.jar"),
-        (["rustc --edition 2021 -O -o my-raft raft.rs"], "./my-raft"),
+        pytest.param(["go build -o my-raft raft.go"], "./my-raft", marks=pytest.mark.external),
+        pytest.param(
+            ["javac -d classes Raft.java", "jar cfe raft.jar Raft -C classes ."], "raft.jar", marks=pytest.mark.external
+        ),
+        pytest.param(["rustc --edition 2021 -O -o my-raft raft.rs"], "./my-raft", marks=pytest.mark.external),
     ],
     ids=["Python", "Go", "Java", "Rust"],
 )
@@ -81,8 +97,7 @@ def test_a_skeleton_starts_and_fails_the_first_level(commands, made, tmp_path, m
     monkeypatch.chdir(shutil.copytree(SKELETONS, tmp_path / "mine"))
     for command in commands:
         assert f"`{command}`" in page
-        if not shutil.which(command.split()[0]):
-            pytest.skip(f"{command.split()[0]} is not installed")
+        needs.program(command.split()[0])
         subprocess.run(command.split(), check=True)
     assert main(["fuzz", "--server", made, "--save", "run.html"]) == 1
     said = capsys.readouterr().out
@@ -94,6 +109,7 @@ def test_a_skeleton_starts_and_fails_the_first_level(commands, made, tmp_path, m
         assert missing_line(shown, said) is None
 
 
+@pytest.mark.slow
 def test_an_interrupted_level_is_not_passed(python, monkeypatch):
     def interrupt(*_):
         raise KeyboardInterrupt
@@ -108,6 +124,7 @@ def test_a_second_done_is_named_and_not_taken_for_a_mistake_in_raft(changed):
     assert "wrote more after `done`" in attempt(changed('print("', again), LEVELS[0]).failure
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["None", "json.dumps(command)"])
 def test_commands_may_have_any_form(without_scenarios, changed, command):
     shown = (
@@ -116,12 +133,14 @@ def test_commands_may_have_any_form(without_scenarios, changed, command):
     assert attempt(changed('"log": self.log', f'"log": {shown}'), LEVELS[4], runs=6).passed
 
 
+@pytest.mark.slow
 def test_a_restart_is_described_by_what_the_program_has_kept(python):
     told = str(attempt(program(*python, "forgets-term"), LEVELS[2]))
     assert "restarts as a follower in term 0" in told
     assert "safe on disk" not in told
 
 
+@pytest.mark.slow
 def test_a_server_crashes_right_after_it_has_replaced_entries(changed):
     lazy = (
         "if (text := json.dumps([term, vote, log, self.snapshot])) and (mark := (term, vote, len(log))) != self.saved:"
@@ -176,6 +195,7 @@ def test_level_4_finds_an_error_11_that_comes_too_soon(changed):
     assert done.counterexample.violation.invariant == "Linearizability"
 
 
+@pytest.mark.slow
 def test_a_late_error_11_is_right_once_another_entry_was_applied_in_its_place(changed):
     answers = "                self.send(client, **result)\n"
     refuses = '            elif client:\n                self.send(client, type="error", code=11)\n'

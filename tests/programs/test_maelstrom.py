@@ -8,6 +8,7 @@ from raft_lab.programs import maelstrom, process
 INIT_OK = 'print(json.dumps({"dest": "lab", "body": {"type": "init_ok", "in_reply_to": 1}}), flush=True)'
 
 
+@pytest.mark.slow
 def test_the_advice_comes_before_the_time_is_up_and_with_the_verdict(script, monkeypatch, capsys):
     monkeypatch.setattr(maelstrom, "ADVICE_AFTER_S", 0)
     monkeypatch.setattr(process, "PATIENCE_S", 2)

@@ -39,6 +39,7 @@ def tried(monkeypatch):
     return calls
 
 
+@pytest.mark.slow
 @on_linux
 def test_the_notebook_the_command_and_the_grader_find_the_same_run(python, tmp_path, capsys):
     file = tmp_path / "raft.py"
@@ -56,6 +57,7 @@ def test_the_notebook_the_command_and_the_grader_find_the_same_run(python, tmp_p
     assert report.findings[0].code == f"fuzz(program({str(file)!r}), level=1, seed=5)"
 
 
+@pytest.mark.slow
 @on_linux
 def test_the_grader_records_the_steps_without_progress(script):
     verdict = judge(program_files.files_to_hand_in(script(ANSWER)), "level-1", seed=0)
@@ -63,6 +65,7 @@ def test_the_grader_records_the_steps_without_progress(script):
     assert verdict.recording != playable(verdict.counterexample)
 
 
+@pytest.mark.slow
 def test_without_a_level_no_server_crashes_before_level_2_is_passed(script):
     report = fuzz(program(script(ANSWER)))
     assert [attempt.level.number for attempt in report.attempts] == [1]
@@ -134,6 +137,7 @@ def test_c_must_be_compiled_first(name, tmp_path):
         program(tmp_path / name)
 
 
+@pytest.mark.slow
 @on_linux
 @pytest.mark.parametrize("when", ["True", "'election_timeout' in line"], ids=["at the start", "later"])
 def test_a_file_beside_the_program_fails_the_rehearsal_as_in_grading(when, script, capsys):

@@ -124,6 +124,7 @@ def test_a_report_lists_the_scenarios_and_tells_the_story_of_its_run(go):
     assert attempt.whole_run == run
 
 
+@pytest.mark.slow
 def test_a_notebook_can_play_the_steps_without_progress(script):
     report = fuzz(program(script("print(done, flush=True)")), level=1)
     assert report.counterexample.actions == ()

@@ -33,7 +33,9 @@ def test_every_mistake_of_the_level_is_listed():
     assert FINDINGS.keys() == {name for name, (level, _) in MISTAKES.items() if level == 7}
 
 
-@pytest.mark.parametrize("language", ["go", pytest.param("python", marks=pytest.mark.repetition)])
+@pytest.mark.parametrize(
+    "language", [pytest.param("go", marks=pytest.mark.external), pytest.param("python", marks=pytest.mark.repetition)]
+)
 @pytest.mark.parametrize("mistake", FINDINGS)
 def test_a_scenario_finds_a_mistake(mistake, language, request):
     name, words = FINDINGS[mistake]

@@ -44,6 +44,7 @@ def test_a_program_without_a_table_of_clients_passes_no_scenario_of_level_7(go):
     assert [s.name for s in scenarios_of(LEVELS[6]) if play(s, server, shorten=False).passed] == []
 
 
+@pytest.mark.slow
 def test_a_leader_must_remove_other_servers(changed):
     server = changed("and is_settled and", 'and is_settled and len(m["members"]) > len(self.members) and')
     run = play(SCENARIOS["A server is removed"], server).counterexample
@@ -92,6 +93,7 @@ def test_only_leaders_get_requests_before_level_4(changed):
     assert play(SCENARIOS["A leader restarts"], server, shorten=False).passed
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("mistake", "name"),
     [

@@ -1,6 +1,5 @@
 """Programs that were written without seeing the levels get the right verdicts."""
 
-import shutil
 import subprocess
 
 import pytest
@@ -11,7 +10,7 @@ from raft_lab.programs.levels import LEVELS, attempt
 from raft_lab.programs.scenarios.catalog import play, scenarios_of
 from raft_lab.sim.actions import Duplicate
 
-pytestmark = pytest.mark.skipif(not shutil.which("go"), reason="Go is not installed")
+pytestmark = pytest.mark.usefixtures("go_compiler")
 
 MISSED_AT_FIRST = {  # with the scenario that finds each now
     "reads-survive-step-down": "A read outlives its leader",

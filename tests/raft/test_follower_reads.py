@@ -1,5 +1,7 @@
 """The rule "follower reads": a follower answers strong reads with the leader's help (dissertation 6.4)."""
 
+import pytest
+
 from raft_lab import Cluster, ReadIndex, check_linearizable, explore
 
 
@@ -119,6 +121,7 @@ def test_a_server_that_was_removed_gets_no_answer():
     assert read.status == "unknown"
 
 
+@pytest.mark.slow
 def test_no_short_run_breaks_a_promise():
     may_answer = {"may answer": lambda world: any(getattr(m, "reads", ()) for m in world.network)}
     limits = {"term": 2, "log": 4, "reads": 1, "commands": 1, "crashes": 1, "duplicates": 1, "depth": 8}

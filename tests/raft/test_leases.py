@@ -7,6 +7,7 @@ import pytest
 
 from raft_lab import ActionRefused, Candidate, Cluster, TimeoutNow, Timing
 from raft_lab.raft.state import Follower, ReadDone
+from seeds import batches
 
 RUNS = 60
 
@@ -18,10 +19,10 @@ def served(cluster: Cluster) -> bool:
 # --- Runs by chance ----------------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("first", range(0, RUNS, 20))
-def test_no_lease_read_is_stale_whatever_else_happens(first):
+@pytest.mark.parametrize("seeds", batches(RUNS, size=20))
+def test_no_lease_read_is_stale_whatever_else_happens(seeds):
     seen = Counter()
-    for seed in range(first, first + 20):
+    for seed in seeds:
         rng = random.Random(f"lease {seed}")
         rules = ["leader stickiness", *(rule for rule in ("pre-vote", "check-quorum") if rng.random() < 0.5)]
         timing = Timing(loss=rng.choice((0, 0.1)), duplication=0.05)

@@ -9,14 +9,12 @@ PAGE = Path(__file__).parents[2] / "lessons" / "manual" / "your-own-raft.md"
 
 
 @pytest.fixture(scope="session")
-def program(tmp_path_factory: pytest.TempPathFactory) -> Path:
+def program(go_compiler: str, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Build `raft.go` with the functions that the page for students shows."""
-    if shutil.which("go") is None:
-        pytest.skip("the program needs Go")
     folder = tmp_path_factory.mktemp("go")
     logger = "\n".join(re.findall(r"```go\n(.*?)```", PAGE.read_text(encoding="utf-8"), re.DOTALL))
     (folder / "record.go").write_text(f'package main\n\nimport (\n"encoding/json"\n"fmt"\n)\n\n{logger}')
     shutil.copy(Path(__file__).with_name("raft.go"), folder)
     built = folder / "raft"
-    subprocess.run(["go", "build", "-o", built, "raft.go", "record.go"], cwd=folder, check=True)
+    subprocess.run([go_compiler, "build", "-o", built, "raft.go", "record.go"], cwd=folder, check=True)
     return built

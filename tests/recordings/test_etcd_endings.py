@@ -159,6 +159,7 @@ def check_subsets(name: str, folder: Path) -> None:
                 assert better.verdict in ("broken", "question", "trouble"), (files, more_files)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [name for name in RECORDINGS if RECORDINGS[name].parent == ENDINGS])
 def test_more_logs_never_give_a_worse_answer(name, tmp_path):
     check_subsets(name, tmp_path)

@@ -162,6 +162,7 @@ def unproved_endings(run: Replay, truth: Recording) -> Iterator[str]:
             yield f"{reign.leader} leads, although {server.id} is in term {server.current_term}"
 
 
+@pytest.mark.slow
 def test_no_variant_invents_an_outage_a_death_or_a_leader(tmp_path):
     clusters = [*WITHOUT_OUTAGE.items(), *((name, CLUSTERS[name]) for name in HEALTHY)]
     wrong = []
@@ -176,11 +177,13 @@ def test_no_variant_invents_an_outage_a_death_or_a_leader(tmp_path):
     assert not wrong, "\n".join(wrong)
 
 
+@pytest.mark.slow
 def test_no_variant_of_healthy_logs_looks_damaged(tmp_path):
     wrong = [*wrong_answers(HEALTHY, tmp_path)]
     assert not wrong, "\n".join(wrong)
 
 
+@pytest.mark.slow
 def test_lost_data_is_reported_by_every_variant_that_proves_it(tmp_path):
     wrong = [*wrong_answers(DAMAGED, tmp_path)]
     assert not wrong, "\n".join(wrong)

@@ -80,6 +80,7 @@ def test_servers_that_have_moved_are_named_with_both_addresses(tmp_path: Path):
     assert "has old addresses (192.0.2.2:4647) for servers that now run elsewhere: 192.0.2.12:4647." in said
 
 
+@pytest.mark.slow
 @sampled(usually="json")
 def test_more_logs_never_give_a_worse_answer(sample: Sample, tmp_path: Path):
     """Fewer logs may end too early to show the truth. But what they do show is neither false nor lost among more."""

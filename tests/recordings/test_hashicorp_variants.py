@@ -14,6 +14,8 @@ from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
+import pytest
+
 from raft_lab import replay
 from raft_lab.recordings import Replay, ReplayError
 from recordings.hashicorp_samples import SERVERS, Sample, samples
@@ -66,6 +68,7 @@ def wrong_answers(seed: int, folder: Path) -> list[str]:
     return [f"{sample.name}, seed {seed}, {variant.changes}: {claim}" for claim in false_claims(run, sample)]
 
 
+@pytest.mark.slow
 def test_no_variant_invents_a_leader_a_death_or_an_outage(tmp_path: Path):
     wrong = [claim for seed in range(COUNT) for claim in wrong_answers(seed, tmp_path)]
     assert not wrong, "\n".join(wrong)

@@ -13,6 +13,8 @@ from pathlib import Path
 from random import Random
 from typing import NamedTuple
 
+import pytest
+
 from raft_lab import replay
 from raft_lab.recordings import Replay
 from recordings.hashicorp_samples import samples
@@ -118,16 +120,19 @@ def faults_in_variants(runs: list[Run], count: int, folder: Path) -> list[str]:
     return faults
 
 
+@pytest.mark.slow
 def test_logs_of_etcd(tmp_path):
     faults = faults_in_variants([*runs_of_etcd()], COUNT, tmp_path)
     assert not faults, "\n".join(faults)
 
 
+@pytest.mark.slow
 def test_logs_of_nomad_and_its_library(tmp_path):
     faults = faults_in_variants([*runs_of_hashicorp()], COUNT, tmp_path)
     assert not faults, "\n".join(faults)
 
 
+@pytest.mark.slow
 def test_logs_of_a_students_raft(program, tmp_path):
     faults = faults_in_variants([*runs_of_a_student(program)], COUNT // 3, tmp_path)
     assert not faults, "\n".join(faults)

@@ -180,6 +180,7 @@ FIRST_FINDINGS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("mistake", "seed", "promise"), FIRST_FINDINGS)
 def test_one_random_run_finds_the_mistake(mistake, seed, promise):
     report = fuzz(mistake, seeds=[seed], progress=False)

@@ -4,31 +4,18 @@ import contextlib
 import json
 import os
 import re
-import shutil
 import subprocess
 import threading
 import time
 from pathlib import Path
 
-import pytest
-
+import needs
 from kv.real_etcd import Member, local_url
 from raft_lab import Cluster, Timing, serve
 from raft_lab.kv.server import KVServer
 
-INSTALL = "sudo apt-get install etcd-client"
 FAST = Timing(latency_us=(200, 500), heartbeat_us=20_000)
 LONG = 60
-
-
-def etcdctl():
-    """Where etcdctl is; without it the test is skipped, or fails where everything must be there."""
-    found = shutil.which("etcdctl")
-    if found is None:
-        if os.environ.get("CI"):
-            pytest.fail(f"etcdctl is not installed: {INSTALL}")
-        pytest.skip(f"needs etcdctl 3.4 or newer: {INSTALL}")
-    return found
 
 
 class Shell:
@@ -39,7 +26,7 @@ class Shell:
     def start(self, *words, endpoints=None, **options):
         where = ",".join(self.endpoints if endpoints is None else endpoints)
         return subprocess.Popen(
-            [etcdctl(), f"--endpoints={where}", "--command-timeout=30s", *words],
+            [needs.program("etcdctl"), f"--endpoints={where}", "--command-timeout=30s", *words],
             stdin=options.pop("stdin", subprocess.DEVNULL),
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,

@@ -3,25 +3,16 @@
 import os
 import re
 import shlex
-import shutil
 import subprocess
 
-import pytest
-
-
-def binary():
-    """Where kubectl is. No package registry carries it, so where it is missing the tests are skipped, everywhere."""
-    found = shutil.which("kubectl")
-    if found is None:
-        pytest.skip("NOT TESTED: needs kubectl 1.29 or newer (https://kubernetes.io/docs/tasks/tools/)")
-    return found
+import needs
 
 
 class Kubectl:
     """Run kubectl against an API, with its own home and cache."""
 
     def __init__(self, k8s, home):
-        self.binary = binary()
+        self.binary = needs.program("kubectl")
         self.home = home
         self.env = {"PATH": os.environ["PATH"], "HOME": str(home), "KUBECONFIG": str(k8s.kubeconfig), "TZ": "UTC"}
 

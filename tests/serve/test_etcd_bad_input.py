@@ -63,6 +63,7 @@ def test_a_port_in_use_is_named_and_nothing_stays_open():
         assert "Traceback" not in done.stderr
 
 
+@pytest.mark.external
 def test_ten_megabytes_are_refused_and_so_is_what_is_a_little_too_large(ours):
     with grpc.insecure_channel(ours.endpoints[0], [("grpc.max_send_message_length", -1)]) as channel:
         with pytest.raises(grpc.RpcError) as refused:
@@ -75,6 +76,7 @@ def test_ten_megabytes_are_refused_and_so_is_what_is_a_little_too_large(ours):
         assert len(call(channel, "KV/Range", key=b"x").kvs[0].value) == 1_500_000
 
 
+@pytest.mark.external
 @pytest.mark.parametrize(
     "noise",
     [b"GET / HTTP/1.1\r\n\r\n", random.Random(1).randbytes(4096), b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + b"\xff" * 500],
@@ -105,6 +107,7 @@ def noise_to(channel, path):
     return refused.value.code(), re.sub(r":? (Error parsing.*|unexpected EOF)$", "", refused.value.details())
 
 
+@pytest.mark.slow
 def test_malformed_messages_are_refused_as_by_a_real_etcd(ours, tmp_path):
     rooms = {"Watch/Watch", "Lease/LeaseKeepAlive", "Maintenance/Snapshot", "KV/Put", "KV/Txn", "KV/Nothing"}
     with RealEtcd(tmp_path) as real, grpc.insecure_channel(ours.endpoints[0]) as channel:
@@ -125,6 +128,7 @@ def watch(channel, wait, key=b"w"):
     return stream
 
 
+@pytest.mark.external
 def test_a_client_that_vanishes_in_mid_stream_is_forgotten(ours):
     observers = ours.served.live._observers
     before = list(observers)
@@ -137,6 +141,7 @@ def test_a_client_that_vanishes_in_mid_stream_is_forgotten(ours):
     wait_until(lambda: list(observers) == before and not service._streams, "forgetting")
 
 
+@pytest.mark.external
 def test_a_watch_outlives_a_compaction_of_changes_that_did_not_concern_it(ours):
     wait = threading.Event()
     with grpc.insecure_channel(ours.endpoints[0]) as channel:
@@ -149,6 +154,7 @@ def test_a_watch_outlives_a_compaction_of_changes_that_did_not_concern_it(ours):
         wait.set()
 
 
+@pytest.mark.slow
 def test_a_slow_reader_is_told_everything_in_the_end_and_holds_up_nobody(ours):
     wait = threading.Event()
     with grpc.insecure_channel(ours.endpoints[0]) as channel:
@@ -165,6 +171,7 @@ def test_a_slow_reader_is_told_everything_in_the_end_and_holds_up_nobody(ours):
     assert seen == list(range(1, 121))
 
 
+@pytest.mark.slow
 def test_a_thousand_watchers_in_one_stream_and_in_many(ours):
     create = wire.message_class("WatchCreateRequest")
     kind = wire.message_class("WatchRequest")
@@ -189,6 +196,7 @@ def test_a_thousand_watchers_in_one_stream_and_in_many(ours):
         wait.set()
 
 
+@pytest.mark.external
 def test_two_clusters_in_one_kernel_do_not_know_of_each_other():
     with OurCluster(three()) as one, OurCluster(three()) as other:
         one.ctl("put", "x", "one")
@@ -220,6 +228,7 @@ def test_without_a_host_it_does_not_listen_everywhere():
         serve.etcd(three(), host="").__enter__()
 
 
+@pytest.mark.external
 @pytest.mark.skipif(not has_ipv6(), reason="this machine has no IPv6")
 def test_it_listens_at_an_address_of_ipv6():
     with warnings.catch_warnings():

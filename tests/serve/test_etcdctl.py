@@ -11,7 +11,7 @@ import pytest
 from kv.real_etcd import RealEtcd, free_port
 from serve.clusters import OurCluster, RealCluster, Shell, masked, output_of, wait_until
 
-pytestmark = pytest.mark.xdist_group("etcdctl")
+pytestmark = pytest.mark.external
 
 
 class Both:

@@ -50,6 +50,7 @@ class Watched:
         assert not self.thread.is_alive()
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux limits the files of a process that runs")
 @pytest.mark.parametrize("servers", [1, 3])
 def test_when_the_disk_is_full_the_command_ends_and_nobody_was_told_what_is_not_there(tmp_path, servers):

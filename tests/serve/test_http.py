@@ -18,6 +18,9 @@ from raft_lab.kv.protocol import wire
 from raft_lab.kv.server import KVServer
 from serve.clusters import OurCluster, wait_until
 
+pytestmark = pytest.mark.external
+
+
 CHANGING = ("cluster_id", "member_id", "raft_term", "leader", "raftIndex", "raftTerm", "raftAppliedIndex")
 SIZES = ("version", "dbSize", "dbSizeInUse")
 
@@ -187,6 +190,7 @@ def test_streams_send_a_line_for_each_message(both):
         assert ours == real, requests
 
 
+@pytest.mark.slow
 def test_a_member_that_the_others_need_cannot_be_removed(tmp_path):
     with real_cluster(tmp_path, 3) as members, OurCluster() as ours:
         members[2].kill()
@@ -200,6 +204,7 @@ def test_a_member_that_the_others_need_cannot_be_removed(tmp_path):
     assert told == ["etcdserver: unhealthy cluster"] * 2
 
 
+@pytest.mark.slow
 def test_a_stream_without_a_leader_ends_with_the_real_error(tmp_path):
     watch = {"create_request": {"key": FOO}}
     with real_cluster(tmp_path, 2) as members, OurCluster(Cluster(2, server=KVServer)) as ours:

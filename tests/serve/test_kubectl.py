@@ -14,7 +14,9 @@ from raft_lab.kv.clients.process import Program
 from raft_lab.serve.kubernetes_api.apiserver import Kubernetes
 from serve.kubectl import Kubectl, fits, session
 
-pytestmark = pytest.mark.xdist_group("kubectl")
+pytestmark = pytest.mark.external
+
+
 SESSIONS = Path(__file__).parent / "kubectl_sessions"
 
 

@@ -105,6 +105,7 @@ def test_a_watch_sees_every_revision_once_though_its_member_crashes():
     assert told == list(range(2, 62))
 
 
+@pytest.mark.slow
 def test_many_threads_at_once_while_leaders_crash_are_linearizable():
     cluster = three()
     with Live(cluster, keep=10**6) as live:
@@ -181,6 +182,7 @@ def test_a_member_that_is_cut_off_answers_only_what_may_be_stale():
         assert live.run(get("x"), PATIENT, member=other) == [b"2"]
 
 
+@pytest.mark.slow
 def test_time_does_not_jump_when_nobody_lets_the_thread_run():
     cluster = three()
     with Live(cluster) as live:
@@ -195,6 +197,7 @@ def test_time_does_not_jump_when_nobody_lets_the_thread_run():
         assert cluster[cluster.leader].current_term == term
 
 
+@pytest.mark.slow
 def test_the_tape_is_a_ring_and_logs_stay_short():
     cluster = three()
     lab = Lab(cluster)
@@ -360,6 +363,7 @@ def test_steps_are_checked_although_clients_do_not_wait_for_that():
     assert "Commit Rule" in {violation.invariant for _, violation in live.cluster.violations}
 
 
+@pytest.mark.slow
 def test_leases_begin_anew_after_an_election_during_which_nobody_could_renew_them():
     with Live(three()) as live:
         lease = live.run(one_request(LeaseGrant(2)), PATIENT)

@@ -11,6 +11,8 @@ from raft_lab.kv.protocol import wire
 from serve.clusters import LONG, OurCluster, wait_until
 from serve.served import ask
 
+pytestmark = pytest.mark.external
+
 
 class Real:
     """A real etcd."""

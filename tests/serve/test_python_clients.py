@@ -3,7 +3,6 @@
 Each runs in a process of its own: all of them bring etcd's messages under the same names.
 """
 
-import importlib.util
 import json
 import os
 import subprocess
@@ -12,8 +11,11 @@ from pathlib import Path
 
 import pytest
 
+import needs
 from kv.real_etcd import RealEtcd
 from serve.clusters import LONG, OurCluster
+
+pytestmark = pytest.mark.external
 
 
 def told(script, endpoint):
@@ -31,10 +33,7 @@ def told(script, endpoint):
 
 @pytest.mark.parametrize("client", ["aetcd", "etcd3"])
 def test_a_client_is_told_the_same(tmp_path, client):
-    if importlib.util.find_spec(client) is None:
-        if os.environ.get("CI"):
-            pytest.fail(f"{client} is not installed: pip install {client}")
-        pytest.skip(f"needs the client: pip install {client}")
+    needs.package(client)
     with RealEtcd(tmp_path) as real:
         expected = told(f"with_{client}.py", real.endpoint)
     with OurCluster() as ours:

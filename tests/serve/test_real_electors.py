@@ -5,6 +5,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import kubernetes
+import pytest
 
 from raft_lab import Cluster, serve
 from raft_lab.kube.pods.electors import Electors
@@ -29,6 +30,7 @@ def spec(k8s: Kubernetes, election: str) -> kubernetes.client.V1LeaseSpec:
         return kubernetes.client.CoordinationV1Api(client).read_namespaced_lease(election, "default").spec
 
 
+@pytest.mark.slow
 def test_two_electors_follow_each_other_over_http() -> None:
     with serve.kubernetes(Cluster(3, server=KVServer)) as k8s:
         first = RealElector(k8s, "relay", "first")
@@ -47,6 +49,7 @@ def test_two_electors_follow_each_other_over_http() -> None:
         second.cancel(PATIENCE)
 
 
+@pytest.mark.slow
 def test_pods_live_on_a_cluster_that_lives_and_whoever_asks_its_api_sees_them() -> None:
     cluster = Cluster(3, server=KVServer)
     with serve.kubernetes(cluster) as k8s:
@@ -63,6 +66,7 @@ def test_pods_live_on_a_cluster_that_lives_and_whoever_asks_its_api_sees_them() 
         assert electors.overlaps() == []
 
 
+@pytest.mark.external
 def test_the_lease_knows_that_kubectl_has_written_it(tmp_path: Path) -> None:
     cluster = Cluster(3, server=KVServer)
     with serve.kubernetes(cluster) as k8s:

@@ -300,6 +300,7 @@ class Watching:
         self.connection.close()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("words", "kind"), [
     ("watch", None), ("watch=", None), ("watch=yes", None), ("watch=True", None),
     ("", "LeaseList"), ("watch=0", "LeaseList"), ("watch=False", "LeaseList"),
@@ -310,6 +311,7 @@ def test_a_flag_is_set_unless_it_is_missing_0_or_false(k8s: Kubernetes, words: s
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("words", "known"), [("", ["ADDED"]), ("&sendInitialEvents=false", [])])
 def test_a_watch_can_begin_without_the_existing_objects(k8s: Kubernetes, words: str, known: list[str]) -> None:
     with Watching(
@@ -331,6 +333,7 @@ def test_people_get_indented_json(k8s: Kubernetes, agent: str, words: str, lines
         assert (b'\n  "' in text) == lines
 
 
+@pytest.mark.slow
 def test_a_watch_ends_when_its_time_is_over_with_a_last_bookmark(k8s: Kubernetes) -> None:
     with Watching(k8s, "timeoutSeconds=2&allowWatchBookmarks=true&fieldSelector=metadata.name%3Dnobody") as watching:
         received = list(watching.events())
@@ -356,6 +359,7 @@ def test_a_bookmark_tells_how_far_the_store_has_come_whatever_else_was_written(
     wait_until(lambda: rest.watchers == 0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("seconds", "most_waiting"), [(3, 10_000), (3600, 5)])
 def test_a_watcher_that_never_reads_is_cut_off_when_its_time_is_over_or_too_much_waits(
     k8s: Kubernetes, monkeypatch: pytest.MonkeyPatch, seconds: int, most_waiting: int
@@ -407,6 +411,7 @@ def test_a_client_that_vanishes_in_mid_stream_leaves_nothing_behind(k8s: Kuberne
     wait_until(lambda: rest.watchers == 0)
 
 
+@pytest.mark.slow
 def test_many_watchers_are_all_told(k8s: Kubernetes) -> None:
     watchings = [Watching(k8s, "fieldSelector=metadata.name%3Dnews") for _ in range(100)]
     ask(k8s, "POST", LEASES, {"metadata": {"name": "news"}})
@@ -434,6 +439,7 @@ def test_a_watcher_sees_every_change_once_though_raft_s_leader_crashes() -> None
 # Beginning and end
 
 
+@pytest.mark.slow
 def test_nothing_is_left_when_it_is_closed() -> None:
     before = set(threading.enumerate())
     with serve.kubernetes(Cluster(3, server=KVServer)) as k8s:
@@ -544,6 +550,7 @@ def test_only_a_store_can_be_served(store: object) -> None:
         serve.kubernetes(store).start()
 
 
+@pytest.mark.slow
 def test_without_a_majority_requests_time_out_and_it_goes_on_when_the_cluster_is_healed() -> None:
     cluster = Cluster(3, server=KVServer)
     with serve.kubernetes(cluster) as k8s:
@@ -557,6 +564,7 @@ def test_without_a_majority_requests_time_out_and_it_goes_on_when_the_cluster_is
     assert (code, received["reason"]) == (504, "Timeout")
 
 
+@pytest.mark.slow
 def test_without_a_majority_it_is_not_healthy_and_says_why() -> None:
     cluster = Cluster(3, server=KVServer)
     with serve.kubernetes(cluster) as k8s:

@@ -266,6 +266,7 @@ def test_a_swap_changes_the_rules_and_leaves_the_state():
 # --- Guards and effects agree ---------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_an_action_is_enabled_exactly_if_performing_it_is_allowed():
     walk = RandomRun("guards", mix=MIXES["plain"])
     for _ in walk.steps(150):

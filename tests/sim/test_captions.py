@@ -303,6 +303,7 @@ def endless(*_):
         pass
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "hook", [lambda *_: 1 / 0, lambda *_: None, lambda *_: 7, lambda *_: "two\nlines", lambda: "", endless]
 )

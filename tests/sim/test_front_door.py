@@ -18,6 +18,7 @@ from raft_lab.view.lab.parts import PARTS, USUAL
 PLUMBING = {"as_one_change", "driver", "lock", "tape", "tell", "was_live"}
 
 
+@pytest.mark.slow
 def test_tab_offers_what_users_need_and_no_plumbing():
     completer = IPCompleter(namespace={"cluster": Cluster(3)})
     with provisionalcompleter():

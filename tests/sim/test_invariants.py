@@ -65,6 +65,7 @@ def test_a_world_that_raft_has_reached_is_in_order_as_a_whole():
         assert broken_in(walk.world) == []
 
 
+@pytest.mark.slow
 def test_asking_only_what_changed_misses_nothing():
     """After each action `broken_by` looks at what it can have changed, and `broken_in` at everything."""
     for seed in range(40):

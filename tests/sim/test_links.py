@@ -61,6 +61,7 @@ def test_a_site_must_be_an_address(site):
         Cluster(3).share(site=site)
 
 
+@pytest.mark.slow
 def test_a_hundred_random_runs_open_from_their_links():
     for seed in range(100):
         cluster = run_for_a_link(seed)

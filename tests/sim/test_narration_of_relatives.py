@@ -113,6 +113,7 @@ def check(steps, checked):
             assert "majorit" not in words, words
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("server", "sizes"), CLASSES, ids=[server.__name__ for server, _ in CLASSES])
 def test_explanations_of_random_runs_are_true_and_complete(server, sizes):
     for seed in range(RUNS):
@@ -131,6 +132,7 @@ def stories():
     return [step for cluster in clusters for step in moves(cluster)]
 
 
+@pytest.mark.slow
 def test_explanations_of_the_stories_are_true_and_complete():
     check([*stories(), *tie()], set())
 

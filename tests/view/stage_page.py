@@ -19,6 +19,7 @@ class StagePage:
 
     def __init__(self, page: Any) -> None:
         self.page = page
+        self._encoded: dict[object, str] = {}  # by the present step, because tests show a run at many widths
         page.goto("about:blank")
         page.set_content(f"<!doctype html><style>{assets.styles()}{LIGHT}</style><script>{READERS}</script>")
         page.evaluate("load", [assets.bundle("stage/stage.js"), assets.bundle("run/tape.js")])
@@ -26,7 +27,9 @@ class StagePage:
     def read(self, reader: str, cluster: Cluster, width: int = 1100, every: int = 1) -> dict[int, Any]:
         """Show the steps that lead to the present one, and return what the reader finds in each, by step number."""
         numbers = [step.id for step in cluster.now.path()][::-every][::-1]
-        steps = json.dumps(frames.Recording(cluster).steps())
+        if cluster.now not in self._encoded:
+            self._encoded[cluster.now] = json.dumps(frames.Recording(cluster).steps())
+        steps = self._encoded[cluster.now]
         found = self.page.evaluate("(call) => JSON.stringify(readSteps(...call))", [reader, steps, numbers, width])
         return dict(zip(numbers, json.loads(found), strict=True))
 

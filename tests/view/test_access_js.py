@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
 
 from browser import moments
+from browser.driver import Axe
 from view import sample_tapes
 from view.lab_page import LabPage
 

@@ -7,9 +7,8 @@ from typing import Any
 from unittest.mock import ANY
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
-from playwright.sync_api import expect
 
+from browser.driver import Axe, expect
 from raft_lab import ActionRefused, Cluster, Server
 from raft_lab.course import question
 from raft_lab.course.claims import CLAIMS

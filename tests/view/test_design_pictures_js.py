@@ -5,9 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
-from playwright.sync_api import expect
 
+from browser.driver import Axe, expect
 from raft_lab.course.design_pictures import CitiesPicture
 from raft_lab.course.scenes import design
 from view.explorables import show

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
 
+from browser.driver import Axe
 from raft_lab.kube import scenarios
 from raft_lab.view.demo import Demo
 from view.lab_page import DARK, LIGHT, LabPage

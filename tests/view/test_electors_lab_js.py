@@ -6,8 +6,7 @@ import json
 import re
 from typing import Any
 
-from playwright.sync_api import expect
-
+from browser.driver import expect
 from raft_lab.kube.api.requests import Delete, Get, Patch, Update
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.serve.live import Live

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from playwright.sync_api import expect
-
+from browser.driver import expect
 from raft_lab.kube.pods.electors import Electors
 from view.lab_page import LabPage
 from view.test_electors_lab import SECOND, Shown, elected

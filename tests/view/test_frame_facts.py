@@ -20,6 +20,8 @@ from raft_lab.view.lab import frames
 from view.random_runs import random_runs
 from view.test_lab import merged
 
+pytestmark = pytest.mark.slow
+
 
 @dataclass
 class Asked:
@@ -178,9 +180,6 @@ def moments():
 def has_null(value: Any) -> bool:
     children = list(value.values()) if isinstance(value, dict) else value
     return value is None or (isinstance(children, list) and any(map(has_null, children)))
-
-
-pytestmark = pytest.mark.xdist_group("frame facts")  # the runs are made only once
 
 
 def test_the_runs_have_thousands_of_steps_with_every_state_and_mark():

@@ -9,8 +9,8 @@ from itertools import combinations
 from typing import Any
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
 
+from browser.driver import Axe
 from raft_lab.game import LEVELS, Level
 from view.game_page import GamePage
 

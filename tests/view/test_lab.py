@@ -109,6 +109,7 @@ def test_what_is_packed_is_the_whole_tape():
     assert [len(chunk) for chunk in chunks][:-1] == [frames.CHUNK] * (len(chunks) - 1)
 
 
+@pytest.mark.slow
 def test_a_tape_of_2000_steps_takes_less_than_2_mb_in_a_notebook():
     cluster = Cluster(7, seed=7)
     cluster.run_until(leader=True)

@@ -7,8 +7,8 @@ import json
 import zlib
 
 import pytest
-from playwright.sync_api import expect
 
+from browser.driver import expect
 from raft_lab.sim import scenarios
 from raft_lab.view import assets
 from view import sample_tapes

@@ -7,8 +7,8 @@ from itertools import combinations
 from typing import Any
 
 import pytest
-from playwright.sync_api import expect
 
+from browser.driver import expect
 from raft_lab.course import two_majorities_picture
 from view.explorables import show
 

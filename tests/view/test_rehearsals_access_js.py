@@ -5,8 +5,8 @@ from __future__ import annotations
 import json
 
 import pytest
-from playwright.sync_api import expect
 
+from browser.driver import expect
 from raft_lab.course.scenes import etcd, incident, kubernetes
 from raft_lab.view.assets import bundle
 from raft_lab.view.elections.widget import ElectorsLab

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from playwright.sync_api import expect
 
+from browser.driver import expect
 from raft_lab import Cluster, Server, Shop, explore, fuzz, without
 from raft_lab.course.scenes import breaking
 from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
@@ -47,6 +47,7 @@ def test_a_search_without_a_counterexample_says_whether_it_finished(blank_page: 
     expect(page.get_by_role("button")).to_have_count(0)
 
 
+@pytest.mark.slow
 def test_random_runs_stop_at_the_first_that_goes_wrong() -> None:
     patched = without(Shop, "election restriction")
     picture = FuzzChart()

@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright.sync_api import expect
 
+from browser.driver import expect
 from raft_lab import Cluster, PaxosShop, Shop
 from raft_lab.sim.scenarios import relatives
 from raft_lab.view.pair import side_by_side

@@ -4,8 +4,8 @@ from collections.abc import Callable
 from xml.etree import ElementTree
 
 import pytest
-from playwright.sync_api import Browser
 
+from browser.driver import Browser
 from raft_lab import Cluster
 from raft_lab.sim import scenarios
 from raft_lab.view import palette, picture

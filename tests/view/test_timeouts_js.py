@@ -3,8 +3,8 @@
 from typing import Any
 
 import pytest
-from playwright.sync_api import expect
 
+from browser.driver import expect
 from raft_lab.course.timeouts import LONGEST_MS, TimeoutSlider, stored_runs
 from view.explorables import show
 

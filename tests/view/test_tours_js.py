@@ -4,9 +4,8 @@ import time
 from dataclasses import replace
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
-from playwright.sync_api import expect
 
+from browser.driver import Axe, expect
 from raft_lab import ActionRefused
 from raft_lab.sim import scenarios
 from raft_lab.view.lab.session import LabSession

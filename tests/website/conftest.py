@@ -1,15 +1,17 @@
-"""One site with live pages for all tests of this folder. Put a test that uses it into the group "browser tab"."""
+"""One site with live pages for all tests of this folder."""
 
 from contextlib import ExitStack
 
 import pytest
 
+import needs
 from website import live
 
 
 @pytest.fixture(scope="session")
 def live_site(tmp_path_factory):
     """The folder of a site with some lessons, but without JupyterLite."""
+    needs.package("deno")
     return live.build(tmp_path_factory.mktemp("live"), ["00", "01", "06", "07", "12"])
 
 

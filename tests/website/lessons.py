@@ -5,9 +5,8 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
-from playwright.sync_api import Frame, Page, sync_playwright
-
 from browser.chromium import ARGUMENTS, find_chromium
+from browser.driver import Frame, Page, sync_playwright
 from website.live import serving
 
 IS_READY = "window.jupyterapp?.shell.currentWidget?.sessionContext?.session?.kernel?.status === 'idle'"

@@ -3,9 +3,8 @@
 import sys
 from pathlib import Path
 
-from playwright.sync_api import sync_playwright
-
 from browser.chromium import ARGUMENTS, find_chromium
+from browser.driver import sync_playwright
 from website.live import serving
 from website.test_front import WINNING_TAPS, tap
 

@@ -5,8 +5,8 @@ import re
 from pathlib import Path
 
 import nbformat
-from playwright.sync_api import expect
 
+from browser.driver import expect
 from raft_lab.cli.dispatch import main
 from raft_lab.grading.answer_cells import BEGIN, split
 from raft_lab.grading.register import GRADED

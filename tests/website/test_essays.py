@@ -7,15 +7,13 @@ from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
-from playwright.sync_api import expect
 
+import needs
+from browser.driver import Axe, expect
 from raft_lab.base.instructors_pages import NOT_FOR_STUDENTS
 from raft_lab.grading.assign import assign
 from website import live
 from website.test_prose import ONLY_IN_A_NOTEBOOK
-
-pytestmark = pytest.mark.xdist_group("browser tab")
 
 HEADER = ["index.html#lessons", "game.html", "play.html", "manual.html", "teach.html"]
 READ_THEIR_ADDRESS = ("game.html", "play.html", "embed.html", "notebook.html")  # to them, a # begins no anchor
@@ -89,7 +87,9 @@ def test_the_same_is_true_of_the_whole_course(tmp_path):
     check_lessons(site)
 
 
+@pytest.mark.external
 def test_no_link_is_broken_on_a_site_of_the_students_copies_without_a_repository(tmp_path):
+    needs.package("deno")
     assign(live.LESSONS, tmp_path / "course", ["04"])
     site = live.build(tmp_path / "site", lessons=tmp_path / "course/students", repository="")
 

@@ -3,13 +3,11 @@
 import random
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
 
+from browser.driver import Axe
 from raft_lab.view.game.session import GameSession
 from raft_lab.website.front import cards_for
 from raft_lab.website.game_answers import recorded_answers
-
-pytestmark = pytest.mark.xdist_group("browser tab")
 
 SCISSORS = "[data-key=cable]"
 WINNING_TAPS = (

@@ -4,13 +4,12 @@ import re
 import sys
 
 import pytest
-from playwright.sync_api import expect
 
+from browser.driver import expect
 from raft_lab.grading.register import GRADED
 from website import live
 from website.reader import Bench, solve
 
-pytestmark = pytest.mark.xdist_group("browser tab")
 SLOWLY = {"timeout": 90_000}
 
 

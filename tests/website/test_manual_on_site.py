@@ -3,9 +3,8 @@
 import re
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
-from playwright.sync_api import expect
 
+from browser.driver import Axe, expect
 from dead_links import dead_links
 from raft_lab.base import lessons_folder
 from raft_lab.website.addresses import addresses_in
@@ -13,8 +12,6 @@ from raft_lab.website.manual.copying import copy_manual, public_pages
 from raft_lab.website.manual.navigation import entries_of
 from raft_lab.website.manual.prose import ManualProse
 from website.test_essays import Page
-
-pytestmark = pytest.mark.xdist_group("browser tab")
 
 PHONE = {"width": 390, "height": 800}
 

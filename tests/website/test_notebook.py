@@ -6,23 +6,23 @@ import json
 import shutil
 import sys
 import tomllib
+from functools import partial
 from importlib import metadata
 from pathlib import Path
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
-from playwright.sync_api import expect
 
+from browser.driver import Axe, expect
 from raft_lab import RaftLabError
-from raft_lab.website import pyodide
+from raft_lab.website import publishing, pyodide
 from raft_lab.website.offline import write_service_worker
 from raft_lab.website.publishing import publish
 from website.lessons import CELLS, count_pythons, open_notebook, run_lesson
-from website.live import LESSONS, serving
+from website.live import CACHE, LESSONS, serving
 from website.pyodide import assemble
 
 pytestmark = [
-    pytest.mark.xdist_group("full notebook"),
+    pytest.mark.external,
     pytest.mark.skipif(sys.version_info < (3, 12), reason="JupyterLite needs Python 3.12"),
 ]
 LESSON = "00-start-here"
@@ -49,7 +49,9 @@ Cluster(3).tables.servers"""
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("site")
-    publish(LESSONS, folder / "site", ["00", "12"], assemble(folder / "pyodide"), "ada/course")
+    with pytest.MonkeyPatch.context() as patch:  # reuse the Python that was compiled for the other sites
+        patch.setattr(publishing, "write_live_pages", partial(publishing.write_live_pages, cache=CACHE))
+        publish(LESSONS, folder / "site", ["00", "12"], assemble(folder / "pyodide"), "ada/course")
     return folder / "site"
 
 

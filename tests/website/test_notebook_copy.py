@@ -6,7 +6,6 @@ import pytest
 
 from raft_lab.view.assets import bundle
 
-pytestmark = pytest.mark.xdist_group("notebook copy")
 SOLVED = [{"output_type": "stream", "name": "stdout", "text": "Solved"}]
 
 

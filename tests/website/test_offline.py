@@ -5,14 +5,12 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import expect
 
+from browser.driver import expect
 from raft_lab.view.assets import bundle
 from raft_lab.website.offline import write_service_worker
 from website.live import serving
 from website.try_out import find_out
-
-pytestmark = pytest.mark.xdist_group("browser tab")
 
 PAGE = """<!doctype html><title>Page</title><link rel="icon" href="data:,">
 <h1>{name} {version}</h1><script type="module" src="assets/page-{version}.js"></script>"""

@@ -3,8 +3,8 @@
 import re
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
 
+from browser.driver import Axe
 from compatibility.test_old_links import OLD_LINKS
 from raft_lab import Cluster
 from raft_lab.course.figure_8 import with_five_servers
@@ -12,8 +12,6 @@ from raft_lab.kube import Electors
 from raft_lab.sim.saved import links
 from sim.hostile_links import HOSTILE
 from view.random_runs import run_for_a_link
-
-pytestmark = pytest.mark.xdist_group("browser tab")
 
 SLOW = "raft-lab:1;25;step:10000"
 

@@ -10,14 +10,13 @@ from types import SimpleNamespace
 import pytest
 from packaging.requirements import Requirement
 
+import needs
 from raft_lab import RaftLabError
 from raft_lab.view.assets import Script
 from raft_lab.website import publishing, site
 from raft_lab.website.publishing import publish
 from raft_lab.website.wheel import build_wheel
 from website.live import LESSONS
-
-pytestmark = pytest.mark.xdist_group("browser tab")
 
 
 def test_the_readers_files_have_the_lessons_checks_but_nothing_for_instructors(tmp_path):
@@ -73,8 +72,10 @@ def test_publishing_does_not_ask_for_the_minifier(monkeypatch):
     publishing._check_installation()
 
 
+@pytest.mark.external
 @pytest.mark.skipif(sys.version_info >= (3, 15), reason="minify-html has no wheel for this Python")
 def test_the_minifier_makes_scripts_smaller():
+    needs.package("minify_html")
     script = Script("site/worker.js")
     assert len(site._minified(script)) < 0.8 * len(script.module())
 

@@ -3,13 +3,10 @@
 import json
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
-from playwright.sync_api import expect
 
+from browser.driver import Axe, expect
 from raft_lab.grading.register import GRADED
 from website.reader import Bench, download, expect_to_see, points_graded, points_shown, solve
-
-pytestmark = pytest.mark.xdist_group("browser tab")
 
 LESSON = "07-kubernetes.html"
 FENCE = "l7-fence-answer"

@@ -5,8 +5,8 @@ import linecache
 
 import nbformat
 import pytest
-from playwright.sync_api import expect
 
+from browser.driver import expect
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.progress.answers import memory
 from raft_lab.grading.assign import assign
@@ -15,7 +15,7 @@ from raft_lab.website.cells import cell_on_page
 from website import live
 from website.reader import PATIENCE_MS, Bench, download, expect_to_see, points_graded, points_shown, solve
 
-pytestmark = [pytest.mark.repetition, pytest.mark.xdist_group("browser tab")]
+pytestmark = pytest.mark.repetition
 
 LESSONS = sorted({task.lesson for task in GRADED.values()})
 SEED = 20260901

@@ -3,15 +3,15 @@
 import json
 
 import pytest
-from playwright.sync_api import expect
 
+from browser.driver import expect
 from grading.own_tasks import write_example
 from raft_lab.grading.assign import assign
 from raft_lab.grading.own.loading import course_of
 from website import live
 from website.reader import Bench, download, points_graded, points_shown
 
-pytestmark = [pytest.mark.repetition, pytest.mark.xdist_group("browser tab")]
+pytestmark = pytest.mark.repetition
 
 
 @pytest.fixture(scope="module")

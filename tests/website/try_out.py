@@ -9,9 +9,8 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
-from playwright.sync_api import Locator, Page, sync_playwright
-
 from browser.chromium import ARGUMENTS, find_chromium
+from browser.driver import Locator, Page, sync_playwright
 from website.lessons import open_notebook
 from website.live import serving
 

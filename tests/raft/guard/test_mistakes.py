@@ -9,6 +9,7 @@ from check import broken
 from raft_lab import INVARIANTS, HandlerError, Server
 from raft_lab.check.fuzz.random_run import RandomRun
 from raft_lab.sim.violations import broken_by
+from seeds import batches
 
 # --- Random walks find most of them without any scenario; tests/bugs has scenarios, and the shortest runs ------------
 
@@ -72,6 +73,7 @@ def walked(engine: type[Server], wanted: str, walks: int = 120, actions: int = 2
     return None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("engine", "invariant"), BY_WALKING, ids=[f"{e.__name__}-{i}" for e, i in BY_WALKING])
 def test_random_walks_find_the_mistake(engine, invariant):
     reason = walked(engine, invariant)
@@ -96,9 +98,11 @@ def test_every_invariant_is_broken_by_some_mistake():
     assert {i.name for i in INVARIANTS} == {row[1] for row in BY_WALKING} | by_search | by_hand
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("engine", [broken.BareHeartbeats, broken.FromTheBeginning, broken.RefusesInTheOldTerm])
-def test_another_way_of_doing_raft_is_no_mistake(engine):
-    for seed in range(100):
+@pytest.mark.parametrize("seeds", batches(100, size=20))
+def test_another_way_of_doing_raft_is_no_mistake(engine, seeds):
+    for seed in seeds:
         walk = RandomRun(f"harmless {seed}", server=engine)
         for before, action, done in walk.steps(200):
             assert not broken_by(before, action, done)

@@ -1,0 +1,48 @@
+"""Decide which worker runs a test, and when. The aim is to build each costly fixture only once."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from pathlib import Path
+
+import pytest
+from xdist.scheduler import LoadFileScheduling, LoadScheduling
+
+SITE = "tests/website/"
+
+
+class WholeFiles(LoadFileScheduling):
+    """Give all tests of a file to one worker. The site's files stay together, too, because they share a built site."""
+
+    def _split_scope(self, nodeid: str) -> str:
+        return SITE if nodeid.startswith(SITE) else super()._split_scope(nodeid)
+
+
+def pytest_xdist_make_scheduler(config: pytest.Config, log: object) -> LoadScheduling | WholeFiles:
+    return LoadScheduling(config, log) if _is_single_file(config) else WholeFiles(config, log)
+
+
+def pytest_xdist_auto_num_workers(config: pytest.Config) -> int | None:
+    """Run a single file without workers, which take longer to start than most files to run. `-n 2` starts them."""
+    return 0 if _is_single_file(config) else None
+
+
+def _is_single_file(config: pytest.Config) -> bool:
+    return len(config.args) == 1 and Path(config.args[0].partition("::")[0]).suffix == ".py"
+
+
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> Generator[None]:
+    """Move the files that use the browser to the end: while it is open, Playwright prevents `asyncio.run`.
+
+    Of those, the site's come first, because they keep one worker busy for longest.
+    """
+    yield
+    with_browser = {item.path for item in items if item.get_closest_marker("browser")}
+
+    def turn(item: pytest.Item) -> int:
+        if item.nodeid.startswith(SITE):
+            return 1
+        return 2 if item.path in with_browser else 0
+
+    items.sort(key=turn)

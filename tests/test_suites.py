@@ -1,0 +1,73 @@
+"""The quick tests and the rest make up the whole, and a run says what it has left out."""
+
+from pathlib import Path
+
+import pytest
+
+PROJECT = Path(__file__).parents[1] / "pyproject.toml"
+ONE_OF_EACH_KIND = """
+import pytest
+
+@pytest.fixture
+def chromium_path(): ...
+
+@pytest.fixture
+def page(chromium_path): ...
+
+def test_quick(): ...
+
+def test_browser(page): ...
+
+@pytest.mark.slow
+def test_slow(): ...
+
+@pytest.mark.external
+def test_external(): ...
+
+@pytest.mark.repetition
+def test_repetition(): ...
+"""
+
+
+@pytest.fixture
+def run(pytester, monkeypatch):
+    """Return a function that runs some tests with our plugins and settings."""
+    monkeypatch.setenv("PYTHONPATH", str(Path(__file__).parent))
+    monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")
+    monkeypatch.delenv("CI", raising=False)
+    pytester.makepyprojecttoml(PROJECT.read_text(encoding="utf-8"))
+    plugins = ["-pxdist.plugin", "-psuites", "-pscheduling", "-pneeds"]
+    return lambda tests, *options: pytester.runpytest_subprocess(pytester.makepyfile(tests), "-rp", *plugins, *options)
+
+
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [
+        ("--suite=quick", {"quick"}),
+        ("--suite=rest", {"browser", "slow", "external"}),
+        ("", {"quick", "browser", "slow", "external"}),
+        ("--suite=rest --repetitions", {"browser", "slow", "external", "repetition"}),
+        ("-m repetition", {"repetition"}),
+    ],
+)
+def test_the_options_choose_the_tests(run, options, expected):
+    lines = run(ONE_OF_EACH_KIND, *options.split()).outlines
+    assert {line.rpartition("::test_")[2] for line in lines if line.startswith("PASSED")} == expected
+
+
+def test_the_quick_suite_says_what_it_left_out_even_if_workers_ran_it(run):
+    printed = run(ONE_OF_EACH_KIND, "--suite=quick", "-n2").stdout
+    printed.fnmatch_lines(["* 1 in a browser", "* 1 with other programs*", "* 1 with long*", "*test --suite all"])
+
+
+def test_a_missing_program_skips_a_test_but_fails_it_in_ci(run, monkeypatch):
+    test = "import needs, pytest\n@pytest.mark.external\ndef test_it(): needs.program('no-such-program')"
+    run(test).assert_outcomes(skipped=1)
+    monkeypatch.setenv("CI", "true")
+    run(test).assert_outcomes(failed=1)
+
+
+def test_a_quick_test_may_not_ask_for_a_program_even_if_it_is_there(run):
+    result = run("import needs, sys\ndef test_it(): needs.program(sys.executable)")
+    result.assert_outcomes(failed=1)
+    result.stdout.fnmatch_lines(["*mark it with @pytest.mark.external*"])
