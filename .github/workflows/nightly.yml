@@ -11,13 +11,26 @@ permissions:
 
 jobs:
   test:
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
+    runs-on: ubuntu-24.04 # it has etcd 3.4, with which the tests compare our store
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11" # the lowest versions of our dependencies have no packages for newer ones
-      - uses: mamba-org/setup-micromamba@v2 # for Binder's Python and kubectl
-      - run: sudo apt-get update
-      - run: sudo -E env "PATH=$PATH" bash .ci/run all
+          python-version: "3.11"
+      - uses: mamba-org/setup-micromamba@v3
+      - run: bash .ci/run all # not under sudo, which would hide the runner's Rust
+
+  newer-pythons:
+    strategy:
+      fail-fast: false
+      matrix:
+        python: ["3.12", "3.13", "3.14", "3.15"]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-python@v6
+        with:
+          python-version: ${{ matrix.python }}
+      - run: python3 raft_lab test

@@ -18,7 +18,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [windows-latest, macos-latest]
-        python: ["3.11", "3.14"]
+        python: ["3.11", "3.15"]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40
     steps:
@@ -32,8 +32,12 @@ jobs:
       - run: python -m mypy
       - name: Commands, runs, lessons, labs and served clusters
         run: >-
-          python -m pytest -n 2 tests/cli/test_cli.py tests/base tests/test_packaging.py tests/sim tests/lessons tests/view/test_lab.py
+          python -m pytest -n 2 -m "not external"
+          tests/cli/test_cli.py tests/base tests/test_packaging.py tests/sim tests/lessons tests/view/test_lab.py
           tests/browser/test_lab.py tests/cli/test_command.py
+      - name: Commands that users paste into the shells of Windows
+        if: runner.os == 'Windows'
+        run: python -m pytest -m external tests/base/test_terminal.py
       - name: Grading
         if: runner.os == 'macOS'
         run: python -m pytest -n 2 tests/grading/test_sandbox.py tests/grading/test_grade.py
