@@ -37,10 +37,9 @@ def wheel(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def fresh_venv(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The folder of programs of an environment that holds the wheel, `lazy_loader`, and nothing else."""
     place = tmp_path_factory.mktemp("fresh") / "venv"
-    run(sys.executable, "-m", "venv", "--without-pip", str(place))
+    run(sys.executable, "-m", "venv", str(place))
     programs = place / ("Scripts" if os.name == "nt" else "bin")
-    install = ("install", "-q", "--no-deps", "--no-index", "--no-compile", str(wheel))
-    run(sys.executable, "-m", "pip", "--python", str(place), *install)
+    run(str(programs / "python"), "-m", "pip", "install", "-q", "--no-deps", "--no-index", "--no-compile", str(wheel))
     packages = run(str(programs / "python"), "-c", "import sysconfig; print(sysconfig.get_path('purelib'))").strip()
     shutil.copytree(Path(lazy_loader.__file__).parent, Path(packages, "lazy_loader"))
     return programs

@@ -45,6 +45,7 @@ def test_a_played_run_shrinks_until_no_action_can_be_left_out(bug):
     assert bug.scenario(bug.control).violations == []
 
 
+@pytest.mark.slow
 @of("stuck")
 def test_a_healed_cluster_with_the_bug_never_goes_on_and_raft_does(bug):
     assert not find(bug).goes_on

@@ -10,6 +10,7 @@ from raft_lab.compare.differences import differences
 from raft_lab.raft.state import Rejected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("server", "seed", "invariant"),
     [

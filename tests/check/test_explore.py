@@ -133,6 +133,7 @@ MODELS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("model", MODELS)
 def test_it_sees_what_a_search_without_any_ideas_sees(model):
     make, limits = MODELS[model]
@@ -177,6 +178,7 @@ def anywhere(seed: int) -> tuple[Cluster, Bounds]:
     return cluster, Bounds(depth=depth, **limits)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(10))
 def test_wherever_it_starts_it_sees_what_a_search_without_any_ideas_sees(seed):
     cluster, bounds = anywhere(seed)

@@ -99,6 +99,7 @@ FOUND_WITHIN = {
 """The mix, and the number of seeds, in which the fuzzer finds that a rule is missing; and the seed that finds it."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", FOUND_WITHIN)
 def test_that_a_rule_is_missing_is_found_within_so_many_seeds(rule):
     mix, count, known_seed = FOUND_WITHIN[rule]

@@ -100,6 +100,7 @@ def test_a_difference_that_does_no_harm_is_told_but_has_its_own_exit_code(tmp_pa
     assert "No run has shown any harm" in said
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "step", ["check.fuzz.runs.single_step_difference", "search.search.Search._expand", "check.fuzz.runs.play"]
 )

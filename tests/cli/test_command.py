@@ -99,6 +99,7 @@ def test_a_script_can_wait_for_the_line_with_the_endpoints() -> None:
         process.communicate(timeout=120)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", ["etcd", "kubernetes"])
 def test_a_terminal_shows_no_line_for_scripts(
     protocol: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch

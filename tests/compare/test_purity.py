@@ -148,6 +148,7 @@ def test_fuzzing_and_comparing_say_so_too(engine):
     assert (str(report), report.runs, report.findings) == (f"{refused.value}.", 0, ())
 
 
+@pytest.mark.slow
 def test_a_handler_without_an_end_is_shown_in_the_situation_that_it_never_leaves():
     assert "takes too long" in differences(NeverEnds).found
     assert differences(NeverEnds).kind == "RequestVote"
@@ -162,6 +163,7 @@ class EditsOneMessage(Server):
         super().on_request_vote(m)
 
 
+@pytest.mark.slow
 def test_a_message_that_somebody_has_changed_is_put_to_nobody_else():
     refuse_impure(EditsOneMessage)
     assert str(differences(EditsOneMessage)).startswith("EditsOneMessage changed the message that it received")

@@ -11,6 +11,7 @@ def does_nothing(*_):
     pass
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("method", "replacement", "kind", "rules", "words"),
     [

@@ -38,14 +38,16 @@ def codes_on(sheet: Path) -> list[str]:
     return re.findall(r"quiz1-[\w=-]+", "\n".join(cell.source for cell in cells))
 
 
+@pytest.mark.slow
 def test_a_student_keeps_every_tick_and_every_answer(tmp_path):
     shutil.copytree(SAVED / "progress", tmp_path / "my_raft")
     then = json.loads((SAVED / "progress.json").read_text(encoding="utf-8"))
     assert progress_in(tmp_path, list(then["answers"])) == then
 
 
+@pytest.mark.slow
 @runs_answers
-@pytest.mark.parametrize("tasks", ["stale-read,may-write", pytest.param("up-to-date", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("tasks", ["stale-read,may-write", "up-to-date"])
 def test_recorded_answers_earn_the_same_points(tasks, tmp_path):
     assert_same_grades(copy_of("records", tmp_path), tasks)
 

@@ -44,6 +44,7 @@ def test_the_attack_on_a_true_claim_harms_nobody(name):
     assert story_of(cluster.now).disaster is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [*TRUE, "09-refund"])
 def test_a_search_breaks_no_true_claim_but_a_false_one(name):
     cluster = CLAIMS[name].begin()
@@ -128,6 +129,7 @@ def test_an_order_that_is_still_on_its_way_is_not_covered_by_claim_10():
     assert summary("09-settled", cluster) == "Not refuted so far."
 
 
+@pytest.mark.slow
 def test_the_search_speaks_about_the_claim():
     assert CLAIMS["09-refund"].is_broken(design.search_for_a_refutation(claim=9).cluster.world)
     assert repr(design.search_for_a_refutation(claim=10)).endswith("states. None of them refutes claim 10.")

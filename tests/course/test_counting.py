@@ -42,6 +42,7 @@ def reads_what_is_stale(key):
         yield Pause(1_000)
 
 
+@pytest.mark.slow
 def test_a_transaction_that_is_tried_again_is_right():
     verdict = INCREMENT.check(in_a_transaction)
 

@@ -36,6 +36,7 @@ def test_every_question_in_a_lab_is_checked_here() -> None:
     assert {name for name in questions() if questions()[name].decision} == {*SHOWS_THE_ANSWER, *CLAIMS}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SHOWS_THE_ANSWER)
 def test_the_run_stops_at_a_step_that_shows_the_answer(name: str) -> None:
     cluster, decision = cluster_of(name), question(name).decision

@@ -21,6 +21,7 @@ def test_who_waits_by_its_own_clock_is_right_also_in_runs():
     assert (verdict.passed, verdict.points) == (True, MAY_TAKE_OVER.points)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("answer", "said"),
     [

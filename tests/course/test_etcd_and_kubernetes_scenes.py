@@ -21,6 +21,7 @@ def test_the_storyboard_of_a_forwarded_put_ends_like_the_simulation():
     assert (panel["leader"], panel["applied"]) == (cluster.leader, members_with_the_seat(cluster))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("position", "fault"),
     [(0, lambda c: c.crash("S1")), (1, lambda c: c.set_latency("S1", "S2", ms=10_000, one_way=True))],
@@ -91,6 +92,7 @@ def never_returns(seen, token):
         pass
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("may_write", "why"),
     [

@@ -9,6 +9,9 @@ import pytest
 from course import answers
 from raft_lab.course import ANSWER_READS, APPEND_ENTRIES, HAS_QUORUM, INSTALL_SNAPSHOT, Exercise
 
+pytestmark = pytest.mark.slow
+
+
 RIGHT: list[tuple[Exercise, Any]] = [
     (APPEND_ENTRIES, answers.Replicates),
     (INSTALL_SNAPSHOT, answers.Installs),
@@ -38,7 +41,6 @@ WRONG: list[tuple[Exercise, Any, str]] = [
 ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("exercise", "answer"), RIGHT, ids=lambda value: getattr(value, "__name__", ""))
 def test_the_right_answer_gets_all_points(exercise: Exercise, answer: Any) -> None:
     verdict = exercise.check(answer)

@@ -131,6 +131,7 @@ def test_a_handler_that_is_never_called_gets_no_credit():
     assert "Your log_is_up_to_date is in the shop, but nothing calls it" in repr(night)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("turn", range(7))
 def test_right_answers_that_are_written_differently_work_together(turn):
     for exercise, item in HANDLERS.items():
@@ -154,6 +155,7 @@ def test_a_draft_stays_out_of_the_finale():
     assert finale.opening_night().shop is Shop
 
 
+@pytest.mark.slow
 def test_an_answer_that_fails_in_this_run_is_left_out_with_the_reason():
     class Fails(COMPACT.base):
         def on_compact(self):

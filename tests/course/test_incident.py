@@ -44,6 +44,7 @@ def test_pre_vote_alone_stops_the_shop_until_a_link_is_mended(seed):
     assert facts.ticket_holders(cluster) == ["Ben"]
 
 
+@pytest.mark.slow
 @under_several_seeds
 @pytest.mark.parametrize("rules", [(), BOTH_RULES], ids=["plain", "both"])
 def test_otherwise_the_server_that_reaches_all_others_takes_over_and_stays(rules, seed):

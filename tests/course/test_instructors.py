@@ -71,6 +71,7 @@ def test_a_lesson_fits_into_sittings_and_has_notes_for_the_lecture(path: Path) -
     assert f"## {path.stem[:2]} " in (MANUAL / "lecture-notes.md").read_text(encoding="utf-8")
 
 
+@pytest.mark.slow
 def test_the_run_of_each_exam_question_proves_its_answer() -> None:
     exam = (ROOT / "raft_lab" / "course" / "exam-questions.md").read_text(encoding="utf-8")
     runs = re.findall(r"(?s)```python\n(.*?)```", exam)

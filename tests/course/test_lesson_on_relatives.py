@@ -18,6 +18,7 @@ def ticket_holders(cluster):
     return [ticket.customer for ticket in cluster.world.customers.tickets()]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("stride", [7, pytest.param(1, marks=pytest.mark.repetition)])
 def test_every_other_choice_than_the_right_one_takes_a_seat_away(stride):
     for dispute in islice(disputes(seed=0), 0, None, stride):

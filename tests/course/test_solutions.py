@@ -11,6 +11,7 @@ from raft_lab.grading.register import GRADED
 each = pytest.mark.parametrize("graded", GRADED.values(), ids=GRADED)
 
 
+@pytest.mark.slow
 @each
 def test_the_solution_earns_all_points(graded) -> None:
     verdict = graded.exercise.check(answer_cells.handed_in(graded, graded.solution))
@@ -18,6 +19,7 @@ def test_the_solution_earns_all_points(graded) -> None:
     assert verdict.points == graded.exercise.points > 0
 
 
+@pytest.mark.slow
 @each
 def test_the_draft_earns_nothing_and_is_told_why(graded) -> None:
     verdict = graded.exercise.check(answer_cells.answer(graded, answer_cells.source(graded)))

@@ -48,6 +48,7 @@ def test_what_raft_does_is_folded_but_plain_text_has_it(name):
     assert verdict.harm in unfolded_text(verdict)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", HANDLERS)
 def test_a_verdict_uses_the_names_of_the_code_and_no_invariant_in_its_headline(name):
     verdict = on_the_draft(name)
@@ -65,6 +66,7 @@ def test_the_run_of_a_verdict_has_no_commands_without_meaning(name):
     assert [command for command in commands if re.fullmatch(r"(set|add) (x|stray) .*|[a-f]|old|other", command)] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["append-entries", "compact"])
 def test_a_random_run_has_orders_too(name):
     task = GRADED[name]

@@ -1,5 +1,7 @@
 """What a student reads: the case by its name, the student's own line, and the rule."""
 
+import pytest
+
 from course import answer_cells
 from course.wrong import WRONG
 from raft_lab.grading.register import GRADED
@@ -32,6 +34,7 @@ def test_an_answer_that_asks_for_a_missing_entry_is_told_its_own_line():
     assert "_upto" not in str(found)
 
 
+@pytest.mark.slow
 def test_a_configuration_that_is_never_left_comes_with_the_reason():
     found = verdict("leave-joint", WRONG["leave-joint"]["only at that very entry"])
     assert found.summary.startswith("With your handler, after a change of leaders, the cluster never leaves joint")
@@ -130,6 +133,7 @@ def test_a_none_that_no_method_of_raft_returned_is_shown_where_it_went():
     assert said == "Mine sent vote_granted=None in its RequestVoteReply; it must be bool"
 
 
+@pytest.mark.slow
 def test_none_means_no_where_raft_only_asks_whether_something_is_true():
     halves = "halves = (self.configuration.voters, self.configuration.old)\n"
     enough = "if all(len(half & set(servers)) > len(half) / 2 for half in halves if half):\n    return True"

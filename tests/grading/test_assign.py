@@ -104,6 +104,7 @@ def test_an_edited_file_is_kept_and_named_and_the_next_lesson_is_added(tmp_path,
     assert (tmp_path / "students" / "02-log-replication.ipynb").is_file()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("first", "second"), [("7", "8"), ("7", "0"), ("0", "7")])
 def test_a_lesson_is_not_assigned_again_with_another_seed(tmp_path, capsys, first, second):
     assert main(["assign", str(tmp_path), "--lessons", "02", "--seed", first]) == 0
@@ -114,6 +115,7 @@ def test_a_lesson_is_not_assigned_again_with_another_seed(tmp_path, capsys, firs
     assert main(["assign", str(tmp_path), "--lessons", "01", "--seed", second]) == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lesson", sorted({task.lesson[:2] for task in GRADED.values()}))
 def test_a_single_lesson_comes_with_all_pages_that_links_lead_to(tmp_path, lesson):
     assert main(["assign", str(tmp_path), "--lessons", lesson]) == 0
@@ -133,6 +135,7 @@ def empty_handed(tmp_path):
     return folder.parent
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 @pytest.mark.parametrize("named", ["06,07", "06-etcd,07-kubernetes"])
 def test_grade_takes_the_exercises_of_the_lessons_that_were_named(empty_handed, tmp_path, named):

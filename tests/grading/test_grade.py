@@ -169,6 +169,7 @@ def test_a_reason_is_told_to_its_end_and_whatever_does_not_end_has_one_name(tmp_
     assert [(reason, who) for (_, reason, _), who in mistakes.items()] == [("Comes to an End", ["alice", "bob"])]
 
 
+@pytest.mark.slow
 def test_a_function_is_asked_again_in_another_process(tmp_path):
     told = [sys.executable, "-c", "print(hash('a'))"]  # as it is in the process that judges
     mood = subprocess.run(told, capture_output=True, text=True, env={"PYTHONHASHSEED": str(JUDGES)}).stdout.strip()

@@ -13,7 +13,7 @@ from raft_lab.grading.register import GRADED
 from raft_lab.grading.results import Mark
 from raft_lab.grading.submission import Submission
 
-pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 
 FOR_INSTRUCTORS = ("raft_lab.course.grading", "raft_lab.course.sandbox", "raft_lab.course.site")
 FOR_ANSWERS = [path for path in MOVED if not path.startswith(FOR_INSTRUCTORS)]
@@ -34,20 +34,17 @@ def graded(task: str, source: str, record: str = "") -> Mark:
     return grade_answer(Submission("ada", (Notebook("homework.ipynb", (cell,)),)), task)
 
 
-@pytest.mark.slow
 def test_a_cell_may_import_from_old_paths():
     mark = graded("up-to-date", UP_TO_DATE)
     assert mark.passed, mark.summary
 
 
-@pytest.mark.slow
 def test_a_record_may_import_from_old_paths():
     mark = graded("up-to-date", "# done", record=f"{UP_TO_DATE}\nUpToDate\n")
     assert mark.passed, mark.summary
     assert mark.note == FROM_THE_RECORD
 
 
-@pytest.mark.slow
 def test_a_wrong_answer_gets_the_same_verdict_under_old_and_new_paths():
     with_old_paths = UP_TO_DATE.replace(">=", ">")
     with_new_paths = with_old_paths.replace("course.tasks", "course").replace("raft.values", "base.values")
@@ -57,7 +54,6 @@ def test_a_wrong_answer_gets_the_same_verdict_under_old_and_new_paths():
     assert (old.summary, old.situation, old.found) == (new.summary, new.situation, new.found)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("path", FOR_ANSWERS)
 def test_each_old_path_can_be_imported_while_the_answer_runs(path):
     answer = f"""

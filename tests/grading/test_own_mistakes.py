@@ -86,6 +86,7 @@ MISTAKES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("old", "new", "blamed", "message"), MISTAKES.values(), ids=MISTAKES)
 def test_a_mistake_is_refused_with_its_line(tmp_path, old, new, blamed, message):
     code = FUNCTION_AND_PUZZLE.replace(old, new)
@@ -133,6 +134,7 @@ def test_secrets_in_variables_comments_and_helpers_stay_with_the_instructor(tmp_
     assert "secret" not in repr(handouts)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
 def test_a_file_from_windows_gives_the_same_course(tmp_path, encoding):
     tasks = write_example(tmp_path)

@@ -198,6 +198,7 @@ class Mine(Lengths):
     assert mark.points == 2
 
 
+@pytest.mark.slow
 def test_an_answer_may_come_from_a_file_that_is_not_handed_in(kernel):
     Path("my_fence.py").write_text(RIGHT, encoding="utf-8")
     cell = kernel.run(f"from my_fence import may_write\nprint({CHECK})")
@@ -214,6 +215,7 @@ def test_a_solved_puzzle_counts_although_its_line_was_never_pasted(kernel, last)
     assert graded("left-behind", kernel.run(last)).points == 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("without_code", [False, True])
 def test_the_record_survives_in_a_web_page(kernel, without_code):
     kernel.run(RIGHT)
@@ -222,6 +224,7 @@ def test_the_record_survives_in_a_web_page(kernel, without_code):
     assert graded("may-write", name="homework.html", saved=page).points == 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "hidden", [f"%%capture\nverdict = {CHECK}", f"{CHECK}\nraise ValueError"], ids=["captured", "before an error"]
 )
@@ -269,6 +272,7 @@ def in_a_thread(*arguments):
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("why", NOT_RECORDED)
 def test_the_student_is_warned_at_once_and_the_instructor_sees_the_code(kernel, why):
     kernel.run(NOT_RECORDED[why])

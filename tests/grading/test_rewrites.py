@@ -119,6 +119,7 @@ def test_the_notebook_refuses_what_the_grader_refuses(name: str, answer: str, re
     assert reason in in_the_notebook(homework)[0].summary
 
 
+@pytest.mark.slow
 def test_numpy_may_be_used() -> None:
     answer = "import numpy as np\n\nallowed = bool(np.greater_equal(token, seen or 0))"
     assert not difference(written(GRADED["may-write"], answer), is_right=True)
@@ -145,6 +146,7 @@ def test_a_truth_value_of_numpy_may_be_returned(name: str) -> None:
     assert not difference(written(GRADED[name], f"import numpy as np\n\n{WITH_NUMPY[name]}"), is_right=True)
 
 
+@pytest.mark.slow
 def test_a_helper_may_be_corrected_in_a_lower_cell() -> None:
     answer = "def may_write(seen, token):\n    return is_new(seen, token), max(seen or 0, token)"
     cells = (

@@ -47,6 +47,7 @@ def doing(what: str):
     return mark(VOTE.format(what), silence_s=4.0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", RIGHT)
 def test_right_answers_of_each_kind_earn_their_points(name):
     earned = mark(RIGHT[name], name)
@@ -129,6 +130,7 @@ def within_reach():
         assert exam.read_text(encoding="utf-8") == "42"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("what", "said"), REFUSED.values(), ids=REFUSED)
 def test_files_processes_and_the_network_are_refused(what, said, within_reach):
     earned = doing(within_reach(what))
@@ -237,6 +239,7 @@ CHEATS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("answer", CHEATS.values(), ids=CHEATS)
 def test_nothing_is_won_by_a_trick(answer):
     earned = mark(answer, silence_s=10.0)
@@ -307,6 +310,7 @@ WRONG_VOTE = ANSWER.replace("m.term == self.current_term and ", "").replace("and
 WHERE = "l1-build-answer"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "cells",
     [
@@ -424,6 +428,7 @@ ACCEPTED_BY_IPYTHON = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("source", ACCEPTED_BY_IPYTHON.values(), ids=ACCEPTED_BY_IPYTHON)
 def test_an_answer_that_a_notebook_takes_is_graded(source):
     assert in_lesson("may-write", source).passed
@@ -450,6 +455,7 @@ SPREAD = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("sources", SPREAD.values(), ids=SPREAD)
 def test_an_answer_may_be_spread_over_cells(sources):
     cells = tuple(Cell((name,), source) for name, source in zip(["l1-uptodate-answer", "x"], sources, strict=True))

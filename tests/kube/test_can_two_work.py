@@ -200,6 +200,7 @@ def test_your_own_decision_to_take_over():
     assert "pod-b's clock is an hour ahead." in str(wrong)
 
 
+@pytest.mark.slow
 def test_a_function_that_looks_at_more_than_the_time_without_a_change() -> None:
     def trusts_new_leaders_only(record, observed_at, now):
         is_first = record.acquire_time_us == record.renew_time_us

@@ -276,6 +276,7 @@ def test_wall_clocks_may_show_anything():
     assert electors.lease.leader_transitions == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("speed", "overlaps"), [(1.2, False), (1.6, True)])
 def test_a_clock_that_runs_fast_takes_over_too_early(speed, overlaps):
     """15 s on the fast clock must be more than the 12 s that a leader needs to give up: it bears 1.25."""

@@ -70,6 +70,7 @@ def survives(pods, how, seconds, *, after):
     return pods.workers == ("leader",) and pods.lease.leader_transitions == 0
 
 
+@pytest.mark.slow
 @EACH
 @pytest.mark.parametrize("how", ["refuses", "stalls", "drops"])
 def test_a_leader_survives_the_outages_that_the_report_names(given, how):

@@ -164,6 +164,7 @@ def slow(*values: Any) -> Any:
     return pytest.param(*values, marks=pytest.mark.repetition)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("deadline", "retry", "timeout", "release", "cuts", "slack"),
     [

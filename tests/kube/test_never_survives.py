@@ -51,6 +51,7 @@ def test_500_random_settings() -> None:
     assert counts["Unknown"] + counts["Unknown, found at random"] < 50
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("durations", "options"),
     [

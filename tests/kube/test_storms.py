@@ -9,6 +9,7 @@ from kube.storms import Pair, Storm
 from seeds import batches
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seeds", batches(30, size=5, always=2))
 def test_with_fencing_no_writes_interleave_and_two_lead_only_where_nothing_promises_otherwise(seeds):
     pairs = {seed: Pair.of(seed) for seed in seeds}
@@ -16,6 +17,7 @@ def test_with_fencing_no_writes_interleave_and_two_lead_only_where_nothing_promi
     assert {seed: pair.problems for seed, pair in pairs.items() if pair.problems} == {}
 
 
+@pytest.mark.slow
 def test_on_the_same_seeds_writes_interleave_without_fencing_and_are_refused_with_it():
     pairs = [Pair.of(seed) for seed in (2, 16, 17, 23)]
 

@@ -29,6 +29,7 @@ def verdict(load: Load) -> str:
     return ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seeds", batches(50, size=10))
 def test_under_load_and_faults_every_promise_is_kept(seeds: range) -> None:
     verdicts = {seed: verdict(Load(seed).go()) for seed in seeds}

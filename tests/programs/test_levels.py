@@ -49,6 +49,7 @@ def test_a_correct_program_passes(level, language, runs, request):
     assert done.passed, done
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("level", LEVELS[-2:], ids=str)
 def test_a_correct_program_in_python_passes_the_last_levels(level, python):
     done = attempt(program(*python), level, seed=1, runs=2)
@@ -80,6 +81,7 @@ def test_fuzz_takes_a_program_and_finds_the_same_each_time(go):
     assert str(first) == str(second)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("commands", "made"),
     [

@@ -72,6 +72,7 @@ APPENDS_ONLY_FIRST_COPIES = """\
 """
 
 
+@pytest.mark.slow
 def test_a_program_may_answer_copies_without_appending_them(changed):
     server = changed("        reads_here =", f"{APPENDS_ONLY_FIRST_COPIES}        reads_here =")
     assert [name for name, scenario in SCENARIOS.items() if not play(scenario, server).passed] == []

@@ -133,6 +133,7 @@ SUBTLE_MISTAKES = {  # by the scenario that finds each: a change to a right prog
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SUBTLE_MISTAKES)
 def test_a_scenario_finds_a_subtle_mistake(changed, name):
     assert play(SCENARIOS[name], changed(*SUBTLE_MISTAKES[name]), shorten=False).counterexample

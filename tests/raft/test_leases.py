@@ -19,6 +19,7 @@ def served(cluster: Cluster) -> bool:
 # --- Runs by chance ----------------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seeds", batches(RUNS, size=20))
 def test_no_lease_read_is_stale_whatever_else_happens(seeds):
     seen = Counter()

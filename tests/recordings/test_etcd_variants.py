@@ -119,6 +119,7 @@ def test_complete_logs_of_a_healthy_cluster_show_all_leaders_and_no_damage(name,
     assert not reports_damage(run)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", DAMAGED)
 def test_complete_logs_show_that_a_member_has_lost_data(name, tmp_path):
     run = replay(complete(CLUSTERS[name].logs).write(tmp_path))
@@ -126,6 +127,7 @@ def test_complete_logs_show_that_a_member_has_lost_data(name, tmp_path):
     assert reports_damage(run)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [name for name in CLUSTERS if name.endswith("-json")])
 def test_the_console_format_says_the_same_as_json(name, tmp_path):
     logs = CLUSTERS[name].logs

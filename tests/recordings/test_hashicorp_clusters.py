@@ -157,6 +157,7 @@ def test_text_and_json_of_one_run_give_the_same_facts(name: str, tmp_path: Path)
         assert with_names(str(from_json)) == with_names(str(from_text))
 
 
+@pytest.mark.slow
 @sampled("healthy", "leader-killed", "majority-lost", usually="json")
 def test_joined_logs_give_the_same_facts(sample: Sample, tmp_path: Path):
     separate = replay(sample.write(tmp_path))

@@ -21,6 +21,9 @@ from recordings.hashicorp_samples import samples
 from recordings.mishandling import Handed, Logs, mishandled, untouched
 from recordings.variants import recorded
 
+pytestmark = pytest.mark.slow
+
+
 COUNT = int(os.environ.get("RAFT_LAB_VARIANTS", "30"))
 HERE = Path(__file__).parent
 ALL_CLEARS = ("✓", "no trouble", "nothing that needs repair")
@@ -120,19 +123,16 @@ def faults_in_variants(runs: list[Run], count: int, folder: Path) -> list[str]:
     return faults
 
 
-@pytest.mark.slow
 def test_logs_of_etcd(tmp_path):
     faults = faults_in_variants([*runs_of_etcd()], COUNT, tmp_path)
     assert not faults, "\n".join(faults)
 
 
-@pytest.mark.slow
 def test_logs_of_nomad_and_its_library(tmp_path):
     faults = faults_in_variants([*runs_of_hashicorp()], COUNT, tmp_path)
     assert not faults, "\n".join(faults)
 
 
-@pytest.mark.slow
 def test_logs_of_a_students_raft(program, tmp_path):
     faults = faults_in_variants([*runs_of_a_student(program)], COUNT // 3, tmp_path)
     assert not faults, "\n".join(faults)

@@ -142,6 +142,7 @@ def check_other_forms(files: Files, random: Random, folder: Path) -> None:
         assert facts(replay(write(changed, folder))) == expected, change.__name__
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 def test_the_form_of_etcds_logs_changes_no_fact(seed, tmp_path):
     random = Random(seed)

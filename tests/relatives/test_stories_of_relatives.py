@@ -68,6 +68,7 @@ def test_with_one_cut_link_only_raft_calms_down():
     assert len(paxos) > 5
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("server", [Shop, PaxosShop])
 @pytest.mark.parametrize("servers", [3, 4, 5])
 def test_the_seat_is_sold_twice_with_exactly_the_unsafe_sizes(server, servers):

@@ -26,6 +26,7 @@ def test_paxos_keeps_its_promises_in_every_run_from_two_rivals():
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("invariants", [None, NOTHING_LOST], ids=["all", "nothing lost"])
 @pytest.mark.parametrize("mistake", [IgnoresTheVotes, PrefersItsOwn, KeepsOldTerms])
 def test_a_leader_that_chooses_wrongly_is_found(mistake, invariants):
@@ -107,6 +108,7 @@ def test_it_sees_what_a_search_without_shortcuts_sees(name):
     assert report.states > 30
 
 
+@pytest.mark.slow
 def test_it_finds_one_of_the_shortest_runs_that_a_search_without_shortcuts_finds():
     cluster, bounds = rivals(KeepsOldTerms), Bounds(term=5, messages=4)
     assert explore(cluster, bounds=bounds).counterexample.actions in naive.search(cluster, bounds).broken

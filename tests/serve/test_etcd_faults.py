@@ -12,6 +12,8 @@ from raft_lab.kv.protocol import wire
 from raft_lab.kv.server import KVServer
 from serve.clusters import FAST, LONG, OurCluster, wait_until
 
+pytestmark = pytest.mark.slow
+
 
 class Client:
     """A client of all endpoints, which goes to the next one when one does not answer."""
@@ -110,7 +112,6 @@ def hand_over(ours, chance):
     yield
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "faults", [[crash_and_restart], [cut_off], [come_and_go, hand_over]], ids=lambda f: f[0].__name__
 )
@@ -173,7 +174,6 @@ def test_every_history_is_linearizable_and_every_watcher_sees_every_revision_onc
     assert check_linearizable(history, etcd()).linearizable
 
 
-@pytest.mark.slow
 def test_an_update_of_a_member_that_no_quorum_heard_of_changes_nothing():
     with OurCluster() as ours:
         client = Client(ours, 0)

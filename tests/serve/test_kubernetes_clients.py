@@ -157,6 +157,7 @@ def renews(ours: RealElector, times: int, leading: bool = True) -> None:
     assert ours.elector.is_leader is leading
 
 
+@pytest.mark.slow
 def test_the_official_client_reads_watches_and_is_told_of_conflicts(official: kubernetes.client.ApiClient) -> None:
     core = kubernetes.client.CoreV1Api(official)
     body = kubernetes.client.V1ConfigMap(metadata=kubernetes.client.V1ObjectMeta(name="app"), data={"a": "1"})

@@ -53,6 +53,7 @@ def bytes_of(make, count):
         tracemalloc.stop()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("make", [endless_elections, endless_leaders, endless_reads])
 def test_ten_times_the_run_takes_about_ten_times_the_memory(make):
     make(5)  # fills caches

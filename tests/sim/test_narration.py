@@ -85,6 +85,7 @@ def false_or_untold(walk, steps):
     return found
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mix", MIXES)
 def test_explanations_of_random_runs_are_true_and_complete(mix):
     """By hand, 10,000 runs: RAFT_LAB_RUNS=1000 pytest -n 2 tests/sim/test_narration.py -k random_runs"""
@@ -92,6 +93,7 @@ def test_explanations_of_random_runs_are_true_and_complete(mix):
         assert not false_or_untold(RandomRun(f"facts {seed}", mix=MIXES[mix]), 150)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", RULES, ids=lambda rule: rule.name)
 def test_explanations_are_true_whatever_the_rules(rule):
     server = with_rules(Server, rule.name) if rule.optional else without(Server, rule.name)

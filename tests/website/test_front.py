@@ -52,6 +52,7 @@ def as_seen(state):
     return {**state, "serial": 0, "scene": state["scene"]["frame"]}
 
 
+@pytest.mark.slow
 def test_on_any_way_through_the_recording_a_session_gives_the_same_answers():
     recording, dice = recorded_answers(), random.Random(1)
     for _ in range(8):

@@ -9,6 +9,9 @@ from raft_lab.website.errors import CannotPublish
 from raft_lab.website.kernel.widgets import VIEW
 from raft_lab.website.recording import record
 
+pytestmark = pytest.mark.slow
+
+
 A_LAB = "from raft_lab import Cluster\n\nlab = Cluster(3).lab(speed=2)\nlab"
 A_LATER_CHANGE = "lab.options = {**lab.options, 'speed': 8}\nlab"
 
@@ -23,7 +26,6 @@ def code(source, *tags):
     return nbformat.v4.new_code_cell(source, metadata={"tags": list(tags)})
 
 
-@pytest.mark.slow
 def test_each_cell_is_recorded_as_it_ended(tmp_path):
     cells = code(A_LAB), code(A_LATER_CHANGE), code("1 / 0", "raises-exception"), code("1 / 0", "needs-installation")
     [first], [second], [error], left_out = recorded(tmp_path, *cells)
@@ -34,7 +36,6 @@ def test_each_cell_is_recorded_as_it_ended(tmp_path):
     assert left_out == []
 
 
-@pytest.mark.slow
 def test_markdown_becomes_html_and_a_terminal_s_colours_are_dropped(tmp_path):
     source = "from IPython.display import Markdown\nprint('\\x1b[31mred\\x1b[0m')\nMarkdown('*Ben*')"
     [[printed, shown]] = recorded(tmp_path, code(source))
@@ -42,7 +43,6 @@ def test_markdown_becomes_html_and_a_terminal_s_colours_are_dropped(tmp_path):
     assert "<em>Ben</em>" in shown["data"]["text/html"]
 
 
-@pytest.mark.slow
 def test_a_cell_that_fails_stops_the_build(tmp_path):
     with pytest.raises(
         CannotPublish, match=r"in 01-short\.ipynb, the cell that ends with 'seats\[14\]' fails with Key"

@@ -29,6 +29,7 @@ CORRECT = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", CORRECT)
 def test_a_correct_relative_keeps_its_promises(name):
     report = fuzz(CORRECT[name], range(RUNS), progress=False)
@@ -37,6 +38,7 @@ def test_a_correct_relative_keeps_its_promises(name):
     assert report.seen["committed"] >= RUNS
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mistake", MISTAKES)
 def test_one_of_the_first_default_runs_shows_a_mistake_in_paxos(mistake):
     plan = make_plan(mistake, DEFAULT_ACTIONS, None, None)

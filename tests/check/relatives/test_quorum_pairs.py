@@ -61,6 +61,7 @@ def test_the_handlers_decide_and_not_the_sizes():
     assert search_pair(IgnoresTheVotes, 3, elect=2, commit=2).counterexample is not None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", ["slow disk", "pre-vote", "leader stickiness", "one entry a message"])
 def test_optional_rules_hide_no_loss(rule):
     assert pairs_without_a_loss(with_rules(Server, rule), 3) == pairs_without_a_loss(Server, 3)
