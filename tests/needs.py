@@ -47,7 +47,7 @@ def package(name: str) -> None:
 
 
 def missing(reason: str) -> NoReturn:
-    """End the running test, because the machine lacks something that `.ci/run` installs."""
+    """End the running test, because the machine lacks something that CI must have."""
     if os.environ.get("CI", "").lower() in ("", "0", "false"):
         pytest.skip(reason)
     pytest.fail(reason, pytrace=False)

@@ -21,11 +21,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
       - run: bash .ci/run all # not under sudo, which would hide the runner's Rust
 
-  newer-pythons:
+  each-python:
     strategy:
       fail-fast: false
       matrix:
-        python: ["3.12", "3.13", "3.14", "3.15"]
+        python: ["3.11", "3.12", "3.13", "3.14", "3.15"]
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
@@ -34,3 +34,5 @@ jobs:
         with:
           python-version: ${{ matrix.python }}
       - run: python3 raft_lab test
+      - name: The slow tests that depend on Python's own workings
+        run: .venv/bin/python -m pytest --suite rest tests/raft tests/grading/test_sandbox.py

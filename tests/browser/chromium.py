@@ -18,7 +18,7 @@ ARGUMENTS = [
     "--disable-sync",
 ]
 HOW_TO_GET_ONE = (
-    "no Chromium was found: install one (Debian, Ubuntu: apt install chromium-headless-shell; elsewhere Google "
+    "no Chromium was found: install one (Debian: apt install chromium-headless-shell; elsewhere Google "
     "Chrome, or python -m playwright install chromium), or set CHROMIUM=/path/to/the/program"
 )
 _ON_PATH = [

@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 
+import needs
 from raft_lab.cli import grade as command
 from raft_lab.cli.dispatch import main
 from raft_lab.grading import confined, marking, programs as graded
@@ -231,7 +232,7 @@ resource.setrlimit(resource.RLIMIT_CPU, (-1, -1))
 
 def test_the_kernel_allows_only_what_a_raft_needs(tmp_path, monkeypatch):
     if missing := confined.unprotected_programs():
-        pytest.skip(f"this kernel does not protect: {missing}")
+        needs.missing(f"this kernel does not protect: {missing}")
     monkeypatch.setenv("INSTRUCTORS_SECRET", "1")
     hand_in({"copy/raft.py": TRIES, "runs/one/disk/old": "", "bob/raft.py": "secret"})
     secret, user = tmp_path / "in/bob/raft.py", confined.NOBODY if os.geteuid() == 0 else None

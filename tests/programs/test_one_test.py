@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+import needs
 from raft_lab import RaftLabError, Server, fuzz, program
 from raft_lab.cli.dispatch import main
 from raft_lab.programs import levels
@@ -142,7 +143,7 @@ def test_c_must_be_compiled_first(name, tmp_path):
 @pytest.mark.parametrize("when", ["True", "'election_timeout' in line"], ids=["at the start", "later"])
 def test_a_file_beside_the_program_fails_the_rehearsal_as_in_grading(when, script, capsys):
     if "files" in confined.unprotected_programs():
-        pytest.skip("this kernel does not protect files")
+        needs.missing("this kernel does not protect files")
     file = script(f"{when} and open({BESIDE}, 'a'); {ANSWER}")
     file.with_name("debug.log").touch()
 

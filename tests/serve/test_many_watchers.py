@@ -9,6 +9,7 @@ from pathlib import Path
 import aiohttp
 import pytest
 
+import needs
 from raft_lab import Cluster, serve
 from raft_lab.kv import KVServer
 from serve.clusters import wait_until
@@ -25,7 +26,7 @@ def many_files():
     least, most = resource.getrlimit(resource.RLIMIT_NOFILE)
     wanted = 2 * WATCHES + 500
     if most not in (-1, resource.RLIM_INFINITY) and most < wanted:
-        pytest.skip(f"this machine allows {most} open files, and this takes {wanted}")
+        needs.missing(f"this machine allows {most} open files, and this takes {wanted}")
     resource.setrlimit(resource.RLIMIT_NOFILE, (max(least, wanted), most))
     yield
     resource.setrlimit(resource.RLIMIT_NOFILE, (least, most))

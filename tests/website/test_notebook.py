@@ -47,10 +47,12 @@ Cluster(3).tables.servers"""
 
 
 @pytest.fixture(scope="module")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
+def site(tmp_path_factory: pytest.TempPathFactory, pytestconfig: pytest.Config) -> Path:
+    """A whole site. Unless there is time for repetitions, it reuses the Python that was compiled for other sites."""
+    cache = None if pytestconfig.getoption("--repetitions") else CACHE
     folder = tmp_path_factory.mktemp("site")
-    with pytest.MonkeyPatch.context() as patch:  # reuse the Python that was compiled for the other sites
-        patch.setattr(publishing, "write_live_pages", partial(publishing.write_live_pages, cache=CACHE))
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(publishing, "write_live_pages", partial(publishing.write_live_pages, cache=cache))
         publish(LESSONS, folder / "site", ["00", "12"], assemble(folder / "pyodide"), "ada/course")
     return folder / "site"
 
