@@ -35,6 +35,9 @@ _SHOW = f"""async (id) => {{ {_PANEL}
   await panel.content.scrollToItem(number, "start");
   return number;
 }}"""
+_SOURCE = f"""async (id) => {{ {_PANEL}
+  return panel.content.widgets.find((cell) => cell.model.id === id).model.sharedModel.getSource();
+}}"""
 _REWRITE = f"""async ([id, source]) => {{ {_PANEL}
   panel.content.widgets.find((cell) => cell.model.id === id).model.sharedModel.setSource(source);
 }}"""
@@ -121,8 +124,8 @@ class Notebook:
         return self.page.locator(f'.jp-Cell[data-windowed-list-index="{number}"]')
 
     def source(self, id: str) -> str:
-        """Return the source of a cell in the saved notebook."""
-        return next("".join(cell["source"]) for cell in self.save()["cells"] if cell["id"] == id)
+        """Return the source of a cell."""
+        return self.page.evaluate(_SOURCE, id)
 
     def rewrite(self, id: str, source: str) -> None:
         """Replace the source of a cell, run it, and wait for the end."""

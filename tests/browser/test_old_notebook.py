@@ -62,7 +62,9 @@ def run_the_first_lab_again(notebook: Notebook) -> LabOnScreen:
     return notebook.lab(0)
 
 
-def test_an_old_lab_still_plays_and_is_replaced_when_its_cell_runs(page: Page, jupyter: Jupyter) -> None:
+def test_an_old_lab_still_plays_and_its_style_sheet_does_not_change_its_replacement(
+    page: Page, jupyter: Jupyter
+) -> None:
     notebook = opened(page, jupyter, old_notebook())
     old = notebook.lab(0)
     old.expect_step(LAST_STEP)
@@ -77,12 +79,7 @@ def test_an_old_lab_still_plays_and_is_replaced_when_its_cell_runs(page: Page, j
     expect(notebook.lab(1).server("S3")).to_be_visible()
     expect(page.locator(".rl-stage")).to_have_count(1)
     assert notebook.errors() == []
-
-
-def test_the_style_sheet_of_an_old_lab_does_not_change_a_new_one(page: Page, jupyter: Jupyter) -> None:
-    new = run_the_first_lab_again(opened(page, jupyter, old_notebook()))
     new.press("More")
-
     assert new.root.evaluate(CHANGED_BY_THE_OLD_STYLE_SHEET) == []
 
 
