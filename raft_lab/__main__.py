@@ -87,7 +87,8 @@ def _test_command(checkout: Path, arguments: "list[str]") -> "list[str]":
         prog="python3 raft_lab test",
         usage="%(prog)s [--suite {quick,rest,all}] [arguments for pytest]",
         description="Install what the tests need into the folder .venv, and run them.",
-        epilog="Other arguments go to pytest, such as `tests/raft -k vote`. Paths are relative to the checkout.",
+        epilog="Other arguments go to pytest, such as `tests/raft -k vote`. Paths begin in the checkout, "
+        "unless you are inside its folder tests.",
         allow_abbrev=False,
     )
     parser.add_argument(
@@ -108,7 +109,8 @@ def main() -> int:
     try:
         if name == "test":
             command = _test_command(checkout, arguments)
-            os.chdir(checkout)
+            if not Path.cwd().is_relative_to(checkout / "tests"):  # from there, pytest finds them by itself
+                os.chdir(checkout)
         else:
             command = [installed(checkout), "-P", "-m", "raft_lab", name, *arguments]
     except KeyboardInterrupt:

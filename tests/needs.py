@@ -43,7 +43,7 @@ def package(name: str) -> None:
     """Check that the running test can import a package of the extra `test`."""
     _refuse_quick_test(name)
     if find_spec(name) is None:
-        missing(f'{name} is not installed (pip install -e ".[test]")')
+        missing(f"{name} is not installed (`python3 raft_lab test --suite all` installs it)")
 
 
 def missing(reason: str) -> NoReturn:

@@ -8,20 +8,18 @@ PYTEST_DONT_REWRITE: `conftest.py` imports this plugin before pytest does.
 
 from __future__ import annotations
 
-import os
 from collections import Counter
 
 import pytest
 
 NOT_QUICK = {
-    "browser": "in a browser",
-    "external": "with other programs or downloads, such as etcd, kubectl, compilers and linters",
-    "slow": "with long searches or many processes",
+    "browser": "tests in a browser",
+    "external": "tests that need other programs or downloads, such as etcd, kubectl, compilers and linters",
+    "slow": "slow tests, such as long searches",
 }
 MARKS_OF_FIXTURES = {"chromium_path": "browser", "live_site": "external", "go_compiler": "external"}
 """A test gets these marks if it uses the fixture, directly or through another one."""
 
-_COMMAND = "py raft_lab test" if os.name == "nt" else "python3 raft_lab test"
 _LEFT_OUT = pytest.StashKey[dict[str, int]]()
 
 
@@ -31,7 +29,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         "--suite",
         choices=("quick", "rest", "all"),
         default="all",
-        help=f"which tests to run. The default is all for plain pytest, and quick for `{_COMMAND}`",
+        help="which tests to run. The default is all for plain pytest, and quick for `python3 raft_lab test`",
     )
     group.addoption("--repetitions", action="store_true", help="also run the long repetitions of other tests")
 
@@ -85,11 +83,11 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
     left_out = config.stash.get(_LEFT_OUT, {})
     if marks := [mark for mark in NOT_QUICK if mark in left_out]:
         lines += [f"{left_out[mark]:5} {NOT_QUICK[mark]}" for mark in marks]
-        lines.append(f"To run these too: {_COMMAND} --suite all")
+        lines.append("To run them, add `--suite all` to your command.")
     if "repetition" in left_out:
-        lines.append(f"{left_out['repetition']:5} repeating other tests with more cases")
-        lines.append(f"To run everything: {_COMMAND} --suite all --repetitions")
+        lines.append(f"{left_out['repetition']:5} long repetitions of other tests, with more cases")
+        lines.append("To run those, add `--suite all --repetitions`.")
 
     if lines:
-        terminalreporter.section("tests that were left out")
+        terminalreporter.section("left out")
         terminalreporter.line("\n".join(lines))

@@ -57,7 +57,7 @@ def test_the_options_choose_the_tests(run, options, expected):
 
 def test_the_quick_suite_says_what_it_left_out_even_if_workers_ran_it(run):
     printed = run(ONE_OF_EACH_KIND, "--suite=quick", "-n2").stdout
-    printed.fnmatch_lines(["* 1 in a browser", "* 1 with other programs*", "* 1 with long*", "*test --suite all"])
+    printed.fnmatch_lines(["* 1 *browser", "* 1 *other programs*", "* 1 slow*", "*`--suite all`*"])
 
 
 def test_a_missing_program_skips_a_test_but_fails_it_in_ci(run, monkeypatch):

@@ -16,7 +16,11 @@ _USE_UTF_8 = "Set the environment variable PYTHONUTF8=1, and run the command aga
 
 def build_parser() -> argparse.ArgumentParser:
     """Return the parser for `raft-lab` with all of its subcommands."""
-    parser = argparse.ArgumentParser(prog="raft-lab", description="Learn distributed consensus by running it.")
+    parser = argparse.ArgumentParser(
+        prog="raft-lab",
+        description="Learn distributed consensus by running it.",
+        epilog="To run the tests, type `python3 raft_lab test` in a checkout.",
+    )
     parser.add_argument("--version", action="version", version=f"raft-lab {__version__}")
     commands = parser.add_subparsers(dest="command", required=True)
     for module in (lessons, fuzz, check_history, export, replay, lease, site, assign, grade_arguments, serve):
