@@ -41,7 +41,7 @@ def shared_page(shared_browser: Browser) -> Iterator[Page]:
 
 @pytest.fixture
 def own_page(shared_browser: Browser) -> Iterator[Page]:
-    """A page for a test that changes how pages load."""
+    """A page for a test that changes how pages load, or needs the clock at its normal speed."""
     page = _new_page(shared_browser)
     yield page
     page.close()

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from browser.driver import expect
+from browser.driver import Page, expect
 from browser.notebook import Notebook
 
 CLICKS = 3
@@ -19,7 +19,7 @@ RECORD_MESSAGES = """() => {
 }"""
 
 
-def test_a_click_sends_one_message_and_gets_one_answer(open_notebook: Callable[..., Notebook]) -> None:
+def test_a_click_sends_one_message_and_gets_one_answer(own_page: Page, open_notebook: Callable[..., Notebook]) -> None:
     notebook = open_notebook("from raft_lab import Cluster\ncluster = Cluster(5, seed=7)", "cluster.lab()")
     lab = notebook.lab()
     lab.press_step()  # after this answer, the lab's greeting is answered too

@@ -129,7 +129,7 @@ def test_widgets_whose_scripts_load_slowly_still_hear_the_kernel(own_page: Page,
     lab.expect_step(3)
 
 
-def test_a_lab_asks_again_if_an_answer_was_lost(open_notebook: OpenNotebook) -> None:
+def test_a_lab_asks_again_if_an_answer_was_lost(own_page: Page, open_notebook: OpenNotebook) -> None:
     notebook = open_notebook(CLUSTER, "lab = cluster.lab()\nlab")
     lab = notebook.lab()
     lab.press_step()

@@ -7,7 +7,6 @@ from typing import Any
 
 import pytest
 
-from browser.fast_forward import fast_forward
 from view.lab_page import LabPage
 
 
@@ -15,7 +14,7 @@ from view.lab_page import LabPage
 def blank_page(browser: Any) -> Iterator[Any]:
     """A page that the tests of a module share. Nothing moves on it, so that a step is complete at once."""
     with browser.new_context(viewport={"width": 1240, "height": 900}, reduced_motion="reduce") as context:
-        yield fast_forward(context.new_page())
+        yield context.new_page()
 
 
 @pytest.fixture
