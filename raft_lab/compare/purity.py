@@ -6,6 +6,7 @@ it in a sample of small situations.
 """
 
 import dis
+import functools
 import itertools
 import logging
 import re
@@ -18,6 +19,7 @@ from weakref import WeakKeyDictionary
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError, ImpureHandler
+from raft_lab.base.values import FrozenMap
 from raft_lab.compare.situations.situation import Situation
 from raft_lab.compare.situations.small import KINDS, small_situations
 from raft_lab.raft import Event, Outcome, Rejected, Server
@@ -191,8 +193,14 @@ def _check_nothing_shared_changed(server: type[Server], before: Mapping[str, obj
 
 def _depends_on_names(server: type[Server], situation: Situation, outcome: Outcome, names: Mapping[str, str]) -> bool:
     """Return whether the class does something else than `outcome` if servers have these other names."""
-    with_other_names = Situation(renamed(situation.state, names), renamed(situation.event, names), situation.now)
-    return as_bag(renamed(outcome, names)) != as_bag(_try_step(server, with_other_names))
+    names = FrozenMap(names)
+    event = renamed(situation.event, names)  # a copy of its own, because the handler might change it
+    with_other_names = Situation(_renamed(situation.state, names), event, situation.now)
+    return as_bag(_renamed(outcome, names)) != as_bag(_try_step(server, with_other_names))
+
+
+# All classes get the same sample, and do the same in most of it. Renaming takes longer than the steps themselves.
+_renamed: Any = functools.lru_cache(maxsize=2048)(renamed)
 
 
 def _sample() -> Iterator[Situation]:

@@ -64,6 +64,7 @@ def _fork_child(control: socket.socket, descriptor: int) -> int:
 
 def _load_everything(judges: bool) -> None:
     """Import all that an answer may import, since a confined process cannot load anything."""
+    gc.disable()  # nearly all of this stays in use
     for library in (*sorted(sys.stdlib_module_names), "numpy", "pandas"):
         _import_all(library)
     ast.unparse(ast.Module([], []))  # loads another module in Python 3.14
@@ -78,6 +79,7 @@ def _load_everything(judges: bool) -> None:
     gc.collect()
     gc.freeze()
     gc.set_threshold(100_000, 50, 50)
+    gc.enable()
 
 
 def _import_our_folders() -> None:
