@@ -60,7 +60,7 @@ lab = {"code": assets.bundle("lab/lab.js"), "css": assets.styles(), "options": s
 print(json.dumps({**lab, "tape": json.dumps(session.tape()), "cursor": cluster.now.id, "total": total}))
 """
 OPEN = """async ([{ code, css, tape, options, cursor, total }, theme, width]) => {
-  await start(code, css + theme, tape, width, options);
+  await start(await importCode(code), css + theme, { tape: JSON.parse(tape), options }, width);
   while (!document.querySelector(".raft-lab[data-step]")) await new Promise(requestAnimationFrame);
   kernel({ type: "steps", steps: [], cursor, total, heard: model.sent.at(-1).n });
 }"""

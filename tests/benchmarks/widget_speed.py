@@ -15,12 +15,13 @@ from playwright.sync_api import Browser, sync_playwright
 from browser.chromium import ARGUMENTS, find_chromium
 from browser.moments import tape_of
 from raft_lab import Cluster
+from raft_lab.view import assets
 from view import sample_tapes
-from view.lab_page import LabPage, bundle
+from view.lab_page import LabPage
 
 LOAD = """async ([code, css, tape]) => {
   const before = performance.now();
-  await start(code, css, tape, 1200, { show: ["everything"] });
+  await start(await importCode(code), css, { tape: JSON.parse(tape), options: { show: ["everything"] } }, 1200);
   document.body.offsetWidth; return performance.now() - before; }"""
 STEPS = """(selector) => { const button = document.querySelector(selector), times = [];
   for (let n = 0; n < 200; n += 1) {
@@ -76,7 +77,7 @@ def long_run(steps: int = 2000) -> Cluster:
 def opened(browser: Browser, tape: dict[str, Any]) -> tuple[LabPage, float]:
     """A lab that shows this tape, and how many milliseconds that took."""
     lab = LabPage(browser.new_page(viewport={"width": 1240, "height": 900}))
-    return lab, lab.page.evaluate(LOAD, [*bundle(), json.dumps(tape)])
+    return lab, lab.page.evaluate(LOAD, [assets.bundle("lab/lab.js"), assets.styles(), json.dumps(tape)])
 
 
 def evenness(count: int, gaps: list[float]) -> str:

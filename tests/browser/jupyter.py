@@ -23,12 +23,19 @@ from nbformat.sign import NotebookNotary
 from raft_lab.cli.lessons import jupyterlab_environment
 
 LESSONS = Path(__file__).parents[2] / "lessons"
+_NBGRADER = ("assignment_list", "course_list", "formgrader", "validate_assignment")
 _SETTINGS = {
-    "@jupyterlab/apputils-extension/notification": {
+    "settings/@jupyterlab/apputils-extension/notification.jupyterlab-settings": {
         "fetchNews": "false",
         "checkForUpdates": False,
         "doNotDisturbMode": True,
-    }
+    },
+    # Each start would lose seconds to nbgrader, which students do not have, and to two searches with Node.
+    "config/labconfig/page_config.json": {"disabledExtensions": {"@jupyter/nbgrader": True}, "buildCheck": False},
+    "config/jupyter_server_config.json": {
+        "ServerApp": {"jpserver_extensions": {f"nbgrader.server_extensions.{name}": False for name in _NBGRADER}},
+        "LanguageServerManager": {"autodetect": False},
+    },
 }
 
 
@@ -64,8 +71,8 @@ def running_jupyter(home: Path, python: Path = Path(sys.executable), *options: s
     root.mkdir(parents=True)
     if LESSONS.is_dir():
         shutil.copytree(LESSONS, root / "lessons", ignore=shutil.ignore_patterns(".ipynb_checkpoints", "my_raft"))
-    for plugin, settings in _SETTINGS.items():
-        file = home / "settings" / f"{plugin}.jupyterlab-settings"
+    for path, settings in _SETTINGS.items():
+        file = home / path
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text(json.dumps(settings), encoding="utf-8")
     with serving(python, root, own_env(home), home / "jupyterlab.log", *options) as jupyter:

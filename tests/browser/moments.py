@@ -6,7 +6,6 @@ python -m browser.moments pictures/ figure_8   # one of them
 
 from __future__ import annotations
 
-import json
 import sys
 from collections.abc import Callable, Sequence
 from pathlib import Path
@@ -167,19 +166,13 @@ def tape_of(cluster: Cluster) -> frames.Json:
 
 def show(page: Any, cluster: Cluster, width: int, theme: str, parts: Sequence[str] = ("everything",)) -> None:
     """Show a lab of this cluster, and go from the step before the current one to the current one."""
-    from view.lab_page import PAGE, bundle
+    from view.lab_page import LabPage, Recorded
 
-    tape = tape_of(cluster)
     now = cluster.now
     before = now.parent.id if now.parent else now.id
-    code, css = bundle()
     page.set_viewport_size({"width": width, "height": 900 if width > 840 else 1400})
     page.goto("about:blank")
-    page.set_content(PAGE)
-    page.evaluate(
-        "([code, css, tape, width, show]) => start(code, css, tape, width, { show })",
-        [code, css + THEMES[theme], json.dumps({**tape, "cursor": before}), width - 40, list(parts)],
-    )
+    LabPage(page).show(Recorded(cluster), before, width - 40, THEMES[theme], {"show": list(parts)})
     page.wait_for_timeout(320)
     if now.parent:
         page.locator(".raft-lab").press("ArrowRight")

@@ -29,6 +29,10 @@ _OPEN = f"async () => {{ {_PANEL} await idle(); }}"
 _RUN = f"async (code) => {{ {_PANEL} window.running = app.commands.execute(code); }}"
 _IDLE = f"async () => {{ {_PANEL} await window.running; await idle(); }}"
 _SAVE = f"async () => {{ {_PANEL} await panel.context.save(); }}"
+_OUTPUTS_WITH_ERRORS = f"""async () => {{ {_PANEL}
+  const outputs = panel.content.widgets.flatMap((cell) => cell.model.outputs?.toJSON() ?? []);
+  return outputs.filter((output) => output.output_type === "error" || output.name === "stderr");
+}}"""
 _SHOW = f"""async (id) => {{ {_PANEL}
   const number = panel.content.widgets.findIndex((cell) => cell.model.id === id);
   panel.content.activeCellIndex = number;
@@ -121,7 +125,8 @@ class Notebook:
     def cell(self, id: str) -> Locator:
         """Scroll to a cell and return it."""
         number = self.page.evaluate(_SHOW, id)
-        return self.page.locator(f'.jp-Cell[data-windowed-list-index="{number}"]')
+        # For a CSS selector, Playwright would visit every element of a long lesson, to look for shadow roots.
+        return self.page.locator(f'//div[@data-windowed-list-index="{number}"]')
 
     def source(self, id: str) -> str:
         """Return the source of a cell."""
@@ -187,12 +192,8 @@ class Notebook:
 
     def errors(self) -> list[str]:
         """Return every output that is an error or was written to stderr."""
-        outputs = [output for cell in self.save()["cells"] for output in cell.get("outputs", [])]
-        return [
-            "\n".join(output.get("traceback", [])) or "".join(output.get("text", []))
-            for output in outputs
-            if output["output_type"] == "error" or output.get("name") == "stderr"
-        ]
+        outputs = self.page.evaluate(_OUTPUTS_WITH_ERRORS)
+        return ["\n".join(output.get("traceback", [])) or "".join(output.get("text", [])) for output in outputs]
 
     def lab(self, number: int = 0) -> LabOnScreen:
         """Return the `number`th lab on the page."""

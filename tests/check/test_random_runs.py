@@ -11,7 +11,7 @@ import pytest
 from raft_lab import INVARIANTS, Cluster, Server, fuzz
 from raft_lab.raft.log import Entry, Noop
 from raft_lab.raft.state import Leader
-from seeds import batches
+from repetitions import batches
 
 RUNS = int(os.environ.get("RAFT_LAB_FUZZ_RUNS", "500"))
 CHUNK = 125
@@ -67,6 +67,7 @@ class AppendsItsNoopBeforeAChange(Server):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("server", [CompactsAlways, CampaignsOnRestart, AppendsItsNoopBeforeAChange])
-def test_a_server_may_do_several_things_in_one_step(server):
-    report = fuzz(server, range(60), mix="members", progress=False)
+@pytest.mark.parametrize("seeds", batches(60, 20))
+def test_a_server_may_do_several_things_in_one_step(server, seeds):
+    report = fuzz(server, seeds, mix="members", progress=False)
     assert not report.findings, report

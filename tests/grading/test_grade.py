@@ -217,7 +217,7 @@ def texts(results):
 
 @pytest.mark.slow
 def test_the_bytes_are_the_same_again_in_threads_and_in_processes(handed_in, graded):
-    with ProcessPoolExecutor(2, get_context("spawn")) as processes, ThreadPoolExecutor(2) as threads:
+    with ProcessPoolExecutor(1, get_context("spawn")) as processes, ThreadPoolExecutor(2) as threads:
         for executor in (processes, threads):
             assert texts(grade(handed_in, exercises=THESE, executor=executor, progress=False)) == texts(graded)
 

@@ -6,7 +6,7 @@ For thousands of storms: python -m benchmarks.electors
 import pytest
 
 from kube.storms import Pair, Storm
-from seeds import batches
+from repetitions import batches
 
 
 @pytest.mark.slow

@@ -7,7 +7,7 @@ from raft_lab import check_linearizable
 from raft_lab.kv.clients.model import etcd
 from raft_lab.kv.protocol.requests import Put
 from raft_lab.kv.protocol.responses import PutResponse
-from seeds import batches
+from repetitions import batches
 
 
 def verdict(load: Load) -> str:

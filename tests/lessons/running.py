@@ -16,6 +16,7 @@ def run(book: NotebookNode, folder: Path, as_on_windows: bool = False, kernel: s
     """Run all cells in `folder`. None may fail or write to stderr. The outputs are in `book` afterwards."""
     if as_on_windows:
         book.cells.insert(0, new_code_cell(AS_ON_WINDOWS))
-    NotebookClient(book, timeout=300, kernel_name=kernel, resources={"metadata": {"path": str(folder)}}).execute()
+    client = NotebookClient(book, timeout=300, kernel_name=kernel, shutdown_kernel="immediate")
+    client.execute(cwd=str(folder))
     outputs = [output for cell in book.cells for output in cell.get("outputs", [])]
     assert [output["text"] for output in outputs if output.get("name") == "stderr"] == []

@@ -7,7 +7,7 @@ import pytest
 
 from raft_lab import ActionRefused, Candidate, Cluster, TimeoutNow, Timing
 from raft_lab.raft.state import Follower, ReadDone
-from seeds import batches
+from repetitions import batches
 
 RUNS = 60
 

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from browser.fast_forward import fast_forward
 from view.lab_page import LabPage
 
 
@@ -15,6 +16,12 @@ def blank_page(browser: Any) -> Iterator[Any]:
     """A page that the tests of a module share. Nothing moves on it, so that a step is complete at once."""
     with browser.new_context(viewport={"width": 1240, "height": 900}, reduced_motion="reduce") as context:
         yield context.new_page()
+
+
+@pytest.fixture(scope="module")
+def fast_animations(blank_page: Any) -> None:
+    """Let runs on the shared page play faster, in a module whose tests wait for their ends."""
+    fast_forward(blank_page).reload()
 
 
 @pytest.fixture

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from pathlib import Path
 from typing import Any
 
 from browser.moments import tape_of
@@ -13,39 +14,15 @@ from view import sample_tapes
 DARK = ":root{--jp-layout-color1:#212121;--jp-ui-font-color1:rgba(255,255,255,.87)} body{background:#111}"
 LIGHT = ":root{--jp-layout-color1:white;--jp-ui-font-color1:rgba(0,0,0,.87)}"
 
-PAGE = """<!doctype html><meta charset="utf-8"><body style="margin:20px"><script>
-class Model {
-  constructor(state) { this.state = state; this.calls = {}; this.sent = []; }
-  get(name) { return this.state[name]; }
-  set(name, value) { this.state[name] = value; this.emit("change:" + name); }
-  on(event, call) { (this.calls[event] ??= []).push(call); }
-  off(event, call) { this.calls[event] = (this.calls[event] ?? []).filter((one) => one !== call); }
-  emit(event, ...args) { for (const call of this.calls[event] ?? []) call(...args); }
-  send(content) { if (this.closed) throw new Error("Cannot send"); this.sent.push(content); }
-  save_changes() { throw new Error("the browser never writes to the kernel's traits"); }
-}
-async function start(code, css, tape, width, options) { // the tape as JSON
-  const style = document.createElement("style");
-  style.textContent = css;
-  document.head.append(style);
-  window.module = await import(URL.createObjectURL(new Blob([code], { type: "text/javascript" })));
-  window.model = new Model({ tape: JSON.parse(tape), options });
-  await view(width);
-}
-async function view(width) {
-  const el = document.createElement("div");
-  el.style.width = width + "px";
-  document.body.append(el);
-  const close = await window.module.default.render({ model, el });
-  (window.views ??= []).push({ el, close });
-}
-function kernel(content) { model.emit("msg:custom", content, []); }
-</script>"""
+_SCRIPT = Path(__file__).with_suffix(".js").read_text(encoding="utf-8")
+PAGE = f'<!doctype html><meta charset="utf-8"><body style="margin:20px"><script>{_SCRIPT}</script>'
 
 
-def bundle(entry: str = "lab/lab.js") -> tuple[str, str]:
-    """Return the joined scripts and the style sheets."""
-    return assets.bundle(entry), assets.styles()
+def load_script(page: Any, script: str) -> None:
+    """Make a script, such as "lab/lab.js", available to a `PAGE` as `modules[script]`."""
+    if not page.evaluate("(script) => script in modules", script):
+        load = "async ([script, code]) => void (modules[script] = await importCode(code))"
+        page.evaluate(load, [script, assets.bundle(script)])
 
 
 class Recorded:
@@ -72,7 +49,8 @@ class LabPage:
         }
         for event, listener in self.listeners.items():
             page.on(event, listener)
-        page.goto("about:blank")
+        if page.url != "about:blank":
+            page.goto("about:blank")
         page.set_content(PAGE)
 
     def _note_complaint(self, line: Any) -> None:
@@ -84,9 +62,12 @@ class LabPage:
             self.troubles.append(f"request: {request.url}")
 
     def leave(self) -> None:
+        """Close all views, as a notebook does when it clears an output, and check that nothing went wrong."""
+        self.page.evaluate("window.views?.forEach((view) => view.close?.())")
+        self.page.mouse.move(0, 0)
         for event, listener in self.listeners.items():
             self.page.remove_listener(event, listener)
-        assert self.troubles == []  # no error, no warning, no request to anywhere
+        assert self.troubles == [], self.troubles  # no error, no warning, no request to anywhere
 
     def show(
         self,
@@ -96,12 +77,17 @@ class LabPage:
         css: str = "",
         options: dict[str, Any] | None = None,
     ) -> LabPage:
-        code, style = bundle()
-        self.page.evaluate(
-            "([code, css, tape, width, options]) => start(code, css, tape, width, options)",
-            [code, style + css, json.dumps(toy.tape(cursor)), width, {"show": ["everything"], **(options or {})}],
-        )
+        state = {"tape": toy.tape(cursor), "options": {"show": ["everything"], **(options or {})}}
+        self.show_widget("lab/lab.js", state, assets.styles() + css, width)
         return self
+
+    def show_widget(self, script: str, state: dict[str, Any], css: str = "", width: int = 1000) -> None:
+        """Show any widget, from its script and the state of its model."""
+        load_script(self.page, script)
+        self.page.evaluate(
+            "([script, css, state, width]) => start(modules[script], css, JSON.parse(state), width)",
+            [script, css, json.dumps(state), width],  # Playwright passes text much faster than objects
+        )
 
     @property
     def step(self) -> int:

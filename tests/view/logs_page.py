@@ -6,10 +6,10 @@ import json
 from typing import Any
 
 from raft_lab.view import assets
+from view.lab_page import load_script
 
-_MOUNT = """async ({ logsCode, tapeCode, css, steps, width, isLarge, theme, parts }) => {
-  const load = (code) => import(URL.createObjectURL(new Blob([code], { type: "text/javascript" })));
-  const [{ Logs }, { Tape }] = await Promise.all([load(logsCode), load(tapeCode)]);
+_MOUNT = """({ css, steps, width, isLarge, theme, parts }) => {
+  const [{ Logs }, { Tape }] = [modules["tabs/logs.js"], modules["run/tape.js"]];
   document.head.replaceChildren(Object.assign(document.createElement("style"), { textContent: css }));
   const paper = theme === "dark" ? "#111" : "white";
   document.body.innerHTML = `<div class="raft-lab" data-theme="${theme}"
@@ -99,9 +99,10 @@ class LogsPage:
         parts: tuple[str, ...] = (),
     ) -> None:
         self.page = page
-        code = {"logsCode": assets.bundle("tabs/logs.js"), "tapeCode": assets.bundle("run/tape.js")}
+        load_script(page, "tabs/logs.js")
+        load_script(page, "run/tape.js")
         look = {"css": assets.styles(), "width": width, "isLarge": large, "theme": theme, "parts": parts}
-        page.evaluate(_MOUNT, {**code, **look, "steps": json.dumps(tape["steps"])})
+        page.evaluate(_MOUNT, {**look, "steps": json.dumps(tape["steps"])})
         self.go_to(tape["cursor"])
 
     def go_to(self, step: int) -> None:

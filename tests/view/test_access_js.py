@@ -2,37 +2,24 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 import pytest
 
 from browser import moments
 from browser.driver import Axe
+from repetitions import pairs
 from view import sample_tapes
-from view.lab_page import LabPage
-
-RULES: dict[str, dict[str, Any]] = {
-    "light": {"resultTypes": ["violations"]},
-    "dark": {"resultTypes": ["violations"], "runOnly": ["color-contrast"]},  # nothing else depends on the theme
-}
+from view.lab_page import LabPage, Recorded
 
 
-@pytest.fixture(scope="module")
-def page_of_moments(browser: Any) -> Any:
-    page = browser.new_page()
-    yield page
-    page.close()
-
-
-@pytest.mark.parametrize("theme", moments.THEMES)
-@pytest.mark.parametrize("name", moments.MOMENTS)
-def test_axe_finds_nothing_serious_in_any_moment(page_of_moments: Any, name: str, theme: str) -> None:
-    page = page_of_moments
-    moments.show(page, moments.MOMENTS[name](), 1280, theme)
+@pytest.mark.parametrize(("name", "theme"), pairs(moments.MOMENTS, moments.THEMES))
+def test_axe_finds_nothing_serious_in_any_moment(lab: LabPage, name: str, theme: str) -> None:
+    page, cluster = lab.page, moments.MOMENTS[name]()
+    lab.show(Recorded(cluster), cursor=(cluster.now.parent or cluster.now).id, css=moments.THEMES[theme])
+    if cluster.now.parent:  # a step adds marks to what it changes
+        page.locator(".raft-lab").press("ArrowRight")
     tabs = page.get_by_role("tab")
-    tabs.nth((list(moments.MOMENTS).index(name) + list(moments.THEMES).index(theme)) % tabs.count()).click()
-    page.wait_for_timeout(350)
-    results = Axe().run(page, context=".raft-lab", options=RULES[theme]).response
+    tabs.nth((list(moments.MOMENTS).index(name) // 2 + list(moments.THEMES).index(theme)) % tabs.count()).click()
+    results = Axe().run(page, context=".raft-lab").response
     serious = [broken for broken in results["violations"] if broken["impact"] in ("serious", "critical")]
     assert [(broken["id"], node["html"][:160]) for broken in serious for node in broken["nodes"]] == []
 

@@ -17,7 +17,10 @@ from raft_lab.view.lab.ask import COMMIT, OVERWRITTEN, WINNER
 from raft_lab.view.lab.session import LabSession
 from raft_lab.view.payload import Json
 from raft_lab.view.questions import Decision, Option, Question
-from view.lab_page import DARK, LIGHT, LabPage, Recorded, bundle
+from view.lab_page import DARK, LIGHT, LabPage, Recorded
+
+pytestmark = pytest.mark.usefixtures("fast_animations")
+
 
 WRONG, RIGHT = "It wins, because Ben ordered first", "It is erased"
 
@@ -248,15 +251,16 @@ def test_a_reopened_lab_remembers_its_mark(lab: LabPage) -> None:
     assert asking.tags == ["Your guess", "What happened"]
 
 
-def test_a_long_run_takes_only_a_few_seconds(lab: LabPage) -> None:
+def test_a_long_run_takes_only_a_few_seconds(lab_apart: LabPage) -> None:
+    lab = lab_apart
+    lab.page.clock.install(time=0)
+    lab.page.clock.pause_at(1000)  # otherwise, real time counts, too
     asking = Asking(lab, Cluster(3), yes_or_no(decision=Decision(lambda cluster: cluster.step(400))), has_kernel=False)
     asking.choose("Yes")
-    begun_s = time.monotonic()
-
-    asking.find_out()
-
+    lab.button("Find out").click()
+    lab.page.clock.run_for(10_000)
     assert lab.step == 400
-    assert time.monotonic() - begun_s < 12  # with time to spare for a busy machine
+    assert asking.verdict.startswith("✓")
 
 
 def test_a_run_ends_under_the_headline_of_its_decision(lab: LabPage) -> None:
@@ -475,17 +479,10 @@ def test_a_lab_asks_from_python_and_says_what_it_cannot_ask() -> None:
     }
 
 
-START_QUIZ = """async ([code, state]) => {
-  window.module = await import(URL.createObjectURL(new Blob([code], { type: "text/javascript" })));
-  window.model = new Model(state);
-  await view(700);
-}"""
-
-
 def test_asterisks_in_a_question_and_its_answers_are_emphasis_and_nothing_is_read_as_html(lab: LabPage) -> None:
     answers = [{"text": "it has 2 * 3 *votes*", "right": True, "because": 'It *was* "*the* leader". <b>2*3*4</b>'}]
     state = {"question": "What is *one* <i>term</i>?", "answers": answers, "chosen": 0}
-    lab.page.evaluate(START_QUIZ, [bundle("quiz/quiz.js")[0], state])
+    lab.show_widget("quiz/quiz.js", state, width=700)
 
     assert lab.page.locator(".raft-quiz em").all_text_contents() == ["one", "votes", "was", "the"]
     assert lab.page.locator("legend").text_content() == "Your predictionWhat is one <i>term</i>?"
@@ -494,7 +491,7 @@ def test_asterisks_in_a_question_and_its_answers_are_emphasis_and_nothing_is_rea
 
 def test_shift_enter_leads_from_an_answer_to_the_next_cell(lab: LabPage) -> None:
     answers = [{"text": "one", "right": True, "because": ""}]
-    lab.page.evaluate(START_QUIZ, [bundle("quiz/quiz.js")[0], {"question": "?", "answers": answers, "chosen": 0}])
+    lab.show_widget("quiz/quiz.js", {"question": "?", "answers": answers, "chosen": 0}, width=700)
     lab.page.evaluate("""() => {
       const make = () => Object.assign(document.createElement("div"), { tabIndex: 0, className: "jp-Cell" });
       const [cell, next] = [make(), make()];
@@ -509,7 +506,7 @@ def test_shift_enter_leads_from_an_answer_to_the_next_cell(lab: LabPage) -> None
 
 def test_arrow_keys_only_move_between_answers(lab: LabPage) -> None:
     answers = [{"text": text, "right": text == "two", "because": ""} for text in ("one", "two", "three")]
-    lab.page.evaluate(START_QUIZ, [bundle("quiz/quiz.js")[0], {"question": "?", "answers": answers, "chosen": -1}])
+    lab.show_widget("quiz/quiz.js", {"question": "?", "answers": answers, "chosen": -1}, width=700)
     lab.page.evaluate("() => { model.save_changes = () => {}; }")
     lab.page.get_by_role("radio", name="one").focus()
 

@@ -14,10 +14,9 @@ from raft_lab import Cluster
 from raft_lab.kube import scenarios
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.sim.errors import UnknownName
-from raft_lab.view.assets import STATIC, bundle
+from raft_lab.view.assets import STATIC
 from raft_lab.view.demo import Demo
 from view.lab_page import LIGHT, LabPage
-from view.test_electors_lab_js import START
 
 
 @pytest.fixture
@@ -168,9 +167,8 @@ def test_it_shows_electors_only() -> None:
 
 
 def shown(lab: LabPage, demo: Demo, theme: str = LIGHT) -> None:
-    start = START.replace("{ picture: JSON.parse(picture) }", "{ seen: JSON.parse(picture) }")
     css = (STATIC / "demo" / "demo.css").read_text(encoding="utf-8") + theme
-    lab.page.evaluate(start, [bundle("demo/demo.js"), css, json.dumps(demo.state), 860])
+    lab.show_widget("demo/demo.js", {"seen": demo.state}, css, 860)
 
 
 def test_the_page_says_who_answered(lab: LabPage, demo: Demo) -> None:

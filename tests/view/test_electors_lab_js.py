@@ -10,7 +10,6 @@ from browser.driver import expect
 from raft_lab.kube.api.requests import Delete, Get, Patch, Update
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.serve.live import Live
-from raft_lab.view.assets import bundle
 from raft_lab.view.elections import ElectorsLab
 from raft_lab.view.elections.frames import ElectionRecording
 from raft_lab.view.elections.requests import perform
@@ -18,14 +17,6 @@ from view.lab_page import LIGHT, LabPage
 from view.test_electors_lab import elected
 
 SECOND = 1_000_000
-START = """async ([code, css, picture, width]) => {
-  const style = document.createElement("style");
-  style.textContent = css;
-  document.head.append(style);
-  window.module = await import(URL.createObjectURL(new Blob([code], { type: "text/javascript" })));
-  window.model = new Model({ picture: JSON.parse(picture) });
-  await view(width);
-}"""
 
 
 class Picture:
@@ -36,8 +27,7 @@ class Picture:
         self.page = lab.page
         self.electors = electors
         self.recording = ElectionRecording(electors)
-        whole = json.dumps(self.recording.whole())
-        self.page.evaluate(START, [bundle("elections/electors.js"), ElectorsLab._css + css, whole, width])
+        lab.show_widget("elections/electors.js", {"picture": self.recording.whole()}, ElectorsLab._css + css, width)
 
     def told(self) -> None:
         """Let the kernel send its news."""

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import pytest
 
+from browser.moments import THEMES
 from raft_lab.kube.api.requests import Patch
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.view.assets import styles
-from view.lab_page import DARK, LIGHT, LabPage
+from repetitions import pairs
+from view.lab_page import LIGHT, LabPage
 from view.test_electors_lab_js import Picture, paused
 
 TEXTS = """root => { // every visible piece of text with its box, and whether it is cut off
@@ -58,13 +60,12 @@ def much_at_once() -> Electors:
     return electors
 
 
-@pytest.mark.parametrize("width", [390, 600, 700, 850, 1100, 1180])
-@pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
-def test_nothing_overlaps_or_is_cut_off_and_it_knows_its_theme(lab: LabPage, width: int, css: str) -> None:
+@pytest.mark.parametrize(("width", "theme"), pairs([390, 600, 700, 850, 1100, 1180], THEMES))
+def test_nothing_overlaps_or_is_cut_off_and_it_knows_its_theme(lab: LabPage, width: int, theme: str) -> None:
     lab.page.set_viewport_size({"width": width + 60, "height": 1200})
-    Picture(lab, much_at_once(), css, width)
+    Picture(lab, much_at_once(), THEMES[theme], width)
     root = lab.page.locator(".raft-electors")
-    assert root.get_attribute("data-theme") == ("dark" if css == DARK else "light")
+    assert root.get_attribute("data-theme") == theme
 
     assert collisions(lab) == []
     lab.button("More").click()

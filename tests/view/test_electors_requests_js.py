@@ -13,6 +13,7 @@ from view.test_electors_lab_js import Picture
 WATCH = """() => { // let the picture move at once, 50 ms a frame, and note what is on screen
   let now = 0;
   window.seen = [];
+  window.cancelAnimationFrame = (timer) => clearTimeout(timer);
   window.requestAnimationFrame = (call) => setTimeout(() => {
     call(now += 50);
     const all = (selector) => [...document.querySelectorAll(selector)];

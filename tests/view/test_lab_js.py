@@ -12,16 +12,16 @@ from browser.driver import expect
 from raft_lab.sim import scenarios
 from raft_lab.view import assets
 from view import sample_tapes
-from view.lab_page import DARK, LIGHT, LabPage, Recorded, bundle
+from view.lab_page import DARK, LIGHT, LabPage, Recorded
 
 # what is seen
 
 
 def test_frames_unfolded_from_patches_are_the_frames_of_the_kernel(lab: LabPage) -> None:
     toys = [sample_tapes.branches(), sample_tapes.long_log()]
-    code = bundle("run/tape.js")[0]
+    code = assets.bundle("run/tape.js")
     unfold = """async ([code, tapes]) => {
-      const { Tape } = await import(URL.createObjectURL(new Blob([code], { type: "text/javascript" })));
+      const { Tape } = await importCode(code);
       return tapes.map(({ steps }) => {
         const tape = new Tape(steps);
         return steps.map(({ id }) => tape.frame(id)); }); }"""
@@ -29,10 +29,10 @@ def test_frames_unfolded_from_patches_are_the_frames_of_the_kernel(lab: LabPage)
 
 
 def test_what_a_patch_leaves_alone_is_the_same_object(lab: LabPage) -> None:
-    code = bundle("run/tape.js")[0] + "\nexport { merged };"
+    code = assets.bundle("run/tape.js") + "\nexport { merged };"
     same = lab.page.evaluate(
         """async (code) => {
-      const { merged } = await import(URL.createObjectURL(new Blob([code], { type: "text/javascript" })));
+      const { merged } = await importCode(code);
       const base = { kept: { a: [1] }, gone: 1, changed: { x: 1, y: { z: 2 } } };
       const next = merged(base, { gone: null, changed: { x: 2 } });
       return [next.kept === base.kept, next.changed.y === base.changed.y, "gone" in next, base.gone, base.changed.x];
@@ -664,7 +664,7 @@ def test_the_lab_keeps_its_styles_in_a_shadow_root(lab: LabPage) -> None:
         """async (code) => {
           const el = document.createElement("div");
           document.body.appendChild(document.createElement("div")).attachShadow({ mode: "open" }).append(el);
-          const module = await import(URL.createObjectURL(new Blob([code], { type: "text/javascript" })));
+          const module = await importCode(code);
           await module.default.render({ model, el });
         }""",
         assets.Script("lab/lab.js", assets.styles()).packed,

@@ -12,6 +12,7 @@ from browser.moments import tape_of
 from raft_lab import Cluster, Shop
 from raft_lab.raft import Log, State
 from raft_lab.sim import scenarios
+from repetitions import repetitions
 from view import sample_tapes
 from view.lab_page import LabPage, Recorded
 from view.logs_page import LogsPage
@@ -271,9 +272,10 @@ def check_shelf(slips: list[dict[str, Any]], state: State, commit_index: int, be
             assert one["state"] == "not on disk" or (one["state"] == "pending") == one["is_dashed"]
 
 
-def test_in_random_runs_every_slip_is_true_and_can_be_read(lab: LabPage) -> None:
+@pytest.mark.parametrize("length", [60, *repetitions(120)])
+def test_in_random_runs_every_slip_is_true_and_can_be_read(lab: LabPage, length: int) -> None:
     looks = [(1076, False), (BESIDE_THE_CLIENTS, True), (PHONE, False), (676, False), (PHONE, True)]
-    for number, cluster in enumerate(random_runs(steps=120)):
+    for number, cluster in enumerate(random_runs(steps=length)):
         width, large = looks[number % len(looks)]
         logs = logs_of(lab, cluster, width, large=large, parts=("progress",) if number % 3 == 0 else ())
         steps = cluster.now.path()[::11]

@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import json
-
 import pytest
 
 from browser.driver import expect
 from raft_lab.course.scenes import etcd, incident, kubernetes
-from raft_lab.view.assets import bundle
 from raft_lab.view.elections.widget import ElectorsLab
 from raft_lab.view.rehearsals.box_office import BoxOffice
 from raft_lab.view.rehearsals.log_reading import LogReading
@@ -16,7 +13,9 @@ from raft_lab.view.rehearsals.mailer import Mailer
 from raft_lab.view.rehearsals.put_route import PutRoute
 from view.lab_page import DARK, LIGHT, LabPage
 from view.test_electors_access_js import problems
-from view.test_electors_lab_js import START
+
+pytestmark = pytest.mark.usefixtures("fast_animations")
+
 
 SCRIPTS = {
     BoxOffice: "rehearsals/box_office.js",
@@ -30,10 +29,9 @@ in_both_themes = pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "da
 
 
 def show(lab: LabPage, widget: BoxOffice | PutRoute | LogReading | Mailer | ElectorsLab, css: str = LIGHT) -> None:
-    start = START.replace("{ picture: JSON.parse(picture) }", "JSON.parse(picture)")
     state = {name: value for name, value in widget.get_state().items() if not name.startswith("_")}
     [script] = (script for kind, script in SCRIPTS.items() if isinstance(widget, kind))
-    lab.page.evaluate(start, [bundle(script), widget._css + css, json.dumps(state), 1000])
+    lab.show_widget(script, state, widget._css + css)
 
 
 def press_with_the_keyboard(lab: LabPage, *labels: str) -> None:

@@ -16,6 +16,7 @@ from raft_lab.raft.state import Applied
 from raft_lab.sim import Step, World, scenarios
 from raft_lab.sim.behaviour import is_paxos, quorums_of
 from raft_lab.sim.shop.orders import order_of
+from repetitions import repetitions
 from view.random_runs import random_runs
 from view.stage_page import StagePage
 from view.test_frame_facts import shown_as_committed
@@ -35,14 +36,17 @@ def runs() -> list[Cluster]:
     return list(random_runs(steps=100))
 
 
-def test_every_drawn_fact_is_a_fact_of_the_run(stage: StagePage, runs: list[Cluster]) -> None:
+@pytest.mark.parametrize("every", [4, *repetitions(1)])
+def test_every_drawn_fact_is_a_fact_of_the_run(stage: StagePage, runs: list[Cluster], every: int) -> None:
     seen: Counter[str] = Counter()
     for cluster, width in zip(runs, itertools.cycle(WIDTHS)):
-        drawings = stage.read("facts", cluster, width)
+        drawings = stage.read("facts", cluster, width, every)
         answered: set[tuple[str, str]] = set()
         for step in cluster.now.path():
-            drawn = drawings[step.id]
             answered |= tickets_sent(step)
+            if step.id not in drawings:
+                continue
+            drawn = drawings[step.id]
             check_servers(drawn, step)
             check_network(drawn, step)
             if drawn["torn"] and is_paxos(step.world.behaviour):
@@ -52,8 +56,8 @@ def test_every_drawn_fact_is_a_fact_of_the_run(stage: StagePage, runs: list[Clus
             seen.update(joint=bool(drawn["groupCounts"]))
             for client in drawn["clients"].values():
                 seen.update(tickets=len(client["tickets"]), counts=len(client["counts"]))
-    assert seen["steps"] > 4000
-    assert min(seen.values()) > 20, seen
+    assert seen["steps"] > 4000 / every
+    assert min(seen.values()) > 20 / every, seen
 
 
 def tickets_sent(step: Step) -> set[tuple[str, str]]:
@@ -163,10 +167,11 @@ def check_copies(counts: list[dict[str, Any]], world: World, visits: Any) -> Non
     assert any(all(fits(visit, state) for state in world.servers.values()) for visit in visits)
 
 
-def test_in_random_runs_every_label_can_be_read(stage: StagePage, runs: list[Cluster]) -> None:
+@pytest.mark.parametrize("every", [20, *repetitions(5)])
+def test_in_random_runs_every_label_can_be_read(stage: StagePage, runs: list[Cluster], every: int) -> None:
     found = {}
     for number, (cluster, width) in enumerate(zip(runs, itertools.cycle(WIDTHS[1:] + WIDTHS[:2]))):
-        for step, flaws in stage.read("flaws", cluster, width, every=5).items():
+        for step, flaws in stage.read("flaws", cluster, width, every).items():
             if flaws:
                 found.setdefault(flaws[0], f"run {number} at {width} px, step {step}")
     assert not found, "\n".join(f"{place}: {flaw}" for flaw, place in found.items())
@@ -190,7 +195,7 @@ def crowded_run(size: int) -> Cluster:
     return cluster
 
 
-@pytest.mark.parametrize("size", [1, 2, 3, 4, 5, 6, 7, 8, 9, 12, 17, 25])
+@pytest.mark.parametrize("size", [1, 2, 3, 4, 5, 6, 9, 25, *repetitions(7, 8, 12, 17)])
 def test_any_number_of_servers_fits_any_width(stage: StagePage, size: int) -> None:
     cluster = crowded_run(size)
     for width in WIDTHS:

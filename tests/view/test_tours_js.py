@@ -12,6 +12,9 @@ from raft_lab.view.lab.session import LabSession
 from raft_lab.view.tours import SCISSORS, Detour, Move, Tour
 from view.lab_page import DARK, LIGHT, Recorded
 
+pytestmark = pytest.mark.usefixtures("fast_animations")
+
+
 MOVES = (
     Move("Click the *scissors*.", "Cut", lambda c: c.partition({"S1"}), at=SCISSORS),
     Move("Wait for <b>S2</b>.", "Wait", lambda c: c.run_until(lambda: c["S2"].is_leader), at="S2"),

@@ -8,7 +8,7 @@ from browser.moments import tape_of
 from raft_lab import Cluster
 from raft_lab.sim import scenarios
 from view import sample_tapes
-from view.lab_page import PAGE, LabPage, Recorded, bundle
+from view.lab_page import PAGE, LabPage, Recorded
 
 
 def election() -> Cluster:
@@ -91,11 +91,7 @@ def test_views_are_changed_by_keys_and_remembered(browser: Any) -> None:
     for expected in ("logs", "space-time"):
         page.goto("http://lab.example/")
         lab.troubles.clear()
-        code, css = bundle()
-        page.evaluate(
-            "([code, css, tape]) => start(code, css, JSON.stringify(tape), 1200, { show: ['everything'] })",
-            [code, css, tape_of(election())],
-        )
+        lab.show(Recorded(election()))
         chosen = page.locator('[role="tab"][aria-selected="true"]')
         assert chosen.get_attribute("data-view") == expected
         chosen.press("ArrowRight")

@@ -9,7 +9,7 @@ from check import broken
 from raft_lab import INVARIANTS, HandlerError, Server
 from raft_lab.check.fuzz.random_run import RandomRun
 from raft_lab.sim.violations import broken_by
-from seeds import batches
+from repetitions import batches
 
 # --- Random walks find most of them without any scenario; tests/bugs has scenarios, and the shortest runs ------------
 

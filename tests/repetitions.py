@@ -1,0 +1,32 @@
+"""Choose the cases that always run, if a test looks for a fault in correct code. The others are repetitions.
+
+A case that has once found a bug is never a repetition.
+"""
+
+import itertools
+from collections.abc import Collection
+
+import pytest
+
+
+def repetitions(*values: object) -> list:
+    """Return values for `parametrize` that run only with `--repetitions`."""
+    return [pytest.param(value, marks=pytest.mark.repetition) for value in values]
+
+
+def pairs(many: Collection, few: Collection) -> list:
+    """Return all pairs for `parametrize`. Each of `many` always runs with one of `few`, which take turns."""
+    always = list(zip(many, itertools.cycle(few)))
+    return [
+        pytest.param(*pair, marks=() if pair in always else pytest.mark.repetition)
+        for pair in itertools.product(many, few)
+    ]
+
+
+def batches(total: int, size: int, always: int = 1) -> list:
+    """Return the seeds below `total` as ranges for `parametrize`. All but the first `always` are repetitions."""
+    ranges = [range(first, min(first + size, total)) for first in range(0, total, size)]
+    return [
+        pytest.param(seeds, id=f"seeds {seeds[0]}-{seeds[-1]}", marks=() if number < always else pytest.mark.repetition)
+        for number, seeds in enumerate(ranges)
+    ]
