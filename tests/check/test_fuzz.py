@@ -13,6 +13,7 @@ from raft_lab.check.fuzz import runs as fuzzing
 from raft_lab.check.fuzz.liveness import PROGRESS, can_make_progress
 from raft_lab.check.fuzz.mixes import MIXES, Mix, RunSettings
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY, NO_HANDLER_FAILS, Stepper
+from raft_lab.sim import scenarios
 from raft_lab.sim.actions import Propose, Silence, Stall, Timeout
 from raft_lab.sim.timing import Timing
 
@@ -160,6 +161,19 @@ def test_who_leads_without_a_quorum_is_not_asked_to_go_on():
     cluster.reconfigure(voters={"S1"})
     assert can_make_progress(cluster.world, frozenset({"S1", "S2", "S3"}))
     assert not can_make_progress(cluster.world, frozenset({"S1"})), "C_old,new needs a majority of the old three, too"
+
+
+def test_a_configuration_in_flight_counts_only_if_it_can_still_arrive():
+    def can_go_on(receiver):
+        cluster = scenarios.led(5)
+        cluster.reconfigure(voters={"S1", "S2"})
+        for message in cluster.messages:
+            if message.dst != receiver:
+                cluster.drop(message)
+        return can_make_progress(cluster.world, frozenset({"S3", "S4", "S5"}))
+
+    assert can_go_on(receiver="S2")
+    assert not can_go_on(receiver="S3")
 
 
 def test_nor_is_who_will_get_a_configuration_that_needs_others():

@@ -9,8 +9,10 @@ import os
 import pytest
 
 from raft_lab import INVARIANTS, Cluster, Server, fuzz
+from raft_lab.check.fuzz.random_run import scenario
 from raft_lab.raft.log import Entry, Noop
 from raft_lab.raft.state import Leader
+from raft_lab.sim import scenarios
 from repetitions import batches
 
 RUNS = int(os.environ.get("RAFT_LAB_FUZZ_RUNS", "500"))
@@ -71,3 +73,9 @@ class AppendsItsNoopBeforeAChange(Server):
 def test_a_server_may_do_several_things_in_one_step(server, seeds):
     report = fuzz(server, seeds, mix="members", progress=False)
     assert not report.findings, report
+
+
+def test_a_run_that_begins_in_a_scenario_can_draw_from_all_of_its_actions():
+    first, *later = scenarios.figure_8(Server).history
+    assert later
+    assert scenario("figure_8", Server) == (first.world, tuple(step.action for step in later))

@@ -440,3 +440,18 @@ class CompactsBeyondItsLog(Server):
 def test_a_snapshot_beyond_the_end_of_the_log_is_a_difference_like_any_other(voters):
     state = make_state(1, configuration=Configuration(frozenset(voters)))
     assert difference(CompactsBeyondItsLog, Situation(state, ElectionTimeout())).about == "log"
+
+
+class RepeatsWhatWasRefused(Server):
+    """After a refusal, send the same request again, instead of going back."""
+
+    def on_append_entries_reply(self, m):
+        if m.success:
+            super().on_append_entries_reply(m)
+        elif self.hear(m):
+            self.send_append_entries(m.src)
+            self.answer_reads()
+
+
+def test_sending_a_refused_request_again_does_not_count_as_going_back():
+    assert differences(RepeatsWhatWasRefused, ["AppendEntriesReply"]).expected.startswith("next_index for ")

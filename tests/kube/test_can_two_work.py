@@ -44,6 +44,7 @@ SHORT = (5, 4, 3)  # client-go accepts a lease that ends before its leader gives
         ((1, 0.5, 0.3), {"cuts": 0}, True),
         ((0.9, 0.5, 0.3), {"pauses": 1}, False),  # the API server refuses a Lease of 0 s, so nobody leads
         ((), {"cuts": 1, "time_to_stop": 2.9}, False),
+        ((), {"cuts": 1, "time_to_stop": 3.005}, True),  # the shortest overlap for which there is a run
         ((), {"cuts": 1, "time_to_stop": 3.1}, True),
         ((), {"cuts": 0, "time_to_stop": 14}, True),
         ((25, 10, 2), {"cuts": 1, "slow_clocks": 1}, False),

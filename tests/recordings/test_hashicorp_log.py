@@ -256,3 +256,16 @@ def test_a_warning_that_no_other_line_explains_prevents_an_all_clear(warning, tm
     assert replayed(tmp_path, *election("00:01", A, 4)).verdict == "clear"
     run = replayed(tmp_path, *election("00:01", A, 4), f"2024-03-02T10:30:00.100Z [WARN]  {warning}")
     assert run.verdict == "unknown"
+
+
+def test_servers_that_have_joined_since_the_start_count_towards_the_majority(tmp_path):
+    """The first line lists one voter, but later lines name three. So one that is missing is not the majority."""
+    lines = [
+        start("00:00", A),
+        at("00:01", f'entering follower state: follower="Node at {A} [Follower]" leader-address=10.9.0.3:8300'),
+        election("00:05", A, 4)[0],
+        failure("00:06", B, "make requestVote RPC: target"),
+    ]
+    assert "no majority" not in str(replayed(tmp_path, *lines))
+    lines.append(failure("00:06", "10.9.0.3:8300", "make requestVote RPC: target"))
+    assert "no majority" in str(replayed(tmp_path, *lines))
