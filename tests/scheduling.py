@@ -35,12 +35,15 @@ def _is_single_file(config: pytest.Config) -> bool:
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> Generator[None]:
     """Move the files that use the browser to the end: while it is open, Playwright prevents `asyncio.run`.
 
-    Of those, the site's come first, because they keep one worker busy for longest.
+    Of those, the site's come first, because they keep one worker busy for longest. For that reason, the type
+    checker is the first of the others.
     """
     yield
     with_browser = {item.path for item in items if item.get_closest_marker("browser")}
 
     def turn(item: pytest.Item) -> int:
+        if item.path.name == "test_quality.py":
+            return -1
         if item.nodeid.startswith(SITE):
             return 1
         return 2 if item.path in with_browser else 0

@@ -39,7 +39,7 @@ def test_the_first_command_and_the_tests_are_those_that_ci_runs() -> None:
     assert block_after("<!-- tests -->") == "python3 raft_lab test"
     script = ROOT / ".ci" / "run"
     if script.exists():  # a source distribution lacks it
-        assert "\npython3 raft_lab test ||" in script.read_text(encoding="utf-8")
+        assert "\n    python3 raft_lab test ||" in script.read_text(encoding="utf-8")
 
 
 def test_no_command_is_cut_off() -> None:

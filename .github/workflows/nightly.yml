@@ -15,9 +15,6 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-python@v6
-        with:
-          python-version: "3.11"
       - uses: mamba-org/setup-micromamba@v3
       - run: bash .ci/run all # not under sudo, which would hide the runner's Rust
 
