@@ -193,14 +193,17 @@ def _check_nothing_shared_changed(server: type[Server], before: Mapping[str, obj
 
 def _depends_on_names(server: type[Server], situation: Situation, outcome: Outcome, names: Mapping[str, str]) -> bool:
     """Return whether the class does something else than `outcome` if servers have these other names."""
-    names = FrozenMap(names)
-    event = renamed(situation.event, names)  # a copy of its own, because the handler might change it
-    with_other_names = Situation(_renamed(situation.state, names), event, situation.now)
-    return as_bag(_renamed(outcome, names)) != as_bag(_try_step(server, with_other_names))
+    with_other_names = Situation(renamed(situation.state, names), renamed(situation.event, names), situation.now)
+    return as_bag(_renamed_outcome(outcome, FrozenMap(names))) != as_bag(_try_step(server, with_other_names))
 
 
-# All classes get the same sample, and do the same in most of it. Renaming takes longer than the steps themselves.
-_renamed: Any = functools.lru_cache(maxsize=2048)(renamed)
+@functools.lru_cache(maxsize=1024)
+def _renamed_outcome(outcome: Outcome, names: FrozenMap[str, str]) -> Outcome:
+    """Rename an outcome only once, because most classes do the same in most of the sample.
+
+    Only compare the result. It may come from an equal outcome that a handler could tell apart, as 0 from False.
+    """
+    return renamed(outcome, names)
 
 
 def _sample() -> Iterator[Situation]:

@@ -9,7 +9,7 @@ import pytest
 from check.broken import BareHeartbeats, CountsVotesByNumber, FromTheBeginning, VotesTwice
 from raft_lab import Cluster, HandlerError, RequestVoteReply, Server, explore, fuzz, with_rules, without
 from raft_lab.compare.differences import differences
-from raft_lab.compare.purity import refuse_impure
+from raft_lab.compare.purity import impurity, refuse_impure
 
 heard = []
 dice = random.Random(1)
@@ -199,3 +199,16 @@ class AsksEveryone(Server):
 )
 def test_what_is_pure_passes_right_or_wrong(engine):
     refuse_impure(engine)
+
+
+def test_a_verdict_does_not_depend_on_an_earlier_class_with_equal_fields():
+    for initial in (0, False):
+
+        class Notes(Server):
+            volatile = {"asked": initial, "note": ""}
+
+            def on_request_vote(self, m):
+                self.note = str(self.asked)
+                super().on_request_vote(m)
+
+        assert impurity(Notes) == ""
