@@ -88,7 +88,7 @@ def _test_command(checkout: Path, arguments: "list[str]") -> "list[str]":
         usage="%(prog)s [--suite {quick,rest,all}] [arguments for pytest]",
         description="Install what the tests need into the folder .venv, and run them.",
         epilog="Other arguments go to pytest, such as `tests/raft -k vote`. Paths begin in the checkout, "
-        "unless you are inside its folder tests.",
+        "unless you are inside its folder tests. `--repetitions` adds long repetitions of the tests, with more cases.",
         allow_abbrev=False,
     )
     parser.add_argument(
@@ -107,7 +107,7 @@ def main() -> int:
     checkout = Path(__file__).resolve().parents[1]
     name, *arguments = sys.argv[1:] or ["lessons"]
     try:
-        if name == "test":
+        if name in ("test", "tests"):
             command = _test_command(checkout, arguments)
             if not Path.cwd().is_relative_to(checkout / "tests"):  # from there, pytest finds them by itself
                 os.chdir(checkout)

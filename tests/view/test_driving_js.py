@@ -322,7 +322,9 @@ def test_a_foretold_step_is_shown_before_the_kernel_has_answered(lab: LabPage) -
     assert lab.step == 2
 
 
-def test_a_greeting_answered_late_does_not_take_back_a_step(lab: LabPage) -> None:
+def test_a_greeting_answered_late_does_not_take_back_a_step(lab_apart: LabPage) -> None:
+    lab = lab_apart
+    lab.page.emulate_media(reduced_motion="reduce")
     lab.page.mouse.move(0, 0)
     cluster, likely = foretold(lab)
     lab.page.evaluate("const now = performance.now.bind(performance); performance.now = () => now() + 5000")
@@ -488,12 +490,13 @@ def test_an_exported_page_opens_with_the_parts_and_the_speed_of_its_lab(offline:
     assert offline.get_by_role("button", name="Start", exact=True).is_visible()
 
 
-def test_a_text_that_cannot_be_copied_is_selected(lab: LabPage) -> None:
+def test_a_text_that_cannot_be_copied_is_selected(lab_apart: LabPage) -> None:
+    lab = lab_apart
+    lab.page.emulate_media(reduced_motion="reduce")
     show(lab, elected())
     lab.page.get_by_text("Share", exact=True).click()
     lab.page.evaluate("void (document.execCommand = () => false)")
     lab.button("Copy line").click()
-    lab.page.evaluate("delete document.execCommand")
     lab.page.get_by_text("Selected: press Ctrl+C to copy.").wait_for()
     assert lab.page.evaluate("getSelection().toString()") == lab.text(".rl-share-text")
 
