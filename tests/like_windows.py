@@ -71,7 +71,7 @@ def import_as_on_windows(
     """Replaces `__import__`, which runs for each import statement."""
     if is_ours(globals or {}):
         if name in MISSING_MODULES:
-            raise ModuleNotFoundError(f"Windows has no module {name}", name=name)
+            raise ModuleNotFoundError(f"Windows has no module {name}")  # with `name=`, Python 3.15 rewords it
         if name in IMITATIONS:
             return IMITATIONS[name]
     return real_import(name, globals, locals, fromlist, level)

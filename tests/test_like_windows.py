@@ -19,7 +19,7 @@ COMMAND = "import like_windows; from raft_lab.cli import main; raise SystemExit(
 def started(code: str, *arguments: str, folder: Path = ROOT) -> subprocess.Popen[str]:
     paths = os.pathsep.join([str(ROOT / "tests"), str(ROOT)])
     return subprocess.Popen(
-        [sys.executable, "-c", code, *arguments],
+        [sys.executable, "-X", "utf8=0", "-c", code, *arguments],  # the default before Python 3.15
         env=os.environ | {"PYTHONPATH": paths, "PYTHONIOENCODING": "cp1252", "JUPYTERLAB_WORKSPACES_DIR": "workspaces"},
         cwd=folder,
         stdout=subprocess.PIPE,

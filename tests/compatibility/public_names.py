@@ -20,6 +20,7 @@ import re
 import sys
 import textwrap
 from collections.abc import Iterable, Iterator
+from enum import EnumType
 from functools import cache
 from inspect import Parameter, Signature
 from itertools import groupby
@@ -132,6 +133,8 @@ def assigned(source: str) -> Iterator[str]:
 def arguments(value: Any) -> str:
     """The arguments of a function or class without their types; '' for what users do not call."""
     value = inspect.unwrap(value)
+    if isinstance(value, EnumType):  # its arguments are Python's own, and each version describes them differently
+        return "(*values, **options)"
     if inspect.isfunction(value) or (isinstance(value, type) and not issubclass(value, BaseException)):
         with contextlib.suppress(ValueError):  # a subclass of dict has no signature
             return written(inspect.signature(value).parameters.values())

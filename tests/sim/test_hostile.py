@@ -66,7 +66,7 @@ ODD_LINES = {
     "a stall of ages": (f"raft-lab:1;3;stall:{'9' * 20}", "some thirty years"),
     "a wait of more than ages": (f"raft-lab:1;3;wait:{'9' * 400}", "expected a whole number, found '9999"),
     "a wait in letters": ("raft-lab:1;3;wait:long", "its action 1, 'wait:long': expected a whole number"),
-    "nested without end": (f"raft-lab:1;3;propose:S1:%7B%22is%22%3A{'%5B' * 100_000}", "recursion"),
+    "nested without end": (f"raft-lab:1;3;propose:S1:%7B%22is%22%3A{'%5B' * 100_000}", "while decoding a JSON array"),
     "a value that is none": ("raft-lab:1;3;propose:S1:%7B%22is%22%3A%22Server%22%7D", "expected a value, found"),
     "neither yes nor no": ("raft-lab:1;3;reconfigure:S1:S1,S2:S3:maybe", "expected yes or no, found 'maybe'"),
     "a log without terms": ("raft-lab:1;3;logs=S1:x", "a log looks like S1:1.set+x+1"),
