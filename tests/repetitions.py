@@ -1,6 +1,6 @@
 """Choose the cases that always run, if a test looks for a fault in correct code. The others are repetitions.
 
-A case that has once found a bug is never a repetition.
+If a repetition finds a bug, let that case always run.
 """
 
 import itertools
