@@ -255,6 +255,14 @@ def test_quick_steps_are_shown_ahead_and_the_kernel_arrives_at_the_same(open_not
     assert lab.root.locator(".rl-sentence").inner_text() == notebook.value("cluster.now.sentence.text")
 
 
+def test_errors_and_warnings_of_cells_are_noticed(open_notebook: OpenNotebook) -> None:
+    """The tests of all lessons rely on this."""
+    notebook = open_notebook("print('fine')", "import sys\nprint('careful', file=sys.stderr)", "1 / 0")
+    warning, error = notebook.errors()
+    assert warning == "careful\n"
+    assert "ZeroDivisionError" in error
+
+
 def tape_in(saved: dict[str, Any]) -> tuple[list[dict[str, Any]], int]:
     """Return the steps and the cursor of the only lab in a saved notebook."""
     models = saved["metadata"]["widgets"]["application/vnd.jupyter.widget-state+json"]["state"].values()
