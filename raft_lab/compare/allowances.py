@@ -36,7 +36,9 @@ def _certainly_committed(case: Case) -> int:
         return actual.log.last_index
     if case.is_crash:  # what was committed before stays committed, as far as the log still has it
         index = min(before.commit_index, actual.log.last_index)
-        return index if actual.log.same_prefix(before.log, index) else 0
+        expected = case.expected.state
+        is_otherwise_right = actual.on_disk == expected.on_disk and isinstance(actual.role, Follower)
+        return index if (case.is_free or is_otherwise_right) and actual.log.same_prefix(before.log, index) else 0
     if isinstance(actual.role, Leader):  # an entry that every member stores is safe, whatever its term
         return min((peer.match_index for peer in actual.role.progress.values()), default=0)
     return 0

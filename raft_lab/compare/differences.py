@@ -7,9 +7,9 @@ mistakes at once, together with the rule that they break.
 
 import functools
 import itertools
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import field, replace
-from typing import Any, TypeGuard, cast
+from typing import Any, NamedTuple, TypeGuard, cast
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.values import Value
@@ -19,9 +19,16 @@ from raft_lab.compare.claims import CLAIMS, LATE
 from raft_lab.compare.designs import alike, plain_raft, uses_committed_configuration
 from raft_lab.compare.purity import impurity, names_servers
 from raft_lab.compare.reasons import hint, rule
+from raft_lab.compare.situations.drawn import forget_drawn_situations
 from raft_lab.compare.situations.reached import reached
 from raft_lab.compare.situations.situation import THREE, Crash, Situation, kind_of
-from raft_lab.compare.situations.small import KINDS, all_small_situations, situations_of, small_situations
+from raft_lab.compare.situations.small import (
+    KINDS,
+    all_small_situations,
+    handmade_situations,
+    situations_of,
+    small_situations,
+)
 from raft_lab.compare.wording import situation_in_words
 from raft_lab.raft import AppendEntries, Log, Server, Snapshot, base, with_rules
 from raft_lab.raft.guard.checks import mistake
@@ -120,17 +127,38 @@ def differences(
     situations = _situations(server, tuple(kind for kind in KINDS if kind in kinds))
     if only is not None:
         situations = filter(only, situations)
+    return compare_in(situations, server, raft, or_as).difference
+
+
+class Comparison(NamedTuple):
+    """The result of comparing a class with Raft in one or more situations.
+
+    Attributes:
+        difference: where it breaks a rule, or None.
+        is_exact: whether it has done exactly what Raft does, even where it had a choice.
+    """
+
+    difference: Difference | None
+    is_exact: bool = False
+
+
+def compare_in(
+    situations: Iterable[Situation], server: type[Server], raft: MaybeRaft = None, or_as: MaybeRaft = None
+) -> Comparison:
+    """Compare a pure class with Raft in these situations, in their order. See `differences` for the other arguments."""
+    is_exact = True
 
     first_minor: Difference | None = None  # reported only if nothing more important follows
-    for tried, situation in enumerate(_announced(server, situations), start=1):
-        mismatch = difference(server, situation, raft)
+    for tried, situation in enumerate(_announced(server, iter(situations)), start=1):
+        mismatch, is_exact_here = _compare_step(server, situation, raft)
+        is_exact = is_exact and is_exact_here
         if mismatch is None or _only_ignores_optional_rules(server, situation, mismatch, or_as):
             continue
         if mismatch.about not in LATE:
-            return replace(mismatch, tried=tried)
+            return Comparison(replace(mismatch, tried=tried))
         if first_minor is None:
             first_minor = replace(mismatch, tried=tried)
-    return first_minor
+    return Comparison(first_minor, is_exact)
 
 
 def _only_ignores_optional_rules(
@@ -192,29 +220,33 @@ def difference(server: type[Server], situation: Situation, raft: MaybeRaft = Non
         situation: a state and an event.
         raft: Raft with the choices of the class; see `differences`.
     """
+    return _compare_step(server, situation, raft).difference
+
+
+def _compare_step(server: type[Server], situation: Situation, raft: MaybeRaft) -> Comparison:
     reference = raft or plain_raft(server.rules_on, server.compact_above, Shop if is_shop(server) else Server)
     expected = _expected_outcome(reference, situation)
     event_before = _fingerprint(situation.event)
     try:
         if _has_no_election_timer(situation, reference, server):
-            return None
+            return Comparison(None, is_exact=True)
         actual = stepped(server, _with_initial_own_fields(server, situation))
     except HandlerError as error:
         contrast = Contrast("Raft can handle this event;", f"your code cannot: {error}.")
-        return _describe(server, situation, contrast, hint(situation), about="error")
+        return Comparison(_describe(server, situation, contrast, hint(situation), about="error"))
     if _fingerprint(situation.event) != event_before:  # the handler has modified its message
         _forget_situations()
-        return _impure(mistake("changed message", server), kind_of(situation))
+        return Comparison(_impure(mistake("changed message", server), kind_of(situation)))
 
     if _are_equal_but_for_own_fields(expected, actual):
-        return None
+        return Comparison(None, is_exact=True)
     case = Case(situation, expected, actual, is_free=raft is not None, rules=reference.rules_on)
     if is_allowed(case) or _takes_fewer_entries(case, actual, reference):
-        return None
+        return Comparison(None)
     for about, claim in CLAIMS.items():
         if failed := claim(case):
-            return _describe(server, situation, failed, rule(case, about), about)
-    return None
+            return Comparison(_describe(server, situation, failed, rule(case, about), about))
+    return Comparison(None)
 
 
 def _has_no_election_timer(situation: Situation, *servers: type[Server]) -> bool:
@@ -263,6 +295,8 @@ def _forget_situations() -> None:
     """Empty the caches after a handler has changed a message. Otherwise the next class would get that message."""
     all_small_situations.cache_clear()
     small_situations.cache_clear()
+    handmade_situations.cache_clear()
+    forget_drawn_situations()
     _expected_outcome.cache_clear()
 
 
@@ -291,17 +325,20 @@ def _situations(server: type[Server], kinds: tuple[str, ...]) -> Iterator[Situat
     values of their own fields must fit the rest, or they prefer some servers, or use configurations later than Raft.
     They get the situations of their own runs, and if possible those of Raft right after a restart.
     """
-    has_own_fields = bool(server.durable or server.volatile)
-    prefers_servers = names_servers(server)
-    if not (has_own_fields or prefers_servers or uses_committed_configuration(server)):
+    if not needs_own_runs(server):
         yield from small_situations(*kinds)
         return
     restarts_like_raft = not server.durable and server.on_restart is Server.on_restart
     if restarts_like_raft:  # its volatile fields then have their initial values
         yield from filter(_is_just_restarted, small_situations(*kinds))
     # `situations_of` renames the servers, which is wrong if names matter to the class.
-    own_situations = dict.fromkeys(reached(server)) if prefers_servers else situations_of(server)
+    own_situations = dict.fromkeys(reached(server)) if names_servers(server) else situations_of(server)
     yield from (situation for situation in own_situations if kind_of(situation) in kinds)
+
+
+def needs_own_runs(server: type[Server]) -> bool:
+    """Return whether a class could never be in some of the states that Raft's own servers get into."""
+    return bool(server.durable or server.volatile) or names_servers(server) or uses_committed_configuration(server)
 
 
 def _is_just_restarted(situation: Situation) -> bool:

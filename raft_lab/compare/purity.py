@@ -11,7 +11,7 @@ import itertools
 import logging
 import re
 from collections import Counter
-from collections.abc import Iterator, Mapping, MutableSequence
+from collections.abc import Iterable, Iterator, Mapping, MutableSequence
 from dataclasses import replace
 from types import FunctionType, ModuleType
 from typing import Any, NamedTuple, cast
@@ -20,7 +20,7 @@ from weakref import WeakKeyDictionary
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError, ImpureHandler
 from raft_lab.base.values import FrozenMap
-from raft_lab.compare.situations.situation import Situation
+from raft_lab.compare.situations.situation import Situation, make_state
 from raft_lab.compare.situations.small import KINDS, small_situations
 from raft_lab.raft import Event, Outcome, Rejected, Server
 from raft_lab.raft.guard.checks import mistake
@@ -71,22 +71,27 @@ def impurity(server: Any) -> str:
     return ""
 
 
-def refuse_impure(server: Any) -> None:
-    """Raise an `ImpureHandler` that says why a class is not pure. This package's own code is trusted."""
+def refuse_impure(server: Any, sample: Iterable[Situation] | None = None) -> None:
+    """Raise an `ImpureHandler` that says why a class is not pure. This package's own code is trusted.
+
+    Args:
+        server: the class.
+        sample: the situations in which to run it, without crashes. By default, these are small ones of every kind.
+    """
     is_server_class = isinstance(server, type) and issubclass(server, Server)
     if not is_server_class or not student_code(server).functions:
         return
     if server not in _REFUSALS:
-        _REFUSALS[server] = _examine(server)
+        _REFUSALS[server] = _examine(server, _sample() if sample is None else sample)
     if refusal := _REFUSALS[server]:
         raise refusal.kind(refusal.message)
 
 
-def _examine(server: type[Server]) -> _Refusal | None:
+def _examine(server: type[Server], sample: Iterable[Situation]) -> _Refusal | None:
     try:
         _check_outside_values(server)
         _check_instructions(server)
-        _check_behaviour(server)
+        _check_behaviour(server, sample)
     except ImpureHandler as error:
         return _Refusal(type(error), str(error))
     return None
@@ -141,15 +146,14 @@ def _not_allowed(server: type[Server], function: str, used: str) -> ImpureHandle
 # Running the code
 
 
-def _check_behaviour(server: type[Server]) -> None:
+def _check_behaviour(server: type[Server], sample: Iterable[Situation]) -> None:
     """Run the class in a sample of situations. Refuse it if anything but the state and the event matters."""
-    any_log = small_situations("Crash")[0].state.log
-    own_fields = server.initial("S1", any_log).extra
+    own_fields = server.initial("S1", make_state(0).log).extra
     shared = _shared_values(server)
     mentioned = _mentioned_servers(server, shared)
     prefers_servers = False
-    for sample, other_names in zip(_sample(), itertools.cycle(_OTHER_NAMES)):
-        situation = replace(sample, state=replace(sample.state, extra=own_fields))
+    for given, other_names in zip(sample, itertools.cycle(_OTHER_NAMES)):
+        situation = replace(given, state=replace(given.state, extra=own_fields))
         outcome = _checked_step(server, situation, shared)
         if outcome is None:
             continue  # the search that needs this step reports the failure

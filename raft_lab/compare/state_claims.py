@@ -203,7 +203,8 @@ def _compare_indexes(case: Case, peer: str, expected: Leader, actual: Leader) ->
     next_index = actual.progress[peer].next_index
     if next_index in allowed:
         return None
-    return compare_values(f"next_index for {peer}", " or ".join(map(str, allowed)), next_index)
+    choices = " or ".join(map(str, allowed)) if len(allowed) <= 3 else f"between {first_unconfirmed} and {highest}"
+    return compare_values(f"next_index for {peer}", choices, next_index)
 
 
 def _highest_next_index(case: Case, peer: str, expected: Leader) -> int:

@@ -1,12 +1,14 @@
 """Describe a situation in words: the server's role, the parts of its state that matter, and the event."""
 
 from collections import defaultdict
+from collections.abc import Sequence
+from itertools import groupby
 
 from raft_lab.base.words import names
 from raft_lab.compare.situations.situation import Crash, Situation
-from raft_lab.raft import Log, messages as rpc, state as raft
+from raft_lab.raft import Command, Log, messages as rpc, state as raft
 
-_MOST_ENTRIES = 12  # of a longer log, only the end is shown
+_MOST_ENTRIES = 12  # a longer log is described term by term
 _SECOND_US = 1_000_000
 
 
@@ -31,7 +33,16 @@ def situation_in_words(situation: Situation) -> str:
         sentences.append(_message_in_words(event.message, state))
     else:
         sentences.append(_event_in_words(event, state))
-    return " ".join(sentences)
+    return " ".join([*sentences, *_sessions_in_words(state, event)])
+
+
+def extent_in_words(situations: Sequence[Situation]) -> str:
+    """Say how many situations these are, and how large they get. Return '' if there are none."""
+    if not situations:
+        return ""
+    servers = max(len(situation.state.configuration.members) for situation in situations)
+    entries = max(situation.state.log.last_index for situation in situations)
+    return f"{len(situations):,} situations with up to {servers} servers and {entries} entries"
 
 
 # States
@@ -49,11 +60,14 @@ def log_in_words(log: Log) -> str:
 
 
 def _terms_in_words(terms: list[int]) -> str:
-    shown = ", ".join(map(str, terms[-_MOST_ENTRIES:]))
+    shown = ", ".join(map(str, terms))
     if len(terms) == 1:
         return f"1 entry (term {shown})"
     if len(terms) > _MOST_ENTRIES:
-        shown = f"…, {shown}"
+        parts = [f"{len(list(same))} of term {term}" for term, same in groupby(terms)]
+        if len(parts) > _MOST_ENTRIES:
+            parts[:-_MOST_ENTRIES] = ["…"]
+        return f"{len(terms)} entries ({', then '.join(parts)})"
     return f"{len(terms)} entries (terms {shown})"
 
 
@@ -94,6 +108,8 @@ def _state_in_words(state: raft.State) -> str:
     parts = [f"Its log has {log_in_words(state.log)}"]
     if state.commit_index > state.log.snapshot.last_included_index:
         parts.append(f"its commit_index is {state.commit_index}")
+    if state.log.configuration_index >= state.log.first_index:
+        parts.append(f"its latest configuration is entry {state.log.configuration_index}")
     if state.voted_for not in (None, state.id):
         parts.append(f"it has voted for {state.voted_for}")
     if len(parts) > 1:
@@ -135,6 +151,8 @@ def _waiting_read_in_words(leader: raft.Leader, reply: rpc.AppendEntriesReply) -
     """Say which servers have confirmed the oldest read that waits, and whether this reply is too old for it."""
     if not leader.reads:
         return []
+    if leader.round > 1:
+        return _rounds_in_words(leader, reply)
     needed = leader.reads[0].round
     answered = sorted(name for name, peer in leader.progress.items() if peer.acked_round >= needed)
     so_far = f"So far, it has an answer from {names(answered)}." if answered else "So far, it has no answer."
@@ -142,6 +160,43 @@ def _waiting_read_in_words(leader: raft.Leader, reply: rpc.AppendEntriesReply) -
     if reply.round < needed:
         sentences.append("The next reply answers an earlier round.")
     return sentences
+
+
+def _rounds_in_words(leader: raft.Leader, reply: rpc.AppendEntriesReply) -> list[str]:
+    """Say for which rounds of heartbeats the reads wait, and which rounds the followers have answered."""
+    first, last = leader.reads[0].round, leader.reads[-1].round
+    waiting = f"One read waits for round {first}"
+    if len(leader.reads) > 1:
+        waiting = f"{len(leader.reads)} reads wait, for rounds {first} to {last}"
+    rounds = {name: peer.acked_round for name, peer in sorted(leader.progress.items()) if peer.acked_round}
+    answered = ", ".join(f"{name} has answered round {number}" for name, number in rounds.items())
+    return [
+        f"{waiting} of its heartbeats.",
+        f"So far, {answered or 'no follower has answered a round'}.",
+        f"The next reply answers round {reply.round}.",
+    ]
+
+
+def _sessions_in_words(state: raft.State, event: raft.Event | Crash) -> list[str]:
+    """Say how far each session is, and which of its commands are still to be applied."""
+    message = getattr(event, "message", None)
+    if not isinstance(message, rpc.AppendEntries | rpc.AppendEntriesReply):
+        return []
+    entries = dict(state.log)
+    if isinstance(message, rpc.AppendEntries):
+        entries |= enumerate(message.entries, start=message.prev_log_index + 1)
+    waiting = [
+        f"{entry.value.client}'s command {entry.value.seq} at index {index}"
+        for index, entry in sorted(entries.items())
+        if index > state.last_applied and isinstance(entry.value, Command) and entry.value.seq
+    ]
+    if not waiting:
+        return []
+    if len(waiting) > _MOST_ENTRIES:
+        waiting[_MOST_ENTRIES:] = ["more"]
+    sessions = sorted(state.machine.sessions.items())
+    applied = [f"{client}'s last applied command is number {known.seq}." for client, known in sessions if known.seq]
+    return [*applied, f"{state.id} has not yet applied {', '.join(waiting)}."]
 
 
 # Events

@@ -10,10 +10,10 @@ import pytest
 from grading.handed_in import RIGHT, submission
 from raft_lab import Server
 from raft_lab.course import REQUEST_VOTE
+from raft_lab.course.exercises.own_methods import is_plain
 from raft_lab.grading.checking import mark_of
 from raft_lab.grading.marking import grade_answer
 from raft_lab.grading.register import GRADED
-from raft_lab.grading.sandbox.answer import _is_plain
 from raft_lab.grading.sandbox.proxy import expected_steps
 from raft_lab.grading.sandbox.sandbox import Sandbox
 
@@ -183,9 +183,5 @@ class FromElsewhere(Plain, type("Other", (Server,), {"__module__": "raft_lab.x"}
     ],
 )
 def test_a_class_that_can_change_a_step_without_a_method_is_not_plain(odd: type) -> None:
-    def is_plain(cls: type) -> bool:
-        mine = [c for c in cls.__mro__ if not c.__module__.startswith("raft_lab.") and c is not object]
-        return _is_plain(cls, REQUEST_VOTE.base, mine)
-
-    assert is_plain(Plain)
-    assert not is_plain(odd)
+    assert is_plain(Plain, REQUEST_VOTE.base)
+    assert not is_plain(odd, REQUEST_VOTE.base)

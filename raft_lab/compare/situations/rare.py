@@ -19,7 +19,7 @@ from raft_lab.compare.situations.situation import (
     make_leader,
     make_state,
 )
-from raft_lab.raft import Command, Configuration, Entry, Log, Snapshot, messages as rpc, state as raft
+from raft_lab.raft import Command, Configuration, Entry, Log, Noop, Snapshot, messages as rpc, state as raft
 from raft_lab.raft.machine import Machine, Session
 from raft_lab.raft.state import Follower, Leader, PendingRead, Progress, State
 
@@ -40,6 +40,8 @@ def _votes() -> Iterator[tuple[State, rpc.Message]]:
         yield state, rpc.RequestVote("S2", "S1", term=term, last_log_index=0, last_log_term=0, disrupt=True)
     # A handler that compares terms as texts would take term 10 to be older than term 9.
     yield make_state(9, (9,)), rpc.RequestVote("S2", "S1", term=11, last_log_index=1, last_log_term=10)
+    # The leader of term 1 has appended more entries than any run could. A newer term counts for more all the same.
+    yield make_state(2, (2,)), rpc.RequestVote("S2", "S1", term=3, last_log_index=10**12 + 1, last_log_term=1)
     # The voter's log is only a snapshot.
     state = make_state(1, (1,), commit=1, snapshot=1)
     yield state, rpc.RequestVote("S2", "S1", term=2, last_log_index=0, last_log_term=0)
@@ -132,6 +134,9 @@ def _replies() -> Iterator[tuple[State, rpc.Message]]:
     log = Log(Snapshot(THREE), [*entries((1,)), Entry(1, change)])
     state = make_leader(1, (), {"S2": 1, "S3": 0, "S4": 0}, commit=1, log=log)
     yield state, rpc.AppendEntriesReply("S2", "S1", term=1, success=True, match_index=2)
+    # A new leader has got the joint configuration in a snapshot, and must still end the change.
+    state = make_leader(2, (), {"S2": 0, "S3": 0, "S4": 0}, commit=2, snapshot=2, log=log.append(Entry(2, Noop())))
+    yield state, rpc.AppendEntriesReply("S2", "S1", term=2, success=True, match_index=3)
     # A removed leader learns that the change is committed, or only an entry before it.
     for before in ((1,), (1, 1)):
         log = Log(Snapshot(THREE), [*entries(before), Entry(1, Configuration(frozenset({"S2", "S3"})))])

@@ -5,6 +5,7 @@ from typing import Any
 
 from raft_lab.base.values import FrozenMap, Value
 from raft_lab.raft import Command, Configuration, Entry, Log, Machine, Server, Snapshot
+from raft_lab.raft.messages import AppendEntries, InstallSnapshot, Message, RequestVote
 from raft_lab.raft.state import Event, Follower, Leader, Progress, Receive, Role, State
 
 
@@ -19,6 +20,8 @@ class Situation(Value):
     event: Event | Crash
     now: int = 0
 
+
+_SMALL = 5  # the highest term or index in a message that is still easy to follow
 
 THREE = Configuration(frozenset({"S1", "S2", "S3"}))
 FIVE = Configuration(frozenset({"S1", "S2", "S3", "S4", "S5"}))
@@ -102,4 +105,18 @@ def size(situation: Situation) -> int:
         points += 2  # two lists are harder to read than one server more or less
     if not isinstance(state.role, Follower):
         points += 1
+    if isinstance(situation.event, Receive):
+        points += _beyond_small(situation.event.message)
     return points
+
+
+def _beyond_small(message: Message) -> int:
+    """Return by how much the term and the last index in a message exceed what is easy to follow."""
+    last_index = 0
+    if isinstance(message, RequestVote):
+        last_index = message.last_log_index
+    elif isinstance(message, AppendEntries):
+        last_index = message.prev_log_index + len(message.entries)
+    elif isinstance(message, InstallSnapshot):
+        last_index = message.snapshot.last_included_index
+    return max(0, message.term - _SMALL) + max(0, last_index - _SMALL)

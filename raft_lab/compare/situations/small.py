@@ -32,7 +32,13 @@ def small_situations(*kinds: str) -> tuple[Situation, ...]:
 @functools.cache
 def all_small_situations() -> Iterable[Situation]:
     """Return the small situations of all kinds, the smallest first."""
-    return sorted(dict.fromkeys([*situations_of(Server), *rare_situations()]), key=size)
+    return sorted(dict.fromkeys([*situations_of(Server), *handmade_situations()]), key=size)
+
+
+@functools.cache
+def handmade_situations() -> tuple[Situation, ...]:
+    """Return the few small situations that need no search."""
+    return tuple(rare_situations())
 
 
 def situations_of(server: type[Server]) -> Iterable[Situation]:

@@ -60,7 +60,7 @@ def _judgement(verdict: "Verdict") -> list[str]:
         parts.append(_situation(verdict.difference, is_open=verdict.passed, has_a_lab=bool(verdict.counterexample)))
     if verdict.picture:
         parts.append(verdict.picture)
-    elif verdict.looked:
+    if verdict.looked and (verdict.passed or not verdict.picture):
         parts.append(_paragraph(_marked_up(verdict.looked), _QUIET if verdict.passed else ""))
     if verdict.rule:
         parts.append(_folded("Show the rule", _paragraph(_marked_up(verdict.rule))))

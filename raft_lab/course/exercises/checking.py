@@ -14,6 +14,7 @@ from raft_lab.raft.guard.printing import prints_little
 Check = TypeVar("Check", bound=Callable[..., Verdict])
 
 _may_record = ContextVar("may_record", default=True)
+_is_brief = ContextVar("is_brief", default=False)
 
 
 def checks_an_answer(check: Check) -> Check:
@@ -54,6 +55,21 @@ def without_records() -> Iterator[None]:
         yield
     finally:
         _may_record.reset(token)
+
+
+@contextlib.contextmanager
+def briefly() -> Iterator[None]:
+    """Let checks of handlers leave out their searches and some situations. A ✗ is still certain then, but no ✓."""
+    token = _is_brief.set(True)
+    try:
+        yield
+    finally:
+        _is_brief.reset(token)
+
+
+def is_brief() -> bool:
+    """Return whether this check runs inside `briefly`."""
+    return _is_brief.get()
 
 
 def is_recording() -> bool:

@@ -1,39 +1,42 @@
 """Exercises in which students write methods of a Raft server, and how their answers are checked.
 
 A check asks four questions. Does the handler use only its state and the message? Does it do what the rule says in every
-small situation? Is there a short run, or a longer random one, in which it breaks a property of the paper's Figure 3?
-Does the cluster make any progress? All four are asked only about the topics that the lesson has taught (`topics.py`).
+small situation, and in larger ones that the seed draws? Is there a short run, or a longer random one, in which it
+breaks a property of the paper's Figure 3? Does the cluster make any progress? All four are asked only about the topics
+that the lesson has taught (`topics.py`). The course's own exercises can often stop earlier (`lesson_exercise.py`).
 """
 
 import inspect
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import ClassVar, NamedTuple
 
-from raft_lab import Bounds, Cluster, Counterexample, HandlerError, Server, explore
+from raft_lab import Bounds, Cluster, Counterexample, HandlerError, Server
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.values import Value
 from raft_lab.check.fuzz.mixes import SWARM, Mix
 from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.runs import random_runs
 from raft_lab.check.fuzz.short_search import explore_from
-from raft_lab.compare.differences import Difference, departure, differences
+from raft_lab.compare.differences import Difference, compare_in, departure, differences, needs_own_runs
 from raft_lab.compare.purity import refuse_impure
+from raft_lab.compare.situations.drawn import Drawn, drawn_situations, planned_runs, possible_in
+from raft_lab.compare.situations.situation import Situation
 from raft_lab.compare.situations.small import small_situations
 from raft_lab.compare.situations.topics import Topic, topics_of
+from raft_lab.compare.wording import extent_in_words
 from raft_lab.course.exercises.allowed import changes_the_checks, not_allowed
-from raft_lab.course.exercises.checking import checks_an_answer
+from raft_lab.course.exercises.checking import checks_an_answer, is_brief
+from raft_lab.course.exercises.harmful_runs import SAFETY as SAFETY, harm_after_a_mistake, preferring_safety
 from raft_lab.course.exercises.harms import harm_of, what_went_wrong
 from raft_lab.course.exercises.missing_methods import borrowed_methods, server_without
-from raft_lab.course.exercises.topics import EVERYTHING, restricted, topics_attempted
+from raft_lab.course.exercises.own_methods import of_proxy
+from raft_lab.course.exercises.topics import EVERYTHING, restricted, subject_of, topics_attempted
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS, Verdict
 from raft_lab.course.exercises.with_orders import begun_by_raft, retold, retold_random_run
 from raft_lab.raft.guard.student_code import student_code
 from raft_lab.sim import World
 from raft_lab.sim.actions import Deliver
-
-SAFETY = ("Election Safety", "Log Matching", "Leader Completeness", "State Machine Safety", "Leader Append-Only")
-"""The properties that Raft guarantees (Figure 3 of the paper)."""
 
 WALKING = replace(SWARM, name="exercise", options=("one entry a message",), sizes=(3, 3, 3, 4, 5))
 """The mix of random runs. It leaves out optional rules, such as pre-vote, that may call the missing methods."""
@@ -133,15 +136,15 @@ class Exercise:
 
     Attributes:
         missing: the names of these methods. Students are asked for the first one.
-        kinds: the events for which all small situations are compared with Raft, such as "RequestVote".
+        kinds: the events for which an answer is compared with Raft, such as "RequestVote".
         stages: where to explore from, and how far.
         points: how many points a right answer earns.
         source: where the rule is stated.
         goals: what a cluster must achieve when nothing fails, besides electing a leader.
         base: the class that students subclass; by default, `Server` without the missing methods.
         invariants: the names of the invariants to check; all of them if None.
-        taught: the topics that students know besides elections and replication. The small situations and the random
-            runs contain no others.
+        taught: the topics that students know besides elections and replication. The situations and the random runs
+            contain no others.
         walks: the number of random runs. Like the next three, it is not an argument; a subclass can change it.
         actions: how many actions each random run has before its faults are healed.
         mix: what happens in the random runs; None for the default of `fuzz`.
@@ -191,18 +194,14 @@ class Exercise:
 
         Args:
             answer: your subclass of `base`. If its code raises an error, the verdict says so.
-            seed: chooses the random runs.
+            seed: chooses further situations, and the random runs.
         """
         if refusal := self.refusal(answer):
             return Verdict(False, refusal)
         try:
-            refuse_impure(answer)
-            difference = self.compared(answer)
-            if difference is None and (looked := self._known_to_pass(answer, seed)) is not None:
-                return self._passed(looked)
+            return self._judge(answer, seed)
         except HandlerError as error:
             return Verdict(False, str(error), layer=SITUATIONS)
-        return self._judge_by_short_runs(answer, seed, difference)
 
     def refusal(self, answer: object) -> str:
         """Return why `answer` cannot be checked, or ''."""
@@ -232,36 +231,65 @@ class Exercise:
         )
 
     # --- The layers of a check ---
-    def _judge_by_short_runs(self, answer: type[Server], seed: int, difference: Difference | None) -> Verdict:
-        """Explore, and try the goals. If nothing is wrong so far, go on with random runs.
+    def _judge(self, answer: type[Server], seed: int) -> Verdict:
+        """Go through the layers, until one of them finds a mistake."""
+        refuse_impure(answer)
+        if difference := self.compared(answer):
+            return self._explained(answer, seed, difference)
+        situations = [drawn.situation for drawn in self._drawn(answer, seed)]
+        if difference := compare_in(situations, answer).difference:
+            return self._explained(answer, seed, difference)
+        if not is_brief() and self._known_to_pass(answer, seed) is None:
+            failure = self._failure_in_short_runs(answer) or self._failure_in_random_runs(answer, seed)
+            if failure is not None:
+                return failure
+        return self._passed(situations, f"short searches and {self.walks} random runs")
 
-        This is done even if the small situations showed a `difference`, because a run that does harm shows why the
-        rule exists. The verdict then still names the small situations as the layer that found the mistake.
+    def _drawn(self, answer: type[Server], seed: int) -> list[Drawn]:
+        """Return the situations that are drawn for an answer.
+
+        Every seed also gets those of the students' seed, 0. So what fails there in a notebook fails in the grader, too.
         """
-        if difference is None:
-            layer, tried = EXPLORATION, 0
-        else:
-            layer, tried = SITUATIONS, difference.tried
+        kinds, taught = tuple(self.kinds), frozenset(self.taught)
+        subject = subject_of(self.missing, taught)
+        if not kinds:
+            return []
+        if needs_own_runs(answer):  # keep their order, because a wrong step spoils the states after it
+            runs = [] if is_brief() else planned_runs(answer, taught, subject, seed=0)  # more would take too long
+            return [drawn for run in runs for drawn in possible_in(run, kinds)]
+        return [drawn for number in sorted({0, seed}) for drawn in drawn_situations(kinds, taught, subject, number)]
+
+    def _explained(self, answer: type[Server], seed: int, difference: Difference) -> Verdict:
+        """Return the verdict on an answer that breaks a rule. Look for a run that shows why the rule exists."""
+        if is_brief():
+            return self._failed(_Mistake(SITUATIONS, difference.tried, difference))
+        try:
+            counterexample, _ = self.shortest_run(answer)
+            missed_goal = None if counterexample else self._missed_goal(answer)
+        except HandlerError as error:
+            return Verdict(False, str(error), layer=SITUATIONS, states=difference.tried)
+        if not (counterexample or missed_goal or difference.about in ("error", "purity") or needs_own_runs(answer)):
+            counterexample = harm_after_a_mistake(answer, self._drawn(answer, seed), self.invariants)
+        return self._failed(_Mistake(SITUATIONS, difference.tried, difference, counterexample, missed_goal))
+
+    def _failure_in_short_runs(self, answer: type[Server]) -> Verdict | None:
+        """Explore, and try the goals. Return the verdict if something goes wrong."""
         try:
             counterexample, states = self.shortest_run(answer)
-            if tried == 0:  # the small situations gave no count, so report that of the exploration
-                tried = states
-            missed_goal = self._missed_goal(answer) if counterexample is None else None
+            missed_goal = None if counterexample else self._missed_goal(answer)
         except HandlerError as error:
-            return Verdict(False, str(error), layer=layer, states=tried)
-        if difference is None and counterexample is None and not missed_goal:
-            return self._judge_by_random_runs(answer, seed, states_explored=states)
-        return self._failed(_Mistake(layer, tried, difference, counterexample, missed_goal))
+            return Verdict(False, str(error), layer=EXPLORATION)
+        if counterexample or missed_goal:
+            return self._failed(_Mistake(EXPLORATION, states, None, counterexample, missed_goal))
+        return None
 
-    def _judge_by_random_runs(self, answer: type[Server], seed: int, states_explored: int) -> Verdict:
-        """Make the random runs, which are the last layer."""
+    def _failure_in_random_runs(self, answer: type[Server], seed: int) -> Verdict | None:
+        """Make the random runs. Return the verdict if something goes wrong."""
         try:
             counterexample, actions = self.random_run(answer, seed)
         except HandlerError as error:
-            return Verdict(False, str(error), layer=WALKS, states=states_explored)
-        if counterexample is not None:
-            return self._failed(_Mistake(WALKS, actions, counterexample=counterexample))
-        return self._passed(Looked(states_explored, actions))
+            return Verdict(False, str(error), layer=WALKS)
+        return self._failed(_Mistake(WALKS, actions, counterexample=counterexample)) if counterexample else None
 
     def _known_to_pass(self, answer: type[Server], seed: int) -> Looked | None:
         """Return how much the searches would try, if the answer is known to pass them; otherwise None.
@@ -269,15 +297,19 @@ class Exercise:
         In the grader, an answer is a proxy for a class in another process. Such a proxy has `does_as_raft`, which
         compares the class with Raft in all steps of the searches at once. That is much quicker.
         """
-        does_as_raft = getattr(answer, "does_as_raft", None)
+        does_as_raft = of_proxy(answer, "does_as_raft")
         return does_as_raft(self, seed) if does_as_raft else None
 
     def compared(self, answer: type[Server]) -> Difference | None:
         """Return the smallest situation in which `answer` does not do what the rule says, or None."""
-        # In the grader, the answer is a proxy without the student's code. It lists the names that this code uses.
-        names = getattr(answer, "names_used", None) or student_code(answer).names
-        topics = self.taught | topics_attempted(names)
+        topics = self._topics_for(answer)
         return differences(answer, self.kinds, only=lambda situation: topics_of(situation) <= topics)
+
+    def _topics_for(self, answer: type[Server]) -> frozenset[Topic]:
+        """Return the topics that have been taught, and those that the answer handles of its own accord."""
+        # In the grader, the answer is a proxy without the student's code. It lists the names that this code uses.
+        names = of_proxy(answer, "names_used") or student_code(answer).names
+        return self.taught | topics_attempted(names)
 
     def shortest_run(self, answer: type[Server]) -> tuple[Counterexample | None, int]:
         """Explore from all `stages` with the servers `answer`.
@@ -297,7 +329,7 @@ class Exercise:
                 raise HandlerError(report.failure)
             states += report.states
             if report.counterexample is not None:
-                counterexample = retold(_preferring_safety(report.counterexample, report.bounds), answer, begin, bounds)
+                counterexample = retold(preferring_safety(report.counterexample, report.bounds), answer, begin, bounds)
         return counterexample, states
 
     def random_run(self, answer: type[Server], seed: int) -> tuple[Counterexample | None, int]:
@@ -339,15 +371,13 @@ class Exercise:
         return Looked(states, actions)
 
     # --- The verdict ---
-    def _passed(self, looked: Looked) -> Verdict:
-        states, actions = looked
-        starts = "1 starting point" if len(self.stages) == 1 else f"{len(self.stages)} starting points"
+    def _passed(self, situations: Sequence[Situation], runs: str = "") -> Verdict:
+        """Return the verdict on a right answer, which was tried in these situations, and in the `runs` if any."""
+        tried = ", plus ".join(part for part in (extent_in_words(situations), runs) if part)
         return Verdict(
             True,
             f"Your {self.missing[0]} does what {self.source} says.",
-            looked=f"The check compared it with the rule in {self.compares:,} small situations and some longer runs, "
-            f"explored {states:,} states from {starts}, "
-            f"and made {self.walks} random runs with {actions:,} actions. That is evidence, not proof.",
+            looked=f"Tried {tried}. That is evidence, not proof.",
             points=self.points,
         )
 
@@ -362,7 +392,7 @@ class Exercise:
             summary = f"With your handler, {mistake.missed_goal.otherwise}."
             rule = mistake.missed_goal.rule
         else:
-            summary = f"No short run goes wrong, but your handler is not yet what {self.source} asks for."
+            summary = f"Your handler is not yet what {self.source} asks for."
         verdict = Verdict(False, summary, difference, counterexample, layer=mistake.layer, states=mistake.tried)
         return replace(verdict, harm=harm, rule=rule, show=self.show)
 
@@ -375,11 +405,3 @@ class Exercise:
         if smallest is None:
             return None
         return replace(smallest, situation=f"The smallest case: {smallest.situation}")
-
-
-def _preferring_safety(counterexample: Counterexample, bounds: Bounds) -> Counterexample:
-    """Return a run from the same start that breaks a property of Figure 3, if there is one. Students know those."""
-    if counterexample.violation.invariant in SAFETY:
-        return counterexample
-    start = Cluster.at(counterexample.start, origin=counterexample.origin)
-    return explore(start, bounds=bounds, invariants=SAFETY).counterexample or counterexample

@@ -24,6 +24,12 @@ _SCENARIOS = {  # the scenarios in which each topic occurs, of those in which a 
     Topic.SESSIONS: ("duplicate_command",),
     Topic.READS: ("read_of_a_new_leader",),
 }
+_METHODS = {  # the methods of a server that are about each topic
+    Topic.SNAPSHOTS: ("on_compact", "on_install_snapshot", "on_install_snapshot_reply", "keeps_tail", "persist"),
+    Topic.MEMBERS: ("has_quorum", "after_commit", "on_change_configuration", "refuses_change"),
+    Topic.SESSIONS: ("apply_command", "apply_in_session", "was_applied"),
+    Topic.READS: ("on_read_request", "begin_read", "answer_reads", "is_confirmed", "may_take_read_index"),
+}
 _JOINT_CONSENSUS = frozenset({"old", "is_joint", "learners"})  # attributes that matter only while members change
 
 
@@ -34,6 +40,12 @@ def restricted(mix: Mix, taught: Collection[Topic]) -> Mix:
     left_out = {name for topic in untaught for name in _SCENARIOS.get(topic, ())}
     scenarios = tuple(name for name in mix.scenarios if name not in left_out)
     return replace(mix, weights={**mix.weights, **never}, scenarios=scenarios)
+
+
+def subject_of(missing: Collection[str], taught: Collection[Topic]) -> Topic | None:
+    """Return the topic of an exercise on these methods, or None if it is about elections and replication."""
+    subjects = (topic for topic, methods in _METHODS.items() if any(name in methods for name in missing))
+    return next((topic for topic in subjects if topic in taught), None)
 
 
 def topics_attempted(names_used: Collection[str]) -> frozenset[Topic]:

@@ -35,7 +35,7 @@ class Verdict(Value):
         line: a puzzle's solution that the student can copy, or ''.
         rule: the rule that the answer breaks, if there is no `difference` to state it; or ''.
         harm: what the `counterexample` means for the shop's customers, or ''.
-        picture: HTML that a notebook shows in place of `looked`, or ''.
+        picture: HTML that a notebook shows, or ''. For a wrong answer, it takes the place of `looked`.
         show: the parts that the lab with the `counterexample` opens with, as for `cluster.lab()`.
 
     Example:

@@ -2,7 +2,8 @@
 
 from raft_lab import Bounds, Cluster, RequestVote
 from raft_lab.compare.situations.topics import Topic
-from raft_lab.course.exercises.exercise import Exercise, new_cluster, opened_by_raft
+from raft_lab.course.exercises.exercise import new_cluster, opened_by_raft
+from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, ever, leaders
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.sim import scenarios
@@ -19,7 +20,7 @@ TWO_LEADERS = Puzzle(
     is_practice=True,
 )
 
-LOG_IS_UP_TO_DATE = Exercise(
+LOG_IS_UP_TO_DATE = LessonExercise(
     missing=("log_is_up_to_date",),
     kinds=("RequestVote",),
     stages=(
@@ -34,7 +35,7 @@ LESSON.exercise(
     "up-to-date", "Whose log is up-to-date", LOG_IS_UP_TO_DATE, cell="l1-uptodate-answer", defines="UpToDate"
 )
 
-REQUEST_VOTE = Exercise(
+REQUEST_VOTE = LessonExercise(
     missing=("on_request_vote", "may_vote_for"),
     kinds=("RequestVote",),
     stages=(
@@ -69,7 +70,7 @@ def _late_vote() -> Cluster:
     return cluster
 
 
-TALLY = Exercise(
+TALLY = LessonExercise(
     missing=("on_request_vote_reply", "tally"),
     kinds=("RequestVoteReply",),
     stages=(

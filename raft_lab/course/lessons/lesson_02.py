@@ -2,17 +2,17 @@
 
 from dataclasses import replace
 from itertools import dropwhile
-from typing import NamedTuple
 
-from raft_lab import AppendEntries, AppendEntriesReply, Bounds, Cluster, Log, Server, with_rules
+from raft_lab import Bounds, Cluster, Log, Server, with_rules
 from raft_lab.compare.situations.topics import Topic
-from raft_lab.course.exercises.checking import checks_an_answer
-from raft_lab.course.exercises.exercise import Exercise, new_cluster, opened_by_raft
+from raft_lab.course.exercises.checking import is_brief
+from raft_lab.course.exercises.exercise import new_cluster, opened_by_raft
+from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.figure_8 import ORDERS_INDEX, with_five_servers
 from raft_lab.course.lessons.declaration import Lesson
-from raft_lab.course.repair_picture import Walk, repair_picture
+from raft_lab.course.log_repair import L_AND_F, logs_to_repair, repair, waste_in
 from raft_lab.sim import World, scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.view.questions import Progress
@@ -50,122 +50,23 @@ COMMIT_WITH_TWO_DOWN = Puzzle(
 _conflict = opened_by_raft(scenarios.log_conflict_start)
 
 
-class _Logs(NamedTuple):
-    """The terms of the entries in the leader's log and in a follower's, with one digit for each entry."""
-
-    leader: str
-    follower: str
-
-    def common_length(self) -> int:
-        """Return how many entries at the beginning of both logs are the same."""
-        shorter = min(len(self.leader), len(self.follower))
-        return next((place for place in range(shorter) if self.leader[place] != self.follower[place]), shorter)
-
-    def refusals_allowed(self) -> int:
-        """Return how often the follower may refuse a leader that skips a whole term with each refusal."""
-        conflicting_terms = len(set(self.follower[self.common_length() :]))
-        for_missing_entries = 1 if len(self.follower) < len(self.leader) else 0
-        spare = 1
-        return conflicting_terms + for_missing_entries + spare
-
-    def resends_needed(self) -> int:
-        """Return how many common entries the leader may send again: those of the last term that the logs share."""
-        common = self.follower[: self.common_length()]
-        return common.count(common[-1]) if common else 0
-
-    def one_by_one(self) -> Walk:
-        """Return the requests of a leader that goes back by one entry after each refusal."""
-        return Walk(range(len(self.leader) + 1, self.common_length(), -1), is_accepted=True)
-
-    def picture(self, walks: dict[str, Walk]) -> str:
-        """Return the HTML of both logs, with these walks and their labels."""
-        return repair_picture([int(term) for term in self.leader], [int(term) for term in self.follower], walks)
-
-
-_L_AND_F = _Logs("1114455666", "11122233333")  # from the paper's Figure 7, which the reader has just seen
-_LOGS_TO_REPAIR = (
-    _L_AND_F,
-    _Logs("12", "1"),
-    _Logs("1113", "1222"),
-    _Logs("113333", "112222"),
-    _Logs("11114", "112233"),
-    _Logs("144444", "1111"),
-    _Logs("1114455666", "1114444"),  # L and e in Figure 7
-    _Logs("111111111111111111114", "11111111"),
-    _Logs("111122223333444455559", "1111222233334444666"),
-    _Logs("111111111111111111114", "11112222222233333333"),
-)
-
-
-class _BackUp(Exercise):
+class _BackUp(LessonExercise):
     """Go back by whole terms to where two logs agree (end of section 5.3)."""
 
-    @checks_an_answer
-    def check(self, answer: type[Server], *, seed: int = 0) -> Verdict:
-        """Check the answer as in any exercise, and that it needs few requests. `seed` chooses the random runs."""
-        verdict = super().check(answer, seed=seed)
+    def _judge(self, answer: type[Server], seed: int) -> Verdict:
+        """Check the answer as in any exercise, and that it needs few requests."""
+        verdict = super()._judge(answer, seed)
         if not verdict.passed:
             return verdict
-        for number, logs in enumerate(_LOGS_TO_REPAIR, start=1):
-            walk = _repair(answer, logs)
-            if waste := _waste_in(walk, logs):
-                leader, follower = " ".join(logs.leader), " ".join(logs.follower)
+        for number, logs in enumerate([L_AND_F] if is_brief() else logs_to_repair(seed), start=1):
+            walk = repair(answer, logs)
+            if waste := waste_in(walk, logs):
+                leader, follower = " ".join(map(str, logs.leader)), " ".join(map(str, logs.follower)) or "none"
                 details = f"The terms are {leader} in the leader's log and {follower} in the follower's."
                 picture = logs.picture({"your code": walk})
                 return Verdict(False, waste, looked=details, layer=SITUATIONS, states=number, picture=picture)
-        walks = {"one by one": _L_AND_F.one_by_one(), "your code": _repair(answer, _L_AND_F)}
-        return replace(verdict, picture=_L_AND_F.picture(walks))
-
-
-def _entries(terms: str) -> list[tuple[int, str]]:
-    """Return a term and a made-up command for each digit. Entries with the same index and term are equal."""
-    return [(int(term), f"{term}.{place}") for place, term in enumerate(terms)]
-
-
-def _before_the_repair(server: type[Server], logs: _Logs) -> Cluster:
-    """S1 leads with S3's vote, and its first AppendEntries is on its way to S2, which has the follower's log."""
-    entries = {
-        "S1": _entries(logs.leader),
-        "S2": _entries(logs.follower),
-        "S3": _entries(logs.leader[0]),  # S3 is only needed for its vote, so one entry is enough
-    }
-    cluster = Cluster(3, logs=entries)
-    Director(cluster).elect("S1", "S3").lose_to("S3")
-    cluster.drop("S1", "S2", "RequestVote")
-    cluster.swap(server)
-    return cluster
-
-
-def _repair(server: type[Server], logs: _Logs) -> Walk:
-    """Deliver requests until S2 accepts one, or until it has refused more than any leader needs."""
-    cluster = _before_the_repair(server, logs)
-    next_indexes = []
-    for _ in range(len(logs.leader) + 1):
-        request = next((m for m in cluster.messages if isinstance(m, AppendEntries) and m.dst == "S2"), None)
-        if request is None:
-            break  # the leader has stopped trying
-        next_indexes.append(request.prev_log_index + 1)
-        cluster.deliver(request)
-        reply = next(m for m in cluster.messages if isinstance(m, AppendEntriesReply) and m.src == "S2")
-        if reply.success:
-            return Walk(next_indexes, is_accepted=True)
-        cluster.deliver(reply)
-    return Walk(next_indexes, is_accepted=False)
-
-
-def _waste_in(walk: Walk, logs: _Logs) -> str:
-    """Say what takes too many requests or entries. Return '' if nothing does."""
-    if not walk.is_accepted:
-        return "With your methods, the follower never receives the entries that it is missing."
-    if walk.refusals > logs.refusals_allowed():
-        return f"It works, but the follower refuses {walk.refusals} requests. {logs.refusals_allowed()} are enough."
-    resent = logs.common_length() + 1 - walk.next_indexes[-1]
-    if resent > logs.resends_needed():
-        return (
-            f"It works, but the leader resends {resent} entries that the follower already has. Going back term by term "
-            f"would resend at most {logs.resends_needed()}."
-        )
-    return ""
+        walks = {"one by one": L_AND_F.one_by_one(), "your code": repair(answer, L_AND_F)}
+        return replace(verdict, picture=L_AND_F.picture(walks))
 
 
 BACK_UP = _BackUp(
@@ -189,7 +90,7 @@ def figure_8(server: type[Server]) -> Cluster:
     return cluster
 
 
-class _ExerciseOnLogs(Exercise):
+class _ExerciseOnLogs(LessonExercise):
     """An exercise whose mistakes lie in earlier entries. The ring would hide them: it shows one entry per server."""
 
     show = ("large-logs",)

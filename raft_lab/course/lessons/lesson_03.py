@@ -8,7 +8,8 @@ from typing import Any
 from raft_lab import Bounds, Cluster, HandlerError, InstallSnapshot, Log, Server, Shop, Snapshot, State
 from raft_lab.compare.situations.topics import Topic
 from raft_lab.course.exercises.checking import checks_an_answer
-from raft_lab.course.exercises.exercise import SAFETY, Exercise, opened_by_raft
+from raft_lab.course.exercises.exercise import SAFETY, opened_by_raft
+from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Lesson
@@ -99,7 +100,7 @@ def _more_than_applied(server: type[Server] = Server) -> Cluster:
 
 _in_a_session = opened_by_raft(scenarios.with_a_session)  # all have applied alice's command, but she has no reply yet
 
-COMPACT = Exercise(
+COMPACT = LessonExercise(
     missing=("on_compact",),
     kinds=("Compact",),
     stages=(
@@ -172,12 +173,12 @@ def _one_voted() -> Cluster:
     return cluster
 
 
-class _Persist(Exercise):
+class _Persist(LessonExercise):
     """Choose what goes to disk. An answer may write more than it must, and the verdict says so."""
 
     @checks_an_answer
     def check(self, answer: type[Server], *, seed: int = 0) -> Verdict:
-        """Check the answer as in any exercise. `seed` chooses the random runs."""
+        """Check the answer as in any exercise. `seed` chooses further situations."""
         verdict = super().check(answer, seed=seed)
         if not verdict.passed:
             return verdict
@@ -212,7 +213,7 @@ def _late_snapshot(server: type[Server] = Server) -> Cluster:
     return Director(cluster).order("Dan", 15, "S1", otherwise="set x 3").cluster
 
 
-class _InstallSnapshot(Exercise):
+class _InstallSnapshot(LessonExercise):
     """Install a snapshot. A mistake erases entries, and only the logs show that."""
 
     show = ("large-logs",)

@@ -6,7 +6,7 @@ from statistics import median, median_low
 from typing import TYPE_CHECKING, NamedTuple
 
 from raft_lab import Bounds, Cluster, Server, Shop, without
-from raft_lab.course.exercises.exercise import Exercise
+from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.raft import Applied, ReadDone
@@ -124,7 +124,7 @@ def _asked_after_a_crash(server: type[Server]) -> Cluster:
     return cluster
 
 
-APPLY_IN_SESSION = Exercise(
+APPLY_IN_SESSION = LessonExercise(
     missing=("apply_in_session", "was_applied"),
     kinds=("AppendEntries", "AppendEntriesReply"),
     stages=(
@@ -140,7 +140,7 @@ LESSON.exercise(
 
 # --- Reads ---
 
-ANSWER_READS = Exercise(
+ANSWER_READS = LessonExercise(
     missing=("answer_reads", "is_confirmed", "may_take_read_index"),
     kinds=("AppendEntriesReply", "InstallSnapshotReply", "ReadRequest"),
     stages=(

@@ -1,11 +1,13 @@
 """Try an instructor's tasks before they are handed out or graded: solutions pass, drafts fail, and nothing leaks."""
 
 import ast
+import inspect
 import linecache
 import os
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
+from itertools import islice
 from types import FunctionType
 from typing import Any
 
@@ -25,11 +27,14 @@ from raft_lab.grading.marking import grade_answer
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.own.declared import blaming
 from raft_lab.grading.own.loading import OwnCourse, read_tasks
+from raft_lab.grading.own.mutants import mutants_of, survives
 from raft_lab.grading.register import Course
 from raft_lab.grading.submission import Submission
 
 _STEPS_OF_PLAY = 300  # how long the clock runs, to see whether it solves a puzzle by itself
 _SHORTEST_SECRET = 25  # characters; shorter code, such as `return True`, is in a check by chance
+_MOST_MUTANTS = 200  # of a long solution, only so many are tried
+_MOST_SURVIVORS = 10  # each needs a whole check
 
 
 def try_out(own: OwnCourse, lessons: Collection[str], seed: int, say: Callable[[str], object]) -> None:
@@ -57,6 +62,11 @@ def try_out(own: OwnCourse, lessons: Collection[str], seed: int, say: Callable[[
     for task in course.tasks.values():
         if task.lesson in lessons and (not task.is_ours or task.other_points is not None):
             say(_in_a_line(task))
+    for task in checked:
+        line = own.declarations[task.name].line
+        with blaming(own.path, line, f"{task.name}: "):
+            if unnoticed := _unnoticed_changes(task, course, seed):
+                say(f"{own.path}, line {line}: {unnoticed}")
 
 
 def try_before_grading(file: str | os.PathLike[str] | Course | None, names: Collection[str], seed: int) -> None:
@@ -118,6 +128,26 @@ def _try_wrong_answers(task: Task, course: Course, wrong: Sequence[str], seeds: 
         for seed in sorted(seeds):
             if _verdict_on(answer, task, seed).passed:
                 raise RaftLabError(f"the wrong answer {number} passes with the seed {seed}. Let the check try more")
+
+
+def _unnoticed_changes(task: Task, course: Course, seed: int) -> str:
+    """Name the small changes to the solution that still pass. Return '' if there are none."""
+    if isinstance(task.exercise, RunExercise):
+        return ""
+    cell = solved(task, handed_out(task.name, course).answer_cell)
+    if inspect.isgeneratorfunction(_answer_in(cell, task, "solution")):  # nothing could stop a mutant's endless loop
+        return ""
+    mutants = mutants_of(cell)
+    spread = mutants[:: 1 + (len(mutants) - 1) // _MOST_MUTANTS] if mutants else []
+    answer_in = partial(_answer_in, task=task, kind="changed solution")
+    survivors = (mutant for mutant in spread if survives(mutant, task.exercise, answer_in, seed))
+    lines = [f"  solution, {mutant}" for mutant in islice(survivors, _MOST_SURVIVORS)]
+    if not lines:
+        return ""
+    if len(lines) == _MOST_SURVIVORS:
+        lines.append("  There may be more.")
+    heading = f"the check of {task.name} does not notice these changes. If one is a mistake, let the check try more."
+    return "\n".join([heading, *lines])
 
 
 def _verdict_on(answer: Any, task: Task, seed: int) -> Verdict:

@@ -2,6 +2,7 @@
 
 Only the process boundary is missing. The answer gets the same requests, its replies are converted to JSON and back,
 and the same limits on its work apply. The kernel's rights and its version of Python stay as they are.
+A handler has just passed its whole check, so it only repeats some of the situations, and none of the searches.
 """
 
 import builtins
@@ -13,6 +14,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from raft_lab import HandlerError
+from raft_lab.course.exercises.checking import briefly
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.records.program import run_program
@@ -58,7 +60,8 @@ def rehearse(task: Task, program: str, seed: int) -> Verdict:
     try:
         answerer = Answerer(run_program(program))
         description = encoding.loads(encoding.dumps(answerer.describe(task.exercise)))
-        return verdict_on(task, description, _InThisProcess(answerer), seed)
+        with briefly():
+            return verdict_on(task, description, _InThisProcess(answerer), seed)
     except (HandlerError, Ended) as error:
         return Verdict(False, str(error))
     except Exception as error:

@@ -2,16 +2,15 @@
 
 import functools
 from collections.abc import Callable, Generator, Sequence
-from itertools import chain
-from types import FunctionType
 from typing import Any
 
 from raft_lab import HandlerError, RaftLabError, Server, State
-from raft_lab.base.authorship import is_ours
 from raft_lab.compare.differences import stepped
 from raft_lab.compare.purity import refuse_impure
 from raft_lab.compare.situations.situation import Situation
 from raft_lab.course.exercises.allowed import not_allowed
+from raft_lab.course.exercises.lesson_exercise import sample_for_purity
+from raft_lab.course.exercises.own_methods import is_plain, own_methods
 from raft_lab.grading.sandbox import encoding
 from raft_lab.grading.sandbox.protocol import (
     TOO_LONG,
@@ -25,7 +24,6 @@ from raft_lab.grading.sandbox.protocol import (
     with_rules,
 )
 from raft_lab.raft.guard import work_limit
-from raft_lab.raft.guard.checks import FIELDS
 from raft_lab.raft.guard.numpy_values import without_numpy
 from raft_lab.raft.guard.step import where_it_failed
 from raft_lab.raft.guard.student_code import student_code
@@ -62,7 +60,7 @@ class Answerer:
         if not callable(self.answer):
             return _describe_value(self.answer)
         if isinstance(self.answer, type):
-            description = _describe_class(self.answer, getattr(exercise, "base", Server))
+            description = _describe_class(self.answer, exercise)
         else:
             description = Description(kind="function", name=getattr(self.answer, "__name__", ""))
         if description.get("is_subclass") and hasattr(exercise, "refusal"):  # the exercise has rules of its own
@@ -167,15 +165,14 @@ def _describe_value(answer: Any) -> Description:
         return Description(failed=str(error))
 
 
-def _describe_class(answer: type, base: type) -> Description:
+def _describe_class(answer: type, exercise: Any) -> Description:
+    base = getattr(exercise, "base", Server)
     if not issubclass(answer, base) or not issubclass(answer, Server):
         return Description(kind="class", name=answer.__name__, is_subclass=False)
-    own_classes = [cls for cls in answer.__mro__ if not is_ours(cls)]
-    own_methods = _methods_from(own_classes, answer)
     try:
         durable = encoding.pack(dict(answer.durable))
         volatile = encoding.pack(dict(answer.volatile))
-        refuse_impure(answer)
+        refuse_impure(answer, sample_for_purity(exercise, answer))
         impure = ""
     except HandlerError as error:  # the answer is refused, so its fields do not matter
         durable = volatile = encoding.pack({})
@@ -184,51 +181,10 @@ def _describe_class(answer: type, base: type) -> Description:
         kind="class",
         name=answer.__name__,
         is_subclass=True,
-        own_methods=own_methods,
-        is_plain=_is_plain(answer, base, own_classes),
+        own_methods=own_methods(answer),
+        is_plain=is_plain(answer, base),
         names_used=sorted(student_code(answer).names),
         impure=impure,
         durable=durable,
         volatile=volatile,
     )
-
-
-def _methods_from(own_classes: Sequence[type], answer: type) -> list[str]:
-    """Return the names of the answer's methods that the student's own classes define, without special methods."""
-    names: set[str] = set()
-    for cls in own_classes:
-        names.update(vars(cls))
-    return [name for name in sorted(names) if not name.startswith("__") and callable(getattr(answer, name))]
-
-
-def _is_plain(answer: type[Server], base: type, own_classes: Sequence[type]) -> bool:
-    """Return whether every step that needs none of the answer's methods is the same as with `base`."""
-    has_metaclass = type(answer) is not type
-    has_other_bases = not set(answer.__mro__) <= {*base.__mro__, *own_classes}
-    declares_fields = bool(answer.durable or answer.volatile)
-    if has_metaclass or has_other_bases or declares_fields:
-        return False
-    attributes = chain.from_iterable(vars(cls).items() for cls in own_classes)
-    return all(_is_harmless(name, value, base) for name, value in attributes)
-
-
-def _is_harmless(name: str, value: Any, base: type) -> bool:
-    """Return whether an attribute of a student's class can affect a step only by being called as a method."""
-    if name.startswith("__"):
-        return name in _OF_EVERY_CLASS
-    if name in FIELDS:  # for example, a property that hides the field
-        return False
-    if name in ("durable", "volatile"):  # `_is_plain` has checked that they are empty
-        return True
-    if not hasattr(base, name):  # only the student's own methods can use it
-        return True
-    is_method = isinstance(value, FunctionType | staticmethod | classmethod)
-    return is_method and callable(getattr(base, name))  # it may only replace another method
-
-
-class _AnyClass:
-    """A class without attributes of its own."""
-
-
-_OF_EVERY_CLASS = {*vars(_AnyClass), "__dict__", "__annotations__", "__annotate_func__", "__annotations_cache__"}
-"""What the interpreter itself puts into every class."""

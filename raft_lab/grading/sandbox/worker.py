@@ -17,6 +17,7 @@ import time
 
 import raft_lab
 from raft_lab._moved import MOVED
+from raft_lab.compare.situations.drawn import sample_runs
 from raft_lab.compare.situations.small import KINDS, small_situations
 from raft_lab.grading.sandbox import confinement
 from raft_lab.grading.sandbox.answer_process import AnswerProcess
@@ -75,6 +76,7 @@ def _load_everything(judges: bool) -> None:
     if judges:
         for kind in KINDS:
             small_situations(kind)  # fills a cache; the purity check runs answers in these situations
+        sample_runs()  # and in these, which a child cannot make once it has removed methods from Raft
     # The garbage collector would write to all these objects, and each child would then copy their memory.
     gc.collect()
     gc.freeze()

@@ -6,9 +6,11 @@ from raft_lab import ActionRefused, Bounds, Cluster, HandlerError, Server
 from raft_lab.compare.differences import Difference, departure, differences
 from raft_lab.compare.purity import refuse_impure
 from raft_lab.course.exercises.allowed import changes_the_checks, not_allowed
-from raft_lab.course.exercises.checking import checks_an_answer
+from raft_lab.course.exercises.checking import checks_an_answer, is_brief
 from raft_lab.course.exercises.exercise import Exercise, StartingPoint, new_cluster
-from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.exercises.own_methods import of_proxy
+from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
+from raft_lab.course.lessons.lesson_08.ravis_tests import RAVIS_TESTS
 from raft_lab.raft.guard.student_code import student_code
 from raft_lab.sim import Step, scenarios
 
@@ -23,6 +25,7 @@ _STARTING_POINTS: tuple[StartingPoint, ...] = (
 """Where to look for the harm that a bug does, and how far."""
 
 
+_HIDE_IT_BETTER = "He tries the most obvious case of each rule. Keep the rule there, and break it in a rarer case."
 _HARMLESS = (
     "Your servers behave differently from Raft, but the check found no run in which this does harm. It may only cost "
     "time, or be another correct way to do the same."
@@ -30,7 +33,7 @@ _HARMLESS = (
 
 
 class HideABug(Exercise):
-    """Break one rule so that nothing goes wrong until a failure, and then one of Raft's promises is broken."""
+    """Weaken one rule so that ordinary tests pass, although some run breaks one of Raft's promises."""
 
     walks = 30
     mix = None
@@ -48,28 +51,35 @@ class HideABug(Exercise):
             seed: is ignored. The random runs must find the harm for the answer to pass, so other runs could only take
                 away points that the student has seen.
         """
-        is_proxy = hasattr(answer, "does_as_raft")  # in the grader; the process with the real class has checked it
+        is_proxy = of_proxy(answer, "sandbox")  # in the grader; the process with the real class has checked it
         if not is_proxy and (refusal := self.refusal(answer)):
             return Verdict(False, refusal)
         try:
-            return self._judge(answer)
+            return self._hunt(answer)
         except HandlerError as error:
             return Verdict(False, str(error))
 
-    def _judge(self, answer: type[Server]) -> Verdict:
+    def _hunt(self, answer: type[Server]) -> Verdict:
         refuse_impure(answer)
         if too_obvious := _trouble_without_failures(answer):
-            return Verdict(False, too_obvious)
+            return Verdict(False, too_obvious, layer=SITUATIONS, states=1)
+        for tried, test in enumerate(RAVIS_TESTS, start=1):
+            if test.is_failed_by(answer):
+                summary = f"Ravi's tests find this bug: your server {test.mistake}."
+                return Verdict(False, summary, looked=_HIDE_IT_BETTER, layer=SITUATIONS, states=tried)
+        if is_brief():
+            return Verdict(True, self.praise, points=self.points)
         difference = differences(answer)
         harm, _ = self.shortest_run(answer)
         if harm is None:
             harm, _ = self.random_run(answer, seed=0)
         if harm is not None:
             summary = (
-                "Well hidden: everything works as long as nothing fails. "
+                "Well hidden: your servers work on a good day, and pass Ravi's tests. "
                 f"But a run of {len(harm.actions)} steps breaks {harm.violation.invariant}."
             )
-            return Verdict(True, summary, difference, harm, points=self.points)
+            looked = f"Tried one run without failures, and Ravi's {len(RAVIS_TESTS)} tests."
+            return Verdict(True, summary, difference, harm, looked, points=self.points)
         if difference is not None:
             return Verdict(False, _HARMLESS, difference)
         return Verdict(False, f"{answer.__name__} did what Raft does in every run that was tried. Where is the bug?")

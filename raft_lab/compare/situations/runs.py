@@ -1,0 +1,360 @@
+"""Make seeded runs of Raft that quickly get far: to long logs that conflict, skipped terms, and many waiting reads.
+
+Every run begins with a new cluster and makes only real steps, so each of its situations can occur. Unlike `fuzz`, it
+checks no invariants and follows a plan: elect a leader, let it reach some of its followers, and elect the next one.
+A message that the plan does not deliver is late. It may still arrive at any time, and more than once.
+"""
+
+import random
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from typing import NamedTuple, TypeVar
+
+from raft_lab.base.errors import HandlerError
+from raft_lab.base.values import FrozenMap
+from raft_lab.compare.situations.topics import Topic
+from raft_lab.raft import Event, Message, Server, State
+from raft_lab.raft.state import Receive
+from raft_lab.sim import World, actions as act
+from raft_lab.sim.start import first_world
+
+T = TypeVar("T")
+
+_CUSTOMERS = ("Ben", "Cleo", "Dan")
+_SPARE_SERVERS = 3  # they can join the cluster, if members may change
+
+
+class Extent(NamedTuple):
+    """How large a run is.
+
+    Attributes:
+        voters: the number of servers at its beginning.
+        elections: how many elections it leaves to chance.
+        burst: how many requests a leader may get in a row, and how many terms a candidate may skip.
+        age: how many terms and requests pass at its beginning.
+        is_duel: whether two servers first take turns to lead, as in Figure 8. Chance alone seldom gets there.
+    """
+
+    voters: int
+    elections: int
+    burst: int
+    age: int = 0
+    is_duel: bool = False
+
+
+class Moment(NamedTuple):
+    """A step of a run.
+
+    Attributes:
+        position: how many actions came before it.
+        state: the state of the server that acts, before the step.
+        event: what happens to it.
+        messages_so_far: how many messages had been sent to it by then.
+    """
+
+    position: int
+    state: State
+    event: Event
+    messages_so_far: int
+
+
+class Overview(NamedTuple):
+    """The states of a leader and of the other members, after `position` actions."""
+
+    position: int
+    leader: State
+    followers: list[State]
+
+
+class PlannedRun:
+    """A whole run. If a handler fails, the run ends with that step.
+
+    Args:
+        seed: decides every choice.
+        extent: how large the run is.
+        topics: what happens besides elections and replication.
+        server: the class of the servers.
+
+    Attributes:
+        start: the world at its beginning.
+        actions: all that has happened since.
+        moments: the steps that are worth a look. Of a series of similar steps, that is only the last.
+        overviews: the whole cluster after each round of a leader's work.
+        sent_to: for each server, the messages that these steps have sent to it.
+    """
+
+    def __init__(self, seed: int, extent: Extent, topics: Collection[Topic], server: type[Server]) -> None:
+        # Only this method gives the same numbers in every version of Python.
+        self._random = random.Random(seed).random  # noqa: S311
+        self._extent = extent
+        self._topics = topics
+        self._server = server
+        self.start = _new_world(extent.voters, _SPARE_SERVERS if Topic.MEMBERS in topics else 0, server)
+        self.actions: list[act.Action] = []
+        self.moments: list[Moment] = []
+        self.overviews: list[Overview] = []
+        self.sent_to: dict[str, list[Message]] = defaultdict(list)
+        self._states = dict(self.start.servers)
+        self._on_link: dict[tuple[str, str], list[Message]] = defaultdict(list)  # what the plan may deliver next
+        self._seats = 0  # how many have been ordered
+        self._commands: dict[str, list[act.Propose]] = defaultdict(list)  # what each client has sent in its session
+        with suppress(HandlerError):
+            if extent.age:
+                self._grow_old()
+            if extent.is_duel:
+                self._play_a_duel()
+            self._play_by_chance()
+
+    def time_at(self, position: int) -> int:
+        """Return what all clocks show at this position, in microseconds. Only sessions need time to pass."""
+        return 1000 * position if Topic.SESSIONS in self._topics else 0
+
+    def world_before(self, position: int) -> World:
+        """Return the world before the action at this position, without any messages in flight."""
+        world = self.start
+        for number, action in enumerate(self.actions[:position]):
+            if isinstance(action, act.Deliver):
+                world = world.plus([action.message])
+            world = replace(action.perform(world, self.time_at(number)).world, network=FrozenMap())
+        return world
+
+    # Plans
+
+    def _grow_old(self) -> None:
+        """Let many terms pass, and give all servers a long log."""
+        self._campaign("S1", self._extent.age)
+        if self._elect("S1"):
+            self._do_series([self._order("S1") for _ in range(self._extent.age)])
+            for follower in self._others("S1"):
+                self._catch_up("S1", follower, requests=8)
+
+    def _play_a_duel(self) -> None:
+        """Let two leaders append entries that no other server gets. Then one of them commits without the other."""
+        first, *others, second = (f"S{number + 1}" for number in range(self._extent.voters))
+        if self._happens(0.5) and self._elect(first, rival=second):
+            self._lead(first, [*others, second], rounds=1)
+        for leader in (first, second):
+            if self._elect(leader):
+                count = self._number(1, self._extent.burst) if self._happens(0.5) else self._extent.burst
+                self._do_series([self._order(leader) for _ in range(count)])
+                self._take_overview(leader)
+        winner, loser = (first, second) if self._happens(0.75) else (second, first)
+        if self._elect(winner, rival=loser):
+            self._take_overview(winner)
+            for _ in range(2):  # a few entries at a time, if the class sends them so
+                for follower in others:
+                    self._catch_up(winner, follower, requests=2)
+            self._lead(winner, others, rounds=1)
+
+    def _play_by_chance(self) -> None:
+        """Elect one leader after another. Each reaches none, some or all of the other servers."""
+        needs_commits = any(topic is not Topic.SNAPSHOTS for topic in self._topics)
+        for _ in range(self._extent.elections):
+            voters = [name for name, state in self._states.items() if Server(state).may_campaign()]
+            hopeful = [name for name in voters if self._can_win(name)]
+            leaving = [name for name in hopeful if name not in self._states[name].configuration.voters]
+            leader = self._pick(hopeful + 3 * leaving if hopeful and self._happens(0.9) else voters)
+            if self._elect(leader, rival=self._pick([None, leader, self._pick(voters), self._pick(voters)])):
+                others = self._others(leader)
+                enough = (len(others) + 1) // 2
+                reached = others[: self._pick([0, max(0, enough - 1), enough, enough, len(others)])]
+                if needs_commits and self._happens(0.6):
+                    reached = list(self._states)
+                self._lead(leader, reached, rounds=self._number(1, 4 if needs_commits else 3))
+
+    # Elections
+
+    def _elect(self, candidate: str, rival: str | None = None) -> bool:
+        """Let a server campaign, after a `rival` that gets too few votes in time. Return whether it wins."""
+        term = max(state.current_term for state in self._states.values()) + self._count()
+        if rival is not None:
+            self._campaign(rival, term)
+            voters = self._others(rival)
+            too_few = max(0, len(voters) // 2 - (rival != candidate))
+            for voter in voters[: self._number(min(1, too_few), too_few)]:
+                self._exchange(rival, voter, replies=0.4)
+        self._campaign(candidate, term)
+        for voter in self._others(candidate):
+            if not self._states[candidate].is_leader:
+                self._exchange(candidate, voter, replies=0.98)
+        return self._states[candidate].is_leader
+
+    def _can_win(self, candidate: str) -> bool:
+        ends = {name: (state.log.last_term, state.log.last_index) for name, state in self._states.items()}
+        return self._states[candidate].configuration.has_quorum(name for name in ends if ends[name] <= ends[candidate])
+
+    def _campaign(self, candidate: str, term: int) -> None:
+        """Let a server time out at least once, and until it has reached this term."""
+        if self._states[candidate].is_leader:
+            self._restart(candidate)
+        state = self._states[candidate]
+        if not Server(state).may_campaign():
+            return
+        wins_at_once = state.configuration.has_quorum([candidate])
+        timeouts = 1 if wins_at_once else max(1, term - state.current_term)
+        self._on_link.clear()
+        self._do_series([act.Timeout(candidate)] * timeouts)
+
+    # A leader's term
+
+    def _lead(self, leader: str, reached: Collection[str], rounds: int) -> None:
+        """Give a leader some rounds of work, while it reaches only these servers. It may fail during a change."""
+        for _ in range(rounds):
+            self._ask(leader, self._count())
+            self._disturb()
+            for follower in self._others(leader):
+                change = self._states[leader].log.configuration_index
+                if follower in reached and self._happens(0.85):
+                    self._catch_up(leader, follower, requests=self._pick([1, 1, 2, 5]))
+                if self._states[leader].log.configuration_index > change and self._happens(0.4):
+                    return
+            if not self._states[leader].is_leader:
+                return
+            self._take_overview(leader)
+
+    def _take_overview(self, leader: str) -> None:
+        followers = [self._states[name] for name in self._others(leader)]
+        self.overviews.append(Overview(len(self.actions), self._states[leader], followers))
+
+    def _catch_up(self, leader: str, follower: str, requests: int) -> None:
+        """Deliver up to so many requests to a follower, and most of its replies."""
+        if self._states[leader].is_leader and not self._on_link[leader, follower]:
+            self._do(act.Heartbeat(leader))
+        for _ in range(requests):
+            self._exchange(leader, follower, replies=0.85)
+
+    def _disturb(self) -> None:
+        """Perhaps let a server crash, get an old message, or take a snapshot."""
+        name = self._pick(list(self._states))
+        if self._happens(0.15):
+            self._restart(name)
+        if self.sent_to[name] and self._happens(0.2):
+            self._do(act.Deliver(self._pick(self.sent_to[name])))
+        if Topic.SNAPSHOTS in self._topics:
+            for name, state in self._states.items():
+                if state.last_applied >= state.log.first_index and self._happens(0.4 if state.is_leader else 0.15):
+                    self._do(act.Compact(name))
+
+    # Clients and administrators
+
+    def _ask(self, leader: str, count: int) -> None:
+        """Send the leader some kinds of requests, `count` of each, in any order."""
+        for topic in self._shuffled([None, *self._topics]):
+            if self._happens(0.25):
+                continue
+            if topic is None:
+                self._do_series([self._order(leader) for _ in range(count)])
+            elif topic is Topic.READS:
+                self._read(leader, count)
+            elif topic is Topic.SESSIONS:
+                self._do_series([self._command_in_session(leader) for _ in range(min(count, 10) + 1)])
+            elif topic is Topic.MEMBERS:
+                self._change_members(leader)
+
+    def _order(self, leader: str) -> act.Propose:
+        """Return an order for the next seat. Sometimes a customer repeats the last one, so entries can be equal."""
+        self._seats += not self._seats or self._happens(0.8)
+        return act.Propose(leader, f"set seat{self._seats} {_CUSTOMERS[self._seats % len(_CUSTOMERS)]}")
+
+    def _read(self, leader: str, count: int) -> None:
+        for _ in range(self._number(1, min(count, 10) + 1)):
+            self._do(act.Read(leader, f"r{len(self.actions)}"))
+
+    def _command_in_session(self, leader: str) -> act.Propose:
+        """Return a client's next command, or a copy of an earlier one. If it gives up on commands, numbers skip."""
+        client = self._pick(["Dan", "Dan", "Cleo"])
+        sent = self._commands[client]
+        state = self._states[leader]
+        hello = act.Propose(leader, "hello", client)
+        if client not in state.machine.sessions and (not sent or self._happens(0.5)):
+            sent[:1] = [hello]
+            return hello
+        if self._happens(0.5):
+            return replace(self._pick([sent[-1], self._pick(sent)]), server=leader)
+        op = self._pick(["add tickets 1", "add tickets 1", "get tickets", "get refunds", f"set buyer {client}"])
+        skipped = self._extent.age if len(sent) == 2 else 0
+        sent.append(act.Propose(leader, op, client, sent[-1].seq + skipped + self._count()))
+        return sent[-1]
+
+    def _change_members(self, leader: str) -> None:
+        """Ask to promote some learners and to remove some voters. Some of the other servers become learners."""
+        configuration = self._states[leader].configuration
+        stays = self._pick([1.0, 0.7, 0.4, 0.1]) if configuration.learners else self._pick([1.0, 1.0, 0.6])
+        chances = {name: stays if name in configuration.voters else 0.8 for name in configuration.members}
+        voters = frozenset(name for name, chance in chances.items() if self._happens(chance))
+        learners = frozenset(name for name in self._states if name not in voters and self._happens(0.6))
+        single = len(voters ^ configuration.voters) == 1 and self._happens(0.4)
+        self._do(act.Reconfigure(leader, voters, learners, single))
+
+    # Steps
+
+    def _exchange(self, sender: str, receiver: str, replies: float) -> None:
+        """Deliver a message on a link, usually the newest. Deliver its reply with the probability `replies`."""
+        waiting = self._on_link[sender, receiver]
+        if not waiting:
+            return
+        place = len(waiting) - 1 if self._happens(0.6) else self._number(0, len(waiting) - 1)
+        request = waiting[place]
+        del waiting[: place + 1]
+        for reply in self._do(act.Deliver(request)):
+            if self._happens(replies):
+                self._do(act.Deliver(reply))
+
+    def _restart(self, name: str) -> None:
+        self.actions.append(act.Crash(name))
+        self._states[name] = self._server.crashed(self._states[name])
+        self._do(act.Restart(name))
+
+    def _do_series(self, series: Sequence[act.OnServer]) -> None:
+        """Do similar actions. The messages of all but the last are lost."""
+        for action in series[:-1]:
+            now = self.time_at(len(self.actions))
+            self.actions.append(action)
+            self._states[action.server] = self._server.step(self._states[action.server], action.event, now).state
+        self._do(series[-1])
+
+    def _do(self, action: act.OnServer | act.Deliver) -> tuple[Message, ...]:
+        """Make one step, and return the messages that it sends."""
+        name = action.actor
+        event = Receive(action.message) if isinstance(action, act.Deliver) else action.event
+        now = self.time_at(len(self.actions))
+        self.moments.append(Moment(len(self.actions), self._states[name], event, len(self.sent_to[name])))
+        self.actions.append(action)
+        outcome = self._server.step(self._states[name], event, now)
+        self._states[name] = outcome.state
+        sent = tuple(message for message in outcome.messages if message.dst in self._states)
+        for message in sent:
+            self.sent_to[message.dst].append(message)
+            self._on_link[name, message.dst].append(message)
+        return sent
+
+    # Choices
+
+    def _others(self, name: str) -> list[str]:
+        return self._shuffled(member for member in self._states[name].configuration.members if member != name)
+
+    def _count(self) -> int:
+        """Return how often something happens in a row. Usually that is once or twice."""
+        return self._number(1, self._pick([1, min(2, self._extent.burst), self._extent.burst]))
+
+    def _number(self, low: int, high: int) -> int:
+        return low + int(self._random() * (high - low + 1))
+
+    def _happens(self, probability: float) -> bool:
+        return self._random() < probability
+
+    def _pick(self, options: Sequence[T]) -> T:
+        return options[self._number(0, len(options) - 1)]
+
+    def _shuffled(self, items: Iterable[T]) -> list[T]:
+        return sorted(items, key=lambda _: self._random())
+
+
+def _new_world(voters: int, spares: int, server: type[Server]) -> World:
+    names = tuple(f"S{number}" for number in range(1, voters + spares + 1))
+    world = first_world(names[:voters], server, logs={})
+    for name in names[voters:]:
+        world = act.Boot(name).perform(world).world
+    return world

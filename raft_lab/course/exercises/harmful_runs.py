@@ -1,0 +1,52 @@
+"""Find a run that shows a student why a wrong step matters. These searches never decide a grade."""
+
+from collections.abc import Collection, Iterable
+from contextlib import suppress
+from dataclasses import replace
+from itertools import islice
+
+from raft_lab import Bounds, Cluster, Counterexample, HandlerError, Server, explore
+from raft_lab.check.fuzz.short_search import explore_from
+from raft_lab.compare.differences import difference
+from raft_lab.compare.situations.drawn import Drawn
+from raft_lab.compare.situations.situation import kind_of
+
+SAFETY = ("Election Safety", "Log Matching", "Leader Completeness", "State Machine Safety", "Leader Append-Only")
+"""The properties that Raft guarantees (Figure 3 of the paper)."""
+
+_MISTAKES_TRIED = 8
+_STATES = 200  # how far to search from each of them
+_MOST_SERVERS = 9  # a lab with more is hard to read
+_BOUND_FOR = {"Crash": "crashes", "Compact": "compactions", "ClientRequest": "commands", "ReadRequest": "reads"}
+"""The bound that lets each kind of event happen in a search. Messages arrive anyway."""
+
+
+def harm_after_a_mistake(
+    answer: type[Server], situations: Iterable[Drawn], invariants: Collection[str] | None
+) -> Counterexample | None:
+    """Let the answer take over in the first situations that it gets wrong. Return a run that does harm, or None."""
+    readable = (drawn for drawn in situations if len(drawn.run.start.servers) <= _MOST_SERVERS)
+    mistakes = (drawn for drawn in readable if difference(answer, drawn.situation))
+    with suppress(HandlerError):
+        starts = (_starting_point(answer, drawn) for drawn in islice(mistakes, _MISTAKES_TRIED))
+        for report in explore_from(starts, invariants=invariants):
+            if report.counterexample is not None:
+                return preferring_safety(report.counterexample, report.bounds)
+    return None
+
+
+def _starting_point(answer: type[Server], drawn: Drawn) -> tuple[Cluster, Bounds]:
+    """Return the answer's servers in a situation, and bounds that allow its event and a round of heartbeats."""
+    world = replace(drawn.world(), behaviour=answer)
+    term = max(state.current_term for state in world.servers.values())
+    log = max(state.log.last_index for state in world.servers.values()) + 2
+    events = {"heartbeats": 1, _BOUND_FOR.get(kind_of(drawn.situation), "heartbeats"): 1}
+    return Cluster.at(world), Bounds(term=term, log=log, states=_STATES, **events)
+
+
+def preferring_safety(counterexample: Counterexample, bounds: Bounds) -> Counterexample:
+    """Return a run from the same start that breaks a property of Figure 3, if there is one. Students know those."""
+    if counterexample.violation.invariant in SAFETY:
+        return counterexample
+    start = Cluster.at(counterexample.start, origin=counterexample.origin)
+    return explore(start, bounds=bounds, invariants=SAFETY).counterexample or counterexample

@@ -1,0 +1,58 @@
+"""The course's own exercises on handlers, which give a right answer its ✓ without searching.
+
+If an answer does exactly what Raft does in every situation, searches only repeat Raft's own runs. That needs
+situations that reach every part of the rule. The mutation tests show that ours do, but nothing shows it for an
+instructor's `Exercise`, so that one always searches.
+"""
+
+from raft_lab.compare.differences import compare_in
+from raft_lab.compare.purity import refuse_impure
+from raft_lab.compare.situations.drawn import possible_in, sample_runs
+from raft_lab.compare.situations.situation import Situation, kind_of, size
+from raft_lab.compare.situations.small import handmade_situations
+from raft_lab.compare.situations.topics import topics_of
+from raft_lab.course.exercises.checking import is_brief
+from raft_lab.course.exercises.exercise import Exercise
+from raft_lab.course.exercises.own_methods import replaces_only
+from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.raft import Server
+
+_SAMPLE = 25  # about how many situations from runs are used to check that an answer is pure
+_SMALLEST, _STRIDE = 60, 10  # a brief check tries the 60 smallest situations, and then every 10th
+
+
+class LessonExercise(Exercise):
+    """An exercise in which students write the methods that are missing from `base`. See `Exercise` for its fields."""
+
+    def _judge(self, answer: type[Server], seed: int) -> Verdict:
+        """Compare the answer with Raft. Search only if it makes other choices, or does more than it was asked to."""
+        if not self._keeps_to_the_task(answer):
+            return super()._judge(answer, seed)
+        refuse_impure(answer, sample_for_purity(self, answer))
+        handmade = [situation for situation in _handmade(self.kinds) if topics_of(situation) <= self.taught]
+        situations = sorted([*(drawn.situation for drawn in self._drawn(answer, seed)), *handmade], key=size)
+        if is_brief():
+            situations[_SMALLEST:] = situations[_SMALLEST::_STRIDE]
+        difference, is_exact = compare_in(situations, answer)
+        if difference is not None:  # it takes a moment to list all small situations, but one may be easier to read
+            return self._explained(answer, seed, difference if is_brief() else self.compared(answer) or difference)
+        if is_exact or is_brief():
+            return self._passed(situations)
+        return self._failure_in_short_runs(answer) or self._passed(situations, "short searches")
+
+    def _keeps_to_the_task(self, answer: type[Server]) -> bool:
+        """Return whether an answer changes only the missing methods, and handles only what has been taught."""
+        return replaces_only(self.missing, answer, self.base) and self._topics_for(answer) == self.taught
+
+
+def sample_for_purity(exercise: object, answer: type[Server]) -> list[Situation] | None:
+    """Return the situations that are enough for `refuse_impure`, or None if it must try every kind of event."""
+    if not (isinstance(exercise, LessonExercise) and replaces_only(exercise.missing, answer, exercise.base)):
+        return None
+    kinds = tuple(kind for kind in exercise.kinds if kind != "Crash")
+    from_runs = [drawn.situation for run in sample_runs() for drawn in possible_in(run, kinds)]
+    return [*_handmade(kinds), *from_runs[:: max(1, len(from_runs) // _SAMPLE)]]
+
+
+def _handmade(kinds: tuple[str, ...]) -> list[Situation]:
+    return [situation for situation in handmade_situations() if kind_of(situation) in kinds]

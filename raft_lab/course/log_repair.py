@@ -1,0 +1,131 @@
+"""Count the requests with which a leader finds the place where a follower's log agrees with its own."""
+
+import functools
+from dataclasses import replace
+from typing import NamedTuple
+
+from raft_lab import AppendEntries, AppendEntriesReply, RequestVoteReply, Server
+from raft_lab.compare.situations.situation import make_state
+from raft_lab.course.repair_picture import Walk, repair_picture
+from raft_lab.raft.state import ElectionTimeout, Receive
+from raft_lab.sim.schedule import Draws
+
+_DRAWN_PAIRS = 48
+_LONGEST_TERMS = (2, 3, 4, 4, 8, 8, 30, 130)  # how many entries a term may have, for one drawn pair after another
+
+
+class Logs(NamedTuple):
+    """The terms of the entries in the leader's log and in a follower's, and how many both know to be committed."""
+
+    leader: tuple[int, ...]
+    follower: tuple[int, ...]
+    committed: int = 0
+
+    def common_length(self) -> int:
+        """Return how many entries at the beginning of both logs are the same."""
+        shorter = min(len(self.leader), len(self.follower))
+        return next((place for place in range(shorter) if self.leader[place] != self.follower[place]), shorter)
+
+    def refusals_allowed(self) -> int:
+        """Return how often the follower may refuse a leader that skips a whole term with each refusal."""
+        conflicting_terms = len(set(self.follower[self.common_length() :]))
+        for_missing_entries = 1 if len(self.follower) < len(self.leader) else 0
+        spare = 1
+        return conflicting_terms + for_missing_entries + spare
+
+    def resends_needed(self) -> int:
+        """Return how many common entries the leader may send again: those of the last term that the logs share."""
+        common = self.follower[: self.common_length()]
+        return common.count(common[-1]) if common else 0
+
+    def one_by_one(self) -> Walk:
+        """Return the requests of a leader that goes back by one entry after each refusal."""
+        return Walk(range(len(self.leader) + 1, self.common_length(), -1), is_accepted=True)
+
+    def picture(self, walks: dict[str, Walk]) -> str:
+        """Return the HTML of both logs, with these walks and their labels."""
+        return repair_picture(self.leader, self.follower, walks)
+
+
+def _from_digits(leader: str, follower: str) -> Logs:
+    return Logs(tuple(map(int, leader)), tuple(map(int, follower)))
+
+
+L_AND_F = _from_digits("1114455666", "11122233333")  # from the paper's Figure 7, which the reader has just seen
+_HANDMADE = (
+    L_AND_F,
+    _from_digits("12", "1"),
+    _from_digits("1113", "1222"),
+    _from_digits("113333", "112222"),
+    _from_digits("11114", "112233"),
+    _from_digits("144444", "1111"),
+    _from_digits("1114455666", "1114444"),  # L and e in Figure 7
+    _from_digits("111111111111111111114", "11111111"),
+    _from_digits("111122223333444455559", "1111222233334444666"),
+    _from_digits("111111111111111111114", "11112222222233333333"),
+)
+
+
+@functools.lru_cache(maxsize=4)
+def logs_to_repair(seed: int) -> tuple[Logs, ...]:
+    """Return the pairs of logs that students know, and then drawn ones of the seeds 0 and `seed`, short ones first."""
+    drawn = []
+    for draws in map(Draws, sorted({0, seed})):
+        drawn += [_drawn_pair(draws, _LONGEST_TERMS[number % len(_LONGEST_TERMS)]) for number in range(_DRAWN_PAIRS)]
+    return (*_HANDMADE, *sorted(dict.fromkeys(drawn), key=lambda logs: len(logs.leader) + len(logs.follower)))
+
+
+def _drawn_pair(draws: Draws, longest_term: int) -> Logs:
+    """Return logs with a common beginning. After it, the two servers take turns to lead, but reach no other server."""
+    term = 0
+    common: list[int] = []
+    for _ in range(draws.between("common terms", 0, 3)):
+        term += draws.between("elections", 1, 3)
+        common += [term] * draws.between("entries", 1, longest_term)
+    leader, follower = list(common), list(common)
+    if not common or draws.happens("the last common term is complete", 0.5):
+        term += 1
+    for _ in range(draws.between("own terms", 1, 7 if longest_term < 10 else 2)):
+        log = follower if draws.happens("the follower leads", 0.6) else leader
+        log += [term] * draws.between("entries", 1, longest_term)
+        term += draws.between("elections", 1, 3)
+    if len(leader) <= len(follower):  # otherwise, the leader's first request would skip the follower's later terms
+        leader += [term] * max(1, len(follower) - len(leader) + draws.between("ahead", -2, 2))
+    committed = draws.between("committed", 0, len(common)) if draws.happens("no restart", 0.5) else 0
+    return Logs(tuple(leader), tuple(follower), committed)
+
+
+def repair(server: type[Server], logs: Logs) -> Walk:
+    """Elect S1, and deliver its requests until S2 accepts one, or has refused more than any leader needs."""
+    term = max(*logs.leader, *logs.follower, 0)
+    follower = replace(make_state(term, logs.follower, commit=logs.committed), id="S2")
+    candidate = Server.step(make_state(term, logs.leader, commit=logs.committed), ElectionTimeout()).state
+    leader = Server.step(candidate, Receive(RequestVoteReply("S3", "S1", term + 1, vote_granted=True)))
+    next_indexes = []
+    for _ in range(len(logs.leader) + 1):
+        request = next((m for m in leader.messages if isinstance(m, AppendEntries) and m.dst == "S2"), None)
+        if request is None:
+            break  # the leader has stopped trying
+        next_indexes.append(request.prev_log_index + 1)
+        answered = server.step(follower, Receive(request))
+        follower = answered.state
+        reply = next((m for m in answered.messages if isinstance(m, AppendEntriesReply)), None)
+        if reply is None or reply.success:
+            return Walk(next_indexes, is_accepted=reply is not None)
+        leader = server.step(leader.state, Receive(reply))
+    return Walk(next_indexes, is_accepted=False)
+
+
+def waste_in(walk: Walk, logs: Logs) -> str:
+    """Say what takes too many requests or entries. Return '' if nothing does."""
+    if not walk.is_accepted:
+        return "With your methods, the follower never receives the entries that it is missing."
+    if walk.refusals > logs.refusals_allowed():
+        return f"It works, but the follower refuses {walk.refusals} requests. {logs.refusals_allowed()} are enough."
+    resent = logs.common_length() + 1 - walk.next_indexes[-1]
+    if resent > logs.resends_needed():
+        return (
+            f"It works, but the leader resends {resent} entries that the follower already has. Going back term by term "
+            f"would resend at most {logs.resends_needed()}."
+        )
+    return ""
