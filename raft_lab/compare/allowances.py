@@ -12,7 +12,8 @@ from raft_lab.raft.state import Follower, Leader, Restart
 
 def is_allowed(case: Case) -> bool:
     """Return whether the class has made one of these choices."""
-    return _commits_more(case) or _commits_no_noop(case) or _appends_more_noops(case) or _waits(case)
+    choices = (_commits_more, _commits_no_noop, _appends_more_noops, _repeats_its_vote, _waits)
+    return any(has_chosen(case) for has_chosen in choices)
 
 
 def leads_without_noop(case: Case) -> bool:
@@ -64,6 +65,21 @@ def _appends_more_noops(case: Case) -> bool:
         return False
     noop = Entry(actual.current_term, Noop())
     return all(actual.log.entry(index) == noop for index in extra_indexes)
+
+
+def _repeats_its_vote(case: Case) -> bool:
+    """Return whether a server grants a vote again, although its log has grown since. That adds no new vote."""
+    before, request = case.before, case.message
+    if not isinstance(request, rpc.RequestVote) or (request.term, request.src) != (
+        before.current_term,
+        before.voted_for,
+    ):
+        return False
+    refusal = rpc.RequestVoteReply(before.id, request.src, request.term, vote_granted=False)
+    grants_instead = case.expected.messages == (refusal,) and case.actual.messages == (
+        replace(refusal, vote_granted=True),
+    )
+    return grants_instead and case.actual.state == case.expected.state
 
 
 def _waits(case: Case) -> bool:

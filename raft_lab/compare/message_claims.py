@@ -278,15 +278,36 @@ def clients(case: Case) -> Contrast | None:
     """Compare what clients and administrators are told.
 
     A refusal may give any reason, and need not name a leader. If a repeated command was answered so long ago that Raft
-    has forgotten the reply, any reply is right.
+    has forgotten the reply, any reply is right. Reads may be answered in any order.
     """
     if case.expected.state.is_leader and not case.actual.state.is_leader:
         return None  # it has stepped down after a handover, and its clients ask the next leader
-    for expected, actual in itertools.zip_longest(case.expected.answers, case.actual.answers):
+    if contrast := _compare_answered_reads(case):
+        return contrast
+    answers = (sorted(outcome.answers, key=_name_of_read) for outcome in (case.expected, case.actual))
+    for expected, actual in itertools.zip_longest(*answers):
         if not _is_as_good(expected, actual):
             return Contrast(
                 f"In Raft, the client {_answer_in_words(expected)};", f"with your code, it {_answer_in_words(actual)}."
             )
+    return None
+
+
+def _name_of_read(answer: Answer) -> str:
+    return str(answer.id) if isinstance(answer, ReadDone) else ""
+
+
+def _compare_answered_reads(case: Case) -> Contrast | None:
+    """If several reads wait, name the first that only one of the two classes answers."""
+    role = case.before.role
+    if not isinstance(role, Leader) or len(role.reads) < 2:
+        return None
+    expected, actual = (set(map(_name_of_read, outcome.answers)) for outcome in (case.expected, case.actual))
+    for read in role.reads:
+        if read.id in expected - actual:
+            return Contrast(f"The read of round {read.round} should now be answered;", "with your code, it is not.")
+        if read.id in actual - expected:
+            return Contrast(f"The read of round {read.round} should still wait;", "your code answers it.")
     return None
 
 

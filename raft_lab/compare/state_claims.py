@@ -1,5 +1,7 @@
 """Compare the states that Raft and another class reach in one step; see the table in `claims.py`."""
 
+from dataclasses import replace
+
 from raft_lab.base.values import FrozenMap
 from raft_lab.compare.allowances import leads_without_noop
 from raft_lab.compare.case import Case, Contrast, compare_values
@@ -129,9 +131,9 @@ def commit(case: Case) -> Contrast | None:
 
 
 def state_machine(case: Case) -> Contrast | None:
-    """Compare the state machines, clients' sessions included."""
+    """Compare the state machines, clients' sessions included. A repeated command may keep its session alive."""
     expected = case.expected.state.machine
-    actual = case.actual.state.machine
+    actual = _without_renewals(case.actual.state.machine, expected)
     if expected == actual:
         return None
     if contrast := _compare_keys(expected, actual):
@@ -139,6 +141,16 @@ def state_machine(case: Case) -> Contrast | None:
     if contrast := _compare_sessions(expected, actual):
         return contrast
     return Contrast("The state machine should be the result of the applied entries;", "with your code, it is not.")
+
+
+def _without_renewals(actual: Machine, expected: Machine) -> Machine:
+    """Return a machine in which sessions that were active later than Raft's have Raft's time."""
+    sessions = actual.sessions
+    for client, known in expected.sessions.items():
+        session = sessions.get(client)
+        if isinstance(session, Session) and known.active_us < session.active_us <= expected.clock_us:
+            sessions = FrozenMap({**sessions, client: replace(session, active_us=known.active_us)})
+    return replace(actual, sessions=sessions)
 
 
 def _compare_keys(expected: Machine, actual: Machine) -> Contrast | None:
@@ -155,6 +167,10 @@ def _compare_sessions(expected: Machine, actual: Machine) -> Contrast | None:
     for client in sorted(expected.sessions.keys() | actual.sessions.keys()):
         expected_session = expected.sessions.get(client)
         actual_session = actual.sessions.get(client)
+        if expected_session and actual_session and expected_session.seq == actual_session.seq:
+            times = (expected_session.active_us, actual_session.active_us)
+            if contrast := compare_values(f"The active_us of {client}'s session", *times):
+                return contrast
         if expected_session != actual_session:
             return Contrast(
                 f"{client}'s session should now be {_session_in_words(expected_session)};",

@@ -97,7 +97,7 @@ def _drawn_pair(draws: Draws, longest_term: int) -> Logs:
 
 def repair(server: type[Server], logs: Logs) -> Walk:
     """Elect S1, and deliver its requests until S2 accepts one, or has refused more than any leader needs."""
-    term = max(*logs.leader, *logs.follower, 0)
+    term = max((*logs.leader, *logs.follower), default=0)
     follower = replace(make_state(term, logs.follower, commit=logs.committed), id="S2")
     candidate = Server.step(make_state(term, logs.leader, commit=logs.committed), ElectionTimeout()).state
     leader = Server.step(candidate, Receive(RequestVoteReply("S3", "S1", term + 1, vote_granted=True)))
@@ -114,6 +114,18 @@ def repair(server: type[Server], logs: Logs) -> Walk:
             return Walk(next_indexes, is_accepted=reply is not None)
         leader = server.step(leader.state, Receive(reply))
     return Walk(next_indexes, is_accepted=False)
+
+
+def shortened(server: type[Server], logs: Logs) -> Logs:
+    """Leave out one index after another from drawn logs, as long as their repair still wastes something."""
+    if logs in _HANDMADE:
+        return logs
+    for place in reversed(range(max(len(logs.leader), len(logs.follower)))):
+        leader, follower = (log[:place] + log[place + 1 :] for log in (logs.leader, logs.follower))
+        shorter = Logs(leader, follower, logs.committed - (place < logs.committed))
+        if waste_in(repair(server, shorter), shorter):
+            logs = shorter
+    return logs
 
 
 def waste_in(walk: Walk, logs: Logs) -> str:

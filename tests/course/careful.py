@@ -904,11 +904,11 @@ def agree_with_habits(world: Any) -> bool:
 # Lesson 08: hide a bug
 
 
-class BugVotesForEveryone(Server):
-    """Forget that a server has only one vote per term."""
+class BugGivesItsOwnVoteAway(Server):
+    """Forget that a candidate has already used its vote."""
 
     def may_vote_for(self, candidate):
-        return True
+        return self.voted_for in (None, candidate, self.id)
 
 
 class BugCountsOldVotes(Server):
@@ -978,6 +978,6 @@ CAREFUL = {
     "MAY_WRITE": [may_write_literal, may_write_by_maximum, may_write_with_habits],
     "MAY_TAKE_OVER": [may_take_over_literal, may_take_over_in_seconds, may_take_over_with_habits],
     "AGREE": [agree_literal, agree_by_index, agree_with_habits],
-    "HIDE_A_BUG": [BugVotesForEveryone, BugCountsOldVotes, BugComparesLengthsWithHabits],
+    "HIDE_A_BUG": [BugGivesItsOwnVoteAway, BugCountsOldVotes, BugComparesLengthsWithHabits],
     "CHOOSE": [choose_literal, choose_by_term, choose_with_habits],
 }

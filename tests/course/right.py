@@ -415,7 +415,7 @@ return type(latest)(latest.term + 1, latest.value)
     "hide-a-bug": {
         "the commit rule": """
 def may_commit(self, index):
-    return True
+    return self.log.term(index) >= self.current_term - 2
 """,
         "the consistency check": """
 def log_matches(self, prev_log_index, prev_log_term):

@@ -8,6 +8,7 @@ import pytest
 from raft_lab import Cluster, Server, Shop, explore, without
 from raft_lab.compare.differences import departure
 from raft_lab.course.lessons.lesson_08 import FIND_THE_STEP, HIDE_A_BUG, SUSPECTS
+from raft_lab.course.lessons.lesson_08.ravis_tests import RAVIS_TESTS
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 
@@ -19,6 +20,11 @@ SCENES = [
 
 
 class VotesTwice(Server):
+    def may_vote_for(self, candidate):
+        return self.voted_for in (None, candidate, self.id)
+
+
+class VotesForEveryone(Server):
     def may_vote_for(self, candidate):
         return True
 
@@ -65,12 +71,30 @@ def test_what_does_harm_and_is_not_seen_on_a_good_day_is_well_hidden():
     )
 
 
+@pytest.mark.parametrize("test", RAVIS_TESTS, ids=lambda test: test.mistake)
+def test_raft_passes_ravis_tests(test):
+    assert not test.is_failed_by(Server)
+
+
+ALWAYS_TRUE = """has_quorum may_campaign may_vote_for log_is_up_to_date log_matches may_commit keeps_tail was_applied
+last_change_is_done may_change_one has_committed_in_its_term may_take_read_index is_confirmed may_use_lease has_lease"""
+ALWAYS_FALSE = "waits_for_disk steps_down conflicts was_applied"
+
+
+@pytest.mark.parametrize(("methods", "result"), [(ALWAYS_TRUE, True), (ALWAYS_FALSE, False)], ids=["True", "False"])
+def test_ravi_notices_a_rule_that_is_switched_off(methods, result):
+    for method in methods.split():
+        lazy = type("Lazy", (Server,), {method: lambda *_: result})
+        assert any(test.is_failed_by(lazy) for test in RAVIS_TESTS), method
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("answer", "said"),
     [
         (Deaf, "no leader is elected or nothing is committed"),
         (TruncatesAlways, "Too easy to notice: nothing fails, and yet at step"),
+        (VotesForEveryone, "Ravi's tests find this bug: your server votes for S2, and then for S3 in the same term."),
         (NoHints, "did what Raft does in every run that was tried"),
         (CommitsLate, "the check found no run in which this does harm"),
         (Dices, "uses random in may_vote_for"),

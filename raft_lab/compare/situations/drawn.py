@@ -44,7 +44,10 @@ _MORE_EXTENTS = {
     None: _DUELS,
     Topic.SNAPSHOTS: (*_DUELS[:9], *[Extent(voters=3, elections=6, burst=2)] * 4),
     Topic.MEMBERS: (Extent(voters=2, elections=8, burst=1), Extent(voters=3, elections=8, burst=1)) * 3,
-    Topic.SESSIONS: tuple(Extent(voters=2, elections=4, burst=burst) for burst in (1, 2, 4, 14, 14, 150)),
+    Topic.SESSIONS: (
+        *[Extent(voters=2, elections=1, burst=2)] * 12,
+        *(Extent(voters=2, elections=3, burst=burst) for burst in (4, 14, 14, 30)),
+    ),
 }
 """Further runs for exercises on each subject. None stands for elections and replication."""
 
@@ -62,7 +65,10 @@ class Drawn(NamedTuple):
     def world(self) -> World:
         """Return the whole cluster in this situation. If a message arrives, it is the only one in flight."""
         world, event = self.run.world_before(self.position), self.situation.event
-        return world.plus([event.message]) if isinstance(event, Receive) else world
+        if not isinstance(event, Receive):
+            return world
+        is_sent = event.message.term <= world.servers[event.message.src].current_term  # or it must first time out
+        return world.plus([event.message]) if is_sent else world
 
 
 @functools.lru_cache(maxsize=64)

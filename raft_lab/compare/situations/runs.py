@@ -179,6 +179,7 @@ class PlannedRun:
         for voter in self._others(candidate):
             if not self._states[candidate].is_leader:
                 self._exchange(candidate, voter, replies=0.98)
+                self._perhaps_overtaken(candidate, voter)
         return self._states[candidate].is_leader
 
     def _can_win(self, candidate: str) -> bool:
@@ -194,8 +195,10 @@ class PlannedRun:
             return
         wins_at_once = state.configuration.has_quorum([candidate])
         timeouts = 1 if wins_at_once else max(1, term - state.current_term)
+        if timeouts > 1:
+            self._do_series([act.Timeout(candidate)] * (timeouts - 1))
         self._on_link.clear()
-        self._do_series([act.Timeout(candidate)] * timeouts)
+        self._do(act.Timeout(candidate))
 
     # A leader's term
 
@@ -300,6 +303,14 @@ class PlannedRun:
         del waiting[: place + 1]
         for reply in self._do(act.Deliver(request)):
             if self._happens(replies):
+                self._do(act.Deliver(reply))
+
+    def _perhaps_overtaken(self, sender: str, receiver: str) -> None:
+        """Perhaps deliver a message from an earlier term of the sender, and the reply, which has the present term."""
+        term = self._states[sender].current_term
+        old = [message for message in self.sent_to[receiver] if message.src == sender and message.term < term]
+        if old and self._happens(0.1 if self._states[sender].is_leader else 0.4):
+            for reply in self._do(act.Deliver(old[-1])):
                 self._do(act.Deliver(reply))
 
     def _restart(self, name: str) -> None:

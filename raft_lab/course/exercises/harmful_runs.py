@@ -39,6 +39,8 @@ def _starting_point(answer: type[Server], drawn: Drawn) -> tuple[Cluster, Bounds
     """Return the answer's servers in a situation, and bounds that allow its event and a round of heartbeats."""
     world = replace(drawn.world(), behaviour=answer)
     term = max(state.current_term for state in world.servers.values())
+    if kind_of(drawn.situation) == "RequestVote":  # the election may not have begun yet
+        term += 1
     log = max(state.log.last_index for state in world.servers.values()) + 2
     events = {"heartbeats": 1, _BOUND_FOR.get(kind_of(drawn.situation), "heartbeats"): 1}
     return Cluster.at(world), Bounds(term=term, log=log, states=_STATES, **events)

@@ -5,7 +5,7 @@ situations that reach every part of the rule. The mutation tests show that ours 
 instructor's `Exercise`, so that one always searches.
 """
 
-from raft_lab.compare.differences import compare_in
+from raft_lab.compare.differences import Difference, compare_in
 from raft_lab.compare.purity import refuse_impure
 from raft_lab.compare.situations.drawn import possible_in, sample_runs
 from raft_lab.compare.situations.situation import Situation, kind_of, size
@@ -34,11 +34,18 @@ class LessonExercise(Exercise):
         if is_brief():
             situations[_SMALLEST:] = situations[_SMALLEST::_STRIDE]
         difference, is_exact = compare_in(situations, answer)
-        if difference is not None:  # it takes a moment to list all small situations, but one may be easier to read
-            return self._explained(answer, seed, difference if is_brief() else self.compared(answer) or difference)
+        if difference is not None:
+            return self._explained(answer, seed, self._easiest_to_read(answer, difference))
         if is_exact or is_brief():
             return self._passed(situations)
         return self._failure_in_short_runs(answer) or self._passed(situations, "short searches")
+
+    def _easiest_to_read(self, answer: type[Server], found: Difference) -> Difference:
+        """Return a difference in the small situations, unless it is larger. Right answers need not wait for these."""
+        small = None if is_brief() else self.compared(answer)
+        if small is None or (small.step and found.step and size(small.step) > size(found.step)):
+            return found
+        return small
 
     def _keeps_to_the_task(self, answer: type[Server]) -> bool:
         """Return whether an answer changes only the missing methods, and handles only what has been taught."""

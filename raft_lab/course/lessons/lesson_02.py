@@ -12,7 +12,7 @@ from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, lea
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.figure_8 import ORDERS_INDEX, with_five_servers
 from raft_lab.course.lessons.declaration import Lesson
-from raft_lab.course.log_repair import L_AND_F, logs_to_repair, repair, waste_in
+from raft_lab.course.log_repair import L_AND_F, logs_to_repair, repair, shortened, waste_in
 from raft_lab.sim import World, scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.view.questions import Progress
@@ -58,9 +58,11 @@ class _BackUp(LessonExercise):
         verdict = super()._judge(answer, seed)
         if not verdict.passed:
             return verdict
-        for number, logs in enumerate([L_AND_F] if is_brief() else logs_to_repair(seed), start=1):
-            walk = repair(answer, logs)
-            if waste := waste_in(walk, logs):
+        for number, pair in enumerate([L_AND_F] if is_brief() else logs_to_repair(seed), start=1):
+            if waste_in(repair(answer, pair), pair):
+                logs = shortened(answer, pair)
+                walk = repair(answer, logs)
+                waste = waste_in(walk, logs)
                 leader, follower = " ".join(map(str, logs.leader)), " ".join(map(str, logs.follower)) or "none"
                 details = f"The terms are {leader} in the leader's log and {follower} in the follower's."
                 picture = logs.picture({"your code": walk})

@@ -57,7 +57,7 @@ class HideABug(Exercise):
         try:
             return self._hunt(answer)
         except HandlerError as error:
-            return Verdict(False, str(error))
+            return Verdict(False, str(error), layer=SITUATIONS)
 
     def _hunt(self, answer: type[Server]) -> Verdict:
         refuse_impure(answer)

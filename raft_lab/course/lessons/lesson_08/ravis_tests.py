@@ -7,7 +7,17 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from raft_lab.compare.situations.situation import THREE, entries
-from raft_lab.raft import Command, Entry, Log, Server, Snapshot, messages as rpc, state as raft
+from raft_lab.raft import (
+    Command,
+    Configuration,
+    Entry,
+    Log,
+    Server,
+    Snapshot,
+    messages as rpc,
+    state as raft,
+    with_rules,
+)
 
 
 class ObviousCase(NamedTuple):
@@ -17,14 +27,17 @@ class ObviousCase(NamedTuple):
         mistake: what a server does if it fails the test. It completes the sentence "Your server …".
         events: what happens to S1, one of three new servers.
         fails: returns whether the outcome of the last event shows the mistake.
+        rules: the optional rules that are on.
     """
 
     mistake: str
     events: tuple[raft.Event | rpc.Message, ...]
     fails: Callable[[raft.Outcome], bool]
+    rules: tuple[str, ...] = ()
 
     def is_failed_by(self, server: type[Server]) -> bool:
         """Return whether servers of this class make the mistake."""
+        server = with_rules(server, *self.rules)
         outcome = raft.Outcome(server.initial("S1", Log(Snapshot(THREE))))
         for event in self.events:
             outcome = server.step(outcome.state, event if isinstance(event, raft.Event) else raft.Receive(event))
@@ -60,6 +73,7 @@ def _reads(outcome: raft.Outcome) -> bool:
 
 
 _TWICE = tuple(Entry(1, Command("add tickets 1", "Dan", seq)) for seq in (0, 1, 1))
+_REMOVED = (*entries((1,)), Entry(1, Configuration(frozenset({"S2", "S3"}))))
 
 RAVIS_TESTS = (
     ObviousCase(
@@ -112,9 +126,9 @@ RAVIS_TESTS = (
         lambda outcome: isinstance(outcome.reply, raft.Accepted),
     ),
     ObviousCase(
-        "applies Dan's first command again when he repeats it",
+        "does not apply Dan's first command exactly once when he repeats it",
         (rpc.AppendEntries("S2", "S1", 1, 0, 0, _TWICE, leader_commit=len(_TWICE)),),
-        lambda outcome: outcome.state.machine.data == {"tickets": "11"},
+        lambda outcome: outcome.state.last_applied == len(_TWICE) and outcome.state.machine.data != {"tickets": "1"},
     ),
     ObviousCase(
         "answers a read without asking any other server",
@@ -130,5 +144,27 @@ RAVIS_TESTS = (
             _stored(term=5, index=1, round=1),
         ),
         _reads,
+    ),
+    ObviousCase(
+        "answers a read by its lease, although no server has granted one",
+        (*_elected(term=1), _stored(term=1, index=1), raft.ReadRequest("r", "lease")),
+        _reads,
+        rules=("leader stickiness",),
+    ),
+    ObviousCase(
+        "sends its vote before the vote is on disk",
+        (_candidate_without_entries("S2", term=1),),
+        _votes,
+        rules=("slow disk",),
+    ),
+    ObviousCase(
+        "starts an election after it has been removed from the cluster",
+        (rpc.AppendEntries("S2", "S1", 1, 0, 0, _REMOVED, leader_commit=len(_REMOVED)), raft.ElectionTimeout()),
+        lambda outcome: isinstance(outcome.state.role, raft.Candidate),
+    ),
+    ObviousCase(
+        "is a new leader, and removes a server in a single step before it has committed anything",
+        (*_elected(term=1), raft.ChangeConfiguration(frozenset({"S1", "S2"}), single=True)),
+        lambda outcome: isinstance(outcome.reply, raft.Accepted),
     ),
 )
