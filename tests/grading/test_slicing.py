@@ -68,3 +68,13 @@ cluster.run(1_000)
 cluster.lab()
 """
     assert needed(notebook) == ["limit = 2", "class answer(REQUEST_VOTE.base):\n    limit = limit"]
+
+
+@pytest.mark.parametrize("lookup", ["globals().get('door')", "'door' in globals()", "locals()['door']"])
+def test_looking_up_a_name_defines_no_unknown_names(lookup):
+    assert needed(f"door = {lookup}\n\nanswer = unknown") == ["answer = unknown"]
+
+
+@pytest.mark.parametrize("code", ["globals()['unknown'] = globals().get('a')", "globals().update(a)", "exec(a)"])
+def test_a_statement_that_may_define_an_unknown_name_is_needed(code):
+    assert needed(f"{code}\n\nanswer = unknown") == [code, "answer = unknown"]

@@ -42,7 +42,7 @@ class _Kernel:
     def run(self, statements: Sequence[Statement]) -> None:
         """Run statements in order, and then repeat those that failed, since students run cells in any order.
 
-        If a whole round brings no progress, raise its first error.
+        If a whole round brings no progress, raise its first error. A statement that is only a guess may fail.
         """
         waiting = statements
         while waiting:
@@ -50,8 +50,9 @@ class _Kernel:
             to_repeat = [statement for statement, _ in failures if self._is_still_needed(statement)]
             has_progressed = len(to_repeat) < len(waiting)
             if not has_progressed:
-                _, first_error = failures[0]
-                raise first_error
+                if errors := [error for statement, error in failures if not statement.is_guess]:
+                    raise errors[0]
+                return
             waiting = to_repeat
 
     def _try_each(self, statements: Sequence[Statement]) -> list[tuple[Statement, BaseException]]:

@@ -10,6 +10,7 @@ import builtins
 import symtable
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from dataclasses import field, replace
 from functools import cached_property
 from typing import NamedTuple
 
@@ -34,6 +35,7 @@ class Statement(Value):
         needs: the names that it uses, now or when its functions are called.
         changes: the names whose values it, or one of its functions, may change.
         calls: the functions that it may call.
+        is_guess: whether it was chosen only in the hope of finding a name that no statement visibly defines.
     """
 
     place: int
@@ -43,6 +45,7 @@ class Statement(Value):
     needs: frozenset[str]
     changes: frozenset[str]
     calls: frozenset[str]
+    is_guess: bool = field(default=False, compare=False)
 
     def replaces(self, name: str) -> bool:
         """Return whether the earlier value of a name is certainly gone after this. An `if` or `a: int` may keep it."""
@@ -87,7 +90,7 @@ class Slicer:
         # After `add = names.append`, calling or changing `add` may change `names`.
         changes |= {self.origins[name] for name in changes | effects.calls if name in self.origins}
         binds = set(names.binds)
-        if effects.calls & _MAY_DEFINE_ANY_NAME:
+        if effects.calls & _MAY_DEFINE_ANY_NAME and not _only_looks_up_names(node):
             binds.add(UNKNOWN_NAMES)
         return Statement(
             place=len(self.statements),
@@ -117,6 +120,12 @@ class Slicer:
 
     def needed(self, expression: ast.expr, end: int) -> list[Statement]:
         """Return the statements that an expression depends on if it is evaluated before statement `end`, in order."""
+        certain = self._chosen(expression, end, guesses=[])
+        chosen = self._chosen(expression, end, guesses=self._binding.get(UNKNOWN_NAMES, []))
+        return [replace(chosen[place], is_guess=place not in certain) for place in sorted(chosen)]
+
+    def _chosen(self, expression: ast.expr, end: int, guesses: list[Statement]) -> dict[int, Statement]:
+        """Return the needed statements by their places. For a name that nothing defines, choose the `guesses`."""
         chosen: dict[int, Statement] = {}
         covered_from: dict[str, int] = {}  # for each name, the place from which its statements are already chosen
         # The names whose statements are still to be found, each with the place at which it is used
@@ -128,22 +137,22 @@ class Slicer:
             if is_already_covered:
                 continue
             covered_from[name] = start
-            for statement in (*self._giving_value_to(name, start, end), *self._star_imports(start, end)):
+            for statement in (*self._giving_value_to(name, start, end, guesses), *self._star_imports(start, end)):
                 if statement.place not in chosen:
                     chosen[statement.place] = statement
                     waiting += [(needed, statement.place) for needed in sorted(statement.needs)]
-        return [chosen[place] for place in sorted(chosen)]
+        return chosen
 
     def _last_replacement(self, name: str, before: int) -> int:
         """Return the place of the last statement that gives a name a new value, or 0. Earlier ones do not matter."""
         earlier = [statement for statement in self._binding.get(name, ()) if statement.place < before]
         return max((statement.place for statement in earlier if statement.replaces(name)), default=0)
 
-    def _giving_value_to(self, name: str, start: int, end: int) -> list[Statement]:
+    def _giving_value_to(self, name: str, start: int, end: int, guesses: list[Statement]) -> list[Statement]:
         """Return the statements between two places that define or change a name.
 
         If none of them defines it, the student probably ran a lower cell earlier. So add the statements about the name
-        in the first cell that defines it. If nothing at all is found, return those that may define any name.
+        in the first cell that defines it. If nothing at all is found, return the `guesses`.
         """
         touching = self._touching.get(name, [])
         statements = [statement for statement in touching if start <= statement.place < end]
@@ -152,9 +161,7 @@ class Slicer:
             return statements
         if definitions := self._binding.get(name):
             statements += [statement for statement in touching if statement.cell == definitions[0].cell]
-        if statements:
-            return statements
-        return self._binding.get(UNKNOWN_NAMES, [])
+        return statements or guesses
 
     def _star_imports(self, start: int, end: int) -> Iterator[Statement]:
         for statement in self._binding.get(UNKNOWN_NAMES, ()):
@@ -278,6 +285,21 @@ class _Effects:
             self.changes.add(name)
         arguments = [*call.args, *(keyword.value for keyword in call.keywords)]
         self.changes.update(map(_first_name, arguments))
+
+
+def _only_looks_up_names(statement: ast.stmt) -> bool:
+    """Return whether a statement only reads from `globals()` and `locals()`, and does not call `exec`."""
+    uses: set[ast.AST] = set()
+    lookups: set[ast.AST] = set()
+    for node in ast.walk(statement):
+        match node:
+            case ast.Call(func=ast.Name(id=name)) if name in _MAY_DEFINE_ANY_NAME:
+                uses.add(node)
+            case ast.Attribute(attr="get" | "keys" | "values" | "items") | ast.Subscript(ctx=ast.Load()):
+                lookups.add(node.value)
+            case ast.Compare(ops=[ast.In() | ast.NotIn()]):
+                lookups.update(node.comparators)
+    return uses <= lookups
 
 
 def _all_names(expression: ast.expr) -> set[str]:
