@@ -7,6 +7,7 @@ step is sent as a list of changes, since both sides know the state before it.
 import base64
 import functools
 import json
+import math
 import pickle
 import typing
 from collections.abc import Callable
@@ -27,6 +28,10 @@ class Garbage(Exception):
     """A reply does not fit the request."""
 
 
+class CannotBeSent(HandlerError):
+    """A value cannot leave the answer's process."""
+
+
 class Opaque(Value):
     """A value that only the answer's own process can read. Two are equal if their bytes are.
 
@@ -42,6 +47,30 @@ class Opaque(Value):
 
     def __repr__(self) -> str:
         return self.shown
+
+
+class _StandIn:
+    """Takes the place of a value whose class is derived from a container, such as an `OrderedDict`.
+
+    A check reads its items. If the check gives it back to the answer, the answer gets the `original` with its methods.
+    """
+
+    original: Opaque
+
+
+class _Dict(_StandIn, dict[Any, Any]):
+    """Stands in for a subclass of `dict`."""
+
+
+class _List(_StandIn, list[Any]):
+    """Stands in for a subclass of `list`."""
+
+
+class _Set(_StandIn, set[Any]):
+    """Stands in for a subclass of `set`."""
+
+
+_STAND_INS: dict[type, Callable[[Any], _StandIn]] = {dict: _Dict, list: _List, set: _Set}
 
 
 # --- Any value ---
@@ -61,6 +90,7 @@ _KNOWN = _dataclasses_in(log, machine, membership, messages, state, requests) | 
 }
 """Classes whose values an answer may return, besides plain ones."""
 _PLAIN = (type(None), bool, int, float, str)
+_MOST_BITS = 4096  # larger integers stay opaque, since computing with them would take long
 _COLLECTIONS: dict[str, Callable[[Any], Any]] = {"tuple": tuple, "list": list, "set": set, "frozenset": frozenset}
 _MAPS: dict[str, Callable[[Any], Any]] = {"dict": dict, "FrozenMap": lambda pairs: FrozenMap(dict(pairs))}
 
@@ -68,16 +98,25 @@ _MAPS: dict[str, Callable[[Any], Any]] = {"dict": dict, "FrozenMap": lambda pair
 def pack(value: Any) -> Any:
     """Return `value` as plain JSON, such as {"tuple": [1, 2]}. Values of unknown classes become opaque."""
     kind = type(value)
+    if kind is float and not math.isfinite(value):  # NaN equals itself only as long as it is opaque
+        return _pack_opaque(value) if math.isnan(value) else {"float": str(value)}
+    if kind is int and value.bit_length() >= 64:
+        return _pack_opaque(value) if value.bit_length() > _MOST_BITS else {"int": hex(value)}
     if kind in _PLAIN:
         return value
     if kind in (tuple, list):
         return {kind.__name__: [pack(item) for item in value]}
     if kind in (frozenset, set):
         return {kind.__name__: sorted((pack(item) for item in value), key=dumps)}
-    if kind in (FrozenMap, dict):
+    if kind is dict:  # an answer may rely on the order of its keys
+        return {"dict": [[pack(key), pack(item)] for key, item in value.items()]}
+    if kind is FrozenMap:
         return {kind.__name__: sorted(([pack(key), pack(item)] for key, item in value.items()), key=dumps)}
     if _KNOWN.get(kind.__name__) is kind or kind in values._PLAIN:
         return {"ours": values.encode(value), "kind": kind.__name__}
+    for container in _STAND_INS:
+        if isinstance(value, container):
+            return {"items": pack(container(value)), "original": _pack_opaque(value)}
     return _pack_opaque(value)
 
 
@@ -86,7 +125,7 @@ def _pack_opaque(value: Any) -> Any:
     try:
         data = base64.b64encode(pickle.dumps(value, 5)).decode()
     except Exception as error:
-        raise HandlerError(
+        raise CannotBeSent(
             f"a {kind.__name__} cannot be stored or returned ({error}): use numbers, strings, tuples, lists, sets, "
             "dicts, or a dataclass that is not defined inside a function"
         ) from None
@@ -102,6 +141,15 @@ def unpack(data: Any) -> Any:
             return values.decode(value, _KNOWN.get(name, Any))
         case {"opaque": [str(kind), str(shown), str(pickled)], **rest} if not rest:
             return Opaque(kind[:80], shown[:80], pickled)
+        case {"float": "inf" | "-inf" as infinity, **rest} if not rest:
+            return float(infinity)
+        case {"int": str(digits), **rest} if not rest and int(digits, 16).bit_length() <= _MOST_BITS:
+            return int(digits, 16)
+        case {"items": packed, "original": {"opaque": _} as original, **rest} if not rest:
+            container = unpack(packed)
+            stand_in = _STAND_INS[type(container)](container)
+            stand_in.original = unpack(original)
+            return stand_in
         case dict() if len(data) == 1:
             [(name, items)] = data.items()
             if name in _COLLECTIONS and isinstance(items, list):
@@ -116,14 +164,16 @@ def thaw(value: Any) -> Any:
     match value:
         case Opaque():
             return pickle.loads(base64.b64decode(value.data))  # noqa: S301  its own bytes, which came back
+        case _StandIn():
+            return thaw(value.original)
         case State() if value.extra:  # the fields that the answer's class declares
             return replace(value, extra=thaw(value.extra))
         case FrozenMap():
             return FrozenMap({thaw(key): thaw(item) for key, item in value.items()})
-        case tuple() if type(value) is tuple:
-            return tuple(thaw(item) for item in value)
-        case frozenset():
-            return frozenset(thaw(item) for item in value)
+        case dict() if type(value) is dict:
+            return {thaw(key): thaw(item) for key, item in value.items()}
+        case _ if type(value) in (tuple, list, set, frozenset):
+            return type(value)(thaw(item) for item in value)
     return value
 
 
