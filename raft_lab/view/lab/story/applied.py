@@ -115,7 +115,8 @@ def _new_outcomes(old: State | None, new: State, world: World) -> dict[int, str]
 def _stand_in(world: World) -> type[Server]:
     """Return the class that applies entries once more. A user's code may print or fail, so it is not run again."""
     behaviour: Any = world.behaviour
-    if is_all_ours(behaviour):
+    is_proxy = hasattr(behaviour, "sandbox")  # the grader's class is ours, but it calls a student's code
+    if is_all_ours(behaviour) and not is_proxy:
         ours: type[Server] = behaviour
         return ours
     return Shop if world.is_shop else Server
