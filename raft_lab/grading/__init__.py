@@ -19,6 +19,7 @@ Reading what was handed in
     forms.py            the code cells of a notebook, a script or an exported page
     notebooks.py        one student's notebooks
     program_files.py    one student's programs
+    skipped_files.py    one student's texts and checkpoints, which are not graded
     submission.py       all that one student handed in
 
 The instructor's tables
@@ -44,6 +45,7 @@ Grading
     rehearsal.py        the same for students, with `raft-lab fuzz --as-graded`
     partial_credit.py   points for the scenarios of a failed level
     shown.py            the results that a notebook's saved output shows
+    skipped_answers.py  answers in files that are not graded
     records/            how a check in a notebook records the answer that passed
 
 Quizzes

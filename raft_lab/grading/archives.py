@@ -16,6 +16,7 @@ from raft_lab.base.files import Unreadable
 
 MOST_FILES = 2_000  # the most files in an archive
 LARGEST_BYTES = 64 * 2**20  # of all of them together
+CHECKPOINTS = ".ipynb_checkpoints"  # the folder in which Jupyter keeps a copy of each notebook
 
 # What the notebooks keep for a student; see `course/progress/saving.py`. A student's program may be in my_raft, too.
 _PROGRESS = re.compile(r"(?:^|/)my_raft/(?:README\.md|lesson_\d\d_\w+\.py|(?:ticks|__pycache__)(?:/.*)?)$")
@@ -35,8 +36,13 @@ class NamedBytes(NamedTuple):
     data: bytes
 
 
-def unpacked(name: str, data: bytes) -> Iterator[NamedBytes]:
+def unpacked(name: str, data: bytes, with_checkpoints: bool = False) -> Iterator[NamedBytes]:
     """Yield each file in an archive, without hidden ones. Its path begins with `name`. Yield other files as they are.
+
+    Args:
+        name: the name of the file.
+        data: its content.
+        with_checkpoints: whether to include the hidden copies that Jupyter makes of notebooks.
 
     Raises:
         Unreadable: the archive is damaged, too large, or needs a password.
@@ -53,7 +59,8 @@ def unpacked(name: str, data: bytes) -> Iterator[NamedBytes]:
             return
         for file in files:
             parts = _safe_parts(file.name)
-            is_hidden = any(part.startswith((".", "__MACOSX")) for part in parts)
+            names = [part for part in parts if not (with_checkpoints and part == CHECKPOINTS)]
+            is_hidden = any(part.startswith((".", "__MACOSX")) for part in names)
             if not (is_hidden or is_progress(parts)):
                 yield NamedBytes("/".join((name, *parts)), file.data)
     except Exception as error:  # zipfile and tarfile raise a dozen kinds, depending on the damage

@@ -8,12 +8,14 @@ from typing import Any, cast
 from raft_lab import HandlerError
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.compare.purity import as_bag
+from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
+from raft_lab.grading.drafts import is_the_draft
 from raft_lab.grading.forms import Cell
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import OURS, Course
-from raft_lab.grading.results import LONGEST_CODE, Mark
+from raft_lab.grading.results import LONGEST_CODE, UNTESTED, Mark
 from raft_lab.grading.sandbox.asking import NO_ANSWER, Ended
 from raft_lab.grading.sandbox.fork_server import JUDGES, REPEATS
 from raft_lab.grading.sandbox.protocol import TOO_LONG, Description, Request, StepInput
@@ -113,7 +115,19 @@ class AnswerChecker:
         if difference := self._differs_elsewhere(sandbox, number):
             return self.refused(difference)
         started = description.get("started") is not False  # the key is there only if no answer was found
+        if started and not mark.passed and not mark.points:
+            mark = replace(mark, shown=self._doubt_about(mark, description, sandbox))
         return replace(mark, started=started, note=str(description.get("note", ""))[:200])
+
+    def _doubt_about(self, mark: Mark, description: Description, sandbox: Sandbox) -> str:
+        """Return why an instructor should look at an answer without points, or '' if it is known to be wrong."""
+        if cause := description.get("left_out") or sandbox.ask(Request.OBSTACLE):
+            return f"{UNTESTED} {str(cause)[:300]}".encode(errors="replace").decode()
+        is_replayed_puzzle = isinstance(self.task.exercise, RunExercise) and description.get("kind") == "value"
+        is_endless = _SOUNDS_ENDLESS.search(str(description.get("impure")))  # the check of purity tries cases, too
+        if mark.layer or is_endless or is_replayed_puzzle or is_the_draft(self.task.name, self.source, self.course):
+            return ""
+        return UNTESTED
 
     def _load(self, sandbox: Sandbox, number: int, describe: bool) -> Any:
         if handout := self.course.handouts.get(self.task.lesson):  # the answer's process must never see a solution
@@ -133,8 +147,8 @@ class AnswerChecker:
         self.digest = str(description.get("digest", self.digest))[:100]
 
     def refused(self, reason: str) -> Mark:
-        """Return a mark without points that gives the reason."""
-        return Mark(self.task.name, 0.0, self.task.points, passed=False, summary=reason)
+        """Return a mark without points that gives the reason, and asks the instructor to look at the answer."""
+        return Mark(self.task.name, 0.0, self.task.points, passed=False, summary=reason, shown=UNTESTED)
 
     def _differs_elsewhere(self, first: Sandbox, number: int) -> str:
         """Repeat a sample in a process whose sets have another order. Return what to say if results differ, or ''."""

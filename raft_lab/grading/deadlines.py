@@ -76,7 +76,12 @@ def in_time(submission: Submission, due: str, roster: Roster | None, latest: boo
             files_by_remark[_UNKNOWN].append(notebook.name)
         notebooks.append(replace(notebook, handed_in=time, too_late=is_late and has_deadline))
     remarks = tuple(f"{remark}: {', '.join(names)}." for remark, names in files_by_remark.items())
-    return replace(submission, notebooks=tuple(notebooks), remarks=remarks, latest=latest)
+    skipped = []
+    for file in submission.skipped:
+        reported = _reported_time(file, submission.student, roster)
+        if not (has_deadline and _is_late(reported, _known_time(reported, own_due), own_due, bool(extension))):
+            skipped.append(file)
+    return replace(submission, notebooks=tuple(notebooks), remarks=remarks, latest=latest, skipped=tuple(skipped))
 
 
 def _is_late(reported: str, time: str, own_due: str, has_extension: bool) -> bool:

@@ -40,10 +40,24 @@ def begun(task: str, notebook: Notebook, course: Course = OURS) -> bool:
         return True  # the draft was changed or deleted
     exercise = course.tasks[task].called  # such as REQUEST_VOTE
     answer = course.tasks[task].defines  # such as Mine
+    own_cells = [cell.source for cell in notebook.cells if _bare_code(cell.source) not in original.cells]
+    if any(re.search(rf"\b{exercise}\.check\((?!{answer}\b)\w", source) for source in own_cells):
+        return True  # even in a comment, this suggests an answer with another name
     own_code = "\n".join(cells - original.cells)
     own_code = re.sub(rf"\b{exercise}\.check\({answer}\b", "", own_code)  # checking the draft again is no answer
     own_code = own_code.replace(f"{exercise}.play(", "")  # nor is opening a puzzle's lab
     return re.search(rf"\b({exercise}|{answer})\b", own_code) is not None
+
+
+def is_the_draft(task: str, source: str, course: Course = OURS) -> bool:
+    """Return whether the code that was graded comes unchanged from the draft."""
+    return any(contains_code(draft, source) for draft in handed_out(task, course).drafts)
+
+
+def contains_code(text: str, source: str) -> bool:
+    """Return whether a text contains these lines of code, apart from comments, blank lines and our imports."""
+    code = _bare_code(source)
+    return bool(code) and f"\n{code}\n" in f"\n{_bare_code(text)}\n"
 
 
 def has_only_the_lab(task: str, notebook: Notebook, course: Course = OURS) -> bool:

@@ -24,6 +24,7 @@ from raft_lab.grading.register import OURS, Course
 from raft_lab.grading.results import NOTHING_HANDED_IN, TOO_LATE, TOO_MANY, Mark
 from raft_lab.grading.sandbox.sandbox import SILENCE_S
 from raft_lab.grading.shown import compared_with_output, records_of, shows_a_result
+from raft_lab.grading.skipped_answers import with_skipped_answer
 from raft_lab.grading.submission import Submission
 from raft_lab.programs.machine import MachineFault
 
@@ -92,6 +93,13 @@ def grade_answer(
     Raises:
         MachineFault: this machine has a fault, such as a full disk, which must not become a grade.
     """
+    mark = _best_mark(submission, exercise, _Grading(course, seed, silence_s))
+    return with_skipped_answer(mark, submission, course)
+
+
+def _best_mark(submission: Submission, exercise: str, grading: _Grading) -> Mark:
+    """Return the mark of the answer that counts, or one that says why there is none."""
+    course = grading.course
     task = course.tasks.get(exercise)  # None for a level, to which the answer is a program
     files = _notebooks_for(task, submission, course) if task else _programs_in(submission)
     if not files:
@@ -107,7 +115,6 @@ def grade_answer(
     if task and isinstance(task.exercise, Choice):  # the best of several answers must not count here
         return mark_of_choice(task, task.exercise, counting)
     note = _note_on_several_files(started, counting)
-    grading = _Grading(course, seed, silence_s)
     try:
         if task:
             return _grade_notebooks(task, counting, note, grading)
@@ -161,11 +168,20 @@ def _most_likely_file(files: Sequence[Notebook], task: Task | None) -> Notebook:
 def _grade_notebooks(task: Task, notebooks: Sequence[Notebook], files_note: str, grading: _Grading) -> Mark:
     """Return the best mark of the answers in the cells and, unless one of these passes, in the records."""
     in_cells = _marks_of_cells(task, notebooks, grading)
-    best = in_cells.best
+    best = _with_doubt_about_others(in_cells.best, in_cells.marks)
     if not best.passed:
         recorded = _marks_of_records(task, notebooks, grading)
         best = max([best, *recorded], key=attrgetter("points"))
     return compared_with_output(_with_note(best, in_cells, files_note), task, notebooks, grading.course)
+
+
+def _with_doubt_about_others(best: Mark, marks: Sequence[Mark]) -> Mark:
+    """Keep a wrong answer, such as the draft, from hiding another one that an instructor should look at."""
+    doubtful = next((mark for mark in marks if mark.shown), None)
+    if doubtful is None or best.passed or best.shown:
+        return best
+    remark = f"{doubtful.shown} This is about another answer in {doubtful.notebook}: {doubtful.summary}"
+    return replace(best, shown=remark, started=True)
 
 
 def _grade_programs(level: str, programs: Sequence[Notebook], files_note: str, grading: _Grading) -> Mark:

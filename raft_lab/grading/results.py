@@ -27,10 +27,17 @@ LEFT_OUT = "Lessons that nobody has handed in are not counted here."
 NOTHING_HANDED_IN = "Nothing was handed in for this exercise."
 TOO_LATE = "Handed in too late to count."
 TOO_MANY = "There are too many answers to grade them all, so an instructor should look at this submission."
+UNTESTED = "An answer got no points although no case showed a mistake in it, so an instructor should look at it."
+SKIPPED = "A file that was not graded seems to contain an answer, so an instructor should look at it."
 NOT_STARTED = "not started"  # replaces the mistake in tables
 UNREAD = "notebook"  # replaces the exercise's name in tables if a whole notebook could not be read
 UNREAD_PROGRAM = "program"  # replaces it if programs are graded
 _NO_LAYER = "–"
+_REASONS_TO_CHECK = {  # by the sentence with which `Mark.shown` begins
+    TOO_MANY: "there are too many to grade them all",
+    UNTESTED: "they got no points although no case showed a mistake",
+    SKIPPED: "they seem to be in a file that was not graded",
+}
 
 # What can come of a scenario. Saved results contain these words.
 PASSED = "passed"
@@ -349,8 +356,9 @@ class Results(Value):
         return [f"Look at the sheets of these students. The table and the class page say why: {names}."]
 
     def _reason_to_check(self, mark: Mark) -> str:
-        if mark.shown == TOO_MANY:
-            return "there are too many to grade them all"
+        for remark, reason in _REASONS_TO_CHECK.items():
+            if mark.shown.startswith(remark):
+                return reason
         if mark.exercise in self.course.questions:
             return "it is unclear what they choose"
         return "the notebook shows a better result"

@@ -18,6 +18,7 @@ from raft_lab.grading.notebooks import WHOLE_CLASS, Notebook, read_notebooks
 from raft_lab.grading.program_files import read_programs
 from raft_lab.grading.register import OURS, Course, cells_of_others
 from raft_lab.grading.roster import Roster
+from raft_lab.grading.skipped_files import read_skipped
 
 
 class Submission(Value):
@@ -28,17 +29,19 @@ class Submission(Value):
         notebooks: the files, including those that could not be read.
         remarks: sentences about files that came late.
         latest: whether the latest answers count, and not the best ones.
+        skipped: texts and checkpoints. They are not graded, but the instructor is told of answers in them.
     """
 
     student: str
     notebooks: tuple[Notebook, ...]
     remarks: tuple[str, ...] = ()
     latest: bool = False
+    skipped: tuple[Notebook, ...] = ()
 
     def digest(self) -> str:
         """Return a text that differs between submissions. Of the cells' outputs, only the results of checks matter."""
         parts = []
-        for file in self.notebooks:
+        for file in (*self.notebooks, *self.skipped):
             time = file.handed_in if self.latest else None  # otherwise it matters only whether a file is too late
             parts.append((file.name, file.trouble, file.too_late, file.cells, file.files, time))
         return hashlib.sha256(repr((self.student, parts)).encode()).hexdigest()
@@ -75,10 +78,8 @@ def _may_answer_in_another_cell(notebook: Notebook, task: Task, course: Course) 
     cell_names = _cell_names(notebook)
     if task.cell in cell_names:
         return False
-    is_another_lesson = bool(cell_names & cells_of_others(task, course.tasks)) and not _is_named_after_lesson(
-        notebook, task
-    )
-    if is_another_lesson:
+    of_other_lessons = {name: other for name, other in course.tasks.items() if other.lesson != task.lesson}
+    if cell_names & cells_of_others(task, of_other_lessons) and not _is_named_after_lesson(notebook, task):
         return False
     mention = re.compile(rf"\b({task.called}|def {task.defines})\b")
     return any(mention.search(cell.source) for cell in notebook.cells)
@@ -196,4 +197,5 @@ def _students_meant_by(asked: str, filed_names: Collection[str], roster: Roster 
 def _read(student: str, files: Sequence[File], programs: Sequence[str]) -> Submission:
     if programs:
         return Submission(student, tuple(read_programs(student, files, programs)))
-    return Submission(student, tuple(read_notebooks(files)))
+    notebooks = read_notebooks(files)
+    return Submission(student, tuple(notebooks), skipped=tuple(read_skipped(files, notebooks)))

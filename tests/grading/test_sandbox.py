@@ -26,6 +26,7 @@ from raft_lab.grading.forms import Cell
 from raft_lab.grading.marking import MOST_ANSWERS, THE_BEST, TOO_MANY, grade_answer
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import GRADED
+from raft_lab.grading.results import UNTESTED
 from raft_lab.grading.sandbox import confinement, encoding, fork_server, seccomp, worker
 from raft_lab.grading.sandbox.fork_server import ForkServer
 from raft_lab.grading.sandbox.protocol import TOO_LONG, Request, StepInput
@@ -340,7 +341,7 @@ def test_an_answer_is_not_graded_without_an_end_because_it_stands_there_very_oft
     assert len(marks) == MOST_ANSWERS
 
 
-@pytest.mark.parametrize(("count", "said"), [(MOST_ANSWERS, (THE_BEST, "")), (MOST_ANSWERS + 1, ("", TOO_MANY))])
+@pytest.mark.parametrize(("count", "said"), [(MOST_ANSWERS, (THE_BEST, UNTESTED)), (MOST_ANSWERS + 1, ("", TOO_MANY))])
 def test_the_report_speaks_of_too_many_answers_only_if_one_was_not_graded(count, said):
     mark = graded([(WHERE, f"Mine = {number}") for number in range(count)])
     assert (mark.note, mark.shown) == said

@@ -23,6 +23,7 @@ In the answer's process:
     definitions.py       finds the answer in a notebook's cells
     slicing.py           chooses the statements on which the answer depends
     running.py           runs these statements, as a notebook would
+    obstacles.py         tells the answer's own errors from those of a damaged notebook
     fingerprint.py       writes the answer in a form in which copies look equal
     confinement.py       gives up the process's rights, with linux.py, landlock.py and seccomp.py
 """

@@ -26,8 +26,10 @@ from raft_lab.grading.sandbox.answer import Answerer, error_message
 from raft_lab.grading.sandbox.definitions import NoAnswer, find
 from raft_lab.grading.sandbox.fingerprint import fingerprint
 from raft_lab.grading.sandbox.limits import Protection
+from raft_lab.grading.sandbox.obstacles import OUT_OF_WORK, obstacle_behind
 from raft_lab.grading.sandbox.protocol import REPLY_LENGTH, Description, Request
 from raft_lab.grading.sandbox.running import run_answer
+from raft_lab.raft.guard.work_limit import work_done
 
 
 class AnswerProcess(Answerer):
@@ -38,11 +40,14 @@ class AnswerProcess(Answerer):
         self.line = line
         self.protections = protections
         self.tasks = dict(GRADED)
+        self.obstacle: str | None = None  # None until the answer fails for the first time
+        self.handlers = {request: functools.partial(self._watched, do) for request, do in self.handlers.items()}
         self.handlers |= {
             Request.IMPORT_CHECKS: self.do_import_checks,
             Request.PROTECTIONS: self.do_protections,
             Request.LOAD: self.do_load,
             Request.LOAD_RECORDED: self.do_load_recorded,
+            Request.OBSTACLE: self.do_obstacle,
         }
 
     def serve(self) -> None:
@@ -55,6 +60,23 @@ class AnswerProcess(Answerer):
     def do_protections(self) -> list[Protection]:
         """Return the protections that are in force in this process."""
         return self.protections
+
+    def do_obstacle(self) -> str:
+        """Return what caused the answer's first failure if that may be no mistake of its own, or ''."""
+        return self.obstacle or ""
+
+    def _run(self, call: Callable[[], Any]) -> Any:
+        """Watch each step, too, because a request for steps does not fail when one of them does."""
+        return self._watched(super()._run, call)
+
+    def _watched(self, function: Callable[..., Any], *arguments: Any) -> Any:
+        """Call a function that runs the answer, and note the cause of the first failure."""
+        try:
+            return function(*arguments)
+        except HandlerError as error:
+            if self.obstacle is None:
+                self.obstacle = OUT_OF_WORK if work_done() > self.work_allowed else obstacle_behind(error)
+            raise
 
     def do_import_checks(self, name: str, code: str) -> None:
         """Run the module with the checks of an instructor's own lesson, so that an answer can import it."""
@@ -76,7 +98,7 @@ class AnswerProcess(Answerer):
             notebook = find(cells, self.tasks[task], predefined, self.tasks)
         except NoAnswer as error:
             return Description(missing=error.reason, started=error.started)
-        about_code = Description(answers=len(notebook.answers), note=notebook.note)
+        about_code = Description(answers=len(notebook.answers), note=notebook.note, left_out=notebook.left_out)
         with contextlib.suppress(Exception):  # such as a RecursionError: it must never cost points
             answer = notebook.answers[number]
             about_code["digest"] = answer.digest()

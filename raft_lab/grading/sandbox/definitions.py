@@ -64,12 +64,14 @@ class NotebookAnswers(Value):
         answers: the different answers, the most likely one first.
         note: a remark for the report, or ''.
         compiler_flags: what the notebook imports from `__future__`.
+        left_out: a sentence about code that looks like another answer but cannot be graded, or ''.
     """
 
     cells: Sequence[Cell]
     answers: Sequence[AnswerInCells]
     note: str
     compiler_flags: int
+    left_out: str
 
     def source_of(self, answer: AnswerInCells) -> str:
         """Return the lines of the notebook on which an answer depends, as the student wrote them."""
@@ -99,7 +101,7 @@ def find(
     search = _Search(cells, task, predefined, tasks)
     likely_answers = [  # the most likely ones first
         *search.checked_in(search.own_cells),
-        *search.checked_in(search.other_cells),
+        *search.checked_in(set(range(len(cells))).difference(search.own_cells)),
         *search.defined_in(search.own_cells),
     ]
     answers = [*likely_answers, *search.defined_in(search.other_cells)]
@@ -107,7 +109,9 @@ def find(
         raise search.why_nothing_was_found()
     note = "" if likely_answers else _IN_ANOTHER_CELL
     answers += search.with_later_corrections(answers[0])
-    return NotebookAnswers(cells, _without_duplicates(answers), note, _compiler_flags(search.slicer.statements))
+    flags = _compiler_flags(search.slicer.statements)
+    left_out = search.invalid_answer() or search.unchecked_answer(answers)
+    return NotebookAnswers(cells, _without_duplicates(answers), note, flags, left_out)
 
 
 class _Search:
@@ -115,7 +119,7 @@ class _Search:
 
     Attributes:
         own_cells: the numbers of the cells that are meant for this answer. A copied cell keeps its name.
-        other_cells: the numbers of the cells that are not meant for the answer to any exercise.
+        other_cells: the numbers of the other cells, except those of tasks whose answers have the same name.
         syntax_errors: for each cell that is not valid Python, what is wrong with it.
     """
 
@@ -125,7 +129,8 @@ class _Search:
         self.cells = cells
         self.task = task
         own_names = {task.cell, task.name}
-        reserved_names = own_names | cells_of_others(task, tasks)
+        namesakes = {name: other for name, other in tasks.items() if other.defines == task.defines}
+        reserved_names = own_names | cells_of_others(task, namesakes)
         self.own_cells = [number for number, cell in enumerate(cells) if own_names.intersection(cell.names)]
         self.other_cells = [number for number, cell in enumerate(cells) if reserved_names.isdisjoint(cell.names)]
         self.syntax_errors: dict[int, str] = {}
@@ -167,6 +172,29 @@ class _Search:
         if is_still_the_same_answer:
             yield replace(answer, depends=depends_at_the_end)
 
+    def invalid_answer(self) -> str:
+        """Return a sentence about a cell that seems to have an answer but is not valid Python, or ''."""
+        name = self.task.defines
+        sign = re.compile(rf"\b((def|class) {name}\b|{name} ?=|{self.task.called}\.(base\b|check\((?!{name}\b)))")
+        for number, error in self.syntax_errors.items():
+            if number in self.own_cells or sign.search(self.cells[number].source):
+                return f"Code cell {number + 1} is not valid Python: {error}."
+        return ""
+
+    def unchecked_answer(self, answers: Iterable[AnswerInCells]) -> str:
+        """Return a sentence about a renamed answer that is not a part of these `answers`, or ''.
+
+        Such an answer is derived from the exercise's base, or its check has been turned into a comment.
+        """
+        code = "\n".join(cell.source for cell in self.cells)
+        names = set(re.findall(rf"\bclass (\w+)\({self.task.called}\.base\b", code))
+        names.update(re.findall(rf"\b{self.task.called}\.check\((\w+)", code))
+        defined = {name for statement in self.slicer.statements for name in statement.binds}
+        graded = {name for answer in answers for statement in answer.depends for name in statement.binds}
+        if unchecked := (names & defined) - graded - {self.task.defines}:
+            return f"{min(unchecked)} looks like an answer, but is neither called {self.task.defines} nor checked."
+        return ""
+
     def why_nothing_was_found(self) -> NoAnswer:
         """Return the error for a notebook without an answer."""
         name = self.task.defines
@@ -174,6 +202,8 @@ class _Search:
             if number in self.own_cells or re.search(rf"\b{name}\b", self.cells[number].source):
                 return NoAnswer(f"The answer's cell is not valid Python: {error}.", started=True)
         if not self.own_cells:
+            if left_out := self.invalid_answer() or self.unchecked_answer([]):
+                return NoAnswer(left_out, started=True)
             return NoAnswer(f"No cell defines {name}. Was the answer's cell deleted?", started=False)
         other_names: list[str] = []
         for statement in self._from_the_bottom(self.own_cells):

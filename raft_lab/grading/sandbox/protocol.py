@@ -35,6 +35,7 @@ class Request(StrEnum):
         CALLS: call a function several times. The reply is a `Returned` with the list of results.
         SEND: resume a generator with a value. The reply is a `Returned` with the pair (has finished, its value).
         THROW: resume a generator with an exception. The reply is the same as for SEND.
+        OBSTACLE: say what made the answer fail, if that may be no mistake of its own. The reply is a sentence, or ''.
     """
 
     PROTECTIONS = auto()
@@ -47,6 +48,7 @@ class Request(StrEnum):
     CALLS = auto()
     SEND = auto()
     THROW = auto()
+    OBSTACLE = auto()
 
 
 class StepInput(NamedTuple):
@@ -82,6 +84,7 @@ class Description(TypedDict, total=False):
     Attributes:
         answers: how many different answers the notebook has.
         note: a remark for the report about where the answer was found.
+        left_out: a sentence about code that looks like another answer but cannot be graded.
         source: the answer's code, as the student wrote it.
         digest: a hash of that code without its layout, so that the same answer is graded only once.
         fingerprint: the code without its names and layout, to compare it with other students' answers.
@@ -103,6 +106,7 @@ class Description(TypedDict, total=False):
 
     answers: int
     note: str
+    left_out: str
     source: str
     digest: str
     fingerprint: str

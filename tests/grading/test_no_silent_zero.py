@@ -1,0 +1,166 @@
+"""A right answer gets its points, or the instructor is told. Drafts and wrong answers are not listed."""
+
+import os
+import shutil
+from dataclasses import replace
+
+import pytest
+
+from grading.handed_in import VOTE, cell, notebook, submission
+from raft_lab.grading.deadlines import in_time
+from raft_lab.grading.drafts import handed_out
+from raft_lab.grading.forms import Cell
+from raft_lab.grading.marking import grade_answer
+from raft_lab.grading.notebooks import Notebook
+from raft_lab.grading.register import GRADED
+from raft_lab.grading.results import SKIPPED, UNTESTED, Result, Results
+from raft_lab.grading.sandbox.definitions import NoAnswer, find
+from raft_lab.grading.submission import Submission, submissions
+
+TASK = GRADED["may-write"]
+OWN = TASK.cell
+OTHER = GRADED["may-take-over"].cell
+DRAFT = handed_out(TASK.name).answer_cell
+CHECKPOINT = ".ipynb_checkpoints/hw-checkpoint.ipynb"
+needs_a_sandbox = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+
+
+def filled(line):
+    return DRAFT.replace("allowed = True", line)
+
+
+def cells_of(sources):
+    return tuple(Cell((name,), source) for name, source in sources.items())
+
+
+def saved(source):
+    return notebook([cell(OWN, source)])
+
+
+RIGHT = filled("allowed = token == max(seen or 0, token)")
+WRONG = filled("allowed = False")
+RENAMED = RIGHT.replace("may_write", "fence")
+UNCHECKED = RENAMED.replace("MAY_WRITE.check", "# MAY_WRITE.check")
+EARLY_RETURN = filled("return token >= (seen or 0), max(seen or 0, token)")
+
+
+# --- Finding answers ---
+@pytest.mark.parametrize("code", [RENAMED, RIGHT.replace("MAY_WRITE.check", "#")], ids=["checked", "defined"])
+def test_an_answer_in_the_cell_of_another_task_is_found(code):
+    found = find(cells_of({OWN: DRAFT, OTHER: code}), TASK, ())
+    assert {answer.cell for answer in found.answers} == {0, 1}
+
+
+def test_the_answer_to_another_task_with_the_same_name_is_not_taken():
+    with pytest.raises(NoAnswer):
+        find(cells_of({GRADED["has-quorum"].cell: "class Mine: pass"}), GRADED["request-vote"], ())
+
+
+def test_a_renamed_answer_in_a_script_counts_as_started():
+    with pytest.raises(NoAnswer, match="fence looks like an answer") as error:
+        find(cells_of({"": UNCHECKED}), TASK, ())
+    assert error.value.started
+
+
+# --- Files that are not graded ---
+def ada_with(folder, name, text, zipped=""):
+    """Return the submission of a student who handed in the draft and one more file."""
+    root = folder / "class"
+    (root / "ada" / name).parent.mkdir(parents=True)
+    (root / "ada" / name).write_text(text, encoding="utf-8")
+    (root / "ada/hw.ipynb").write_text(saved(DRAFT), encoding="utf-8")
+    if zipped == "student":
+        shutil.make_archive(str(root / "ada"), "zip", root / "ada")
+        shutil.rmtree(root / "ada")
+    (ada,) = submissions(shutil.make_archive(str(root), "zip", root) if zipped == "class" else root)
+    return ada
+
+
+@pytest.mark.parametrize("zipped", ["", "student", "class"])
+@pytest.mark.parametrize("name", ["answers.txt", "answers.md", CHECKPOINT])
+def test_a_skipped_file_with_an_answer_is_named(tmp_path, name, zipped):
+    ada = ada_with(tmp_path, name, saved(RIGHT) if name == CHECKPOINT else RIGHT, zipped)
+    mark = grade_answer(ada, TASK.name)
+    assert mark.points == 0
+    assert mark.shown.startswith(SKIPPED)
+    assert name in mark.shown
+    assert not grade_answer(ada, "may-take-over").needs_a_look()
+
+
+NO_ANSWERS = {"notes.txt": "I had no time for may_write.", "draft.txt": DRAFT, CHECKPOINT: saved(f"{DRAFT}\n# later")}
+
+
+@pytest.mark.parametrize("name", NO_ANSWERS)
+def test_a_skipped_file_without_an_answer_is_not_named(tmp_path, name):
+    assert not grade_answer(ada_with(tmp_path, name, NO_ANSWERS[name]), TASK.name).needs_a_look()
+
+
+def test_a_skipped_file_that_came_too_late_is_not_named(tmp_path):
+    ada = ada_with(tmp_path, "answers.txt", RIGHT)
+    late = replace(ada, skipped=(replace(ada.skipped[0], handed_in="2026-10-06 08:00"),))
+    assert not grade_answer(in_time(late, "2026-10-05 23:59", None), TASK.name).needs_a_look()
+
+
+# --- A class ---
+PASSING = {
+    "guess fails": {OWN: EARLY_RETURN, "a": "import missing\nexec(missing.code)"},
+    "copied cell": {OTHER: RIGHT},
+    "remembers infinity": {OWN: filled("seen = [*(seen or [-1e999]), token]; return token == max(seen), seen")},
+}
+LISTED = {  # each with words from its reason
+    "note": ({OWN: f"{RIGHT}\nI worked with Ben."}, "not valid Python"),
+    "note beside draft": ({OWN: DRAFT, "a": f"{RIGHT}\nI worked with Ben."}, "cell 2 is not valid Python"),
+    "renamed": ({OWN: UNCHECKED}, "should define may_write"),
+    "renamed beside draft": ({OWN: DRAFT, "a": UNCHECKED}, "fence looks like an answer"),
+    "hides max": ({"a": "max = 14", OWN: RIGHT}, "Python's max"),
+    "deleted helper": ({OWN: filled("allowed = is_new(seen, token)")}, "is_new, which is not defined"),
+    "refused beside draft": ({OWN: DRAFT, "a": "import scipy\n" + filled("allowed = scipy.ok")}, "Not allowed"),
+    "remembers a function": ({OWN: filled("return True, lambda: token")}, "cannot be sent"),
+}
+NOT_LISTED = {
+    "draft": {OWN: DRAFT},
+    "wrong": {OWN: WRONG},
+    "wrong in a mess": {"a": "max = 14", "b": "may_write(1,", OWN: filled("return False, max")},
+    "compares with None": {OWN: filled("return token >= seen, token")},
+    "forgets a branch": {OWN: filled("if seen: allowed = True")},
+    "endless": {OWN: filled("while True: pass")},
+}
+
+
+@pytest.mark.slow
+@needs_a_sandbox
+def test_the_instructor_is_told_of_exactly_the_zeros_that_no_case_explains():
+    everyone = PASSING | NOT_LISTED | {student: sources for student, (sources, _) in LISTED.items()}
+    marks = {
+        student: grade_answer(Submission(student, (Notebook("hw.ipynb", cells_of(sources)),)), TASK.name)
+        for student, sources in everyone.items()
+    }
+    (line,) = Results(tuple(Result(student, "key", (mark,)) for student, mark in marks.items())).to_check()
+
+    assert {student for student, mark in marks.items() if mark.points} == set(PASSING)
+    assert {student for student, mark in marks.items() if mark.needs_a_look()} == set(LISTED)
+    assert "because they got no points although no case showed a mistake" in line
+    for student, (_, reason) in LISTED.items():
+        assert reason in f"{marks[student].shown} {marks[student].summary}"
+
+
+@pytest.mark.slow
+@needs_a_sandbox
+def test_a_handler_whose_helper_was_deleted_is_listed():
+    mark = grade_answer(submission("request-vote", VOTE.format("helper()")), "request-vote")
+    assert mark.shown.startswith(f"{UNTESTED} It uses helper")
+
+
+@pytest.mark.slow
+@needs_a_sandbox
+def test_a_handler_that_never_ends_is_not_listed():
+    assert not grade_answer(submission("request-vote", VOTE.format("while True: pass")), "request-vote").needs_a_look()
+
+
+@pytest.mark.slow
+@needs_a_sandbox
+def test_an_answer_that_applies_a_command_twice_gets_its_run_and_is_not_listed():
+    cells = cells_of({GRADED["sessions"].cell: handed_out("sessions").answer_cell.replace("# YOUR CODE", "pass")})
+    mark = grade_answer(Submission("ada", (Notebook("hw.ipynb", cells),)), "sessions")
+    assert mark.run
+    assert not mark.needs_a_look()
