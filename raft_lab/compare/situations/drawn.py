@@ -43,7 +43,7 @@ _DUELS = (
 _MORE_EXTENTS = {
     None: _DUELS,
     Topic.SNAPSHOTS: (*_DUELS[:9], *[Extent(voters=3, elections=6, burst=2)] * 4),
-    Topic.MEMBERS: (Extent(voters=2, elections=8, burst=1), Extent(voters=3, elections=8, burst=1)) * 3,
+    Topic.MEMBERS: (Extent(voters=2, elections=8, burst=1), Extent(voters=3, elections=8, burst=1)) * 4,
     Topic.SESSIONS: (
         *[Extent(voters=2, elections=1, burst=2)] * 12,
         *(Extent(voters=2, elections=3, burst=burst) for burst in (4, 14, 14, 30)),

@@ -203,19 +203,28 @@ class PlannedRun:
     # A leader's term
 
     def _lead(self, leader: str, reached: Collection[str], rounds: int) -> None:
-        """Give a leader some rounds of work, while it reaches only these servers. It may fail during a change."""
-        for _ in range(rounds):
+        """Give a leader some rounds of work, while it reaches only these servers. A change may take more."""
+        for number in range(2 * rounds):
+            state = self._states[leader]
+            is_changing = state.log.configuration_index > state.commit_index
+            if number >= rounds and not (is_changing and state.configuration.has_quorum([leader, *reached])):
+                return
             self._ask(leader, self._count())
             self._disturb()
-            for follower in self._others(leader):
-                change = self._states[leader].log.configuration_index
-                if follower in reached and self._happens(0.85):
-                    self._catch_up(leader, follower, requests=self._pick([1, 1, 2, 5]))
-                if self._states[leader].log.configuration_index > change and self._happens(0.4):
-                    return
-            if not self._states[leader].is_leader:
+            has_new_configuration = self._replicate(leader, reached)
+            if not self._states[leader].is_leader or (has_new_configuration and self._happens(0.35)):
                 return
             self._take_overview(leader)
+
+    def _replicate(self, leader: str, reached: Collection[str]) -> bool:
+        """Send entries to most of the reached servers. Stop and return True if that leads to a new configuration."""
+        change = self._states[leader].log.configuration_index
+        for follower in self._others(leader):
+            if follower in reached and self._happens(0.85):
+                self._catch_up(leader, follower, requests=self._pick([1, 1, 2, 5]))
+            if self._states[leader].log.configuration_index > change:
+                return True
+        return False
 
     def _take_overview(self, leader: str) -> None:
         followers = [self._states[name] for name in self._others(leader)]
@@ -277,8 +286,9 @@ class PlannedRun:
         if self._happens(0.5):
             return replace(self._pick([sent[-1], self._pick(sent)]), server=leader)
         op = self._pick(["add tickets 1", "add tickets 1", "get tickets", "get refunds", f"set buyer {client}"])
+        step = self._pick([1, self._count(), self._extent.burst])
         skipped = self._extent.age if len(sent) == 2 else 0
-        sent.append(act.Propose(leader, op, client, sent[-1].seq + skipped + self._count()))
+        sent.append(act.Propose(leader, op, client, sent[-1].seq + skipped + step))
         return sent[-1]
 
     def _change_members(self, leader: str) -> None:
@@ -286,6 +296,7 @@ class PlannedRun:
         configuration = self._states[leader].configuration
         stays = self._pick([1.0, 0.7, 0.4, 0.1]) if configuration.learners else self._pick([1.0, 1.0, 0.6])
         chances = {name: stays if name in configuration.voters else 0.8 for name in configuration.members}
+        chances[leader] = self._pick([stays, stays, 0.0])
         voters = frozenset(name for name, chance in chances.items() if self._happens(chance))
         learners = frozenset(name for name in self._states if name not in voters and self._happens(0.6))
         single = len(voters ^ configuration.voters) == 1 and self._happens(0.4)
