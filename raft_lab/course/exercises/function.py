@@ -25,6 +25,11 @@ def with_rule(mistake: str, rule: str) -> str:
     return f"{mistake}{_BEFORE_THE_RULE}{rule}"
 
 
+def evidence(tried: str) -> str:
+    """Return the line below a ✓. `tried` says what the check has tried, such as "12 cases"."""
+    return f"Tried {tried}. That is evidence, not proof."
+
+
 def is_truth_value(value: object) -> bool:
     """Return whether a value is True or False. Those of numpy count, too."""
     return isinstance(without_numpy(value), bool)
@@ -71,21 +76,27 @@ class FunctionExercise:
             return Verdict(False, f"Give check() your function {self.name}.")
         if refusal := not_allowed(answer):
             return Verdict(False, refusal)
+        watched = _WatchedAnswer(answer)
         tried = 0
         for tried, case in enumerate(self.cases(seed), start=1):
-            if mistake := self._mistake_in(case, answer):
+            if mistake := self._mistake_in(case, watched):
                 seen, _, rule = mistake.partition(_BEFORE_THE_RULE)
                 summary, _, details = seen.partition("\n")
                 return Verdict(False, summary, looked=details, rule=rule, layer=SITUATIONS, states=tried)
-        return Verdict(True, self.right, looked=f"The check tried {tried:,} cases.", points=self.points)
+        return Verdict(True, self.right, looked=evidence(self._cases_text(tried)), points=self.points)
 
-    def _mistake_in(self, case: Case, answer: Callable[..., Any]) -> str:
+    def _cases_text(self, count: int) -> str:
+        """Say what a right answer has passed, given the number of cases."""
+        return "1 case" if count == 1 else f"{count:,} cases"
+
+    def _mistake_in(self, case: Case, watched: "_WatchedAnswer") -> str:
         """Try one case. Return what is wrong, or ''."""
-        watched = _WatchedAnswer(answer)
+        watched.latest_arguments = []
         try:
-            mistake = case(watched.as_function())
+            mistake = case(watched.function)
         except (Exception, SystemExit) as error:
-            mistake = f"{self.name}({watched.latest_arguments}) fails: {where_it_failed(error)}"[:600]
+            arguments = ", ".join(f"{argument!r:.200}" for argument in watched.latest_arguments)
+            mistake = f"{self.name}({arguments}) fails: {where_it_failed(error)}"[:600]
         # A case may hide that the answer was stopped: a simulation treats the error as the crash of a pod.
         return mistake if watched.why_stopped is None else watched.why_stopped
 
@@ -94,22 +105,20 @@ class _WatchedAnswer:
     """Calls a student's function with a limit on its work, and notes what an error message needs.
 
     Attributes:
-        latest_arguments: the arguments of the latest call, as text.
+        function: what to call in place of the answer. It has the answer's name, which messages may show.
+        latest_arguments: the arguments of the latest call, as they were before it.
         why_stopped: the message of the first `HandlerError`, such as that for an endless loop; None if there was none.
     """
 
     def __init__(self, answer: Callable[..., Any]) -> None:
-        self._answer = answer
-        self.latest_arguments = ""
+        self.function = self._guarded(answer)
+        self.latest_arguments: list[Any] = []
         self.why_stopped: str | None = None
 
-    def as_function(self) -> Callable[..., Any]:
-        """Return a function to call in place of the answer. It has the answer's name, which messages may show."""
-        answer = self._answer
-
+    def _guarded(self, answer: Callable[..., Any]) -> Callable[..., Any]:
         @functools.wraps(answer)
         def guarded(*arguments: Any) -> Any:
-            self.latest_arguments = ", ".join(f"{argument!r:.200}" for argument in arguments)
+            self.latest_arguments = [_copied(argument) for argument in arguments]
             try:
                 return without_numpy(limited(answer, "your function", answer, *arguments))
             except HandlerError as error:
@@ -118,3 +127,11 @@ class _WatchedAnswer:
                 raise
 
         return guarded
+
+
+def _copied(value: Any) -> Any:
+    """Copy lists, sets and dicts, which an answer may change before it fails. Formatting them would take longer."""
+    kind = type(value)
+    if kind is dict:
+        return {key: _copied(item) for key, item in value.items()}
+    return kind(map(_copied, value)) if kind in (list, set) else value
