@@ -1,0 +1,248 @@
+"""Check `increment(key)`: whichever way the clients' requests interleave, each call must add exactly 1."""
+
+import itertools
+from collections import Counter
+from collections.abc import Callable, Generator, Iterator, Sequence
+from functools import partial
+from typing import Any, NamedTuple
+
+from raft_lab import ActionRefused, Cluster
+from raft_lab.base.errors import HandlerError
+from raft_lab.course.exercises.function import Case, FunctionExercise
+from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.cases import Dice
+from raft_lab.course.lessons.lesson_06.race import Exchange, Increment, Race
+from raft_lab.kv.clients.clients import Clients
+from raft_lab.kv.clients.process import Pause, Program
+from raft_lab.kv.protocol.requests import Put, Range
+from raft_lab.kv.protocol.responses import KeyValue, PutResponse, RangeResponse, TxnResponse
+from raft_lab.kv.server import KVServer
+from raft_lab.kv.store.keyspace import keyspace
+from raft_lab.kv.store.store import Store
+from raft_lab.raft.guard.step import where_it_failed
+
+_KEY = "visits"
+_OTHER_KEYS = ("hits", "shop/Visits", "page-7")
+_NUMBERS = (0, 1, 8, 9, 99, 255, 999, 2**16 - 1, 2**31 - 1, 2**53)  # most are just below another digit or type
+_MOST_CLIENTS = 5
+_MOST_DEFEATS = 130  # in a row. An answer may retry by recursion, so this must stay well below Python's limit.
+_LONGEST_BACK_OFF_US = 10**14  # the rival stops then, before pauses that double outgrow 64 bits
+_MOST_STEPS = 6_000  # give up on programs that are not done after this many steps of the cluster
+_MOST_REQUESTS_SHOWN = 12
+_TOO_LONG = "It takes too long. Return after a success. After a failure, read again and retry."
+
+
+class CountingExercise(FunctionExercise):
+    """Write `increment(key)` so that no count is lost."""
+
+    def check(self, increment: Increment, *, seed: int = 0) -> Verdict:
+        """Let clients count at the same time, and compare the counter with what they counted.
+
+        Args:
+            increment: your generator function. It gets a key, and yields the requests that add 1 to its number.
+            seed: chooses the runs.
+        """
+        return super().check(increment, seed=seed)
+
+    def _cases_text(self, count: int) -> str:
+        return f"{count:,} runs of up to {_MOST_CLIENTS} clients, one with a leader crash"
+
+
+class _Start(NamedTuple):
+    """The counter's key, and the store before anyone counts."""
+
+    key: str
+    store: Store
+
+
+def counting_cases(seed: int) -> Iterator[Case]:
+    """Yield races on one store, those with few clients and requests first. End with a run on three servers."""
+    dice = Dice("counting", seed)
+    empty = _Start(_KEY, Store())
+    used = [_used_store(dice, number) for number in (None, *_NUMBERS)]
+    for start in (empty, *used):
+        yield partial(_in_a_race, start, _twice_alone)
+    for start in (empty, _used_store(dice, dice.between(2, 7))):
+        for turns in itertools.product((1, 0), (0, 1), (1, 0)):
+            yield partial(_in_a_race, start, partial(_in_turns, (0, *turns)))
+    for start in used:
+        yield partial(_in_a_race, start, partial(_overtaken, (1,)))
+    for start in (empty, dice.one_of(used[1:])):
+        for gaps in ((2,), (11,), (0, 1), (1, 1), (1, 0, 1), (1, 0, 0, 1), (1, 1, 1, 1, 1, 1)):
+            yield partial(_in_a_race, start, partial(_overtaken, gaps))
+        yield partial(_in_a_race, start, _while_seats_are_sold)
+    for clients in (3, 3, 4, _MOST_CLIENTS):
+        drawn_turns = dice.shuffled(list(range(clients)) * 6)
+        yield partial(_in_a_race, dice.one_of(used), partial(_in_turns, drawn_turns))
+    yield partial(_in_a_race, empty, _losing_again_and_again)
+    yield partial(_with_a_crash, seed)
+
+
+def _used_store(dice: Dice, number: int | None) -> _Start:
+    """Return a store in which the counter says `number`, or is missing. A key with a longer name was written later."""
+    key = dice.one_of(_OTHER_KEYS)
+    created, version = dice.between(300, 900), dice.between(2, 400)
+    modified = created + version + dice.up_to_digits(5)
+    revision = modified + dice.between(1, 50)
+    kvs = [KeyValue(f"{key}-2019".encode(), b"41", revision, revision, 1)]
+    if number is not None:
+        kvs.append(KeyValue(key.encode(), b"%d" % number, created, modified, version))
+    return _Start(key, Store(keyspace((kv, 0) for kv in kvs), revision))
+
+
+# --- Orders of requests ---
+def _twice_alone(race: Race) -> None:
+    race.begin("c1")
+    if race.finish():
+        race.begin("c1")
+
+
+def _in_turns(turns: Sequence[int], race: Race) -> None:
+    """Let at least two clients count once each. `turns` says whose request comes next, counted from 0."""
+    visits = [race.begin(f"c{number + 1}") for number in range(max(1, *turns) + 1)]
+    for number in turns:
+        race.take_turn(visits[number])
+
+
+def _overtaken(gaps: Sequence[int], race: Race) -> None:
+    """Let c1 count once. `gaps` says how often c2 counts after c1's first request, after its second, and so on."""
+    slow = race.begin("c1")
+    for counts in gaps:
+        race.take_turn(slow)
+        if slow.is_done:
+            return
+        for _ in range(counts):
+            _let_the_rival_count(race)
+
+
+def _while_seats_are_sold(race: Race) -> None:
+    visit = race.begin("c1")
+    for _ in range(4):
+        race.take_turn(visit)
+        race.sell_a_seat()
+
+
+def _losing_again_and_again(race: Race) -> None:
+    """Let c2 count right before each attempt of c1 to write. This ends as soon as c1 gives up."""
+    slow = race.begin("c1")
+    for _ in range(10 * _MOST_DEFEATS):
+        race.take_turn(slow)
+        if slow.is_done or len(race.visits) > _MOST_DEFEATS or slow.paused_us > _LONGEST_BACK_OFF_US:
+            return
+        if not isinstance(slow.instruction, Range | Pause):
+            _let_the_rival_count(race)
+
+
+def _let_the_rival_count(race: Race) -> None:
+    """Let c2 count once, or go on with its last count if that had to wait."""
+    latest = race.visits[-1]
+    race.run_alone(latest if latest.client == "c2" and not latest.is_done else race.begin("c2"))
+
+
+# --- Runs ---
+def _in_a_race(start: _Start, play: Callable[[Race], None], increment: Increment) -> str:
+    """Play the beginning of a race, and let all clients finish. Return what is wrong, and their requests, or ''."""
+    if not isinstance(increment(start.key), Generator):
+        return "increment must be a generator function: it yields each request."
+    race = Race(increment, start.key, start.store)
+    try:
+        play(race)
+        mistake = _mistake_in_count(start, race) if race.finish() else _TOO_LONG
+    except HandlerError as error:
+        mistake = f"It fails: {error}"
+    return f"{mistake}\n{_start_text(start)}{_requests_text(start.key, race.exchanges)}" if mistake else ""
+
+
+def _mistake_in_count(start: _Start, race: Race) -> str:
+    key = start.key.encode()
+    before = start.store.keys.get(key)
+    if mistake := _miscount(before, race.store.keys.get(key), [visit.client for visit in race.visits]):
+        return mistake
+    for other in start.store.keys:
+        if other.key != key and race.store.keys.get(other.key) != other:
+            return f"Your function must count at {start.key}, but it also changes {other.key.decode()}."
+    return ""
+
+
+def _with_a_crash(seed: int, increment: Increment) -> str:
+    """Let three clients count on three servers, whose leader crashes meanwhile. Return what is wrong, or ''."""
+    cluster = Cluster(3, server=KVServer, seed=seed)
+    cluster.run_until(leader=True)
+    clients = Clients(cluster)
+    processes = [clients.start(_counting(increment)) for _ in range(3)]
+    try:
+        clients.run_until(lambda: any(process.done for process in processes), _MOST_STEPS)
+        cluster.crash(cluster.leader or "S1")  # if an election is going on, any server will do
+        clients.run_until(lambda: all(process.done for process in processes), _MOST_STEPS)
+        mistake = next((f"It fails: {process.error}" for process in processes if process.error is not None), "")
+    except ActionRefused:
+        mistake = _TOO_LONG
+    if not mistake:
+        store = cluster.world.ghosts.machine(cluster.world.ghosts.committed.last_index).data
+        mistake = _miscount(None, store.keys.get(_KEY.encode()), [process.name for process in processes])
+    exchanges = [Exchange(asked.client, asked.call.request, asked.call.outcome) for asked in clients.asked]
+    return f"{mistake}\n{_requests_text(_KEY, exchanges)}" if mistake else ""
+
+
+def _counting(increment: Increment) -> Program:
+    try:
+        yield from increment(_KEY)
+    except HandlerError:  # in the grader, the answer's process has already said where it failed
+        raise
+    except Exception as error:
+        raise HandlerError(where_it_failed(error)) from None
+
+
+# --- Words ---
+def _miscount(before: KeyValue | None, after: KeyValue | None, visitors: Sequence[str]) -> str:
+    """Say how the counter is wrong, or return ''. `visitors` has the client of each count."""
+    expected = (int(before.value) if before else 0) + len(visitors)
+    counter = after.value.decode(errors="replace") if after else ""
+    if counter == str(expected):
+        return ""
+    mistake = f"{_counts_text(Counter(visitors))}, but the counter says {counter or 'nothing'}, not {expected}."
+    return f"The counter began at {before.value.decode()}. {mistake}" if before else mistake
+
+
+def _counts_text(counts: Counter[str]) -> str:
+    how_often = [{1: "once", 2: "twice"}.get(times, f"{times} times") for times in counts.values()]
+    if len(counts) == 1:
+        return f"One client counted {how_often[0]}"
+    if len(set(how_often)) == 1:
+        return f"{len(counts)} clients counted {how_often[0]} each"
+    return f"One client counted {how_often[0]} while another counted {how_often[1]}"
+
+
+def _start_text(start: _Start) -> str:
+    """Describe the store before the race, with a space at the end. An empty store needs no words."""
+    keys = [
+        f"{kv.key.decode()} = {kv.value.decode()} (mod_revision {kv.mod_revision}, version {kv.version})"
+        for kv in start.store.keys
+    ]
+    return f"The key is {start.key}. At first, the store has {' and '.join(keys)}. " if keys else ""
+
+
+def _requests_text(key: str, exchanges: Sequence[Exchange]) -> str:
+    """Return the first requests with their results, in one line. `key` is that of the counter."""
+    shown = exchanges[:_MOST_REQUESTS_SHOWN]
+    parts = [f"Client {client} {_call_text(key, request, outcome)}." for client, request, outcome in shown]
+    if len(exchanges) > len(shown):
+        parts.append(f"({len(exchanges) - len(shown)} more)")
+    return " ".join(parts)
+
+
+def _call_text(key: str, request: Any, outcome: Any) -> str:
+    """Say what a client did, as the rest of a sentence that begins with its name."""
+    match request, outcome:
+        case _, None:
+            return f"gets no answer to “{request}”"
+        case _, RangeResponse(_, kvs):
+            return f"reads {kvs[0].value.decode(errors='replace')}" if kvs else "finds no key"
+        case _, TxnResponse(succeeded=succeeded):
+            return f"sends “{request}”, which {'succeeds' if succeeded else 'fails'}"
+        case Put(value=value), PutResponse() if request.key == key.encode():
+            return f"writes {value.decode(errors='replace')}"
+        case _, PutResponse():
+            return f"sends “{request}”"
+        case _:
+            return f"sends “{request}”, and gets {outcome}"
