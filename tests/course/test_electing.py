@@ -5,7 +5,6 @@ from __future__ import annotations
 import pytest
 
 from raft_lab.course import MAY_TAKE_OVER, MAY_WRITE, elector_with, overlap_by_clock
-from raft_lab.course.lessons.lesson_07 import in_a_run
 from raft_lab.kube import scenarios
 
 SECOND = 1_000_000
@@ -15,27 +14,9 @@ def waits_by_its_own_clock(record, observed_at, now):
     return record.holder_identity == "" or now - observed_at > record.lease_duration_seconds * SECOND
 
 
-@pytest.mark.slow
-def test_who_waits_by_its_own_clock_is_right_also_in_runs():
+def test_who_waits_by_its_own_clock_is_right():
     verdict = MAY_TAKE_OVER.check(waits_by_its_own_clock)
     assert (verdict.passed, verdict.points) == (True, MAY_TAKE_OVER.points)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    ("answer", "said"),
-    [
-        (lambda record, observed_at, now: False, "22 s later there was still no new leader"),
-        (lambda record, observed_at, now: True, "two led at the same time"),
-        (
-            lambda record, observed_at, now: now - observed_at > 60 * SECOND or not record.renew_time_us,
-            "22 s later there was still no new leader",
-        ),
-        (lambda record, observed_at, now: now - observed_at > record.lease_duration_seconds * SECOND, ""),
-    ],
-)
-def test_what_a_run_shows(answer, said):
-    assert said in in_a_run(1, answer)
 
 
 def test_a_decision_can_be_put_to_work():

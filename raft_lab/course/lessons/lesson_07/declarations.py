@@ -1,0 +1,21 @@
+"""The exercises of lesson 07."""
+
+from raft_lab.course.lessons.declaration import Lesson
+from raft_lab.course.lessons.lesson_07.fence import FenceExercise, token_cases
+from raft_lab.course.lessons.lesson_07.taking_over import TakeOverExercise, take_over_cases
+
+LESSON = Lesson("07-kubernetes")
+
+MAY_WRITE = FenceExercise(
+    "may_write", token_cases, "A replaced leader can no longer write, but the current leader can."
+)
+LESSON.exercise("may-write", "Keep out who was replaced", MAY_WRITE, cell="l7-fence-answer", defines="may_write")
+
+MAY_TAKE_OVER = TakeOverExercise(
+    "may_take_over",
+    take_over_cases,
+    "Your pod takes over only if the lease is free, or has not been renewed for long enough.",
+)
+LESSON.exercise(
+    "may-take-over", "When an elector may take over", MAY_TAKE_OVER, cell="l7-build-answer", defines="may_take_over"
+)

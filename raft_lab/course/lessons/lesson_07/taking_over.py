@@ -1,0 +1,173 @@
+"""Check `may_take_over(record, observed_at, now)`, one decision at a time.
+
+No case has a wait of exactly the lease duration, because both decisions are safe then.
+"""
+
+import functools
+import itertools
+from collections.abc import Callable, Iterator
+from typing import Any, NamedTuple
+
+from raft_lab.course.exercises.function import Case, FunctionExercise, is_truth_value, with_rule
+from raft_lab.course.lessons.cases import Dice
+from raft_lab.kube.election.elector import SECOND
+from raft_lab.kube.records import LeaderElectionRecord
+
+_OWN_CLOCK = (
+    "Use your own clock: compare the time since you saw the record change with the lease duration. "
+    "The times in the record come from another pod's clock (client-go, isLeaseValid)."
+)
+_HOUR = 3_600 * SECOND
+_DAY = 24 * _HOUR
+_MARGINS_US = (SECOND, SECOND // 2, SECOND // 10, 1_000, 1)
+_HOLDERS = ("pod-a", "pod-b", "pod-c", "a", "0", "Printer-7d4b9_5f1c")
+
+
+class TakeOverExercise(FunctionExercise):
+    """Write `may_take_over(record, observed_at, now)`, which decides whether a pod on standby may take the lease."""
+
+    def _cases_text(self, count: int) -> str:
+        return f"{count:,} decisions, some a microsecond from the limit"
+
+
+class _Situation(NamedTuple):
+    """A situation in which a pod on standby decides whether to take over. The defaults are the plainest values.
+
+    Attributes:
+        duration_s: the lease duration.
+        waited_us: how long ago the pod saw the record change.
+        holder: who holds the lease; '' if it was released.
+        skew_us: how far the holder's clock is ahead of the pod's own.
+        led_s: how long the holder had led at its last renewal.
+        observed_us: the pod's clock when it saw the record change.
+        transitions: how often the lease has gone to another holder.
+    """
+
+    duration_s: int
+    waited_us: int
+    holder: str = "pod-a"
+    skew_us: int = 0
+    led_s: int = 100
+    observed_us: int = 1_000_000 * SECOND
+    transitions: int = 3
+
+    @property
+    def renewed_us(self) -> int:
+        """The holder's clock when it wrote the record."""
+        return self.observed_us + self.skew_us
+
+    @property
+    def record(self) -> LeaderElectionRecord:
+        """The record that the pod has read."""
+        acquired_us = max(0, self.renewed_us - self.led_s * SECOND)
+        return LeaderElectionRecord(self.holder, self.duration_s, acquired_us, self.renewed_us, self.transitions)
+
+
+def take_over_cases(seed: int) -> Iterator[Case]:
+    """Yield single decisions. Cases about whose clock counts come first, as in the lesson."""
+    for situation in _situations(seed):
+        yield functools.partial(_plainest_mistake, situation)
+
+
+@functools.lru_cache(maxsize=2)
+def _situations(seed: int) -> list[_Situation]:
+    dice = Dice("clocks", seed)
+    plain = itertools.product(("pod-a", ""), (0, -_HOUR, _HOUR), (15, 10, 60), (0, 9, 14, 16, 59, 61))
+    situations = [
+        _Situation(duration_s, waited_s * SECOND, holder, skew_us) for holder, skew_us, duration_s, waited_s in plain
+    ]
+    odd_durations_s = (dice.between(3, 9), dice.between(16, 59), dice.between(61, 999), dice.between(3_601, 9_999))
+    for duration_s in (15, 1, 2, *odd_durations_s, dice.between(86_401, 200_000)):
+        for waited_us in _waits_us(dice, duration_s * SECOND):
+            holders = (*dice.shuffled(_HOLDERS)[:4], "")
+            situations += [_drawn(dice, duration_s, waited_us, holder) for holder in holders]
+    return list(dict.fromkeys(situations))
+
+
+def _waits_us(dice: Dice, limit_us: int) -> Iterator[int]:
+    """Yield waits on both sides of the limit, ever closer to it. Then yield very short and very long ones."""
+    for margin_us in _MARGINS_US:
+        yield from (limit_us - margin_us, limit_us + margin_us)
+    yield from (0, 1, dice.between(1, limit_us - 1), 2 * limit_us, dice.between(3, 200) * limit_us)
+    yield from (_HOUR, _DAY, 2**32, 400 * _DAY)  # these look short if the larger units or bits are cut off
+
+
+def _drawn(dice: Dice, duration_s: int, waited_us: int, holder: str) -> _Situation:
+    """Return a situation in which everything that must not matter is drawn at random."""
+    since_1970_us = dice.between(20_000 * _DAY, 21_000 * _DAY)
+    observed_us = dice.one_of((0, dice.between(1, SECOND), dice.between(SECOND, _DAY), since_1970_us, since_1970_us))
+    skew_us = dice.one_of((0, -1, -1, 1, 1)) * dice.up_to_digits(11) * 1_000
+    led_s = dice.one_of((0, dice.up_to_digits(7))) if holder else 0
+    transitions = dice.one_of((0, 1, dice.up_to_digits(4)))
+    return _Situation(duration_s, waited_us, holder, max(skew_us, -observed_us), led_s, observed_us, transitions)
+
+
+def _plainest_mistake(situation: _Situation, may_take_over: Callable[..., Any]) -> str:
+    """Return what is wrong, or ''. Use plain values for all that the mistake does not depend on."""
+    mistake = _in_one_decision(situation, may_take_over)
+    if not mistake:
+        return ""
+    for field, value in _Situation._field_defaults.items():
+        plainer = situation._replace(**{field: value})
+        if plainer != situation and plainer.renewed_us >= 0 and (again := _in_one_decision(plainer, may_take_over)):
+            situation, mistake = plainer, again
+    return mistake
+
+
+def _in_one_decision(situation: _Situation, may_take_over: Callable[..., Any]) -> str:
+    """Return what is wrong with the answer's decision in this situation, or ''."""
+    given = may_take_over(situation.record, situation.observed_us, situation.observed_us + situation.waited_us)
+    if not is_truth_value(given):
+        return f"may_take_over must return True or False, but yours returned {given!r:.60}."
+    is_free = not situation.holder or situation.waited_us > situation.duration_s * SECOND
+    if given == is_free:
+        return ""
+    scene = " ".join([_record_text(situation), _waiting_text(situation), *_unusual_facts(situation)])
+    if is_free:
+        return with_rule(f"{scene} You may take over, but your function waits.", _why_free(situation))
+    mistake = f"{scene} You must wait, but your function takes over, and then there can be two leaders."
+    return with_rule(mistake, _OWN_CLOCK)
+
+
+def _unusual_facts(situation: _Situation) -> Iterator[str]:
+    """Yield a sentence for each further value that the mistake depends on."""
+    plain = _Situation(situation.duration_s, situation.waited_us)
+    if situation.observed_us != plain.observed_us:
+        yield f"Your clock showed {_seconds_text(situation.observed_us)} s then."
+    if situation.led_s not in (0, plain.led_s):
+        led_us = min(situation.led_s * SECOND, situation.renewed_us)
+        yield f"The holder had led for {_seconds_text(led_us)} s."
+    if situation.transitions != plain.transitions:
+        yield f"The record's leader_transitions is {situation.transitions:,}."
+
+
+def _seconds_text(us: int) -> str:
+    """Return a time in seconds without rounding it, such as "15" or "14.999999"."""
+    seconds, fraction = divmod(us, SECOND)
+    return f"{seconds:,}.{fraction:06}".rstrip("0").removesuffix(".")
+
+
+def _record_text(situation: _Situation) -> str:
+    if not situation.holder:
+        return "The record names no holder: the last one released the lease."
+    holds = "holds" if situation.led_s else "has just taken"
+    lease = f"{situation.holder} {holds} the lease for {situation.duration_s:,} s"
+    if situation.skew_us > 0:
+        return f"{lease}, and its clock is {_seconds_text(situation.skew_us)} s ahead of yours."
+    if situation.skew_us < 0:
+        return f"{lease}, and its clock is {_seconds_text(-situation.skew_us)} s behind yours."
+    return f"{lease}."
+
+
+def _waiting_text(situation: _Situation) -> str:
+    if situation.waited_us:
+        return f"You saw the record change {_seconds_text(situation.waited_us)} s ago."
+    return "You saw the record change just now."
+
+
+def _why_free(situation: _Situation) -> str:
+    if not situation.holder:
+        return "An empty name means that the lease is free."
+    if situation.skew_us:
+        return f"The lease was not renewed in all that time. {_OWN_CLOCK}"
+    return "The lease was not renewed in all that time."
