@@ -1,6 +1,5 @@
 """The answer's end of the conversation with the grader: describe the answer, and run its steps and calls."""
 
-import functools
 from collections.abc import Callable, Generator, Sequence
 from typing import Any
 
@@ -43,7 +42,6 @@ class Answerer:
             Request.STEPS: self.do_steps,
             Request.METHOD: self.do_method,
             Request.CALL: self.do_call,
-            Request.CALLS: self.do_calls,
             Request.SEND: self.do_send,
             Request.THROW: self.do_throw,
         }
@@ -112,11 +110,6 @@ class Answerer:
         if isinstance(result, tuple):
             result = tuple(result)  # a student's named tuple would become opaque
         return Returned(value=encoding.pack(result))
-
-    def do_calls(self, calls: Sequence[tuple[Any, ...]]) -> Returned:
-        """Call a function once with each tuple of arguments."""
-        results = [self._run_limited(functools.partial(self.answer, *arguments)) for arguments in calls]
-        return Returned(value=encoding.pack(results))
 
     def do_send(self, generator: int, value: Any) -> Returned:
         """Resume a generator with the value of its `yield`."""

@@ -152,26 +152,6 @@ class Asker(ABC):
         except HandlerError:
             return False
 
-    def says(self, calls: Sequence[tuple[tuple[Any, ...], bool]]) -> bool:
-        """Return whether the function returns the expected truth value in each of many calls.
-
-        Args:
-            calls: pairs of the arguments and the expected result.
-        """
-        for start in range(0, len(calls), BATCH):
-            arguments, expected = zip(*calls[start : start + BATCH], strict=True)
-            try:
-                results = self.value(Request.CALLS, arguments)
-            except HandlerError:
-                return False
-            if results != list(expected):
-                return False
-            if not all(type(result) is bool for result in results):  # 1 equals True, but is no truth value
-                return False
-        sample = calls[: 2 * BATCH]
-        self.repeats.append(lambda other: other.says(sample))
-        return True
-
 
 def _is_failure(reply: Any) -> bool:
     return isinstance(reply, dict) and set(reply) == {"error"}

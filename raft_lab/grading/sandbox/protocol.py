@@ -15,7 +15,7 @@ from typing import Any, Literal, NamedTuple, TypedDict
 from raft_lab.raft import Event, Server, State, switched
 
 REPLY_LENGTH = struct.Struct(">I")  # the number of bytes in the reply that follows
-BATCH = 50  # the number of steps or calls that are sent in one request, if they are known beforehand
+BATCH = 50  # the number of steps that are sent in one request, if they are known beforehand
 TOO_LONG = "it takes too long: in total"  # begins the message for a step that the earlier ones left no time for
 
 Rules = tuple[tuple[str, ...], tuple[str, ...]]  # the rules that are off, and the optional ones that are on
@@ -32,7 +32,6 @@ class Request(StrEnum):
         STEPS: let a class of servers do some steps. The reply lists the changes or the `Failure` of each step.
         METHOD: call a method of a class of servers. The reply is a `Returned`.
         CALL: call a function. The reply is a `Returned`, or a `Started` if the function is a generator.
-        CALLS: call a function several times. The reply is a `Returned` with the list of results.
         SEND: resume a generator with a value. The reply is a `Returned` with the pair (has finished, its value).
         THROW: resume a generator with an exception. The reply is the same as for SEND.
         OBSTACLE: say what made the answer fail, if that may be no mistake of its own. The reply is a sentence, or ''.
@@ -45,7 +44,6 @@ class Request(StrEnum):
     STEPS = auto()
     METHOD = auto()
     CALL = auto()
-    CALLS = auto()
     SEND = auto()
     THROW = auto()
     OBSTACLE = auto()

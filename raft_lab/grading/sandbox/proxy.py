@@ -274,7 +274,6 @@ def for_function(description: Description, sandbox: Asker) -> Callable[..., Any]
             result.__qualname__ = name  # type: ignore[attr-defined]  # error messages show it
         return result
 
-    function.says = sandbox.says  # type: ignore[attr-defined]  # lets a check make many calls at once
     function.__name__ = function.__qualname__ = name
     return function
 
