@@ -6,18 +6,20 @@ leader cannot see this. No other choice is safe, which lets the exercise of less
 """
 
 from collections.abc import Iterator, Sequence
+from functools import lru_cache
 from itertools import product
-from random import Random
 
 from raft_lab import Cluster, Command, Counterexample, Entry, PaxosShop
 from raft_lab.base.values import Value
+from raft_lab.course.lessons.cases import Dice
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.harms import UNKNOWN_AT_THE_DOOR
 from raft_lab.sim.shop.orders import WANTED_SEAT, Order
 
 CUSTOMERS = ("Ben", "Cleo", "Dan", "Eva", "Mia")
-_LARGEST_OF_ALL = 3  # up to this many entries, every case is tried
-_RANDOM_CASES = 60
+MOST_ENTRIES = 9
+_LARGEST_OF_ALL = 3  # up to this many entries, every order of terms is tried
+_LIMITS = (10, 100, 256, 1_000)  # where terms need another digit or byte
 
 
 class Dispute(Value):
@@ -105,19 +107,53 @@ def _servers_for(majority: int) -> int:
     return max(3, 2 * majority - 1)
 
 
-def disputes(seed: int) -> Iterator[Dispute]:
-    """Yield all small disputes, the smallest first. Then yield larger ones with higher terms, which `seed` chooses."""
+@lru_cache(maxsize=2)
+def disputes(seed: int) -> tuple[Dispute, ...]:
+    """Return all small disputes, and larger ones that `seed` chooses. Those with few entries come first."""
+    dice = Dice("disputes", seed)
+    drawn = sorted([*_large(dice), *_across_limits(dice)], key=lambda dispute: max(dispute.orders))
+    return tuple(sorted(dict.fromkeys([*_small(), *drawn]), key=lambda dispute: len(dispute.orders)))
+
+
+def _small() -> Iterator[Dispute]:
+    """Yield every order of terms. Each earlier leader took the same order as the latest one, or another."""
     for size in range(1, _LARGEST_OF_ALL + 1):
         for turns in product(range(size), repeat=size):
             leaders = len(set(turns))
             if max(turns) < leaders:  # the other tuples only repeat these with gaps
-                for latest_first in product(CUSTOMERS[:_LARGEST_OF_ALL], repeat=leaders):
-                    yield _dispute(turns, latest_first[::-1], pauses=[0] * leaders)
-    random = Random(seed)  # noqa: S311
-    for _ in range(_RANDOM_CASES):
-        size = random.randint(2, len(CUSTOMERS))
-        turns = tuple(random.choices(range(size), k=size))
-        yield _dispute(turns, tuple(random.choices(CUSTOMERS, k=size)), pauses=random.choices(range(3), k=size))
+                for latest_first in product(CUSTOMERS[:2], repeat=leaders):
+                    if leaders == 1 or len(set(latest_first)) > 1:  # otherwise, every choice is right
+                        yield _dispute(turns, latest_first[::-1], pauses=[0] * leaders)
+
+
+def _large(dice: Dice) -> Iterator[Dispute]:
+    """Yield the latest entry in every place, against one older term and against many. Also yield several copies."""
+    for size in range(_LARGEST_OF_ALL, MOST_ENTRIES + 1):
+        latest = size - 1
+        for place in range(size):
+            for older, longest_pause in (([0] * latest, 0), (dice.shuffled(range(latest)), dice.one_of((0, 2)))):
+                yield _drawn(dice, (*older[:place], latest, *older[place:]), longest_pause)
+        for copies in sorted({2, (size + 1) // 2, size - 1}):
+            older = [dice.between(0, 1) for _ in range(size - copies)]
+            yield _drawn(dice, tuple(dice.shuffled([latest] * copies + older)), longest_pause=3)
+
+
+def _across_limits(dice: Dice) -> Iterator[Dispute]:
+    """Yield a latest term at or just above each limit. The older one is just below it, very low, or adjacent."""
+    servers = _servers_for(2)
+    for limit, turns in product(_LIMITS, ((0, 1), (1, 0))):
+        customers = tuple(dice.shuffled(CUSTOMERS))
+        rounds = limit // servers
+        for pauses in ([rounds - 1, 1], [1, rounds - 1], [rounds, 0]):
+            yield _dispute(turns, customers, pauses)
+
+
+def _drawn(dice: Dice, turns: tuple[int, ...], longest_pause: int) -> Dispute:
+    """Return a dispute in which only the latest leader took the committed order, so that no other choice is right."""
+    ticket_holder, *others = dice.shuffled(CUSTOMERS)
+    customers = (*(others[turn % len(others)] for turn in range(max(turns))), ticket_holder)
+    pauses = [dice.between(0, longest_pause) if longest_pause else 0 for _ in customers]
+    return _dispute(turns, customers, pauses)
 
 
 def _dispute(turns: tuple[int, ...], customers: tuple[str, ...], pauses: list[int]) -> Dispute:

@@ -24,7 +24,7 @@ def test_every_other_choice_than_the_right_one_takes_a_seat_away(stride):
     for dispute in islice(disputes(seed=0), 0, None, stride):
         for customer in {customer for _, customer in dispute.orders} - {dispute.ticket_holder}:
             run = dispute.run_with(customer)
-            voters = list(run.start.servers.values())[: len(dispute.orders)]
+            voters = [run.start.servers[f"S{number + 1}"] for number in range(len(dispute.orders))]
 
             assert [server.log.entry(2) for server in voters] == dispute.entries
             assert [ticket.customer for ticket in run.start.customers.tickets()] == [dispute.ticket_holder]

@@ -6,7 +6,7 @@ from functools import partial
 from typing import Any
 
 from raft_lab import Entry
-from raft_lab.course.disputes import Dispute, disputes
+from raft_lab.course.disputes import MOST_ENTRIES, Dispute, disputes
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.function import Case, FunctionExercise, with_rule
 from raft_lab.course.exercises.verdict import Verdict
@@ -25,20 +25,21 @@ WrongChoices = list[tuple[Dispute, str]]
 
 def _try_dispute(dispute: Dispute, wrong_choices: WrongChoices, choose: Callable[..., Any]) -> str:
     """Return what is wrong with the answer's choice, or ''. Only the command counts, since it gets a new term."""
-    chosen = choose(dispute.entries)
-    reported = ", ".join(map(str, dispute.entries))
-    customers = [customer for _, customer in dispute.orders]
-    commands = [entry.value for entry in dispute.entries]
+    entries = dispute.entries
+    chosen = choose(list(entries))  # the answer may sort or empty its list
+    commands = [entry.value for entry in entries]
     if not isinstance(chosen, Entry) or chosen.value not in commands:
-        return (
-            f"Your function must return one of the entries, but returns {chosen!r:.100}.\nThe entries were: {reported}."
-        )
-    customer = customers[commands.index(chosen.value)]
+        return f"Your function must return one of the entries, but returns {chosen!r:.100}.\n{_entries_text(entries)}"
+    _, customer = dispute.orders[commands.index(chosen.value)]
     if customer == dispute.ticket_holder:
         return ""
     wrong_choices.append((dispute, customer))
     mistake = f"Your function chooses {customer}'s order, but {dispute.ticket_holder} may already have a ticket."
-    return with_rule(f"{mistake}\nThe entries were: {reported}.", _RULE)
+    return with_rule(f"{mistake}\n{_entries_text(entries)}", _RULE)
+
+
+def _entries_text(entries: list[Entry]) -> str:
+    return f"The entries were: {', '.join(map(str, entries))}."
 
 
 def _cases(seed: int, wrong_choices: WrongChoices | None = None) -> Iterator[Case]:
@@ -59,12 +60,15 @@ class ChooseExercise(FunctionExercise):
         """
         wrong_choices: WrongChoices = []
         cases = partial(_cases, wrong_choices=wrong_choices)
-        verdict = FunctionExercise(self.name, cases, self.right, self.points).check(answer, seed=seed)
+        verdict = FunctionExercise.check(replace(self, cases=cases), answer, seed=seed)
         if not wrong_choices:
             return verdict
         [(dispute, customer)] = wrong_choices
         run = dispute.run_with(customer)
         return replace(verdict, counterexample=run, harm=run.violation.reason)
+
+    def _cases_text(self, count: int) -> str:
+        return f"{count:,} elections with up to {MOST_ENTRIES} reported entries"
 
 
 CHOOSE = ChooseExercise("choose", _cases, "Your leader never replaces an order that may be committed.")
