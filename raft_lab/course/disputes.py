@@ -165,10 +165,12 @@ def _dispute(turns: tuple[int, ...], customers: tuple[str, ...], pauses: list[in
         pauses: how many of its own terms each of them skipped.
     """
     servers = _servers_for(len(turns))
+    owners = sorted(f"S{number + 1}" for number in range(servers))  # as in `Configuration.members`: S10 before S2
     terms: dict[int, int] = {}
     term = 0
     for turn in sorted(set(turns)):
-        terms_of_others = (turns.index(turn) - term) % servers
+        leader = f"S{turns.index(turn) + 1}"
+        terms_of_others = (owners.index(leader) - term) % servers
         term += terms_of_others + 1 + servers * pauses[turn]
         terms[turn] = term
     return Dispute(tuple((terms[turn], customers[turn]) for turn in turns))
