@@ -11,7 +11,7 @@ from itertools import product
 
 from raft_lab import Cluster, Command, Counterexample, Entry, PaxosShop
 from raft_lab.base.values import Value
-from raft_lab.course.lessons.cases import Dice
+from raft_lab.sim.choices import Choices
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.harms import UNKNOWN_AT_THE_DOOR
 from raft_lab.sim.shop.orders import WANTED_SEAT, Order
@@ -110,8 +110,8 @@ def _servers_for(majority: int) -> int:
 @lru_cache(maxsize=2)
 def disputes(seed: int) -> tuple[Dispute, ...]:
     """Return all small disputes, and larger ones that `seed` chooses. Those with few entries come first."""
-    dice = Dice("disputes", seed)
-    drawn = sorted([*_large(dice), *_across_limits(dice)], key=lambda dispute: max(dispute.orders))
+    choices = Choices("disputes", seed)
+    drawn = sorted([*_large(choices), *_across_limits(choices)], key=lambda dispute: max(dispute.orders))
     return tuple(sorted(dict.fromkeys([*_small(), *drawn]), key=lambda dispute: len(dispute.orders)))
 
 
@@ -126,33 +126,33 @@ def _small() -> Iterator[Dispute]:
                         yield _dispute(turns, latest_first[::-1], pauses=[0] * leaders)
 
 
-def _large(dice: Dice) -> Iterator[Dispute]:
+def _large(choices: Choices) -> Iterator[Dispute]:
     """Yield the latest entry in every place, against one older term and against many. Also yield several copies."""
     for size in range(_LARGEST_OF_ALL, MOST_ENTRIES + 1):
         latest = size - 1
         for place in range(size):
-            for older, longest_pause in (([0] * latest, 0), (dice.shuffled(range(latest)), dice.one_of((0, 2)))):
-                yield _drawn(dice, (*older[:place], latest, *older[place:]), longest_pause)
+            for older, longest_pause in (([0] * latest, 0), (choices.shuffled(range(latest)), choices.one_of((0, 2)))):
+                yield _drawn(choices, (*older[:place], latest, *older[place:]), longest_pause)
         for copies in sorted({2, (size + 1) // 2, size - 1}):
-            older = [dice.between(0, 1) for _ in range(size - copies)]
-            yield _drawn(dice, tuple(dice.shuffled([latest] * copies + older)), longest_pause=3)
+            older = [choices.between(0, 1) for _ in range(size - copies)]
+            yield _drawn(choices, tuple(choices.shuffled([latest] * copies + older)), longest_pause=3)
 
 
-def _across_limits(dice: Dice) -> Iterator[Dispute]:
+def _across_limits(choices: Choices) -> Iterator[Dispute]:
     """Yield a latest term at or just above each limit. The older one is just below it, very low, or adjacent."""
     servers = _servers_for(2)
     for limit, turns in product(_LIMITS, ((0, 1), (1, 0))):
-        customers = tuple(dice.shuffled(CUSTOMERS))
+        customers = tuple(choices.shuffled(CUSTOMERS))
         rounds = limit // servers
         for pauses in ([rounds - 1, 1], [1, rounds - 1], [rounds, 0]):
             yield _dispute(turns, customers, pauses)
 
 
-def _drawn(dice: Dice, turns: tuple[int, ...], longest_pause: int) -> Dispute:
+def _drawn(choices: Choices, turns: tuple[int, ...], longest_pause: int) -> Dispute:
     """Return a dispute in which only the latest leader took the committed order, so that no other choice is right."""
-    ticket_holder, *others = dice.shuffled(CUSTOMERS)
+    ticket_holder, *others = choices.shuffled(CUSTOMERS)
     customers = (*(others[turn % len(others)] for turn in range(max(turns))), ticket_holder)
-    pauses = [dice.between(0, longest_pause) if longest_pause else 0 for _ in customers]
+    pauses = [choices.between(0, longest_pause) if longest_pause else 0 for _ in customers]
     return _dispute(turns, customers, pauses)
 
 

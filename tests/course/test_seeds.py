@@ -48,11 +48,8 @@ def test_a_right_answer_passes_under_every_seed(task, answer, request):
     if task.name == "hide-a-bug":  # whose check has no use for the seed
         del seeds[1:]
     for seed in seeds:
-        if seed != seeds[0] and isinstance(task.exercise, Exercise):  # nothing else in the check depends on the seed
-            assert task.exercise.random_run(answer, seed)[0] is None, f"With the seed {seed}"
-        else:
-            verdict = task.exercise.check(answer, seed=seed)
-            assert verdict.passed, f"With the seed {seed}: {verdict}"
+        verdict = task.exercise.check(answer, seed=seed)
+        assert verdict.passed, f"With the seed {seed}: {verdict}"
 
 
 def test_there_are_careful_answers_to_every_coding_task():

@@ -22,6 +22,7 @@ from raft_lab.raft import Server, with_rules
 from raft_lab.raft.messages import AppendEntriesReply, RequestVote
 from raft_lab.raft.state import Compact, Event, Receive, Restart, State
 from raft_lab.sim import World
+from raft_lab.sim.choices import Choices
 from raft_lab.sim.schedule import draw
 
 _TOPICS = (Topic.SNAPSHOTS, Topic.MEMBERS, Topic.SESSIONS, Topic.READS)  # those that the runs can have
@@ -46,8 +47,10 @@ _MORE_EXTENTS = {
     Topic.MEMBERS: (Extent(voters=2, elections=8, burst=1), Extent(voters=3, elections=8, burst=1)) * 4,
     Topic.SESSIONS: (
         *[Extent(voters=2, elections=1, burst=2)] * 12,
-        *(Extent(voters=2, elections=3, burst=burst) for burst in (4, 14, 14, 30)),
+        *(Extent(voters=2, elections=3, burst=burst) for burst in (4, 14, 14)),
+        Extent(voters=2, elections=3, burst=2, age=_HIGHEST_SHARED_NUMBER),
     ),
+    Topic.READS: (Extent(voters=3, elections=4, burst=1),) * 6,
 }
 """Further runs for exercises on each subject. None stands for elections and replication."""
 
@@ -100,13 +103,13 @@ def planned_runs(
     """Yield a run of each extent with this class of servers. The other arguments are those of `drawn_situations`."""
     one_by_one = with_rules(server, "one entry a message")  # as in Figure 8, where a no-op stays behind
     for number, extent in enumerate((*_EXTENTS, *_MORE_EXTENTS.get(subject, ()))):
-        topics = [topic for topic in _TOPICS if topic in taught and draw(seed, number, topic.name) % 3 == 0]
-        if subject is Topic.READS and number % 2 == 0 and Topic.MEMBERS in taught.difference(topics):
-            topics.append(Topic.MEMBERS)  # they decide who can confirm a read
-        if subject is not None and subject not in topics:
-            topics.append(subject)
+        always = {subject}
+        if subject is Topic.READS and extent.burst == 1:  # changes of members decide who can confirm a read
+            always.add(Topic.MEMBERS)
+        topics = [topic for topic in _TOPICS if topic in always or draw(seed, number, topic.name) % 3 == 0]
+        topics = [topic for topic in topics if topic in taught]
         sends_single_entries = number % 2 == 1 and not extent.age and extent.burst <= 2
-        yield PlannedRun(draw(seed, number), extent, topics, one_by_one if sends_single_entries else server)
+        yield PlannedRun(Choices(seed, number), extent, topics, one_by_one if sends_single_entries else server)
 
 
 @functools.lru_cache(maxsize=16)
@@ -118,7 +121,7 @@ def _runs_of_raft(taught: frozenset[Topic], subject: Topic | None, seed: int) ->
 def sample_runs() -> tuple[PlannedRun, ...]:
     """Return a few runs of Raft that are always the same, with and without all topics."""
     extent = Extent(voters=4, elections=3, burst=1)
-    return tuple(PlannedRun(0, extent, topics, Server) for topics in ((), _TOPICS))
+    return tuple(PlannedRun(Choices("sample"), extent, topics, Server) for topics in ((), _TOPICS))
 
 
 def possible_in(run: PlannedRun, kinds: Collection[str]) -> Iterator[Drawn]:

@@ -5,12 +5,11 @@ checks no invariants and follows a plan: elect a leader, let it reach some of it
 A message that the plan does not deliver is late. It may still arrive at any time, and more than once.
 """
 
-import random
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.values import FrozenMap
@@ -18,9 +17,8 @@ from raft_lab.compare.situations.topics import Topic
 from raft_lab.raft import Event, Message, Server, State
 from raft_lab.raft.state import Receive
 from raft_lab.sim import World, actions as act
+from raft_lab.sim.choices import Choices
 from raft_lab.sim.start import first_world
-
-T = TypeVar("T")
 
 _CUSTOMERS = ("Ben", "Cleo", "Dan")
 _SPARE_SERVERS = 3  # they can join the cluster, if members may change
@@ -72,7 +70,7 @@ class PlannedRun:
     """A whole run. If a handler fails, the run ends with that step.
 
     Args:
-        seed: decides every choice.
+        choices: decides all that the plan leaves to chance.
         extent: how large the run is.
         topics: what happens besides elections and replication.
         server: the class of the servers.
@@ -85,9 +83,8 @@ class PlannedRun:
         sent_to: for each server, the messages that these steps have sent to it.
     """
 
-    def __init__(self, seed: int, extent: Extent, topics: Collection[Topic], server: type[Server]) -> None:
-        # Only this method gives the same numbers in every version of Python.
-        self._random = random.Random(seed).random  # noqa: S311
+    def __init__(self, choices: Choices, extent: Extent, topics: Collection[Topic], server: type[Server]) -> None:
+        self._choose = choices
         self._extent = extent
         self._topics = topics
         self._server = server
@@ -133,14 +130,14 @@ class PlannedRun:
     def _play_a_duel(self) -> None:
         """Let two leaders append entries that no other server gets. Then one of them commits without the other."""
         first, *others, second = (f"S{number + 1}" for number in range(self._extent.voters))
-        if self._happens(0.5) and self._elect(first, rival=second):
+        if self._choose.happens(0.5) and self._elect(first, rival=second):
             self._lead(first, [*others, second], rounds=1)
         for leader in (first, second):
             if self._elect(leader):
-                count = self._number(1, self._extent.burst) if self._happens(0.5) else self._extent.burst
+                count = self._choose.between(1, self._extent.burst) if self._choose.happens(0.5) else self._extent.burst
                 self._do_series([self._order(leader) for _ in range(count)])
                 self._take_overview(leader)
-        winner, loser = (first, second) if self._happens(0.75) else (second, first)
+        winner, loser = (first, second) if self._choose.happens(0.75) else (second, first)
         if self._elect(winner, rival=loser):
             self._take_overview(winner)
             for _ in range(2):  # a few entries at a time, if the class sends them so
@@ -155,14 +152,17 @@ class PlannedRun:
             voters = [name for name, state in self._states.items() if Server(state).may_campaign()]
             hopeful = [name for name in voters if self._can_win(name)]
             leaving = [name for name in hopeful if name not in self._states[name].configuration.voters]
-            leader = self._pick(hopeful + 3 * leaving if hopeful and self._happens(0.9) else voters)
-            if self._elect(leader, rival=self._pick([None, leader, self._pick(voters), self._pick(voters)])):
+            leader = self._choose.one_of(hopeful + 3 * leaving if hopeful and self._choose.happens(0.9) else voters)
+            if self._elect(
+                leader,
+                rival=self._choose.one_of([None, leader, self._choose.one_of(voters), self._choose.one_of(voters)]),
+            ):
                 others = self._others(leader)
                 enough = (len(others) + 1) // 2
-                reached = others[: self._pick([0, max(0, enough - 1), enough, enough, len(others)])]
-                if needs_commits and self._happens(0.6):
+                reached = others[: self._choose.one_of([0, max(0, enough - 1), enough, enough, len(others)])]
+                if needs_commits and self._choose.happens(0.6):
                     reached = list(self._states)
-                self._lead(leader, reached, rounds=self._number(1, 4 if needs_commits else 3))
+                self._lead(leader, reached, rounds=self._choose.between(1, 4 if needs_commits else 3))
 
     # Elections
 
@@ -173,7 +173,7 @@ class PlannedRun:
             self._campaign(rival, term)
             voters = self._others(rival)
             too_few = max(0, len(voters) // 2 - (rival != candidate))
-            for voter in voters[: self._number(min(1, too_few), too_few)]:
+            for voter in voters[: self._choose.between(min(1, too_few), too_few)]:
                 self._exchange(rival, voter, replies=0.4)
         self._campaign(candidate, term)
         for voter in self._others(candidate):
@@ -212,7 +212,7 @@ class PlannedRun:
             self._ask(leader, self._count())
             self._disturb()
             has_new_configuration = self._replicate(leader, reached)
-            if not self._states[leader].is_leader or (has_new_configuration and self._happens(0.35)):
+            if not self._states[leader].is_leader or (has_new_configuration and self._choose.happens(0.35)):
                 return
             self._take_overview(leader)
 
@@ -220,8 +220,8 @@ class PlannedRun:
         """Send entries to most of the reached servers. Stop and return True if that leads to a new configuration."""
         change = self._states[leader].log.configuration_index
         for follower in self._others(leader):
-            if follower in reached and self._happens(0.85):
-                self._catch_up(leader, follower, requests=self._pick([1, 1, 2, 5]))
+            if follower in reached and self._choose.happens(0.85):
+                self._catch_up(leader, follower, requests=self._choose.one_of([1, 1, 2, 5]))
             if self._states[leader].log.configuration_index > change:
                 return True
         return False
@@ -239,22 +239,24 @@ class PlannedRun:
 
     def _disturb(self) -> None:
         """Perhaps let a server crash, get an old message, or take a snapshot."""
-        name = self._pick(list(self._states))
-        if self._happens(0.15):
+        name = self._choose.one_of(list(self._states))
+        if self._choose.happens(0.15):
             self._restart(name)
-        if self.sent_to[name] and self._happens(0.2):
-            self._do(act.Deliver(self._pick(self.sent_to[name])))
+        if self.sent_to[name] and self._choose.happens(0.2):
+            self._do(act.Deliver(self._choose.one_of(self.sent_to[name])))
         if Topic.SNAPSHOTS in self._topics:
             for name, state in self._states.items():
-                if state.last_applied >= state.log.first_index and self._happens(0.4 if state.is_leader else 0.15):
+                if state.last_applied >= state.log.first_index and self._choose.happens(
+                    0.4 if state.is_leader else 0.15
+                ):
                     self._do(act.Compact(name))
 
     # Clients and administrators
 
     def _ask(self, leader: str, count: int) -> None:
         """Send the leader some kinds of requests, `count` of each, in any order."""
-        for topic in self._shuffled([None, *self._topics]):
-            if self._happens(0.25):
+        for topic in self._choose.shuffled([None, *self._topics]):
+            if self._choose.happens(0.25):
                 continue
             if topic is None:
                 self._do_series([self._order(leader) for _ in range(count)])
@@ -267,26 +269,28 @@ class PlannedRun:
 
     def _order(self, leader: str) -> act.Propose:
         """Return an order for the next seat. Sometimes a customer repeats the last one, so entries can be equal."""
-        self._seats += not self._seats or self._happens(0.8)
+        self._seats += not self._seats or self._choose.happens(0.8)
         return act.Propose(leader, f"set seat{self._seats} {_CUSTOMERS[self._seats % len(_CUSTOMERS)]}")
 
     def _read(self, leader: str, count: int) -> None:
-        for _ in range(self._number(1, min(count, 10) + 1)):
+        for _ in range(self._choose.between(1, min(count, 10) + 1)):
             self._do(act.Read(leader, f"r{len(self.actions)}"))
 
     def _command_in_session(self, leader: str) -> act.Propose:
         """Return a client's next command, or a copy of an earlier one. If it gives up on commands, numbers skip."""
-        client = self._pick(["Dan", "Dan", "Cleo"])
+        client = self._choose.one_of(["Dan", "Dan", "Cleo"])
         sent = self._commands[client]
         state = self._states[leader]
         hello = act.Propose(leader, "hello", client)
-        if client not in state.machine.sessions and (not sent or self._happens(0.5)):
+        if client not in state.machine.sessions and (not sent or self._choose.happens(0.5)):
             sent[:1] = [hello]
             return hello
-        if self._happens(0.5):
-            return replace(self._pick([sent[-1], self._pick(sent)]), server=leader)
-        op = self._pick(["add tickets 1", "add tickets 1", "get tickets", "get refunds", f"set buyer {client}"])
-        step = self._pick([1, self._count(), self._extent.burst])
+        if self._choose.happens(0.5):
+            return replace(self._choose.one_of([sent[-1], self._choose.one_of(sent)]), server=leader)
+        op = self._choose.one_of(
+            ["add tickets 1", "add tickets 1", "get tickets", "get refunds", f"set buyer {client}"]
+        )
+        step = self._choose.one_of([1, self._count(), self._extent.burst])
         skipped = self._extent.age if len(sent) == 2 else 0
         sent.append(act.Propose(leader, op, client, sent[-1].seq + skipped + step))
         return sent[-1]
@@ -294,12 +298,16 @@ class PlannedRun:
     def _change_members(self, leader: str) -> None:
         """Ask to promote some learners and to remove some voters. Some of the other servers become learners."""
         configuration = self._states[leader].configuration
-        stays = self._pick([1.0, 0.7, 0.4, 0.1]) if configuration.learners else self._pick([1.0, 1.0, 0.6])
+        stays = (
+            self._choose.one_of([1.0, 0.7, 0.4, 0.1])
+            if configuration.learners
+            else self._choose.one_of([1.0, 1.0, 0.6])
+        )
         chances = {name: stays if name in configuration.voters else 0.8 for name in configuration.members}
-        chances[leader] = self._pick([stays, stays, 0.0])
-        voters = frozenset(name for name, chance in chances.items() if self._happens(chance))
-        learners = frozenset(name for name in self._states if name not in voters and self._happens(0.6))
-        single = len(voters ^ configuration.voters) == 1 and self._happens(0.4)
+        chances[leader] = self._choose.one_of([stays, stays, 0.0])
+        voters = frozenset(name for name, chance in chances.items() if self._choose.happens(chance))
+        learners = frozenset(name for name in self._states if name not in voters and self._choose.happens(0.6))
+        single = len(voters ^ configuration.voters) == 1 and self._choose.happens(0.4)
         self._do(act.Reconfigure(leader, voters, learners, single))
 
     # Steps
@@ -309,18 +317,18 @@ class PlannedRun:
         waiting = self._on_link[sender, receiver]
         if not waiting:
             return
-        place = len(waiting) - 1 if self._happens(0.6) else self._number(0, len(waiting) - 1)
+        place = len(waiting) - 1 if self._choose.happens(0.6) else self._choose.between(0, len(waiting) - 1)
         request = waiting[place]
         del waiting[: place + 1]
         for reply in self._do(act.Deliver(request)):
-            if self._happens(replies):
+            if self._choose.happens(replies):
                 self._do(act.Deliver(reply))
 
     def _perhaps_overtaken(self, sender: str, receiver: str) -> None:
         """Perhaps deliver a message from an earlier term of the sender, and the reply, which has the present term."""
         term = self._states[sender].current_term
         old = [message for message in self.sent_to[receiver] if message.src == sender and message.term < term]
-        if old and self._happens(0.1 if self._states[sender].is_leader else 0.4):
+        if old and self._choose.happens(0.1 if self._states[sender].is_leader else 0.4):
             for reply in self._do(act.Deliver(old[-1])):
                 self._do(act.Deliver(reply))
 
@@ -355,23 +363,11 @@ class PlannedRun:
     # Choices
 
     def _others(self, name: str) -> list[str]:
-        return self._shuffled(member for member in self._states[name].configuration.members if member != name)
+        return self._choose.shuffled(member for member in self._states[name].configuration.members if member != name)
 
     def _count(self) -> int:
         """Return how often something happens in a row. Usually that is once or twice."""
-        return self._number(1, self._pick([1, min(2, self._extent.burst), self._extent.burst]))
-
-    def _number(self, low: int, high: int) -> int:
-        return low + int(self._random() * (high - low + 1))
-
-    def _happens(self, probability: float) -> bool:
-        return self._random() < probability
-
-    def _pick(self, options: Sequence[T]) -> T:
-        return options[self._number(0, len(options) - 1)]
-
-    def _shuffled(self, items: Iterable[T]) -> list[T]:
-        return sorted(items, key=lambda _: self._random())
+        return self._choose.between(1, self._choose.one_of([1, min(2, self._extent.burst), self._extent.burst]))
 
 
 def _new_world(voters: int, spares: int, server: type[Server]) -> World:

@@ -32,7 +32,7 @@ from raft_lab.course.exercises.harms import harm_of, what_went_wrong
 from raft_lab.course.exercises.missing_methods import borrowed_methods, server_without
 from raft_lab.course.exercises.own_methods import of_proxy
 from raft_lab.course.exercises.topics import EVERYTHING, restricted, subject_of, topics_attempted
-from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS, Verdict
+from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS, Verdict, evidence
 from raft_lab.course.exercises.with_orders import begun_by_raft, retold, retold_random_run
 from raft_lab.raft.guard.student_code import student_code
 from raft_lab.sim import World
@@ -375,10 +375,7 @@ class Exercise:
         """Return the verdict on a right answer, which was tried in these situations, and in the `runs` if any."""
         tried = ", plus ".join(part for part in (extent_in_words(situations), runs) if part)
         return Verdict(
-            True,
-            f"Your {self.missing[0]} does what {self.source} says.",
-            looked=f"Tried {tried}. That is evidence, not proof.",
-            points=self.points,
+            True, f"Your {self.missing[0]} does what {self.source} says.", looked=evidence(tried), points=self.points
         )
 
     def _failed(self, mistake: _Mistake) -> Verdict:

@@ -9,7 +9,7 @@ from typing import Any
 from raft_lab.base.errors import HandlerError
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
-from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
+from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, evidence
 from raft_lab.raft.guard.numpy_values import without_numpy
 from raft_lab.raft.guard.step import where_it_failed
 from raft_lab.raft.guard.work_limit import limited
@@ -23,11 +23,6 @@ _BEFORE_THE_RULE = "\nRule: "
 def with_rule(mistake: str, rule: str) -> str:
     """Return what a case has found, with the rule that it breaks. A notebook shows the rule only on request."""
     return f"{mistake}{_BEFORE_THE_RULE}{rule}"
-
-
-def evidence(tried: str) -> str:
-    """Return the line below a ✓. `tried` says what the check has tried, such as "12 cases"."""
-    return f"Tried {tried}. That is evidence, not proof."
 
 
 def is_truth_value(value: object) -> bool:

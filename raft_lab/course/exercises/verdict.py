@@ -14,6 +14,11 @@ EXPLORATION = "exploration"
 WALKS = "random walks"
 
 
+def evidence(tried: str) -> str:
+    """Return the line below a ✓. `tried` says what the check has tried, such as "12 cases"."""
+    return f"Tried {tried}. That is evidence, not proof."
+
+
 class Verdict(Value):
     """The result of a check. A notebook displays it together with the run that breaks the answer.
 

@@ -10,7 +10,6 @@ from raft_lab import ActionRefused, Cluster
 from raft_lab.base.errors import HandlerError
 from raft_lab.course.exercises.function import Case, FunctionExercise
 from raft_lab.course.exercises.verdict import Verdict
-from raft_lab.course.lessons.cases import Dice
 from raft_lab.course.lessons.lesson_06.race import Exchange, Increment, Race
 from raft_lab.kv.clients.clients import Clients
 from raft_lab.kv.clients.process import Pause, Program
@@ -20,6 +19,7 @@ from raft_lab.kv.server import KVServer
 from raft_lab.kv.store.keyspace import keyspace
 from raft_lab.kv.store.store import Store
 from raft_lab.raft.guard.step import where_it_failed
+from raft_lab.sim.choices import Choices
 
 _KEY = "visits"
 _OTHER_KEYS = ("hits", "shop/Visits", "page-7")
@@ -57,33 +57,33 @@ class _Start(NamedTuple):
 
 def counting_cases(seed: int) -> Iterator[Case]:
     """Yield races on one store, those with few clients and requests first. End with a run on three servers."""
-    dice = Dice("counting", seed)
+    choices = Choices("counting", seed)
     empty = _Start(_KEY, Store())
-    used = [_used_store(dice, number) for number in (None, *_NUMBERS)]
+    used = [_used_store(choices, number) for number in (None, *_NUMBERS)]
     for start in (empty, *used):
         yield partial(_in_a_race, start, _twice_alone)
-    for start in (empty, _used_store(dice, dice.between(2, 7))):
+    for start in (empty, _used_store(choices, choices.between(2, 7))):
         for turns in itertools.product((1, 0), (0, 1), (1, 0)):
             yield partial(_in_a_race, start, partial(_in_turns, (0, *turns)))
     for start in used:
         yield partial(_in_a_race, start, partial(_overtaken, (1,)))
-    for start in (empty, dice.one_of(used[1:])):
+    for start in (empty, choices.one_of(used[1:])):
         for gaps in ((2,), (11,), (0, 1), (1, 1), (1, 0, 1), (1, 0, 0, 1), (1, 1, 1, 1, 1, 1)):
             yield partial(_in_a_race, start, partial(_overtaken, gaps))
         yield partial(_in_a_race, start, _while_seats_are_sold)
     for clients in (3, 3, 4, _MOST_CLIENTS):
-        drawn_turns = dice.shuffled(list(range(clients)) * 6)
-        yield partial(_in_a_race, dice.one_of(used), partial(_in_turns, drawn_turns))
+        drawn_turns = choices.shuffled(list(range(clients)) * 6)
+        yield partial(_in_a_race, choices.one_of(used), partial(_in_turns, drawn_turns))
     yield partial(_in_a_race, empty, _losing_again_and_again)
     yield partial(_with_a_crash, seed)
 
 
-def _used_store(dice: Dice, number: int | None) -> _Start:
+def _used_store(choices: Choices, number: int | None) -> _Start:
     """Return a store in which the counter says `number`, or is missing. A key with a longer name was written later."""
-    key = dice.one_of(_OTHER_KEYS)
-    created, version = dice.between(300, 900), dice.between(2, 400)
-    modified = created + version + dice.up_to_digits(5)
-    revision = modified + dice.between(1, 50)
+    key = choices.one_of(_OTHER_KEYS)
+    created, version = choices.between(300, 900), choices.between(2, 400)
+    modified = created + version + choices.up_to_digits(5)
+    revision = modified + choices.between(1, 50)
     kvs = [KeyValue(f"{key}-2019".encode(), b"41", revision, revision, 1)]
     if number is not None:
         kvs.append(KeyValue(key.encode(), b"%d" % number, created, modified, version))

@@ -6,12 +6,13 @@ from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 from raft_lab.course.exercises.function import Case, FunctionExercise, with_rule
-from raft_lab.course.lessons.cases import Dice, shrunk
+from raft_lab.course.exercises.shrinking import shrunk
 from raft_lab.kv.protocol.requests import DeleteRange, Put, Txn
 from raft_lab.kv.protocol.responses import KeyValue
 from raft_lab.kv.store.keyspace import keyspace
 from raft_lab.kv.store.store import Store
 from raft_lab.kv.store.transactions import MOST_OPERATIONS, carry_out
+from raft_lab.sim.choices import Choices
 
 _Transaction = tuple[Put | DeleteRange, ...]
 
@@ -69,8 +70,8 @@ def transaction_cases(seed: int) -> Iterator[Case]:
 # --- The questions ---
 @functools.lru_cache(maxsize=2)
 def _questions(seed: int) -> list[tuple[_Question, Store]]:
-    dice = Dice("revisions", seed)
-    drawn = [*_in_older_stores(dice), *_at_limits()]
+    choices = Choices("revisions", seed)
+    drawn = [*_in_older_stores(choices), *_at_limits()]
     drawn.sort(key=lambda question: (len(question.transaction), question.revision))
     return [(question, question.outcome()) for question in (*_in_a_new_store(), *drawn)]
 
@@ -89,20 +90,20 @@ def _in_a_new_store() -> Iterator[_Question]:
             yield _Question(kvs, revision, transaction, history)
 
 
-def _in_older_stores(dice: Dice) -> Iterator[_Question]:
+def _in_older_stores(choices: Choices) -> Iterator[_Question]:
     """Yield every order of up to three effects, longer transactions, and every operation among similar keys."""
     for length in range(4):
         for effects in itertools.product(_EFFECTS, repeat=length):
-            yield _drawn(dice, effects, bystanders=dice.between(0, 1))
+            yield _drawn(choices, effects, bystanders=choices.between(0, 1))
     for length in (*range(4, 13), MOST_OPERATIONS):
-        yield _drawn(dice, (*(dice.one_of(_EFFECTS) for _ in range(length - 1)), "create"), bystanders=1)
+        yield _drawn(choices, (*(choices.one_of(_EFFECTS) for _ in range(length - 1)), "create"), bystanders=1)
     for effect in _EFFECTS:
-        yield _drawn(dice, (effect,) * 6, bystanders=0)
+        yield _drawn(choices, (effect,) * 6, bystanders=0)
         for place in range(5):
             idle = ("delete nothing",) * 4
-            yield _drawn(dice, (*idle[:place], effect, *idle[place:]), bystanders=0)
-    revision = 1 + dice.up_to_digits(4)
-    similar = tuple(_stored(dice, key, revision) for key in _SIMILAR_KEYS)
+            yield _drawn(choices, (*idle[:place], effect, *idle[place:]), bystanders=0)
+    revision = 1 + choices.up_to_digits(4)
+    similar = tuple(_stored(choices, key, revision) for key in _SIMILAR_KEYS)
     for kvs in (similar, tuple(kv for kv in similar if kv.key != b"seat14")):
         # etcd refuses to put a key twice, or to put and delete it. But it may be deleted twice.
         for transaction in ((Put(b"seat14", b""),), (DeleteRange(b"seat14"),), (DeleteRange(b"seat14"),) * 2):
@@ -117,32 +118,32 @@ def _at_limits() -> Iterator[_Question]:
             yield _Question((busy,), busy.mod_revision, (Put(b"seat14", b"Cleo"),))
 
 
-def _drawn(dice: Dice, effects: tuple[str, ...], bystanders: int) -> _Question:
+def _drawn(choices: Choices, effects: tuple[str, ...], bystanders: int) -> _Question:
     """Return a transaction with these effects on different keys. The store has `bystanders` further keys."""
-    revision = 1 + dice.up_to_digits(7)
-    keys = itertools.chain(dice.shuffled(_SIMILAR_KEYS), (b"seat%d" % number for number in itertools.count(200)))
-    kvs = [_stored(dice, next(keys), revision) for _ in range(bystanders)]
+    revision = 1 + choices.up_to_digits(7)
+    keys = itertools.chain(choices.shuffled(_SIMILAR_KEYS), (b"seat%d" % number for number in itertools.count(200)))
+    kvs = [_stored(choices, next(keys), revision) for _ in range(bystanders)]
     transaction: list[Put | DeleteRange] = []
     for effect in effects:
-        kv = _stored(dice, next(keys), revision)
+        kv = _stored(choices, next(keys), revision)
         if effect not in ("create", "delete nothing"):
             kvs.append(kv)
         key = kv.key.decode().encode()  # equal, but another object, as in a real request
         if effect in ("delete", "delete nothing"):
             transaction.append(DeleteRange(key))
         elif effect == "overwrite":
-            transaction.append(Put(key, dice.one_of([value for value in _VALUES if value != kv.value])))
+            transaction.append(Put(key, choices.one_of([value for value in _VALUES if value != kv.value])))
         else:
             transaction.append(Put(key, kv.value))
-    return _Question(tuple(dice.shuffled(kvs)), revision, tuple(transaction))
+    return _Question(tuple(choices.shuffled(kvs)), revision, tuple(transaction))
 
 
-def _stored(dice: Dice, key: bytes, revision: int) -> KeyValue:
+def _stored(choices: Choices, key: bytes, revision: int) -> KeyValue:
     """Return a key as a store at this revision can have it: each of its puts needed a revision of its own."""
-    modified = dice.one_of((revision, dice.between(2, revision)))
-    created = dice.between(2, modified) if dice.between(0, 3) else modified
-    version = 1 if created == modified else dice.between(2, modified - created + 1)
-    return KeyValue(key, dice.one_of(_VALUES), created, modified, version)
+    modified = choices.one_of((revision, choices.between(2, revision)))
+    created = choices.between(2, modified) if choices.between(0, 3) else modified
+    version = 1 if created == modified else choices.between(2, modified - created + 1)
+    return KeyValue(key, choices.one_of(_VALUES), created, modified, version)
 
 
 # --- The verdict ---

@@ -6,7 +6,8 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from raft_lab.course.exercises.function import Case, FunctionExercise, is_truth_value
-from raft_lab.course.lessons.cases import Dice, shrunk
+from raft_lab.course.exercises.shrinking import shrunk
+from raft_lab.sim.choices import Choices
 
 _Tokens = tuple[int, ...]
 
@@ -30,15 +31,15 @@ def token_cases(seed: int) -> Iterator[Case]:
 @functools.lru_cache(maxsize=2)
 def _sequences(seed: int) -> list[_Tokens]:
     """Return the sequences to try. Every write is checked, so each sequence also covers its beginnings."""
-    dice = Dice("tokens", seed)
+    choices = Choices("tokens", seed)
     larger: list[_Tokens] = []
     for limit in _LIMITS:
         larger.append(tuple(limit + offset for offset in (-1, 0, -1, 0, 1, 0, 1, 2, 1)))
-        low, high = dice.between(1, 8), limit + dice.between(1, limit)
+        low, high = choices.between(1, 8), limit + choices.between(1, limit)
         larger.append((low, high, low, high - 1, high // 2, high))
-    larger += [_drawn(dice, writes) for writes in range(5, 21)]
-    old = dice.between(2, 50)
-    new = old + dice.between(2, 50)
+    larger += [_drawn(choices, writes) for writes in range(5, 21)]
+    old = choices.between(2, 50)
+    new = old + choices.between(2, 50)
     repeats = _MOST_WRITES - 3
     long = [
         (old, new, *[old] * repeats, new),
@@ -48,12 +49,12 @@ def _sequences(seed: int) -> list[_Tokens]:
     return [*itertools.product((1, 2, 3), repeat=4), *sorted(larger, key=max), *long]
 
 
-def _drawn(dice: Dice, writes: int) -> _Tokens:
+def _drawn(choices: Choices, writes: int) -> _Tokens:
     """Return writes by new leaders, by the present one, and by former ones, which may never have written before."""
-    tokens = [dice.up_to_digits(6)]
+    tokens = [choices.up_to_digits(6)]
     while len(tokens) < writes:
-        highest, step = max(tokens), dice.up_to_digits(3)
-        tokens.append(dice.one_of((highest + step, highest, max(1, highest - step), dice.one_of(tokens))))
+        highest, step = max(tokens), choices.up_to_digits(3)
+        tokens.append(choices.one_of((highest + step, highest, max(1, highest - step), choices.one_of(tokens))))
     return tuple(tokens)
 
 

@@ -1,6 +1,6 @@
 """Check `may_take_over(record, observed_at, now)`, one decision at a time.
 
-No case has a wait of exactly the lease duration, because both decisions are safe then.
+A pod must never take over early. But it may be late by less than a second, as it is if it counts whole seconds.
 """
 
 import functools
@@ -9,9 +9,9 @@ from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 from raft_lab.course.exercises.function import Case, FunctionExercise, is_truth_value, with_rule
-from raft_lab.course.lessons.cases import Dice
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.records import LeaderElectionRecord
+from raft_lab.sim.choices import Choices
 
 _OWN_CLOCK = (
     "Use your own clock: compare the time since you saw the record change with the lease duration. "
@@ -71,34 +71,41 @@ def take_over_cases(seed: int) -> Iterator[Case]:
 
 @functools.lru_cache(maxsize=2)
 def _situations(seed: int) -> list[_Situation]:
-    dice = Dice("clocks", seed)
+    choices = Choices("clocks", seed)
     plain = itertools.product(("pod-a", ""), (0, -_HOUR, _HOUR), (15, 10, 60), (0, 9, 14, 16, 59, 61))
     situations = [
         _Situation(duration_s, waited_s * SECOND, holder, skew_us) for holder, skew_us, duration_s, waited_s in plain
     ]
-    odd_durations_s = (dice.between(3, 9), dice.between(16, 59), dice.between(61, 999), dice.between(3_601, 9_999))
-    for duration_s in (15, 1, 2, *odd_durations_s, dice.between(86_401, 200_000)):
-        for waited_us in _waits_us(dice, duration_s * SECOND):
-            holders = (*dice.shuffled(_HOLDERS)[:4], "")
-            situations += [_drawn(dice, duration_s, waited_us, holder) for holder in holders]
+    odd_durations_s = (
+        choices.between(3, 9),
+        choices.between(16, 59),
+        choices.between(61, 999),
+        choices.between(3_601, 9_999),
+    )
+    for duration_s in (15, 1, 2, *odd_durations_s, choices.between(86_401, 200_000)):
+        for waited_us in _waits_us(choices, duration_s * SECOND):
+            holders = (*choices.shuffled(_HOLDERS)[:4], "")
+            situations += [_drawn(choices, duration_s, waited_us, holder) for holder in holders]
     return list(dict.fromkeys(situations))
 
 
-def _waits_us(dice: Dice, limit_us: int) -> Iterator[int]:
+def _waits_us(choices: Choices, limit_us: int) -> Iterator[int]:
     """Yield waits on both sides of the limit, ever closer to it. Then yield very short and very long ones."""
     for margin_us in _MARGINS_US:
         yield from (limit_us - margin_us, limit_us + margin_us)
-    yield from (0, 1, dice.between(1, limit_us - 1), 2 * limit_us, dice.between(3, 200) * limit_us)
+    yield from (0, 1, choices.between(1, limit_us - 1), 2 * limit_us, choices.between(3, 200) * limit_us)
     yield from (_HOUR, _DAY, 2**32, 400 * _DAY)  # these look short if the larger units or bits are cut off
 
 
-def _drawn(dice: Dice, duration_s: int, waited_us: int, holder: str) -> _Situation:
+def _drawn(choices: Choices, duration_s: int, waited_us: int, holder: str) -> _Situation:
     """Return a situation in which everything that must not matter is drawn at random."""
-    since_1970_us = dice.between(20_000 * _DAY, 21_000 * _DAY)
-    observed_us = dice.one_of((0, dice.between(1, SECOND), dice.between(SECOND, _DAY), since_1970_us, since_1970_us))
-    skew_us = dice.one_of((0, -1, -1, 1, 1)) * dice.up_to_digits(11) * 1_000
-    led_s = dice.one_of((0, dice.up_to_digits(7))) if holder else 0
-    transitions = dice.one_of((0, 1, dice.up_to_digits(4)))
+    since_1970_us = choices.between(20_000 * _DAY, 21_000 * _DAY)
+    observed_us = choices.one_of(
+        (0, choices.between(1, SECOND), choices.between(SECOND, _DAY), since_1970_us, since_1970_us)
+    )
+    skew_us = choices.one_of((0, -1, -1, 1, 1)) * choices.up_to_digits(11) * 1_000
+    led_s = choices.one_of((0, choices.up_to_digits(7))) if holder else 0
+    transitions = choices.one_of((0, 1, choices.up_to_digits(4)))
     return _Situation(duration_s, waited_us, holder, max(skew_us, -observed_us), led_s, observed_us, transitions)
 
 
@@ -119,8 +126,9 @@ def _in_one_decision(situation: _Situation, may_take_over: Callable[..., Any]) -
     given = may_take_over(situation.record, situation.observed_us, situation.observed_us + situation.waited_us)
     if not is_truth_value(given):
         return f"may_take_over must return True or False, but yours returned {given!r:.60}."
-    is_free = not situation.holder or situation.waited_us > situation.duration_s * SECOND
-    if given == is_free:
+    is_free = not situation.holder or situation.waited_us >= situation.duration_s * SECOND
+    may_still_wait = situation.holder and situation.waited_us < (situation.duration_s + 1) * SECOND
+    if given == is_free or (may_still_wait and not given):
         return ""
     scene = " ".join([_record_text(situation), _waiting_text(situation), *_unusual_facts(situation)])
     if is_free:

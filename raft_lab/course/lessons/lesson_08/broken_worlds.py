@@ -12,11 +12,11 @@ from itertools import combinations, permutations, product
 
 from raft_lab import Cluster, Command, Entry, Server
 from raft_lab.base.values import FrozenMap
-from raft_lab.course.lessons.cases import Dice
 from raft_lab.course.lessons.lesson_08.legal_worlds import MOST_SERVERS, drawn_log
 from raft_lab.raft import Log, Noop, State
 from raft_lab.raft.state import Candidate, Follower, Leader, Progress
 from raft_lab.sim import World
+from raft_lab.sim.choices import Choices
 
 _CONFLICTS = ("command", "older term", "no-op", "swapped", "whole tail")
 _TWO_ORDERS = ((1, "set seat14 Ben"), (1, "set seat14 Cleo"))
@@ -26,32 +26,34 @@ _OTHER_ORDERS = ("set seat14 Eva", "set seat16 Ben")  # `drawn_log` has neither
 @functools.lru_cache(maxsize=2)
 def broken_worlds(seed: int) -> list[World]:
     """Return the worlds for a seed, those with few servers and short logs first."""
-    return sorted(_all_worlds(Dice("broken worlds", seed)), key=_size)
+    return sorted(_all_worlds(Choices("broken worlds", seed)), key=_size)
 
 
 def _size(world: World) -> int:
     return sum(2 + server.log.last_index for server in world.servers.values())
 
 
-def _all_worlds(dice: Dice) -> Iterator[World]:
+def _all_worlds(choices: Choices) -> Iterator[World]:
     """Yield a conflict at every place of short logs, at some places of long ones, and between every two servers."""
     for length in (1, 2, 3, 4):
-        base = _agreeing(3, drawn_log(dice, length))
+        base = _agreeing(3, drawn_log(choices, length))
         for index, conflict, _ in product(range(1, length + 1), _CONFLICTS, range(2)):
-            yield _with_conflict(dice, base, dice.shuffled(base.servers)[:2], index, conflict)
+            yield _with_conflict(choices, base, choices.shuffled(base.servers)[:2], index, conflict)
     # The same entries in another order: only their indexes tell these logs apart.
-    yield _with_conflict(dice, _agreeing(3, _TWO_ORDERS), ("S3", "S1"), 1, "swapped", commits_all=True)
+    yield _with_conflict(choices, _agreeing(3, _TWO_ORDERS), ("S3", "S1"), 1, "swapped", commits_all=True)
     for servers, length, indexes in ((3, 13, range(1, 14)), (3, 40, (1, 21, 39)), (2, 110, (2, 57, 105, 110))):
-        base = _agreeing(servers, drawn_log(dice, length))
+        base = _agreeing(servers, drawn_log(choices, length))
         for index in indexes:
-            yield _with_conflict(dice, base, dice.shuffled(base.servers)[:2], index, "command", commits_all=True)
+            yield _with_conflict(choices, base, choices.shuffled(base.servers)[:2], index, "command", commits_all=True)
     for servers in range(2, MOST_SERVERS + 1):
-        base = _agreeing(servers, drawn_log(dice, 4))
+        base = _agreeing(servers, drawn_log(choices, 4))
         for pair in combinations(base.servers, 2):
-            yield _with_conflict(dice, base, dice.shuffled(pair), dice.between(1, 4), dice.one_of(_CONFLICTS))
+            yield _with_conflict(
+                choices, base, choices.shuffled(pair), choices.between(1, 4), choices.one_of(_CONFLICTS)
+            )
         for odd in base.servers:
             others = [name for name in base.servers if name != odd]
-            yield _with_conflict(dice, base, [odd, *others], dice.between(1, 4), dice.one_of(_CONFLICTS))
+            yield _with_conflict(choices, base, [odd, *others], choices.between(1, 4), choices.one_of(_CONFLICTS))
 
 
 def _agreeing(servers: int, log: Sequence[tuple[int, str]]) -> World:
@@ -61,12 +63,12 @@ def _agreeing(servers: int, log: Sequence[tuple[int, str]]) -> World:
 
 
 def _with_conflict(
-    dice: Dice, base: World, involved: Sequence[str], index: int, conflict: str, *, commits_all: bool = False
+    choices: Choices, base: World, involved: Sequence[str], index: int, conflict: str, *, commits_all: bool = False
 ) -> World:
     """Return a world in which one server has applied another command than some others.
 
     Args:
-        dice: draws the commit indexes, terms, roles and faults.
+        choices: draws the commit indexes, terms, roles and faults.
         base: a world from `_agreeing`.
         involved: the server with the other command, and then the others that have committed this index.
         index: where they disagree.
@@ -78,19 +80,19 @@ def _with_conflict(
     servers = {}
     for name in base.servers:
         lowest, highest = (index, log.last_index) if name in involved else (0, index - 1)
-        commit = highest if commits_all else dice.between(lowest, highest)
+        commit = highest if commits_all else choices.between(lowest, highest)
         if name == odd:
-            own = _conflicting(dice, log, index, conflict).truncate(dice.between(commit, log.last_index) + 1)
+            own = _conflicting(choices, log, index, conflict).truncate(choices.between(commit, log.last_index) + 1)
             servers[name] = _applied(State(name, log.last_term, None, own), commit)
         else:
             servers[name] = State(name, log.last_term, None, log, commit, commit, base.ghosts.machine(commit))
-    return _with_roles_and_faults(dice, replace(base, servers=FrozenMap(servers)), involved)
+    return _with_roles_and_faults(choices, replace(base, servers=FrozenMap(servers)), involved)
 
 
-def _conflicting(dice: Dice, log: Log, index: int, conflict: str) -> Log:
+def _conflicting(choices: Choices, log: Log, index: int, conflict: str) -> Log:
     """Return a log whose first other command is at `index`. Its terms still never decrease."""
     entry, *rest = log.after(index - 1)
-    other = Command(dice.one_of(_OTHER_ORDERS))
+    other = Command(choices.one_of(_OTHER_ORDERS))
     if conflict == "older term":
         tail = [Entry(max(1, log.term(index - 1), entry.term - 1), other), *rest]
     elif conflict == "no-op":
@@ -110,10 +112,10 @@ def _applied(state: State, commit_index: int) -> State:
     return replace(state, commit_index=commit_index, last_applied=commit_index, machine=server.machine)
 
 
-def _with_roles_and_faults(dice: Dice, world: World, involved: Sequence[str]) -> World:
+def _with_roles_and_faults(choices: Choices, world: World, involved: Sequence[str]) -> World:
     """Draw a leader or none, and candidates of later terms. Then perhaps pause, cut off or crash a server."""
     names = list(world.servers)
-    leader = dice.one_of((None, dice.one_of([name for name in names if name != involved[0]])))
+    leader = choices.one_of((None, choices.one_of([name for name in names if name != involved[0]])))
     highest_commit = max(state.commit_index for state in world.servers.values())
     leader_is_new = leader is not None and world.servers[leader].commit_index < highest_commit
     servers = {}
@@ -126,14 +128,14 @@ def _with_roles_and_faults(dice: Dice, world: World, involved: Sequence[str]) ->
         if name == leader:
             progress = {peer: Progress(before.log.last_index + 1) for peer in names if peer != name}
             servers[name] = replace(state, voted_for=name, role=Leader(FrozenMap(progress)))
-        elif timeouts := dice.one_of((0, 0, 0, 0, 1, 3)):
+        elif timeouts := choices.one_of((0, 0, 0, 0, 1, 3)):
             candidate = Candidate(frozenset({name}))
             servers[name] = replace(state, current_term=state.current_term + timeouts, voted_for=name, role=candidate)
         else:
             servers[name] = replace(state, voted_for=leader, role=Follower(leader))
     world = replace(world, servers=FrozenMap(servers))
-    victim = dice.one_of(names)
-    match dice.one_of(("none", "pause", "cut", "crash")):
+    victim = choices.one_of(names)
+    match choices.one_of(("none", "pause", "cut", "crash")):
         case "pause":
             return replace(world, paused=frozenset({victim}))
         case "cut":

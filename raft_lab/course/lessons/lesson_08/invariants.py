@@ -10,8 +10,8 @@ from raft_lab.check.fuzz.short_search import explore_from
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.exercise import StartingPoint
-from raft_lab.course.exercises.function import evidence, is_truth_value
-from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, Verdict
+from raft_lab.course.exercises.function import is_truth_value
+from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, Verdict, evidence
 from raft_lab.course.exercises.with_orders import RaftWithOrders
 from raft_lab.course.lessons.lesson_02 import figure_8
 from raft_lab.course.lessons.lesson_08.broken_runs import STORIES, broken_run, led_by_three, two_candidates
@@ -61,7 +61,7 @@ class InvariantExercise:
         except RaftLabError as error:
             # The explorer wraps an error of the predicate in one of its own. Show the original one.
             reason = error.__cause__ if isinstance(error.__cause__, RaftLabError) else error
-            return Verdict(False, f"Your invariant fails: {reason}")
+            return Verdict(False, f"Your invariant fails: {reason}", layer=SITUATIONS)
 
     def _judge(self, is_violated: Predicate, seed: int) -> Verdict:
         states = 0

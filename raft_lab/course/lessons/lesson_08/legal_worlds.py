@@ -9,11 +9,11 @@ from collections.abc import Iterator, Sequence
 
 from raft_lab import Cluster, Server
 from raft_lab.check.counterexample import Run
-from raft_lab.course.lessons.cases import Dice
 from raft_lab.course.lessons.lesson_08.broken_runs import STORIES
 from raft_lab.raft import Message
 from raft_lab.sim import Action, World
 from raft_lab.sim.actions import Crash, Deliver, Heartbeat, Propose, Restart, Timeout
+from raft_lab.sim.choices import Choices
 
 MOST_SERVERS = 9
 
@@ -31,18 +31,18 @@ def legal_worlds(seed: int) -> list[tuple[World, Run]]:
     return list(different.values())
 
 
-def drawn_log(dice: Dice, length: int) -> list[tuple[int, str]]:
+def drawn_log(choices: Choices, length: int) -> list[tuple[int, str]]:
     """Return the terms and commands of a log. Terms skip, and commands repeat and overwrite each other."""
-    term = dice.one_of((1, dice.between(2, 9), dice.between(257, 999)))
+    term = choices.one_of((1, choices.between(2, 9), choices.between(257, 999)))
     log = []
     for _ in range(length):
-        log.append((term, _order(dice)))
-        term += dice.one_of((0, 0, 1, 7))
+        log.append((term, _order(choices)))
+        term += choices.one_of((0, 0, 1, 7))
     return log
 
 
-def _order(dice: Dice) -> str:
-    return dice.one_of(("set seat14 Ben", "set seat14 Cleo", "set seat15 Ben", "set seat15 Dan"))
+def _order(choices: Choices) -> str:
+    return choices.one_of(("set seat14 Ben", "set seat14 Cleo", "set seat15 Ben", "set seat15 Dan"))
 
 
 def _all_worlds(seed: int) -> Iterator[tuple[World, Run]]:
@@ -53,13 +53,13 @@ def _all_worlds(seed: int) -> Iterator[tuple[World, Run]]:
             assert step.action is not None
             play.attempt(step.action)
         yield from play.worlds
-    dice = Dice("legal worlds", seed)
+    choices = Choices("legal worlds", seed)
     for servers, length, elections in _SHAPES:
         names = [f"S{number}" for number in range(1, servers + 1)]
-        play = _Play(Cluster(servers, logs=dict.fromkeys(names, drawn_log(dice, length))).world)
+        play = _Play(Cluster(servers, logs=dict.fromkeys(names, drawn_log(choices, length))).world)
         for _ in range(elections):
-            _play_a_term(play, dice)
-        for name in dice.shuffled(names):
+            _play_a_term(play, choices)
+        for name in choices.shuffled(names):
             play.attempt(Crash(name))
         yield from play.worlds
 
@@ -95,10 +95,10 @@ class _Play:
                 messages += self.attempt(Deliver(message))
 
 
-def _play_a_term(play: _Play, dice: Dice) -> None:
+def _play_a_term(play: _Play, choices: Choices) -> None:
     """Let a majority elect a leader, which commits an order. Its later orders reach only a minority."""
-    names = dice.shuffled(play.world.servers)
-    if dice.between(0, 3):  # usually, the old leaders are left out
+    names = choices.shuffled(play.world.servers)
+    if choices.between(0, 3):  # usually, the old leaders are left out
         names.sort(key=lambda name: play.world.servers[name].is_leader)
     majority = names[: len(names) // 2 + 1]
     for name in majority:
@@ -108,8 +108,8 @@ def _play_a_term(play: _Play, dice: Dice) -> None:
     leader = majority[0]
     for _ in range(2):  # in its first attempt, it may only learn the present term
         play.among(majority, Timeout(leader))
-    play.among(majority, Propose(leader, _order(dice)))
-    play.among(dice.one_of((names, majority, majority[:2])), Heartbeat(leader))
-    for _ in range(dice.between(0, 3)):
-        play.among(majority[:-1], Propose(leader, _order(dice)))
-    play.attempt(dice.one_of((Crash, Timeout))(dice.one_of(names)))
+    play.among(majority, Propose(leader, _order(choices)))
+    play.among(choices.one_of((names, majority, majority[:2])), Heartbeat(leader))
+    for _ in range(choices.between(0, 3)):
+        play.among(majority[:-1], Propose(leader, _order(choices)))
+    play.attempt(choices.one_of((Crash, Timeout))(choices.one_of(names)))
