@@ -37,6 +37,14 @@ def solved(task: Task, cell: str) -> str:
     return "\n".join([*above, *indented, *below])
 
 
+def between(cell: str, written: str) -> str:
+    """Return a cell with `written`, which has no indentation, in place of the draft between its marks."""
+    before, _, after = split(cell)
+    indent = before[-1].removesuffix(BEGIN)
+    lines = [(indent + line).rstrip() for line in written.strip("\n").splitlines()]
+    return "\n".join([*before, *lines, *after])
+
+
 def split(cell: str) -> AnswerCell:
     """Split an answer's cell at its marks. Raise a `ValueError` if it does not have exactly two."""
     lines = cell.splitlines()

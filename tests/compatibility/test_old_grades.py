@@ -11,6 +11,8 @@ from raft_lab.grading.register import GRADED
 
 GRADES = json.loads((FOLDER / "grades.json").read_text(encoding="utf-8"))
 ONE_OF_EACH_KIND = ("up-to-date", "figure-8", "left-behind", "move-house", "stale-read", "increment")
+HAD_A_GUESSED_ANSWER = ("revisions", "increment", "may-write", "may-take-over")
+"""72fde016 took a cell that only reads `globals()` for an answer to these tasks. The points were the same."""
 TASKS = [name if name in ONE_OF_EACH_KIND else pytest.param(name, marks=pytest.mark.repetition) for name in GRADES]
 
 
@@ -26,7 +28,11 @@ def test_an_untouched_draft_is_still_not_started(name, student):
 @pytest.mark.parametrize("name", TASKS)
 @pytest.mark.parametrize("student", STUDENTS[2:])
 def test_other_answers_get_the_same_grade(name, student):
-    assert grade_of(student, GRADED[name]) == GRADES[name][student]
+    expected = GRADES[name][student]
+    if student == "deletes the cell" and name in HAD_A_GUESSED_ANSWER:
+        summary = f"No cell defines {GRADED[name].defines}. Was the answer's cell deleted?"
+        expected = expected | {"started": False, "summary": summary, "note": ""}
+    assert grade_of(student, GRADED[name]) == expected
 
 
 @pytest.mark.parametrize("name", {GRADED[name].lesson: name for name in GRADES}.values())

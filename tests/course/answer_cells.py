@@ -11,7 +11,7 @@ from typing import Any
 import nbformat
 
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.grading.assign import BEGIN, split
+from raft_lab.grading.answer_cells import between
 from raft_lab.grading.nbgrader_cells import with_nbgrader_cells
 
 LESSONS = Path(__file__).parents[2] / "lessons"
@@ -31,14 +31,6 @@ def answer(graded: Task, cell: str) -> Any:
     for code in [*setups, definitions]:
         exec(compile(code, f"<{graded.name}>", "exec"), names)
     return names[graded.defines]
-
-
-def between(cell: str, written: str) -> str:
-    """Return a cell with `written`, which has no indentation, in place of the draft between its marks."""
-    before, _, after = split(cell)
-    indent = before[-1].removesuffix(BEGIN)
-    lines = [(indent + line).rstrip() for line in written.strip("\n").splitlines()]
-    return "\n".join([*before, *lines, *after])
 
 
 def solved(graded: Task) -> str:

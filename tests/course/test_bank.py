@@ -5,12 +5,16 @@ from __future__ import annotations
 import pytest
 
 from course import answer_cells
+from course.blind import with_blind_answers
 from course.right import RIGHT
 from course.wrong import WRONG
 from course.wrong_second import MISSED_AT_FIRST, WRONG_TOO
+from raft_lab.grading.own.mutants import passes
 from raft_lab.grading.register import GRADED
 
+ALL_RIGHT = with_blind_answers("right", RIGHT)
 ALL_WRONG = {name: WRONG[name] | WRONG_TOO.get(name, {}) for name in WRONG}
+NEARLY_RIGHT = with_blind_answers("wrong", {})
 PARTLY = {"invariant"}
 """Exercises whose points can be earned in part."""
 
@@ -21,10 +25,10 @@ def each(bank: dict[str, dict[str, str]]):
 
 
 @pytest.mark.slow
-@each(RIGHT)
+@each(ALL_RIGHT)
 def test_a_right_answer_that_looks_different_passes(name: str, title: str) -> None:
     exercise = GRADED[name].exercise
-    verdict = exercise.check(answer_cells.handed_in(GRADED[name], RIGHT[name][title]))
+    verdict = exercise.check(answer_cells.handed_in(GRADED[name], ALL_RIGHT[name][title]))
     assert verdict.passed, verdict
     assert verdict.points == exercise.points
 
@@ -37,6 +41,12 @@ def test_a_wrong_answer_is_caught_and_told(name: str, title: str) -> None:
     assert not verdict.passed
     assert verdict.points == 0 or (name in PARTLY and verdict.points < exercise.points)
     assert len(verdict.summary) > 10
+
+
+@pytest.mark.slow
+@each(NEARLY_RIGHT)
+def test_a_nearly_right_answer_gets_no_tick(name: str, title: str) -> None:
+    assert not passes(GRADED[name].exercise, answer_cells.handed_in(GRADED[name], NEARLY_RIGHT[name][title]))
 
 
 def test_there_are_enough_of_both_and_for_every_exercise() -> None:

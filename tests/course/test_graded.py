@@ -36,7 +36,7 @@ def test_a_right_answer_is_caught_by_no_layer():
     verdict = REQUEST_VOTE.check(answer_cells.handed_in(GRADED["request-vote"], RIGHT["request-vote"]))
     assert verdict.passed
     assert verdict.layer == ""
-    assert "random runs" in verdict.looked
+    assert "situations" in verdict.looked
 
 
 def test_what_no_small_situation_shows_is_caught_by_the_exploration():

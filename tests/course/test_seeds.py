@@ -10,6 +10,7 @@ from zlib import crc32
 import pytest
 
 from course import answer_cells
+from course.blind import with_blind_answers
 from course.careful import CAREFUL
 from course.right import RIGHT
 from raft_lab import Cluster
@@ -23,6 +24,7 @@ from raft_lab.grading.register import GRADED, called
 from raft_lab.raft.state import ElectionTimeout
 from raft_lab.sim import scenarios
 
+ALL_RIGHT = with_blind_answers("right", RIGHT)
 COUNT = int(os.environ.get("RAFT_LAB_SEEDS", "1"))
 OF_THE_INSTRUCTIONS = 20260901
 SEEDS = (OF_THE_INSTRUCTIONS, *range(1, 30))
@@ -34,7 +36,7 @@ def right_answers():
         for kind, answer in enumerate(CAREFUL.get(called(name), ())):
             marks = () if kind == (number + 2) % 3 else pytest.mark.repetition
             yield pytest.param(task, answer, id=f"{name}: {answer.__name__}", marks=marks)
-        for title, written in {"the solution": task.solution, **RIGHT.get(name, {})}.items():
+        for title, written in {"the solution": task.solution, **ALL_RIGHT.get(name, {})}.items():
             yield pytest.param(task, written, id=f"{name}: {title}", marks=pytest.mark.repetition)
 
 

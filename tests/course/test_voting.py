@@ -1,6 +1,7 @@
 """The verdict on an answer to an exercise: right, unsafe, unfinished, or not to be trusted."""
 
 import random
+import re
 
 import pytest
 
@@ -41,9 +42,8 @@ def test_the_right_answer_earns_its_points():
     assert verdict.passed, verdict
     assert verdict.points == 5
     assert "does what Figure 2 says" in verdict.summary
-    assert "small situations" in verdict.looked
-    assert "states from 4 starting points" in verdict.looked
-    assert "evidence, not proof" in verdict.looked
+    tried = r"Tried \d+ situations with up to 11 servers and \d+ entries\. That is evidence, not proof\."
+    assert re.fullmatch(tried, verdict.looked)
 
 
 def test_the_first_draft_of_the_lesson_elects_two_leaders():

@@ -76,7 +76,7 @@ def test_a_vote_that_came_late_is_told_with_the_rule_about_old_terms():
 def test_a_case_that_is_not_in_the_run_below_is_not_taken_for_one():
     found = verdict("compact", answer_cells.source(GRADED["compact"]))
     assert "S1's snapshot ends with entry 3, but its last_applied is 2." in found.summary
-    assert found.difference.situation.startswith("The smallest case: S1 is a follower in term 2. Its log has 1 entry")
+    assert found.difference.situation.startswith("The smallest case: S1 is a follower in term 1.")
 
 
 def test_a_snapshot_with_the_latest_configuration_is_explained_without_the_words_of_lesson_04():

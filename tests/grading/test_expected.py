@@ -8,7 +8,7 @@ from textwrap import dedent, indent
 import pytest
 
 from grading.handed_in import RIGHT, submission
-from raft_lab import Server
+from raft_lab import Shop
 from raft_lab.course import REQUEST_VOTE
 from raft_lab.course.exercises.own_methods import is_plain
 from raft_lab.grading.checking import mark_of
@@ -50,9 +50,10 @@ def mark(answer: str):
 @pytest.mark.slow
 def test_what_was_recorded_once_is_not_searched_again_and_the_mark_is_the_same(asked):
     expected_steps.cache_clear()
-    first = mark(RIGHT["request-vote"])
+    does_more = also("def steps_down(self): return True")  # only such an answer needs the searches
+    first = mark(does_more)
     asked.clear()
-    assert mark(RIGHT["request-vote"]) == first
+    assert mark(does_more) == first
     assert expected_steps.cache_info().hits == 1
     assert first.passed
     assert not alone(asked)  # all were known beforehand, and asked together
@@ -166,7 +167,7 @@ class WithMagic(Plain):
         super().__setattr__(name, value)
 
 
-class FromElsewhere(Plain, type("Other", (Server,), {"__module__": "raft_lab.x"})):
+class FromElsewhere(Plain, Shop):
     pass
 
 

@@ -8,7 +8,8 @@ from grading.handed_in import cell, notebook
 from grading.own_tasks import EXAMPLE, LESSONS, write_example
 from raft_lab import RaftLabError
 from raft_lab.grading.assign import assign
-from raft_lab.grading.own.loading import course_of
+from raft_lab.grading.own.loading import course_of, read_tasks
+from raft_lab.grading.own.trial import try_out
 
 MAJORITY = 'HOMEWORK.exercise(\n    "majority"'
 FUNCTION_AND_PUZZLE = EXAMPLE[: EXAMPLE.index("def three_servers")] + EXAMPLE[EXAMPLE.index("def s1_leads") :]
@@ -163,3 +164,16 @@ def test_the_page_about_own_tasks_is_never_handed_out(tmp_path):
     files = assign(LESSONS, tmp_path, page=True)
     assert not {"your-own-tasks.md", "lecture-notes.md"} & {file.name for file in files}
     assert tmp_path / "students/manual/teaching.md" in files
+
+
+@pytest.mark.slow
+def test_assign_names_the_changes_to_a_solution_that_the_check_does_not_notice(tmp_path):
+    said = []
+    capped = FUNCTION_AND_PUZZLE.replace(SOLUTION, "return min(longest_first[len(lengths) // 2], 5000)")
+    own = read_tasks(write_example(tmp_path, capped))
+    try_out(own, ["homework-1"], seed=0, say=said.append)
+    [message] = [text for text in said if "does not notice" in text]
+    heading, *changes = message.splitlines()
+    assert "the check of majority does not notice these changes" in heading
+    before = "min(longest_first[len(lengths) // 2], 5000)"
+    assert changes == [f"  solution, line 2: {before} → {before.replace('5000', cap)}" for cap in ("5001", "4999")]

@@ -266,7 +266,7 @@ def in_a_thread(*arguments):
     "the source code of may_write cannot be found": f"exec({RIGHT!r})",
     "a generator, which cannot be written as code (in the variable numbers)": "numbers = (n for n in range(10**9))"
     + FENCE % "next(numbers) >= 0 and token >= (seen or 0)",
-    "have more than 100,000 characters": "TABLE = list(range(200_000))" + FENCE % "TABLE[token] >= (seen or 0)",
+    "have more than 100,000 characters": "TABLE = list(range(200_000))" + FENCE % "token >= (seen or TABLE[0])",
     "has changed Log.is_new": "Log.is_new = lambda seen, token: token >= (seen or 0)"
     + FENCE % "Log.is_new(seen, token)",
 }

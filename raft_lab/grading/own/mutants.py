@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 from raft_lab.course.exercises.checking import briefly, without_records
-from raft_lab.grading.answer_cells import split
+from raft_lab.grading.answer_cells import between, split
 from raft_lab.raft.guard.work_limit import limited
 
 _COMPARISONS: dict[type, tuple[type[ast.cmpop], ...]] = {
@@ -62,8 +62,9 @@ class Mutant(NamedTuple):
         return f"line {self.line}: {self.change}"
 
 
-def mutants_of(cell: str) -> list[Mutant]:
-    """Return the different mutants of the code between a cell's marks, line by line."""
+def mutants_of(draft: str, code: str) -> list[Mutant]:
+    """Return the different mutants of `code`, line by line. It goes between the marks of the cell `draft`."""
+    cell = between(draft, code)
     before, marked, _ = split(cell)
     tree = ast.parse(cell)
     parents = {child: node for node in ast.walk(tree) for child in ast.iter_child_nodes(node)}
@@ -84,11 +85,17 @@ def mutants_of(cell: str) -> list[Mutant]:
 
 def survives(mutant: Mutant, exercise: Any, answer_in: Callable[[str], Any], seed: int = 0) -> bool:
     """Return whether a mutant passes an exercise's check. `answer_in` runs a cell, and returns its answer."""
-    with without_records(), warnings.catch_warnings(action="ignore"), contextlib.redirect_stdout(io.StringIO()):
+    with warnings.catch_warnings(action="ignore"), contextlib.redirect_stdout(io.StringIO()):
         try:
             answer = limited(survives, "a mutant", answer_in, mutant.cell)
         except Exception:  # the cell no longer runs, which any student would notice
             return False
+        return passes(exercise, answer, seed)
+
+
+def passes(exercise: Any, answer: Any, seed: int = 0) -> bool:
+    """Return whether an answer gets a ✓. It is neither recorded nor remembered."""
+    with without_records():
         with briefly():  # most mutants fail at once, and need no search for a run that explains why
             if not exercise.check(answer, seed=seed).passed:
                 return False

@@ -134,10 +134,10 @@ def _unnoticed_changes(task: Task, course: Course, seed: int) -> str:
     """Name the small changes to the solution that still pass. Return '' if there are none."""
     if isinstance(task.exercise, RunExercise):
         return ""
-    cell = solved(task, handed_out(task.name, course).answer_cell)
-    if inspect.isgeneratorfunction(_answer_in(cell, task, "solution")):  # nothing could stop a mutant's endless loop
-        return ""
-    mutants = mutants_of(cell)
+    draft = handed_out(task.name, course).answer_cell
+    if inspect.isgeneratorfunction(_answer_in(solved(task, draft), task, "solution")):
+        return ""  # nothing could stop a mutant's endless loop
+    mutants = mutants_of(draft, task.solution)
     spread = mutants[:: 1 + (len(mutants) - 1) // _MOST_MUTANTS] if mutants else []
     answer_in = partial(_answer_in, task=task, kind="changed solution")
     survivors = (mutant for mutant in spread if survives(mutant, task.exercise, answer_in, seed))

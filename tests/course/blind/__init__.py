@@ -1,0 +1,17 @@
+"""Answers that a language model wrote without seeing the checks. Each says why it is right or wrong (model-labelled).
+
+The checks have been improved with them since, so a new measurement needs new answers.
+"""
+
+import tomllib
+from pathlib import Path
+
+
+def with_blind_answers(kind: str, bank: dict[str, dict[str, str]]) -> dict[str, dict[str, str]]:
+    """Return a bank with the "right" or the "wrong" answers, except those for which `misjudged` gives a reason."""
+    bank = {task: dict(answers) for task, answers in bank.items()}
+    for file in sorted(Path(__file__).parent.glob(f"{kind}_*.toml")):
+        for answer in tomllib.loads(file.read_text(encoding="utf-8"))["answer"]:
+            if "misjudged" not in answer:
+                bank.setdefault(answer["task"], {})[answer["title"]] = answer["code"]
+    return bank
