@@ -128,7 +128,7 @@ def add_command(commands: Commands) -> None:
         action="store_true",
         help="a program that fails a level earns up to half of its points, for the named scenarios that it passes",
     )
-    parser.add_argument("--seed", type=int, default=0, metavar="N", help="the seed for the random runs; keep it secret")
+    parser.add_argument("--seed", type=int, default=0, metavar="N", help="the seed for random cases; keep it secret")
     parser.add_argument(
         "--student",
         metavar="NAME",

@@ -49,7 +49,7 @@ class AnswerChecker:
     Attributes:
         task: the exercise.
         notebook: the file with the answers.
-        seed: chooses the random runs.
+        seed: chooses the random cases.
         silence_s: how long to wait for each reply.
         known: the marks of the student's answers so far, by their digests. These are not checked again.
         recorded: the program to mark instead of the cells, or ''.

@@ -56,7 +56,7 @@ def grade(
         exercises: names of tasks, or levels such as "level-1"; all tasks in notebooks if None.
         tasks: a Python file with your own tasks, and with other points for ours; see `raft_lab.course.Homework`. A
             task in a submission that is neither ours nor in this file is named in the student's remarks.
-        seed: chooses the random runs. Students who do not know it cannot try them at home.
+        seed: chooses the random cases. Students who do not know it cannot try them at home.
         executor: runs the grading, or None for this process. Dask has one: `distributed.Client(…).get_executor()`.
         keep: a folder for the students' results. Results in it that are still valid are not graded again.
         progress: whether to show a progress bar.

@@ -86,7 +86,7 @@ def grade_answer(
     Args:
         submission: all that the student handed in.
         exercise: the name of one of the course's tasks, or a level such as "level-1".
-        seed: chooses the random runs.
+        seed: chooses the random cases.
         silence_s: how long to wait for each reply of the answer. This also stops an endless loop in C code.
         course: the tasks and their points.
 

@@ -1,1 +1,1 @@
-"""Small situations for comparing handlers: the state of one server, and one event that happens to it."""
+"""Situations for comparing handlers: the state of one server, and one event that happens to it."""

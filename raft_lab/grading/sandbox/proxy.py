@@ -6,7 +6,7 @@ steps need none, and asking another process for one takes ten times as long.
 
 Searches and random runs depend only on what the servers do. So the steps for which they ask are recorded once, with
 Raft itself. If an answer does the same in each of them, a search would find the same as with Raft, and does not have to
-be repeated for every student of a class.
+be repeated for every student of a class. That matters most for an instructor's own tasks, which always search.
 """
 
 import contextlib
