@@ -2,16 +2,17 @@
 
 import functools
 from dataclasses import replace
+from itertools import product
 from typing import NamedTuple
 
 from raft_lab import AppendEntries, AppendEntriesReply, RequestVoteReply, Server
 from raft_lab.compare.situations.situation import make_state
 from raft_lab.course.repair_picture import Walk, repair_picture
 from raft_lab.raft.state import ElectionTimeout, Receive
-from raft_lab.sim.schedule import Draws
+from raft_lab.sim.choices import Choices
 
-_DRAWN_PAIRS = 48
-_LONGEST_TERMS = (2, 3, 4, 4, 8, 8, 30, 130)  # how many entries a term may have, for one drawn pair after another
+_OWN_TERMS = ("L", "LL", "FL", "LF", "FFL", "LFF", "FLFL", "LFLFF", "FFFFFL")
+"""Whose entries follow the common ones, term by term: the leader's or the follower's."""
 
 
 class Logs(NamedTuple):
@@ -69,30 +70,39 @@ _HANDMADE = (
 @functools.lru_cache(maxsize=4)
 def logs_to_repair(seed: int) -> tuple[Logs, ...]:
     """Return the pairs of logs that students know, and then drawn ones of the seeds 0 and `seed`, short ones first."""
+    shapes = list(product(_OWN_TERMS, (0, 1, 3), (False, True)))
     drawn = []
-    for draws in map(Draws, sorted({0, seed})):
-        drawn += [_drawn_pair(draws, _LONGEST_TERMS[number % len(_LONGEST_TERMS)]) for number in range(_DRAWN_PAIRS)]
+    for choices in (Choices("logs", number) for number in sorted({0, seed})):
+        drawn += [_drawn_pair(choices, *shape, lengths=(4, 7)) for shape in shapes]
+        drawn += [_drawn_pair(choices, *choices.one_of(shapes), lengths=(1, 3)) for _ in range(20)]
+        drawn += [_drawn_pair(choices, own_terms, 1, False, lengths=(210, 270)) for own_terms in ("L", "FL")]
     return (*_HANDMADE, *sorted(dict.fromkeys(drawn), key=lambda logs: len(logs.leader) + len(logs.follower)))
 
 
-def _drawn_pair(draws: Draws, longest_term: int) -> Logs:
-    """Return logs with a common beginning. After it, the two servers take turns to lead, but reach no other server."""
+def _drawn_pair(choices: Choices, own_terms: str, common_terms: int, goes_on: bool, lengths: tuple[int, int]) -> Logs:
+    """Return logs with a common beginning. After it, the two servers take turns to lead, but reach no other server.
+
+    Args:
+        choices: decides the numbers of terms and of entries.
+        own_terms: one of `_OWN_TERMS`.
+        common_terms: how many terms the common beginning has.
+        goes_on: whether the last of these is also the first of `own_terms`.
+        lengths: how many entries a term has at least, and at most.
+    """
     term = 0
     common: list[int] = []
-    for _ in range(draws.between("common terms", 0, 3)):
-        term += draws.between("elections", 1, 3)
-        common += [term] * draws.between("entries", 1, longest_term)
-    leader, follower = list(common), list(common)
-    if not common or draws.happens("the last common term is complete", 0.5):
-        term += 1
-    for _ in range(draws.between("own terms", 1, 7 if longest_term < 10 else 2)):
-        log = follower if draws.happens("the follower leads", 0.6) else leader
-        log += [term] * draws.between("entries", 1, longest_term)
-        term += draws.between("elections", 1, 3)
-    if len(leader) <= len(follower):  # otherwise, the leader's first request would skip the follower's later terms
-        leader += [term] * max(1, len(follower) - len(leader) + draws.between("ahead", -2, 2))
-    committed = draws.between("committed", 0, len(common)) if draws.happens("no restart", 0.5) else 0
-    return Logs(tuple(leader), tuple(follower), committed)
+    for _ in range(common_terms):
+        term += choices.between(1, 3)
+        common += [term] * choices.between(*lengths)
+    logs = {"L": list(common), "F": list(common)}
+    for number, owner in enumerate(own_terms):
+        if number or not (common and goes_on):
+            term += choices.between(1, 3)
+        logs[owner] += [term] * choices.between(*lengths)
+    leader, follower = logs.values()
+    if choices.happens(0.7):  # otherwise, the leader's first request may skip the follower's later terms
+        leader += leader[-1:] * (len(follower) - len(leader) + choices.one_of([0, 0, 1, 5]))
+    return Logs(tuple(leader), tuple(follower), committed=choices.one_of([0, choices.between(0, min(len(common), 20))]))
 
 
 def repair(server: type[Server], logs: Logs) -> Walk:

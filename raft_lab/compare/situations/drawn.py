@@ -4,6 +4,7 @@ import functools
 import heapq
 import pickle
 from bisect import bisect_left
+from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from operator import itemgetter
 from typing import NamedTuple
@@ -27,6 +28,7 @@ from raft_lab.sim.schedule import draw
 
 _TOPICS = (Topic.SNAPSHOTS, Topic.MEMBERS, Topic.SESSIONS, Topic.READS)  # those that the runs can have
 _HIGHEST_SHARED_NUMBER = 256  # up to here, Python has one object for each number, so `is` works like `==`
+_COMBINATIONS = 20
 _EXTENTS = (
     *[Extent(voters=3, elections=4, burst=1)] * 4,
     *[Extent(voters=3, elections=6, burst=3)] * 5,
@@ -37,18 +39,21 @@ _EXTENTS = (
     *(Extent(voters=3, elections=3, burst=3, age=age, is_duel=True) for age in (4, _HIGHEST_SHARED_NUMBER)),
 )
 _DUELS = (
-    *(Extent(voters=3, elections=1, burst=burst, is_duel=True) for burst in (1, 1, 2, 2, 3, 3, 5, 14, 30, 120)),
+    *(
+        Extent(voters=3, elections=1, burst=burst, is_duel=True)
+        for burst in (1, 1, 2, 2, 3, 3, 4, 4, 5, 5, 14, 30, 120)
+    ),
     *(Extent(voters, elections=1, burst=2, is_duel=True) for voters in (4, 5, 5, 5, 7, 7, 11)),
     *(Extent(voters=3, elections=2, burst=3, age=age, is_duel=True) for age in (6, 7, 96)),
 )
 _MORE_EXTENTS = {
     None: _DUELS,
-    Topic.SNAPSHOTS: (*_DUELS[:9], *[Extent(voters=3, elections=6, burst=2)] * 4),
+    Topic.SNAPSHOTS: (*_DUELS[:12], *[Extent(voters=3, elections=6, burst=2)] * 4),
     Topic.MEMBERS: (Extent(voters=2, elections=8, burst=1), Extent(voters=3, elections=8, burst=1)) * 4,
     Topic.SESSIONS: (
-        *[Extent(voters=2, elections=1, burst=2)] * 12,
-        *(Extent(voters=2, elections=3, burst=burst) for burst in (4, 14, 14)),
-        Extent(voters=2, elections=3, burst=2, age=_HIGHEST_SHARED_NUMBER),
+        *[Extent(voters=2, elections=0, burst=1, commands=10)] * 12,
+        *(Extent(voters=2, elections=1, burst=burst, commands=30) for burst in (1, 2, 4, 14, 14)),
+        Extent(voters=2, elections=0, burst=2, age=_HIGHEST_SHARED_NUMBER, commands=30),
     ),
     Topic.READS: (Extent(voters=3, elections=4, burst=1),) * 6,
 }
@@ -78,7 +83,7 @@ class Drawn(NamedTuple):
 def drawn_situations(
     kinds: tuple[str, ...], taught: frozenset[Topic], subject: Topic | None, seed: int
 ) -> tuple[Drawn, ...]:
-    """Return situations from runs of Raft, the smallest first. Each has a feature that the smaller ones lack.
+    """Return situations from runs of Raft, the smallest first. No two have the same features.
 
     Args:
         kinds: the kinds of their events.
@@ -88,11 +93,15 @@ def drawn_situations(
     """
     possible = [drawn for run in _runs_of_raft(taught, subject, seed) for drawn in possible_in(run, kinds)]
     seen: dict[object, set[object]] = {}
+    combinations: dict[object, set[object]] = defaultdict(set)
     chosen = []
     for drawn in sorted(possible, key=lambda drawn: size(drawn.situation)):
         deciding, details = features_of(drawn.situation, subject)
-        if deciding not in seen or not seen[deciding].issuperset(enumerate(details)):
+        is_new = deciding not in seen or not seen[deciding].issuperset(enumerate(details))
+        # A mistake may depend on a combination of details, so also keep the first few that differ in any way.
+        if is_new or (details not in combinations[deciding] and len(combinations[deciding]) < _COMBINATIONS):
             seen.setdefault(deciding, set()).update(enumerate(details))
+            combinations[deciding].add(details)
             chosen.append(drawn)
     return _with_separate_numbers(chosen)
 

@@ -72,7 +72,8 @@ def _of_a_vote(state: State, request: rpc.RequestVote) -> Features:
         (_scale(request.term), log.last_term == state.current_term),
         (type(state.role), state.leader_id is None, state.leader_id == request.src),
         (_scale(len(state.configuration.voters)), len(request.src), len(state.voted_for or "")),
-        log.matches(request.last_log_index, request.last_log_term),
+        _sign(request.last_log_term - _term_near(log, request.last_log_index)),
+        _scale(request.last_log_index - log.last_index_of_term(log.last_term - 1)),
     )
     reasons_to_refuse = (newer < 0) + (vote is not None and not vote[0]) + ((later, longer) < (0, 0))
     return Features((_sign(newer), vote, _sign(later), _sign(longer)), details if reasons_to_refuse <= 1 else ())
@@ -199,7 +200,7 @@ def _of_reads(state: State, role: Leader, reply: _Reply | None) -> Features:
         _scale(len(role.reads) - ready),
         _scale(role.round),
         (_scale(state.log.last_index - stored), stored > state.commit_index),
-        (_sign(state.commit_index), state.commit_index < state.log.first_index, state.current_term > 1),
+        (_sign(state.commit_index), stored < state.log.first_index, state.current_term > 1),
         (len(configuration.voters), sum(number > confirmed for number in rounds.values())),
         (len(configuration.voters), sum(number == confirmed for number in rounds.values())),
         (configuration.is_joint, len(configuration.learners), state.id in configuration.voters),
@@ -224,10 +225,13 @@ def _of_sessions(state: State, message: rpc.Message | None) -> Features:
         command = entry.value
         if isinstance(command, Command) and command.client:
             known = latest.get(command.client, 0)
-            commands.append((_scale(command.seq - known), _scale(known), command.op))
+            commands.append((_scale(command.seq - known), _scale(known), command.op.split()[0], command.client))
             latest[command.client] = max(known, command.seq)
-    details = tuple(commands) if state.is_leader else tuple(newer for newer, *_ in commands[:3])
-    return Features((state.is_leader,), details)
+    if len(commands) != 1 or not state.is_leader:
+        return Features((state.is_leader,), tuple(newer for newer, *_ in commands[:6]))
+    [(newer, known, verb, client)] = commands
+    reply = state.machine.sessions[client].reply if client in state.machine.sessions else None
+    return Features((_sign(newer), verb), (newer, known, reply is None, reply in state.machine.data.values()))
 
 
 def _of_a_server(state: State, kind: type) -> Features:

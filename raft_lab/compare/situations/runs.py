@@ -21,6 +21,8 @@ from raft_lab.sim.choices import Choices
 from raft_lab.sim.start import first_world
 
 _CUSTOMERS = ("Ben", "Cleo", "Dan")
+_REQUESTS_TO_CATCH_UP = 8
+_LONG = 10  # from this many requests on, a burst is long
 _SPARE_SERVERS = 3  # they can join the cluster, if members may change
 
 
@@ -33,6 +35,7 @@ class Extent(NamedTuple):
         burst: how many requests a leader may get in a row, and how many terms a candidate may skip.
         age: how many terms and requests pass at its beginning.
         is_duel: whether two servers first take turns to lead, as in Figure 8. Chance alone seldom gets there.
+        commands: how many commands of sessions a first leader commits, one at a time.
     """
 
     voters: int
@@ -40,6 +43,7 @@ class Extent(NamedTuple):
     burst: int
     age: int = 0
     is_duel: bool = False
+    commands: int = 0
 
 
 class Moment(NamedTuple):
@@ -102,6 +106,10 @@ class PlannedRun:
                 self._grow_old()
             if extent.is_duel:
                 self._play_a_duel()
+            if extent.commands:
+                self._serve_clients()
+            if Topic.MEMBERS in topics and extent.burst == 1:
+                self._move()
             self._play_by_chance()
 
     def time_at(self, position: int) -> int:
@@ -124,17 +132,18 @@ class PlannedRun:
         self._campaign("S1", self._extent.age)
         if self._elect("S1"):
             self._do_series([self._order("S1") for _ in range(self._extent.age)])
-            for follower in self._others("S1"):
-                self._catch_up("S1", follower, requests=8)
+            self._reach_all("S1")
 
     def _play_a_duel(self) -> None:
         """Let two leaders append entries that no other server gets. Then one of them commits without the other."""
         first, *others, second = (f"S{number + 1}" for number in range(self._extent.voters))
         if self._choose.happens(0.5) and self._elect(first, rival=second):
             self._lead(first, [*others, second], rounds=1)
-        for leader in (first, second):
+        more_turns = self._choose.one_of([0, 0, 1, 2, 3]) if self._extent.burst < _LONG else 0
+        for leader in (first, second, *(self._choose.one_of([first, second]) for _ in range(more_turns))):
             if self._elect(leader):
-                count = self._choose.between(1, self._extent.burst) if self._choose.happens(0.5) else self._extent.burst
+                is_long = self._extent.burst >= _LONG and leader == first  # so an older log is much longer
+                count = self._extent.burst if is_long else self._choose.between(1, min(self._extent.burst, _LONG + 2))
                 self._do_series([self._order(leader) for _ in range(count)])
                 self._take_overview(leader)
         winner, loser = (first, second) if self._choose.happens(0.75) else (second, first)
@@ -144,6 +153,26 @@ class PlannedRun:
                 for follower in others:
                     self._catch_up(winner, follower, requests=2)
             self._lead(winner, others, rounds=1)
+
+    def _serve_clients(self) -> None:
+        """Commit each command before the next one comes, so that a situation is about a single command."""
+        if self._elect("S1"):
+            for _ in range(self._extent.commands):
+                self._do(self._command_in_session("S1"))
+                self._reach_all("S1")
+
+    def _move(self) -> None:
+        """Let the spare servers catch up, and begin a change whose two majorities have little in common."""
+        if self._choose.happens(0.3) or not self._elect("S1"):
+            return
+        old = self._states["S1"].configuration.voters
+        spares = frozenset(self._states) - old
+        self._do(act.Reconfigure("S1", old, spares))
+        self._reach_all("S1")
+        staying = self._choose.shuffled(sorted(old))[: self._choose.between(0, 2)]
+        joining = sorted(spares)[: self._choose.between(1, len(spares))]
+        self._do(act.Reconfigure("S1", frozenset([*staying, *joining]), spares.difference(joining)))
+        self._lead("S1", self._others("S1")[self._choose.between(0, 2) :], rounds=2)
 
     def _play_by_chance(self) -> None:
         """Elect one leader after another. Each reaches none, some or all of the other servers."""
@@ -230,6 +259,13 @@ class PlannedRun:
         followers = [self._states[name] for name in self._others(leader)]
         self.overviews.append(Overview(len(self.actions), self._states[leader], followers))
 
+    def _reach_all(self, leader: str) -> None:
+        """Bring all followers up to date."""
+        for follower in self._others(leader):
+            for _ in range(_REQUESTS_TO_CATCH_UP):
+                del self._on_link[leader, follower][:-1]
+                self._exchange(leader, follower, replies=1.0)
+
     def _catch_up(self, leader: str, follower: str, requests: int) -> None:
         """Deliver up to so many requests to a follower, and most of its replies."""
         if self._states[leader].is_leader and not self._on_link[leader, follower]:
@@ -278,7 +314,7 @@ class PlannedRun:
 
     def _command_in_session(self, leader: str) -> act.Propose:
         """Return a client's next command, or a copy of an earlier one. If it gives up on commands, numbers skip."""
-        client = self._choose.one_of(["Dan", "Dan", "Cleo"])
+        client = self._choose.one_of(["Dan", "Cleo"])
         sent = self._commands[client]
         state = self._states[leader]
         hello = act.Propose(leader, "hello", client)
@@ -287,9 +323,8 @@ class PlannedRun:
             return hello
         if self._choose.happens(0.5):
             return replace(self._choose.one_of([sent[-1], self._choose.one_of(sent)]), server=leader)
-        op = self._choose.one_of(
-            ["add tickets 1", "add tickets 1", "get tickets", "get refunds", f"set buyer {client}"]
-        )
+        # Both clients use the same key, so it shows if a command is applied again, even one that only sets or reads.
+        op = self._choose.one_of(["add tickets 1", "get tickets", f"set tickets {len(sent) - 1}"])
         step = self._choose.one_of([1, self._count(), self._extent.burst])
         skipped = self._extent.age if len(sent) == 2 else 0
         sent.append(act.Propose(leader, op, client, sent[-1].seq + skipped + step))

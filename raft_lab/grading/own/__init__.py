@@ -10,4 +10,5 @@ students' notebooks, the grader and the sandbox all use this module, so they giv
     notebook.py         writes the notebook
     modules.py          runs code as a module
     trial.py            tries each solution and each draft before a lesson is handed out or graded
+    mutants.py          changes a solution in small ways, to see what its check does not notice
 """

@@ -57,6 +57,8 @@ def _all_worlds(seed: int) -> Iterator[tuple[World, Run]]:
     for servers, length, elections in _SHAPES:
         names = [f"S{number}" for number in range(1, servers + 1)]
         play = _Play(Cluster(servers, logs=dict.fromkeys(names, drawn_log(choices, length))).world)
+        if servers in (3, 5):
+            _play_a_duel(play, choices)
         for _ in range(elections):
             _play_a_term(play, choices)
         for name in choices.shuffled(names):
@@ -93,6 +95,20 @@ class _Play:
             message = messages.pop(0)
             if message.dst in group:
                 messages += self.attempt(Deliver(message))
+
+
+def _play_a_duel(play: _Play, choices: Choices) -> None:
+    """Let two leaders append entries that no other server gets. The first one returns, and commits its older ones."""
+    first, second, *others = choices.shuffled(play.world.servers)
+    for leader in (first, second):
+        for _ in range(2):  # in its first attempt, it may only learn the present term
+            for request in play.attempt(Timeout(leader)):
+                for reply in play.attempt(Deliver(request)) if request.dst in others else ():
+                    play.attempt(Deliver(reply))
+        for _ in range(choices.between(1, 3)):
+            play.attempt(Propose(leader, _order(choices)))
+    for action in (Heartbeat(first), Timeout(first), Heartbeat(first)):
+        play.among([first, *others], action)
 
 
 def _play_a_term(play: _Play, choices: Choices) -> None:
