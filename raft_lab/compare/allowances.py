@@ -40,9 +40,20 @@ def _certainly_committed(case: Case) -> int:
         expected = case.expected.state
         is_otherwise_right = actual.on_disk == expected.on_disk and isinstance(actual.role, Follower)
         return index if (case.is_free or is_otherwise_right) and actual.log.same_prefix(before.log, index) else 0
-    if isinstance(actual.role, Leader):  # an entry that every member stores is safe, whatever its term
+    if isinstance(actual.role, Leader) and (case.is_free or _applies_all(case)):
+        # An entry that every member stores is safe, whatever its term.
         return min((peer.match_index for peer in actual.role.progress.values()), default=0)
     return 0
+
+
+def _applies_all(case: Case) -> bool:
+    """Return whether the class has applied all that it has committed, and has Raft's term and vote."""
+    expected, actual = case.expected.state, case.actual.state
+    if not expected.commit_index <= actual.commit_index == actual.last_applied <= expected.log.last_index:
+        return False
+    raft = case.raft(replace(expected, commit_index=actual.commit_index))
+    raft.apply_committed()
+    return (raft.current_term, raft.voted_for, raft.machine) == (actual.current_term, actual.voted_for, actual.machine)
 
 
 def _commits_no_noop(case: Case) -> bool:

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from raft_lab.base.values import Value
 from raft_lab.compare.situations.situation import Crash, Situation
-from raft_lab.raft import Message
+from raft_lab.raft import Message, Server
 from raft_lab.raft.state import DiskWritten, Outcome, Receive, State
 
 
@@ -21,14 +21,14 @@ class Case(Value):
         actual: what the other class does.
         is_free: whether the class may do anything that a single step cannot judge. That is so in `fuzz` and `explore`,
             which judge a whole design. An exercise asks for exactly what Raft does.
-        rules: the optional rules with which Raft has made its step.
+        raft: the class that has made Raft's step.
     """
 
     situation: Situation
     expected: Outcome
     actual: Outcome
     is_free: bool = False
-    rules: tuple[str, ...] = ()
+    raft: type[Server] = Server
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "expected", self._with_waiting_messages(self.expected))

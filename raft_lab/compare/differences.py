@@ -240,7 +240,7 @@ def _compare_step(server: type[Server], situation: Situation, raft: MaybeRaft) -
 
     if _are_equal_but_for_own_fields(expected, actual):
         return Comparison(None, is_exact=True)
-    case = Case(situation, expected, actual, is_free=raft is not None, rules=reference.rules_on)
+    case = Case(situation, expected, actual, is_free=raft is not None, raft=reference)
     if is_allowed(case) or _takes_fewer_entries(case, actual, reference):
         return Comparison(None)
     for about, claim in CLAIMS.items():

@@ -162,7 +162,7 @@ def _compare_hints(case: Case, expected: rpc.AppendEntriesReply, actual: rpc.App
     if 0 <= actual.conflict_index <= highest:
         return None
     return Contrast(
-        f"The reply's conflictIndex should be at most {refused_index};", f"yours is {actual.conflict_index}."
+        f"The reply's conflict_index should be at most {refused_index};", f"yours is {actual.conflict_index}."
     )
 
 
@@ -298,7 +298,10 @@ def _name_of_read(answer: Answer) -> str:
 
 
 def _compare_answered_reads(case: Case) -> Contrast | None:
-    """If several reads wait, name the first that only one of the two classes answers."""
+    """Check that no read is answered twice. If several wait, name the first that only one class answers."""
+    answered = [name for name in map(_name_of_read, case.actual.answers) if name]
+    if len(set(answered)) < len(answered):
+        return Contrast("Each read should be answered once;", "your code answers one twice.")
     role = case.before.role
     if not isinstance(role, Leader) or len(role.reads) < 2:
         return None

@@ -58,6 +58,12 @@ def _rule_for_request(case: Case, about: str) -> str | None:
             return _vote_rule(case.before, request)
         case rpc.AppendEntries(), "answer" if _both_store_the_same(case):
             return "what an answer confirms"
+        case rpc.AppendEntries(), "answer" if _only_the_hint_differs(case):
+            return "append: hint"
+        case rpc.AppendEntries() | rpc.AppendEntriesReply(), "state machine" if case.expected.state.machine.sessions:
+            return "session"
+        case rpc.InstallSnapshot(), "commit" if case.expected.state.commit_index > case.before.commit_index:
+            return "snapshot: indexes"
         case rpc.AppendEntries() as request, "log" | "answer":
             return _append_rule(case.before, request)
         case rpc.InstallSnapshot() as request, "log" | "commit" | "answer":
@@ -69,7 +75,7 @@ def _rule_for_request(case: Case, about: str) -> str | None:
 
 def _protects_its_leader(case: Case) -> bool:
     """Return whether Raft turns a candidate away only because of leader stickiness."""
-    is_sticky = "leader stickiness" in case.rules
+    is_sticky = "leader stickiness" in case.raft.rules_on
     role = case.before.role
     has_leader = isinstance(role, Leader) or (isinstance(role, Follower) and role.in_touch)
     is_transfer = isinstance(case.message, rpc.RequestVote) and case.message.disrupt
@@ -93,7 +99,7 @@ def _rule_for_event(case: Case, about: str) -> str | None:
     match case.message or case.situation.event:
         case raft.ElectionTimeout() | rpc.TimeoutNow() if not state.configuration.is_voter(state.id):
             return "who may campaign"
-        case raft.ElectionTimeout() if "pre-vote" in case.rules:
+        case raft.ElectionTimeout() if "pre-vote" in case.raft.rules_on:
             return "pre-vote round"
         case rpc.PreVoteReply():
             return "pre-vote round"
@@ -164,6 +170,8 @@ def _rule_for_claim(case: Case, about: str) -> str | None:
             return _commit_rule(case)
         case "role", rpc.RequestVoteReply() if case.before.configuration.is_joint:
             return "joint majority"
+        case "role", rpc.RequestVoteReply() if not case.before.configuration.is_voter(case.before.id):
+            return "candidate without a vote"
         case "timer" | "role", rpc.AppendEntries() | rpc.InstallSnapshot():
             return "follow the leader"
     return None
@@ -191,6 +199,14 @@ def _both_store_the_same(case: Case) -> bool:
     sent = (*case.expected.messages, *case.actual.messages)
     both_accept = all(reply.success for reply in sent if isinstance(reply, rpc.AppendEntriesReply))
     return both_accept and case.expected.state.log == case.actual.state.log
+
+
+def _only_the_hint_differs(case: Case) -> bool:
+    """Return whether both classes refuse the entries in the same way, but suggest different places to try next."""
+    match (*case.expected.messages, *case.actual.messages):
+        case (rpc.AppendEntriesReply(success=False) as expected, rpc.AppendEntriesReply(success=False) as actual):
+            return (expected.term, expected.prev_log_index) == (actual.term, actual.prev_log_index)
+    return False
 
 
 def _vote_rule(voter: State, request: rpc.RequestVote) -> str:
@@ -237,7 +253,9 @@ def _client_rule(case: Case) -> str | None:
     actual = case.actual.answers
     missing = [answer for answer in expected if answer not in actual]
     surplus = [answer for answer in actual if answer not in expected]
-    if any(isinstance(answer, ReadDone) for answer in missing + surplus):
+    if not surplus and any(isinstance(answer, ReadDone) for answer in missing):
+        return "confirmed read"
+    if any(isinstance(answer, ReadDone) for answer in missing + surplus or actual):
         return "learners and reads" if case.before.configuration.learners and surplus else "client's read"
     if any(isinstance(answer, Applied) for answer in missing + surplus):
         return "client's command"

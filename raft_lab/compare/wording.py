@@ -16,6 +16,7 @@ def situation_in_words(situation: Situation) -> str:
     """Describe the server's state, then the event."""
     state = situation.state
     event = situation.event
+    is_deposed = _hears_of_a_new_leader(state, event)
     sentences = [f"{state.id} is {role_in_words(state.role, state.current_term)}."]
     if isinstance(event, raft.Receive) and isinstance(event.message, rpc.RequestVote | rpc.PreVote):
         sentences.append(_voter_in_words(state))
@@ -23,7 +24,7 @@ def situation_in_words(situation: Situation) -> str:
         sentences += _unusual_members(state)  # logs and indexes play no part in counting votes
     else:
         sentences.append(_state_in_words(state))
-        if isinstance(state.role, raft.Leader):
+        if isinstance(state.role, raft.Leader) and not is_deposed:
             sentences += _leader_in_words(state.role)
             if isinstance(event, raft.Receive) and isinstance(event.message, rpc.AppendEntriesReply):
                 sentences += _waiting_read_in_words(state.role, event.message)
@@ -33,7 +34,16 @@ def situation_in_words(situation: Situation) -> str:
         sentences.append(_message_in_words(event.message, state))
     else:
         sentences.append(_event_in_words(event, state))
+    if is_deposed:
+        sentences.append(f"{state.id} first becomes a follower in that term.")
     return " ".join([*sentences, *_sessions_in_words(state, event)])
+
+
+def _hears_of_a_new_leader(state: raft.State, event: raft.Event | Crash) -> bool:
+    request = getattr(event, "message", None)
+    if not isinstance(request, rpc.AppendEntries | rpc.InstallSnapshot):
+        return False
+    return state.is_leader and request.term > state.current_term
 
 
 def extent_in_words(situations: Sequence[Situation]) -> str:
@@ -167,13 +177,13 @@ def _rounds_in_words(leader: raft.Leader, reply: rpc.AppendEntriesReply) -> list
     first, last = leader.reads[0].round, leader.reads[-1].round
     waiting = f"One read waits for round {first}"
     if len(leader.reads) > 1:
-        waiting = f"{len(leader.reads)} reads wait, for rounds {first} to {last}"
+        waiting = f"It has {len(leader.reads)} reads, which wait for rounds {first} to {last}"
     rounds = {name: peer.acked_round for name, peer in sorted(leader.progress.items()) if peer.acked_round}
     answered = ", ".join(f"{name} has answered round {number}" for name, number in rounds.items())
     return [
         f"{waiting} of its heartbeats.",
         f"So far, {answered or 'no follower has answered a round'}.",
-        f"The next reply answers round {reply.round}.",
+        f"Now {reply.src} answers round {reply.round}.",
     ]
 
 
@@ -186,7 +196,7 @@ def _sessions_in_words(state: raft.State, event: raft.Event | Crash) -> list[str
     if isinstance(message, rpc.AppendEntries):
         entries |= enumerate(message.entries, start=message.prev_log_index + 1)
     waiting = [
-        f"{entry.value.client}'s command {entry.value.seq} at index {index}"
+        f"{entry.value.client}'s command {entry.value.seq} (“{entry.value}”) at index {index}"
         for index, entry in sorted(entries.items())
         if index > state.last_applied and isinstance(entry.value, Command) and entry.value.seq
     ]
@@ -195,7 +205,10 @@ def _sessions_in_words(state: raft.State, event: raft.Event | Crash) -> list[str
     if len(waiting) > _MOST_ENTRIES:
         waiting[_MOST_ENTRIES:] = ["more"]
     sessions = sorted(state.machine.sessions.items())
-    applied = [f"{client}'s last applied command is number {known.seq}." for client, known in sessions if known.seq]
+    applied = [
+        f"{client}'s last applied command is number {known.seq}." if known.seq else f"{client} has no applied command."
+        for client, known in sessions
+    ]
     return [*applied, f"{state.id} has not yet applied {', '.join(waiting)}."]
 
 

@@ -7,6 +7,8 @@ import pytest
 from raft_lab import Server
 from raft_lab.check.fuzz.short_search import explore_from
 from raft_lab.compare.situations.drawn import drawn_situations, forget_drawn_situations, planned_runs
+from raft_lab.compare.situations.situation import kind_of
+from raft_lab.compare.situations.small import KINDS
 from raft_lab.compare.situations.topics import Topic, topics_of
 from raft_lab.course.exercises.harmful_runs import _starting_point
 from raft_lab.course.exercises.topics import EVERYTHING, subject_of
@@ -14,6 +16,7 @@ from raft_lab.grading.register import GRADED
 from raft_lab.raft import FrozenMap
 from raft_lab.sim.actions import Deliver
 from raft_lab.sim.violations import broken_by
+from repetitions import repetitions
 
 HANDLERS = [name for name, task in GRADED.items() if getattr(task.exercise, "kinds", ())]
 
@@ -55,6 +58,14 @@ def test_raft_itself_does_no_harm_from_a_drawn_situation(name):
 @pytest.mark.parametrize("name", HANDLERS)
 def test_situations_have_only_what_the_lesson_has_taught(name):
     assert all(topics_of(drawn.situation) <= GRADED[name].exercise.taught for drawn in drawn_for(name))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", [0, *repetitions(*range(1, 10))])
+@pytest.mark.parametrize("subject", [None, Topic.SNAPSHOTS, Topic.MEMBERS, Topic.SESSIONS, Topic.READS])
+def test_an_instructor_can_ask_for_any_kind_of_event(subject, seed):
+    kinds = {kind_of(drawn.situation) for drawn in drawn_situations(KINDS, EVERYTHING, subject, seed)}
+    assert kinds >= {"RequestVote", "AppendEntries over a snapshot", "AppendEntriesReply"}
 
 
 def test_leaders_commit_in_clusters_of_every_size():

@@ -71,6 +71,15 @@ def test_what_does_harm_and_is_not_seen_on_a_good_day_is_well_hidden():
     )
 
 
+@pytest.mark.slow
+def test_a_bug_that_only_a_larger_situation_shows_is_well_hidden():
+    class OnlyLowerTermsConflict(Server):
+        def conflicts(self, index, entry):
+            return self.log.term(index) < entry.term
+
+    assert "breaks Log Matching" in HIDE_A_BUG.check(OnlyLowerTermsConflict).summary
+
+
 @pytest.mark.parametrize("test", RAVIS_TESTS, ids=lambda test: test.mistake)
 def test_raft_passes_ravis_tests(test):
     assert not test.is_failed_by(Server)
@@ -93,7 +102,7 @@ def test_ravi_notices_a_rule_that_is_switched_off(methods, result):
     ("answer", "said"),
     [
         (Deaf, "no leader is elected or nothing is committed"),
-        (TruncatesAlways, "Too easy to notice: nothing fails, and yet at step"),
+        (TruncatesAlways, "Too easy to notice: even without crashes or lost messages, S1 believes"),
         (VotesForEveryone, "Ravi's tests find this bug: your server votes for S2, and then for S3 in the same term."),
         (NoHints, "did what Raft does in every run that was tried"),
         (CommitsLate, "the check found no run in which this does harm"),

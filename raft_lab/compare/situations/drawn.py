@@ -20,7 +20,7 @@ from raft_lab.compare.situations.runs import Extent, PlannedRun
 from raft_lab.compare.situations.situation import Crash, Situation, kind_of, size
 from raft_lab.compare.situations.topics import Topic
 from raft_lab.raft import Server, with_rules
-from raft_lab.raft.messages import AppendEntriesReply, RequestVote
+from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote
 from raft_lab.raft.state import Compact, Event, Receive, Restart, State
 from raft_lab.sim import World
 from raft_lab.sim.choices import Choices
@@ -138,8 +138,16 @@ def possible_in(run: PlannedRun, kinds: Collection[str]) -> Iterator[Drawn]:
     names = {kind.split()[0] for kind in kinds}  # of the classes of events and messages
     for position, state, event in heapq.merge(_events_in(run, names), _requests_in(run, names), key=itemgetter(0)):
         situation = Situation(state, event, run.time_at(position))
-        if kind_of(situation) in kinds:
+        if kind_of(situation) in kinds and not _trips_figure_2(state, event):
             yield Drawn(situation, run, position)
+
+
+def _trips_figure_2(state: State, event: Event | Crash) -> bool:
+    """Return whether step 5 of AppendEntries, taken word for word, would lower commit_index. No check asks that."""
+    request = event.message if isinstance(event, Receive) else None
+    if not isinstance(request, AppendEntries):
+        return False
+    return request.prev_log_index + len(request.entries) < state.commit_index < request.leader_commit
 
 
 def _events_in(run: PlannedRun, names: Collection[str]) -> Iterator[_Possible]:

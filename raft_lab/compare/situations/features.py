@@ -100,6 +100,8 @@ def _of_entries(state: State, request: rpc.AppendEntries) -> Features:
     log, before = state.log, request.prev_log_index
     last_new = before + len(request.entries)
     usual = (_scale(before), _scale(len(request.entries)), _scale(request.term), type(state.role))
+    if before < log.snapshot.last_included_index:
+        return Features(("in the snapshot", _sign(last_new - log.first_index), _sign(last_new - log.last_index)), usual)
     if not log.matches(before, request.prev_log_term):
         later = request.prev_log_term - _term_near(log, before)
         gap = before - log.last_index

@@ -117,13 +117,15 @@ class PlannedRun:
         return 1000 * position if Topic.SESSIONS in self._topics else 0
 
     def world_before(self, position: int) -> World:
-        """Return the world before the action at this position, without any messages in flight."""
+        """Return the world before the action at this position, without messages, and without unused spare servers."""
         world = self.start
         for number, action in enumerate(self.actions[:position]):
             if isinstance(action, act.Deliver):
                 world = world.plus([action.message])
             world = replace(action.perform(world, self.time_at(number)).world, network=FrozenMap())
-        return world
+        changes = [action for action in self.actions[:position] if isinstance(action, act.Reconfigure)]
+        used = self.start.servers["S1"].configuration.voters.union(*(one.voters | one.learners for one in changes))
+        return replace(world, servers=FrozenMap({name: world.servers[name] for name in world.servers if name in used}))
 
     # Plans
 

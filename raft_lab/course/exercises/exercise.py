@@ -243,7 +243,7 @@ class Exercise:
             failure = self._failure_in_short_runs(answer) or self._failure_in_random_runs(answer, seed)
             if failure is not None:
                 return failure
-        return self._passed(situations, f"short searches and {self.walks} random runs")
+        return self._passed(situations, f"many short runs and {self.walks} random ones")
 
     def _drawn(self, answer: type[Server], seed: int) -> list[Drawn]:
         """Return the situations that are drawn for an answer.

@@ -1,4 +1,4 @@
-"""Find a run that shows a student why a wrong step matters. These searches never decide a grade."""
+"""Find a run that shows a student why a wrong step matters."""
 
 from collections.abc import Collection, Iterable
 from contextlib import suppress

@@ -38,7 +38,7 @@ class LessonExercise(Exercise):
             return self._explained(answer, seed, self._easiest_to_read(answer, difference))
         if is_exact or is_brief():
             return self._passed(situations)
-        return self._failure_in_short_runs(answer) or self._passed(situations, "short searches")
+        return self._failure_in_short_runs(answer) or self._passed(situations, "many short runs")
 
     def _easiest_to_read(self, answer: type[Server], found: Difference) -> Difference:
         """Return a difference in the small situations, unless it is larger. Right answers need not wait for these."""

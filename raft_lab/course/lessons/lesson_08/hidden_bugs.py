@@ -2,12 +2,16 @@
 
 from dataclasses import replace
 
-from raft_lab import ActionRefused, Bounds, Cluster, HandlerError, Server
-from raft_lab.compare.differences import Difference, departure, differences
+from raft_lab import ActionRefused, Bounds, Cluster, Counterexample, HandlerError, Server
+from raft_lab.compare.differences import Difference, compare_in, departure, differences, needs_own_runs
 from raft_lab.compare.purity import refuse_impure
+from raft_lab.compare.situations.drawn import drawn_situations
+from raft_lab.compare.situations.topics import Topic
 from raft_lab.course.exercises.allowed import changes_the_checks, not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer, is_brief
 from raft_lab.course.exercises.exercise import Exercise, StartingPoint, new_cluster
+from raft_lab.course.exercises.harmful_runs import harm_after_a_mistake
+from raft_lab.course.exercises.harms import what_went_wrong
 from raft_lab.course.exercises.own_methods import of_proxy
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.lessons.lesson_08.ravis_tests import RAVIS_TESTS
@@ -25,6 +29,12 @@ _STARTING_POINTS: tuple[StartingPoint, ...] = (
 """Where to look for the harm that a bug does, and how far."""
 
 
+_KINDS_BY_SUBJECT = {
+    None: ("RequestVote", "RequestVoteReply", "AppendEntries", "AppendEntriesReply"),
+    Topic.SNAPSHOTS: ("InstallSnapshot", "Compact"),
+    Topic.MEMBERS: ("RequestVoteReply", "AppendEntriesReply"),
+    Topic.SESSIONS: ("AppendEntriesReply",),
+}
 _HIDE_IT_BETTER = "He tries the most obvious case of each rule. Keep the rule there, and break it in a rarer case."
 _HARMLESS = (
     "Your servers behave differently from Raft, but the check found no run in which this does harm. It may only cost "
@@ -73,22 +83,38 @@ class HideABug(Exercise):
         harm, _ = self.shortest_run(answer)
         if harm is None:
             harm, _ = self.random_run(answer, seed=0)
+        if harm is None and not needs_own_runs(answer):
+            harm, difference = _in_larger_situations(answer, difference)
         if harm is not None:
+            difference = next(filter(None, map(mistake_in, harm.cluster().history)), difference)
             summary = (
                 "Well hidden: your servers work on a good day, and pass Ravi's tests. "
                 f"But a run of {len(harm.actions)} steps breaks {harm.violation.invariant}."
             )
-            looked = f"Tried one run without failures, and Ravi's {len(RAVIS_TESTS)} tests."
+            looked = f"Tried a good day and Ravi's {len(RAVIS_TESTS)} tests, and then searched for this run."
             return Verdict(True, summary, difference, harm, looked, points=self.points)
         if difference is not None:
             return Verdict(False, _HARMLESS, difference)
-        return Verdict(False, f"{answer.__name__} did what Raft does in every run that was tried. Where is the bug?")
+        return Verdict(False, "Your servers did what Raft does in every run that was tried. Where is the bug?")
 
     def refusal(self, answer: object) -> str:
         """Return why `answer` cannot be checked, or ''."""
         if isinstance(answer, type) and issubclass(answer, Server) and student_code(answer).functions:
             return changes_the_checks(answer, self.base) or not_allowed(answer)
         return "Give check() your class Mine(Server), which contains the method that you broke."
+
+
+def _in_larger_situations(
+    answer: type[Server], known: Difference | None
+) -> tuple[Counterexample | None, Difference | None]:
+    """Look for a bug that is too rare for the searches, as the other exercises would. Return its harm, and the bug."""
+    for subject, kinds in _KINDS_BY_SUBJECT.items():
+        drawn = drawn_situations(kinds, frozenset({subject} if subject else ()), subject, 0)
+        if difference := compare_in((one.situation for one in drawn), answer).difference:
+            known = known or difference
+            if harm := harm_after_a_mistake(answer, drawn, invariants=None):
+                return harm, difference
+    return None, known
 
 
 def _trouble_without_failures(answer: type[Server]) -> str:
@@ -102,8 +128,8 @@ def _trouble_without_failures(answer: type[Server]) -> str:
     except ActionRefused:
         return "Too easy to notice: even when nothing fails, no leader is elected or nothing is committed."
     if cluster.violations:
-        step, violation = cluster.violations[0]
-        return f"Too easy to notice: nothing fails, and yet at step {step.id}, {violation}"
+        _, violation = cluster.violations[0]
+        return f"Too easy to notice: even without crashes or lost messages, {what_went_wrong(violation)}"
     return ""
 
 

@@ -74,16 +74,16 @@ class InvariantExercise:
         if missed := [story for story in STORIES if not is_violated(broken_run(story).world)]:
             summary = (
                 f'Servers without the rule "{missed[0].rule}" commit different entries at one index, but your '
-                "invariant still holds."
+                "invariant still returns True."
             )
             return self._partly_right(summary, broken_run(missed[0]).world, len(missed), states)
         for world in broken_worlds(seed):
             states += 1
             if not is_violated(world):
-                summary = "Two broken servers have applied different entries at one index, but your invariant holds."
+                summary = "Two servers have applied different entries at one index, but your invariant returns True."
                 return self._partly_right(summary, world, 1, states)
         summary = "Your invariant holds for Raft, and fails in each of the broken runs."
-        looked = evidence(f"{states:,} correct and broken states of up to {MOST_SERVERS} servers")
+        looked = evidence(f"{states:,} states of up to {MOST_SERVERS} servers, some correct and some broken")
         return Verdict(True, summary, looked=looked, points=self.points)
 
     def _partly_right(self, summary: str, missed: World, lost_shares: int, states: int) -> Verdict:
@@ -94,7 +94,8 @@ class InvariantExercise:
 def _world_text(world: World) -> str:
     """Describe the first conflict in a broken world, and each of its servers."""
     conflicts = (
-        f"At index {index}, {one.id} has applied “{one.log.entry(index)}”, but {other.id} “{other.log.entry(index)}”."
+        f"At index {index}, {one.id} has applied “{one.log.entry(index)}”, "
+        f"but {other.id} has applied “{other.log.entry(index)}”."
         for one, other in combinations(world.servers.values(), 2)
         for index in range(1, min(one.commit_index, other.commit_index) + 1)
         if one.log.entry(index).value != other.log.entry(index).value

@@ -1,0 +1,55 @@
+"""A small slip in a handler gets the fact that explains it, and a harmless change still gets its ✓."""
+
+import pytest
+
+from course import answer_cells
+from raft_lab.course.exercises.exercise import Exercise
+from raft_lab.grading.register import GRADED
+
+pytestmark = pytest.mark.slow
+
+COMMITS_WITHOUT_APPLYING = """on_all = min(map(self.match_index, self.configuration.voters))
+        if not committed and on_all > self.commit_index:
+            self.commit_index = self.last_applied = on_all
+        if committed:"""
+
+
+def verdict_on(name, old="", new=""):
+    """Check the solution's cell, with one part replaced."""
+    task = GRADED[name]
+    cell = answer_cells.solved(task)
+    assert old in cell
+    return task.exercise.check(answer_cells.answer(task, cell.replace(old, new)))
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new", "said"),
+    [
+        ("append-entries", "!= entry.term", "< entry.term", "Log Matching is broken"),
+        ("back-up", "m.prev_log_index > self", "m.prev_log_index >= self", "A refusal must lead the leader back."),
+        ("commit-rule", "if committed:", COMMITS_WITHOUT_APPLYING, "State Is the Fold is broken"),
+        ("install-snapshot", "index, m.snapshot.last_included_term", "index, m.term", "keeps the entries after it"),
+        ("install-snapshot", "= self.last_applied =", "=", "sets both commit_index and last_applied"),
+        ("has-quorum", "> len(half) / 2", "> min(2, len(half) / 2)", "without a majority"),
+        ("sessions", "<= known.seq", "!= known.seq + 1", "even if numbers were skipped"),
+        ("answer-reads", ">= read.round", "== read.round", "An answer to a later round counts, too"),
+        ("answer-reads", ">= read.round", ">= self.role.reads[0].round", "should still wait; your code answers it."),
+        ("answer-reads", "self.role = replace(self.role, reads=tuple(left))", "", "your code answers one twice"),
+    ],
+)
+def test_a_slip_is_explained(name, old, new, said):
+    verdict = verdict_on(name, old, new)
+    assert not verdict.passed
+    assert said in str(verdict)
+
+
+def test_step_5_of_figure_2_may_be_taken_word_for_word():
+    ours = "max(self.commit_index, min(m.leader_commit, last_new))"
+    papers = "min(m.leader_commit, last_new) if m.leader_commit > self.commit_index else self.commit_index"
+    assert verdict_on("append-entries", ours, papers).passed
+
+
+def test_an_answer_that_does_exactly_what_raft_does_needs_no_search(monkeypatch):
+    for search in ("compared", "shortest_run", "random_run"):
+        monkeypatch.delattr(Exercise, search)
+    assert verdict_on("request-vote").passed
