@@ -7,12 +7,19 @@ from dataclasses import replace
 
 from raft_lab.compare.case import Case
 from raft_lab.raft import Entry, Noop, messages as rpc
-from raft_lab.raft.state import Follower, Leader, Restart
+from raft_lab.raft.state import Follower, Leader, ReadDone, Restart
 
 
 def is_allowed(case: Case) -> bool:
     """Return whether the class has made one of these choices."""
-    choices = (_commits_more, _commits_no_noop, _appends_more_noops, _repeats_its_vote, _waits)
+    choices = (
+        _commits_more,
+        _commits_no_noop,
+        _appends_more_noops,
+        _repeats_its_vote,
+        _reads_before_its_commit,
+        _waits,
+    )
     return any(has_chosen(case) for has_chosen in choices)
 
 
@@ -91,6 +98,21 @@ def _repeats_its_vote(case: Case) -> bool:
         replace(refusal, vote_granted=True),
     )
     return grants_instead and case.actual.state == case.expected.state
+
+
+def _reads_before_its_commit(case: Case) -> bool:
+    """Return whether a new leader answers confirmed reads, because it has applied all entries of earlier terms."""
+    state = case.expected.state
+    if not isinstance(state.role, Leader) or not state.role.reads:
+        return False
+    if state.last_applied < state.log.last_index_of_term(state.current_term - 1):
+        return False
+    raft = case.raft(state)
+    confirmed = raft.quorum_min(raft.acked_round)
+    ready = [read for read in state.role.reads if read.round <= confirmed]
+    after = replace(state, role=replace(state.role, reads=state.role.reads[len(ready) :]))
+    answers = (*case.expected.answers, *(ReadDone(read.id, state.last_applied, state.machine.data) for read in ready))
+    return case.actual == replace(case.expected, state=after, answers=answers)
 
 
 def _waits(case: Case) -> bool:

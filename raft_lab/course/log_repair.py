@@ -1,6 +1,7 @@
 """Count the requests with which a leader finds the place where a follower's log agrees with its own."""
 
 import functools
+from collections.abc import Sequence
 from dataclasses import replace
 from itertools import product
 from typing import NamedTuple
@@ -73,13 +74,15 @@ def logs_to_repair(seed: int) -> tuple[Logs, ...]:
     shapes = list(product(_OWN_TERMS, (0, 1, 3), (False, True)))
     drawn = []
     for choices in (Choices("logs", number) for number in sorted({0, seed})):
-        drawn += [_drawn_pair(choices, *shape, lengths=(4, 7)) for shape in shapes]
-        drawn += [_drawn_pair(choices, *choices.one_of(shapes), lengths=(1, 3)) for _ in range(20)]
-        drawn += [_drawn_pair(choices, own_terms, 1, False, lengths=(210, 270)) for own_terms in ("L", "FL")]
+        drawn += [_drawn_pair(choices, *shape, lengths=range(4, 8)) for shape in shapes]
+        drawn += [_drawn_pair(choices, *choices.one_of(shapes), lengths=range(1, 4)) for _ in range(20)]
+        drawn += [_drawn_pair(choices, *choices.one_of(shapes), lengths=(1, 2, 40)) for _ in range(8)]
+        for own_terms, common_terms in product(("L", "FL"), (0, 1)):
+            drawn.append(_drawn_pair(choices, own_terms, common_terms, False, lengths=range(210, 270)))
     return (*_HANDMADE, *sorted(dict.fromkeys(drawn), key=lambda logs: len(logs.leader) + len(logs.follower)))
 
 
-def _drawn_pair(choices: Choices, own_terms: str, common_terms: int, goes_on: bool, lengths: tuple[int, int]) -> Logs:
+def _drawn_pair(choices: Choices, own_terms: str, common_terms: int, goes_on: bool, lengths: Sequence[int]) -> Logs:
     """Return logs with a common beginning. After it, the two servers take turns to lead, but reach no other server.
 
     Args:
@@ -87,18 +90,18 @@ def _drawn_pair(choices: Choices, own_terms: str, common_terms: int, goes_on: bo
         own_terms: one of `_OWN_TERMS`.
         common_terms: how many terms the common beginning has.
         goes_on: whether the last of these is also the first of `own_terms`.
-        lengths: how many entries a term has at least, and at most.
+        lengths: how many entries a term may have.
     """
     term = 0
     common: list[int] = []
     for _ in range(common_terms):
         term += choices.between(1, 3)
-        common += [term] * choices.between(*lengths)
+        common += [term] * choices.one_of(lengths)
     logs = {"L": list(common), "F": list(common)}
     for number, owner in enumerate(own_terms):
         if number or not (common and goes_on):
             term += choices.between(1, 3)
-        logs[owner] += [term] * choices.between(*lengths)
+        logs[owner] += [term] * choices.one_of(lengths)
     leader, follower = logs.values()
     if choices.happens(0.7):  # otherwise, the leader's first request may skip the follower's later terms
         leader += leader[-1:] * (len(follower) - len(leader) + choices.one_of([0, 0, 1, 5]))

@@ -46,7 +46,8 @@ def test_a_wrong_answer_is_caught_and_told(name: str, title: str) -> None:
 @pytest.mark.slow
 @each(NEARLY_RIGHT)
 def test_a_nearly_right_answer_gets_no_tick(name: str, title: str) -> None:
-    assert not passes(GRADED[name].exercise, answer_cells.handed_in(GRADED[name], NEARLY_RIGHT[name][title]))
+    answer = answer_cells.handed_in(GRADED[name], NEARLY_RIGHT[name][title])
+    assert not passes(lambda: GRADED[name].exercise.check(answer))
 
 
 def test_there_are_enough_of_both_and_for_every_exercise() -> None:

@@ -12,7 +12,7 @@ import pytest
 from course import answer_cells
 from course.blind import with_blind_answers
 from course.right import RIGHT
-from raft_lab.grading.own.mutants import mutants_of, survives
+from raft_lab.grading.own.mutants import mutants_of, passes
 from raft_lab.grading.register import GRADED
 
 SURVIVORS = tomllib.loads(Path(__file__).with_name("survivors.toml").read_text(encoding="utf-8"))
@@ -24,7 +24,8 @@ def survivors_of(name, title):
     code = task.solution if title == "solution" else with_blind_answers("right", RIGHT)[name][title]
     mutants = mutants_of(answer_cells.source(task), code)
     assert mutants
-    return [str(mutant) for mutant in mutants if survives(mutant, task.exercise, partial(answer_cells.answer, task))]
+    checks = {mutant: partial(task.exercise.check, answer_cells.answer(task, mutant.cell)) for mutant in mutants}
+    return [str(mutant) for mutant, check in checks.items() if passes(check)]
 
 
 @pytest.mark.slow

@@ -49,6 +49,11 @@ def test_step_5_of_figure_2_may_be_taken_word_for_word():
     assert verdict_on("append-entries", ours, papers).passed
 
 
+def test_an_answer_may_compare_each_entry_with_every_other():
+    slow = "[sum(a <= b for a in range(len(self.log))) for b in range(len(self.log))]\n        return ("
+    assert verdict_on("up-to-date", "return (", slow).passed
+
+
 def test_an_answer_that_does_exactly_what_raft_does_needs_no_search(monkeypatch):
     for search in ("compared", "shortest_run", "random_run"):
         monkeypatch.delattr(Exercise, search)

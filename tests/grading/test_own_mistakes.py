@@ -167,6 +167,7 @@ def test_the_page_about_own_tasks_is_never_handed_out(tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.skipif(os.name != "posix", reason="mutants run in the sandbox")
 def test_assign_names_the_changes_to_a_solution_that_the_check_does_not_notice(tmp_path):
     said = []
     capped = FUNCTION_AND_PUZZLE.replace(SOLUTION, "return min(longest_first[len(lengths) // 2], 5000)")

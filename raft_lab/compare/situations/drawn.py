@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from raft_lab.compare.situations.features import features_of
 from raft_lab.compare.situations.other_messages import (
+    candidacies_while_catching_up,
     next_candidacies,
     other_entries,
     other_snapshots,
@@ -21,34 +22,40 @@ from raft_lab.compare.situations.situation import Crash, Situation, kind_of, siz
 from raft_lab.compare.situations.topics import Topic
 from raft_lab.raft import Server, with_rules
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote
-from raft_lab.raft.state import Compact, Event, Receive, Restart, State
+from raft_lab.raft.state import Candidate, Compact, Event, Receive, Restart, State
 from raft_lab.sim import World
 from raft_lab.sim.choices import Choices
 from raft_lab.sim.schedule import draw
 
 _TOPICS = (Topic.SNAPSHOTS, Topic.MEMBERS, Topic.SESSIONS, Topic.READS)  # those that the runs can have
 _HIGHEST_SHARED_NUMBER = 256  # up to here, Python has one object for each number, so `is` works like `==`
-_COMBINATIONS = 20
+_COMBINATIONS = 24  # for each set of deciding facts
 _EXTENTS = (
     *[Extent(voters=3, elections=4, burst=1)] * 4,
     *[Extent(voters=3, elections=6, burst=3)] * 5,
     Extent(voters=3, elections=4, burst=14),
     *(Extent(voters, elections=4, burst=2) for voters in (1, 2, 4, 5, 5, 6)),
     *(Extent(voters, elections=2, burst=2) for voters in (7, 8, 9)),
+    Extent(voters=11, elections=1, burst=2, duel="AB"),  # the name S11 begins with S1
     # Terms and indexes gain a digit in these runs, or pass the shared numbers.
-    *(Extent(voters=3, elections=3, burst=3, age=age, is_duel=True) for age in (4, _HIGHEST_SHARED_NUMBER)),
+    *(Extent(voters=3, elections=3, burst=3, age=age, duel="AB") for age in (4, _HIGHEST_SHARED_NUMBER)),
 )
-_DUELS = (
-    *(
-        Extent(voters=3, elections=1, burst=burst, is_duel=True)
-        for burst in (1, 1, 2, 2, 3, 3, 4, 4, 5, 5, 14, 30, 120)
-    ),
-    *(Extent(voters, elections=1, burst=2, is_duel=True) for voters in (4, 5, 5, 5, 7, 7, 11)),
-    *(Extent(voters=3, elections=2, burst=3, age=age, is_duel=True) for age in (6, 7, 96)),
+_ORDERS = ("AB", "AB", "AAB", "ABA", "ABB", "ABAB", "AABB", "ABAAB")
+_SMALL_DUELS = tuple(Extent(voters=3, elections=1, burst=burst, duel=duel) for burst in (2, 4) for duel in _ORDERS)
+_LARGE_DUELS = (
+    *(Extent(voters=3, elections=1, burst=14, duel=duel) for duel in ("AB", "AAB", "BA")),
+    *(Extent(voters=3, elections=1, burst=burst, duel="AB") for burst in (30, 120)),
+    *(Extent(voters, elections=1, burst=2, duel="AB") for voters in (4, 5, 5, 5, 7, 7)),
+    *(Extent(voters=3, elections=2, burst=3, age=age, duel="AB") for age in (6, 7, 96)),
 )
 _MORE_EXTENTS = {
-    None: _DUELS,
-    Topic.SNAPSHOTS: (*_DUELS[:12], *[Extent(voters=3, elections=6, burst=2)] * 4),
+    None: (*_SMALL_DUELS, *_LARGE_DUELS, *[Extent(voters=2, elections=5, burst=2)] * 2),
+    Topic.SNAPSHOTS: (
+        *_SMALL_DUELS,
+        *_SMALL_DUELS[:6],
+        *_LARGE_DUELS[:4],
+        *[Extent(voters=3, elections=6, burst=2)] * 4,
+    ),
     Topic.MEMBERS: (Extent(voters=2, elections=8, burst=1), Extent(voters=3, elections=8, burst=1)) * 4,
     Topic.SESSIONS: (
         *[Extent(voters=2, elections=0, burst=1, commands=10)] * 12,
@@ -171,7 +178,10 @@ def _events_in(run: PlannedRun, names: Collection[str]) -> Iterator[_Possible]:
         if count := bisect_left(places[state.id], messages_so_far):
             # Take turns among the last few messages, which are usually of this term, and among all of them.
             how_far_back = position % (min(count, 4) if position % 3 else count)
-            yield position, state, Receive(run.sent_to[state.id][places[state.id][count - 1 - how_far_back]])
+            late = [places[state.id][count - 1 - how_far_back]]
+            if isinstance(state.role, Candidate):  # the votes of its last election may still be on their way
+                late += places[state.id][max(0, count - len(state.configuration.voters)) : count]
+            yield from ((position, state, Receive(run.sent_to[state.id][place])) for place in late)
 
 
 def _requests_in(run: PlannedRun, names: Collection[str]) -> Iterator[_Possible]:
@@ -182,7 +192,8 @@ def _requests_in(run: PlannedRun, names: Collection[str]) -> Iterator[_Possible]
             for voter in (leader, *followers):
                 of_its_term = [sent for sent in requests.get(voter.id, ()) if sent.term == voter.current_term]
                 next_ones = next_candidacies(voter, [leader, *followers[:2]])
-                yield from ((position, voter, Receive(sent)) for sent in (*of_its_term, *next_ones))
+                midway = candidacies_while_catching_up(voter, leader, followers)
+                yield from ((position, voter, Receive(sent)) for sent in (*of_its_term, *next_ones, *midway))
         if "AppendEntries" in names:
             for follower in followers:
                 yield from ((position, follower, Receive(sent)) for sent in other_entries(leader, follower, position))

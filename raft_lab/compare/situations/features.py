@@ -87,7 +87,7 @@ def _of_a_tally(state: State, reply: rpc.RequestVoteReply) -> Features:
     details = (
         _scale(newer),
         _scale(reply.term),
-        _scale(reply.term - state.log.last_term),
+        (_scale(reply.term - state.log.last_term), newer < -1),
         _scale(state.log.last_index),
         (len(votes), len(configuration.voters), len(configuration.old)),
         (state.voted_for == state.id, state.leader_id is None, configuration.is_voter(state.id)),
@@ -104,9 +104,10 @@ def _of_entries(state: State, request: rpc.AppendEntries) -> Features:
         return Features(("in the snapshot", _sign(last_new - log.first_index), _sign(last_new - log.last_index)), usual)
     if not log.matches(before, request.prev_log_term):
         later = request.prev_log_term - _term_near(log, before)
+        has_the_term = log.term(log.last_index_of_term(request.prev_log_term)) == request.prev_log_term
         gap = before - log.last_index
         of_that_term = before - log.last_index_of_term(_term_near(log, before) - 1)
-        details = (_scale(gap), _scale(later), _scale(of_that_term), _scale(before - state.commit_index))
+        details = (_scale(gap), _scale(later), _scale(of_that_term), _scale(before - state.commit_index), has_the_term)
         return Features(("refused", _sign(gap), _sign(later)), (*usual, *details))
     pairs = list(zip(log.after(before, len(request.entries)), request.entries, strict=False))
     equal = next((place for place, (own, new) in enumerate(pairs) if own.term != new.term), len(pairs))
@@ -135,6 +136,8 @@ def _of_a_snapshot(state: State, request: rpc.InstallSnapshot) -> Features:
         (_scale(index - log.first_index + 1), log.first_index > 1),
         _scale(request.term - term),
         _sign(term - log.snapshot.last_included_term),
+        (log.term(log.last_index_of_term(term)) == term, log.first_index > 1),
+        (_sign(index - len(log)), _sign(term - _term_near(log, state.commit_index))),
         (_sign(term - log.last_term), log.last_term == request.term),
         (_sign(term - _term_near(log, index - 1)), _sign(term - _term_near(log, index + 1))),
         (snapshot.machine.data == state.machine.data, snapshot.machine.sessions == state.machine.sessions),
@@ -166,7 +169,8 @@ def _of_a_commit(state: State, role: Leader, reply: _Reply) -> Features:
         (len(role.progress), sum(peer.match_index > stored for peer in role.progress.values())),
         (len(role.progress), _sign(reply.match_index - stored)),
     )
-    return Features((_sign(stored - state.commit_index), _sign(older)), details)
+    is_on_all = all(name == reply.src or peer.match_index >= stored for name, peer in role.progress.items())
+    return Features((_sign(stored - state.commit_index), _sign(older), is_on_all), details)
 
 
 def _of_a_change(state: State, reply: _Reply) -> Features:
@@ -196,6 +200,7 @@ def _of_reads(state: State, role: Leader, reply: _Reply | None) -> Features:
     confirmed = configuration.quorum_min(rounds.__getitem__)
     ready = sum(read.round <= confirmed for read in role.reads)
     stored = max(state.commit_index, _stored_on_a_quorum(state, reply))
+    first_uncommitted = state.log.after(state.commit_index, 1)
     knows_the_commits = _term_near(state.log, stored) == state.current_term
     details = (
         _scale(ready),
@@ -210,6 +215,7 @@ def _of_reads(state: State, role: Leader, reply: _Reply | None) -> Features:
             _sign(2 * sum(rounds[name] > confirmed for name in group) - len(group))
             for group in (configuration.voters, configuration.old, configuration.members)
         ),
+        tuple((entry.term == state.current_term, type(entry.value)) for entry in first_uncommitted),
         (type(reply), getattr(reply, "success", True)),
     )
     return Features((reply is None, ready > 0, ready < len(role.reads), knows_the_commits), details)
@@ -233,7 +239,8 @@ def _of_sessions(state: State, message: rpc.Message | None) -> Features:
         return Features((state.is_leader,), tuple(newer for newer, *_ in commands[:6]))
     [(newer, known, verb, client)] = commands
     reply = state.machine.sessions[client].reply if client in state.machine.sessions else None
-    return Features((_sign(newer), verb), (newer, known, reply is None, reply in state.machine.data.values()))
+    deciding = (_sign(newer), verb, reply is None, reply in state.machine.data.values())
+    return Features(deciding, (newer, known, newer == -known, state.log.first_index > 1))
 
 
 def _of_a_server(state: State, kind: type) -> Features:
@@ -250,7 +257,7 @@ def _of_a_server(state: State, kind: type) -> Features:
         (log.configuration_at(applied) == log.snapshot.configuration, _sign(log.configuration_index - applied)),
         (log.configuration_at(applied).is_joint, bool(log.configuration_at(applied).learners)),
         (len(state.machine.sessions), state.machine.data == log.snapshot.machine.data),
-        len(state.configuration.voters),
+        (len(state.configuration.voters), len(state.voted_for or "")),
     )
     return Features((kind, type(state.role), log.first_index > 1, applied >= log.first_index), details)
 

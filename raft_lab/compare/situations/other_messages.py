@@ -31,6 +31,19 @@ def next_candidacies(voter: State, servers: Sequence[State]) -> Iterator[Request
                 yield RequestVote(candidate.id, voter.id, term, last_index, candidate.log.last_term)
 
 
+def candidacies_while_catching_up(voter: State, leader: State, followers: Sequence[State]) -> Iterator[RequestVote]:
+    """Yield what another follower would ask if it first got only some of the leader's entries."""
+    log = leader.log
+    others = [other for other in followers if other.id != voter.id and other.current_term <= leader.current_term]
+    if not others or log.configuration_index:  # after a snapshot or a change, it might not be able to
+        return
+    missing = range(log.common_with(others[0].log) + 1, log.last_index)
+    first_of_the_term = log.last_index_of_term(leader.current_term - 1) + 1
+    term = max(voter.current_term, leader.current_term) + 1
+    for last_index in sorted({*missing[:1], first_of_the_term - 1, first_of_the_term}.intersection(missing)):
+        yield RequestVote(others[0].id, voter.id, term, last_index, log.term(last_index))
+
+
 def other_entries(leader: State, follower: State, key: int) -> Iterator[AppendEntries]:
     """Yield some requests that begin before, at or after the place where two logs part. `key` chooses them."""
     log = leader.log

@@ -34,7 +34,7 @@ class Extent(NamedTuple):
         elections: how many elections it leaves to chance.
         burst: how many requests a leader may get in a row, and how many terms a candidate may skip.
         age: how many terms and requests pass at its beginning.
-        is_duel: whether two servers first take turns to lead, as in Figure 8. Chance alone seldom gets there.
+        duel: the order in which two servers, A and B, first take turns to lead, as in Figure 8.
         commands: how many commands of sessions a first leader commits, one at a time.
     """
 
@@ -42,7 +42,7 @@ class Extent(NamedTuple):
     elections: int
     burst: int
     age: int = 0
-    is_duel: bool = False
+    duel: str = ""
     commands: int = 0
 
 
@@ -104,7 +104,7 @@ class PlannedRun:
         with suppress(HandlerError):
             if extent.age:
                 self._grow_old()
-            if extent.is_duel:
+            if extent.duel:
                 self._play_a_duel()
             if extent.commands:
                 self._serve_clients()
@@ -137,13 +137,15 @@ class PlannedRun:
             self._reach_all("S1")
 
     def _play_a_duel(self) -> None:
-        """Let two leaders append entries that no other server gets. Then one of them commits without the other."""
+        """Let two leaders append entries that no other server gets. Then one commits, usually without the other."""
         first, *others, second = (f"S{number + 1}" for number in range(self._extent.voters))
-        if self._choose.happens(0.5) and self._elect(first, rival=second):
+        if self._choose.happens(0.6) and self._elect(first, rival=second):
             self._lead(first, [*others, second], rounds=1)
-        more_turns = self._choose.one_of([0, 0, 1, 2, 3]) if self._extent.burst < _LONG else 0
-        for leader in (first, second, *(self._choose.one_of([first, second]) for _ in range(more_turns))):
-            if self._elect(leader):
+        for turn, letter in enumerate(self._extent.duel):
+            leader = first if letter == "A" else second
+            # If the first leader goes on, the logs part in the middle of its term.
+            goes_on = turn == 0 and self._states[leader].is_leader and self._choose.happens(0.7)
+            if goes_on or self._elect(leader, rival=leader if len(others) > 1 else None):
                 is_long = self._extent.burst >= _LONG and leader == first  # so an older log is much longer
                 count = self._extent.burst if is_long else self._choose.between(1, min(self._extent.burst, _LONG + 2))
                 self._do_series([self._order(leader) for _ in range(count)])
@@ -151,6 +153,8 @@ class PlannedRun:
         winner, loser = (first, second) if self._choose.happens(0.75) else (second, first)
         if self._elect(winner, rival=loser):
             self._take_overview(winner)
+            if self._choose.happens(0.25):
+                others.append(loser)
             for _ in range(2):  # a few entries at a time, if the class sends them so
                 for follower in others:
                     self._catch_up(winner, follower, requests=2)
@@ -162,6 +166,7 @@ class PlannedRun:
             for _ in range(self._extent.commands):
                 self._do(self._command_in_session("S1"))
                 self._reach_all("S1")
+                self._perhaps_compact()
 
     def _move(self) -> None:
         """Let the spare servers catch up, and begin a change whose two majorities have little in common."""
@@ -282,6 +287,9 @@ class PlannedRun:
             self._restart(name)
         if self.sent_to[name] and self._choose.happens(0.2):
             self._do(act.Deliver(self._choose.one_of(self.sent_to[name])))
+        self._perhaps_compact()
+
+    def _perhaps_compact(self) -> None:
         if Topic.SNAPSHOTS in self._topics:
             for name, state in self._states.items():
                 if state.last_applied >= state.log.first_index and self._choose.happens(
@@ -324,7 +332,9 @@ class PlannedRun:
             sent[:1] = [hello]
             return hello
         if self._choose.happens(0.5):
-            return replace(self._choose.one_of([sent[-1], self._choose.one_of(sent)]), server=leader)
+            return replace(
+                self._choose.one_of([sent[-1], sent[-1], *sent[1:2], self._choose.one_of(sent)]), server=leader
+            )
         # Both clients use the same key, so it shows if a command is applied again, even one that only sets or reads.
         op = self._choose.one_of(["add tickets 1", "get tickets", f"set tickets {len(sent) - 1}"])
         step = self._choose.one_of([1, self._count(), self._extent.burst])

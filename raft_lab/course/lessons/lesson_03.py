@@ -3,9 +3,10 @@
 from collections.abc import Mapping
 from dataclasses import replace
 from itertools import pairwise
-from typing import Any
+from typing import Any, cast
 
 from raft_lab import Bounds, Cluster, HandlerError, InstallSnapshot, Log, Server, Shop, Snapshot, State
+from raft_lab.compare.situations.situation import make_state
 from raft_lab.compare.situations.topics import Topic
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.exercise import SAFETY, opened_by_raft
@@ -180,7 +181,7 @@ class _Persist(LessonExercise):
     def check(self, answer: type[Server], *, seed: int = 0) -> Verdict:
         """Check the answer as in any exercise. `seed` chooses further situations."""
         verdict = super().check(answer, seed=seed)
-        if not verdict.passed:
+        if not verdict.passed or _written(cast("type[Persists]", answer), make_state(0)).keys().isdisjoint(_VOLATILE):
             return verdict
         remark = "Figure 2 needs only the term, the vote and the log on disk. The check does not object to more."
         return replace(verdict, looked=f"{verdict.looked} {remark}")

@@ -4,17 +4,16 @@ A change that passes is not always wrong. It may do the same as before, or be an
 """
 
 import ast
-import contextlib
 import copy
-import io
-import warnings
 from collections.abc import Callable, Iterator
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from raft_lab.course.exercises.checking import briefly, without_records
+from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.grading.answer_cells import between, split
-from raft_lab.raft.guard.work_limit import limited
+from raft_lab.grading.results import Mark
 
+_LONGEST_CODE = 120  # characters on each side of a change
 _COMPARISONS: dict[type, tuple[type[ast.cmpop], ...]] = {
     ast.Lt: (ast.LtE, ast.Gt, ast.NotEq),
     ast.LtE: (ast.Lt, ast.GtE, ast.Eq),
@@ -76,30 +75,20 @@ def mutants_of(draft: str, code: str) -> list[Mutant]:
         # A number or a name alone would not say which place in the line is meant.
         shown = parents[node] if isinstance(node, ast.Constant | ast.Name | ast.Attribute) else node
         for new in (*_other_values(node), *_with_less(node)):
-            change = f"{_first_line(shown)} → {_first_line(_replaced(shown, node, new))}"
+            change = _change_in_words(shown, _replaced(shown, node, new))
             changed = ast.unparse(_replaced(tree, node, new))
             by_cell.setdefault(changed, Mutant(line, change, changed))
     by_cell.pop(ast.unparse(tree), None)
     return sorted(by_cell.values(), key=lambda mutant: mutant.line)
 
 
-def survives(mutant: Mutant, exercise: Any, answer_in: Callable[[str], Any], seed: int = 0) -> bool:
-    """Return whether a mutant passes an exercise's check. `answer_in` runs a cell, and returns its answer."""
-    with warnings.catch_warnings(action="ignore"), contextlib.redirect_stdout(io.StringIO()):
-        try:
-            answer = limited(survives, "a mutant", answer_in, mutant.cell)
-        except Exception:  # the cell no longer runs, which any student would notice
-            return False
-        return passes(exercise, answer, seed)
-
-
-def passes(exercise: Any, answer: Any, seed: int = 0) -> bool:
-    """Return whether an answer gets a ✓. It is neither recorded nor remembered."""
+def passes(check: Callable[[], Verdict | Mark]) -> bool:
+    """Return whether a check gives a ✓. The answer is neither recorded nor remembered."""
     with without_records():
         with briefly():  # most mutants fail at once, and need no search for a run that explains why
-            if not exercise.check(answer, seed=seed).passed:
+            if not check().passed:
                 return False
-        return bool(exercise.check(answer, seed=seed).passed)
+        return check().passed
 
 
 def _other_values(node: ast.AST) -> Iterator[ast.AST]:
@@ -153,5 +142,11 @@ def _replaced(tree: ast.AST, old: ast.AST, new: ast.AST) -> ast.AST:
     return copy.deepcopy(tree, {id(old): new})
 
 
-def _first_line(node: ast.AST) -> str:
-    return ast.unparse(node).partition("\n")[0]
+def _change_in_words(before: ast.AST, after: ast.AST) -> str:
+    """Return the first lines of both. If they are long, keep only what is near their first difference."""
+    old, new = (ast.unparse(node).partition("\n")[0] for node in (before, after))
+    if max(len(old), len(new)) > _LONGEST_CODE:
+        first = next((place for place, pair in enumerate(zip(old, new, strict=False)) if pair[0] != pair[1]), len(new))
+        near = slice(max(0, first - _LONGEST_CODE // 4), first + _LONGEST_CODE // 4)
+        old, new = f"…{old[near]}…", f"…{new[near]}…"
+    return f"{old} → {new}"

@@ -1,7 +1,6 @@
 """Try an instructor's tasks before they are handed out or graded: solutions pass, drafts fail, and nothing leaks."""
 
 import ast
-import inspect
 import linecache
 import os
 from collections.abc import Callable, Collection, Iterator, Sequence
@@ -21,19 +20,22 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.homework import Declaration
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.answer_cells import solved
+from raft_lab.grading.checking import AnswerChecker
 from raft_lab.grading.drafts import handed_out
 from raft_lab.grading.forms import Cell
 from raft_lab.grading.marking import grade_answer
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.own.declared import blaming
 from raft_lab.grading.own.loading import OwnCourse, read_tasks
-from raft_lab.grading.own.mutants import mutants_of, survives
+from raft_lab.grading.own.mutants import Mutant, mutants_of, passes
 from raft_lab.grading.register import Course
+from raft_lab.grading.results import Mark
 from raft_lab.grading.submission import Submission
 
 _STEPS_OF_PLAY = 300  # how long the clock runs, to see whether it solves a puzzle by itself
 _SHORTEST_SECRET = 25  # characters; shorter code, such as `return True`, is in a check by chance
 _MOST_MUTANTS = 200  # of a long solution, only so many are tried
+_PATIENCE_S = 10.0  # how long to wait for one reply from a mutant
 _MOST_SURVIVORS = 10  # each needs a whole check
 
 
@@ -132,15 +134,12 @@ def _try_wrong_answers(task: Task, course: Course, wrong: Sequence[str], seeds: 
 
 def _unnoticed_changes(task: Task, course: Course, seed: int) -> str:
     """Name the small changes to the solution that still pass. Return '' if there are none."""
-    if isinstance(task.exercise, RunExercise):
+    if isinstance(task.exercise, RunExercise) or os.name != "posix":
         return ""
     draft = handed_out(task.name, course).answer_cell
-    if inspect.isgeneratorfunction(_answer_in(solved(task, draft), task, "solution")):
-        return ""  # nothing could stop a mutant's endless loop
     mutants = mutants_of(draft, task.solution)
     spread = mutants[:: 1 + (len(mutants) - 1) // _MOST_MUTANTS] if mutants else []
-    answer_in = partial(_answer_in, task=task, kind="changed solution")
-    survivors = (mutant for mutant in spread if survives(mutant, task.exercise, answer_in, seed))
+    survivors = (mutant for mutant in spread if passes(partial(_mark_of, mutant, task, course, seed)))
     lines = [f"  solution, {mutant}" for mutant in islice(survivors, _MOST_SURVIVORS)]
     if not lines:
         return ""
@@ -148,6 +147,12 @@ def _unnoticed_changes(task: Task, course: Course, seed: int) -> str:
         lines.append("  There may be more.")
     heading = f"the check of {task.name} does not notice these changes. If one is a mistake, let the check try more."
     return "\n".join([heading, *lines])
+
+
+def _mark_of(mutant: Mutant, task: Task, course: Course, seed: int) -> Mark:
+    """Check a mutant in the sandbox, because a changed loop may never end, or fill the memory."""
+    notebook = Notebook(f"{task.lesson}.ipynb", (Cell((task.cell,), mutant.cell),))
+    return AnswerChecker(task, notebook, seed, _PATIENCE_S, course=course).mark(0)
 
 
 def _verdict_on(answer: Any, task: Task, seed: int) -> Verdict:

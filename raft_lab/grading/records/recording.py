@@ -21,7 +21,9 @@ from raft_lab.course.lessons.declaration import Task, task_of
 from raft_lab.grading.records.program import program_of
 from raft_lab.grading.records.rehearsal import rehearse
 from raft_lab.grading.records.sources import CannotRecord
+from raft_lab.grading.sandbox.answer import MOST_WORK
 from raft_lab.raft.guard.student_code import functions_in
+from raft_lab.raft.guard.work_limit import work_done
 
 KEEP_THE_OUTPUT = "If you hand this in, save the notebook with this output. It records the answer that was checked."
 _DOWNLOAD_IT = "To hand this in, use “Download my work” at the end of the lesson."
@@ -46,10 +48,12 @@ def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[
     if task is None:
         return judge()
     record = _record_of(task, answer)  # first, since the check may change the answer's variables
+    work_before = work_done()
     verdict = judge()
+    is_costly = work_done() - work_before > MOST_WORK // 2
     if not verdict.points:
         return verdict
-    record = replace(_rehearsed(task, record, verdict, seed), share=verdict.points / task.exercise.points)
+    record = replace(_rehearsed(task, record, verdict, seed, is_costly), share=verdict.points / task.exercise.points)
     show_after_the_cell(record)
     how_to_hand_in = _DOWNLOAD_IT if on_a_page() else KEEP_THE_OUTPUT
     return replace(verdict, advice=_NOT_RECORDED if record.warning else how_to_hand_in, record=record)
@@ -65,7 +69,7 @@ def _record_of(task: Task, answer: Any) -> Record:
         return Record(task.name, "", python, warning=f"it cannot be written as code ({type(error).__name__}: {error}).")
 
 
-def _rehearsed(task: Task, record: Record, verdict: Verdict, seed: int) -> Record:
+def _rehearsed(task: Task, record: Record, verdict: Verdict, seed: int, is_costly: bool) -> Record:
     """Return the record, with a warning if the grader would give it fewer points than the notebook shows."""
     if record.warning:
         return record
@@ -74,7 +78,7 @@ def _rehearsed(task: Task, record: Record, verdict: Verdict, seed: int) -> Recor
     if module := _module_that_needs_rights(record.program):
         return replace(record, warning=f"it uses {module}, but the grader lets no answer use files or threads.")
     with _silence():
-        graded = rehearse(task, record.program, seed)
+        graded = rehearse(task, record.program, seed, is_costly)
     if graded.points >= verdict.points:
         return record
     return replace(record, warning=f"a trial of the grader ended with this message: “{graded.summary[:400]}”")

@@ -55,12 +55,15 @@ def _without_files() -> Iterator[None]:
 
 
 @functools.lru_cache(maxsize=64)
-def rehearse(task: Task, program: str, seed: int) -> Verdict:
-    """Return the grader's verdict on a program that `program_of` has written."""
+def rehearse(task: Task, program: str, seed: int, is_costly: bool = False) -> Verdict:
+    """Return the grader's verdict on a program that `program_of` has written.
+
+    If the answer `is_costly`, repeat the whole check, to see whether it stays within the grader's limit on all work.
+    """
     try:
         answerer = Answerer(run_program(program))
         description = encoding.loads(encoding.dumps(answerer.describe(task.exercise)))
-        with briefly():
+        with contextlib.nullcontext() if is_costly else briefly():
             return verdict_on(task, description, _InThisProcess(answerer), seed)
     except (HandlerError, Ended) as error:
         return Verdict(False, str(error))

@@ -28,7 +28,7 @@ def step(cls: type[Core], state: State, event: Event, now: int) -> Outcome:
     event_name = type(event.message if isinstance(event, Receive) else event).__name__
     try:
         server = cls(state, now)
-        limited(cls, f"{state.id} while handling {event_name}", server._handle, event)
+        limited(cls, f"{state.id} while handling {event_name}", server._handle, event, entries=len(state.log))
         return _checked_outcome(server, state, event_name)
     except _FAILURES as error:
         failed = f"{cls.__name__} failed on {state.id} while handling {event_name}"

@@ -26,7 +26,9 @@ from raft_lab.base.authorship import home
 from raft_lab.base.errors import HandlerError
 
 MOST_WORK = 100_000  # loop rounds and calls that a handler may use in one step; a correct one needs a few dozen
-_ENDLESS_LOOP = f"after {MOST_WORK:,} loop iterations and calls in one step. Which loop never ends?"
+LONG_LOG = 100  # entries
+FACTOR_FOR_LONG_LOGS = 5  # so that a handler may compare each entry with every other in the checks' longest logs
+_ENDLESS_LOOP = "after {:,} loop iterations and calls in one step. Which loop never ends?"
 _ENDLESS_RECURSION = "because it calls itself again and again. Which call never returns?"
 _DEPTH_CHECKED_EVERY = 50  # loop rounds and calls
 _RECURSION_MARGIN = 100
@@ -104,7 +106,7 @@ def work_done() -> int:
     return _budget.spent
 
 
-def limited(definition: Any, where: str, call: Callable[..., Any], *arguments: Any) -> Any:
+def limited(definition: Any, where: str, call: Callable[..., Any], *arguments: Any, entries: int = 0) -> Any:
     """Call a student's function or method within the budget, and return its result.
 
     Args:
@@ -112,25 +114,27 @@ def limited(definition: Any, where: str, call: Callable[..., Any], *arguments: A
         where: the server and the event, for the error message.
         call: what to call.
         *arguments: its arguments.
+        entries: the length of the log that it works on. A longer log adds to the budget.
 
     Raises:
         HandlerError: the call used up the budget.
     """
     _count_package(home(definition).partition(".")[0])
     outer_budget = _budget.left  # calls can be nested
-    _budget.left = MOST_WORK
+    allowed = MOST_WORK * (FACTOR_FOR_LONG_LOGS if entries > LONG_LOG else 1)
+    _budget.left = allowed
     try:
         with contextlib.suppress(_Exhausted):
             result = _counted(call, *arguments)
         if _budget.left >= 0:  # ask the budget, because a handler can catch `_Exhausted` with a bare `except`
             return result
     finally:
-        _budget.spent += MOST_WORK - max(_budget.left, 0)
+        _budget.spent += allowed - max(_budget.left, 0)
         _budget.left = outer_budget
     name = getattr(definition, "__name__", type(definition).__name__)
     raise HandlerError(
         f"{name} takes too long: {_budget.stopped_in.co_name} on {where} "
-        f"was stopped in line {_budget.stopped_line()}, {_budget.why}"
+        f"was stopped in line {_budget.stopped_line()}, {_budget.why.format(allowed)}"
     )
 
 

@@ -18,7 +18,7 @@ from raft_lab.raft.state import Candidate, Follower, Leader, Progress
 from raft_lab.sim import World
 from raft_lab.sim.choices import Choices
 
-_CONFLICTS = ("command", "older term", "no-op", "swapped", "whole tail")
+_CONFLICTS = ("command", "older term", "no-op", "swapped", "whole tail", "longer name", "other case")
 _TWO_ORDERS = ((1, "set seat14 Ben"), (1, "set seat14 Cleo"))
 _OTHER_ORDERS = ("set seat14 Eva", "set seat16 Ben")  # `drawn_log` has neither
 
@@ -95,6 +95,10 @@ def _conflicting(choices: Choices, log: Log, index: int, conflict: str) -> Log:
     other = Command(choices.one_of(_OTHER_ORDERS))
     if conflict == "older term":
         tail = [Entry(max(1, log.term(index - 1), entry.term - 1), other), *rest]
+    elif conflict == "longer name":
+        tail = [Entry(entry.term, Command(f"{entry.value}a")), *rest]
+    elif conflict == "other case":
+        tail = [Entry(entry.term, Command(str(entry.value).lower())), *rest]
     elif conflict == "no-op":
         tail = [Entry(entry.term, Noop()), *rest]
     elif conflict == "swapped" and rest and rest[0].value != entry.value:
