@@ -62,7 +62,7 @@ _MORE_EXTENTS = {
         *(Extent(voters=2, elections=1, burst=burst, commands=30) for burst in (1, 2, 4, 14, 14)),
         Extent(voters=2, elections=0, burst=2, age=_HIGHEST_SHARED_NUMBER, commands=30),
     ),
-    Topic.READS: (Extent(voters=3, elections=4, burst=1),) * 6,
+    Topic.READS: (*[Extent(voters=3, elections=4, burst=1)] * 6, *_SMALL_DUELS[:6]),
 }
 """Further runs for exercises on each subject. None stands for elections and replication."""
 

@@ -153,6 +153,8 @@ class PlannedRun:
         winner, loser = (first, second) if self._choose.happens(0.75) else (second, first)
         if self._elect(winner, rival=loser):
             self._take_overview(winner)
+            if Topic.READS in self._topics:  # they must wait until the entries of earlier terms are committed
+                self._read(winner, count=1)
             if self._choose.happens(0.25):
                 others.append(loser)
             for _ in range(2):  # a few entries at a time, if the class sends them so
