@@ -19,7 +19,7 @@ Reading what was handed in
     forms.py            the code cells of a notebook, a script or an exported page
     notebooks.py        one student's notebooks
     program_files.py    one student's programs
-    skipped_files.py    one student's texts and checkpoints, which are not graded
+    skipped_files.py    one student's texts and backups, which are not graded
     submission.py       all that one student handed in
 
 The instructor's tables

@@ -11,13 +11,14 @@ from raft_lab.compare.purity import as_bag
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.grading.drafts import is_the_draft
+from raft_lab.grading.drafts import is_the_draft, names_to_assign
 from raft_lab.grading.forms import Cell
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import OURS, Course
 from raft_lab.grading.results import LONGEST_CODE, UNTESTED, Mark
 from raft_lab.grading.sandbox.asking import NO_ANSWER, Ended
 from raft_lab.grading.sandbox.fork_server import JUDGES, REPEATS
+from raft_lab.grading.sandbox.obstacles import OUT_OF_WORK, UNDEFINED
 from raft_lab.grading.sandbox.protocol import TOO_LONG, Description, Request, StepInput
 from raft_lab.grading.sandbox.proxy import verdict_on
 from raft_lab.grading.sandbox.sandbox import LOST, SILENT, Sandbox
@@ -36,6 +37,8 @@ NOT_THE_SAME_VALUE = (
 )
 _OR_THE_ANSWER = "If this always happens at the same answer, move that file away and grade it by hand"
 _SOUNDS_ENDLESS = re.compile("without an end|takes too long")
+_STEP_LIMIT = "loop iterations and calls in one step"  # from the message in `raft/guard/work_limit.py`
+_WHILE_LOOP = re.compile(r"^[ \t]*while\b", re.MULTILINE)
 _ADDRESS = re.compile(" at 0x[0-9a-f]+")  # an object's address in memory, which differs each time
 
 
@@ -121,13 +124,21 @@ class AnswerChecker:
 
     def _doubt_about(self, mark: Mark, description: Description, sandbox: Sandbox) -> str:
         """Return why an instructor should look at an answer without points, or '' if it is known to be wrong."""
-        if cause := description.get("left_out") or sandbox.ask(Request.OBSTACLE):
+        if cause := description.get("left_out") or self._obstacle(mark, sandbox):
             return f"{UNTESTED} {str(cause)[:300]}".encode(errors="replace").decode()
         is_replayed_puzzle = isinstance(self.task.exercise, RunExercise) and description.get("kind") == "value"
         is_endless = _SOUNDS_ENDLESS.search(str(description.get("impure")))  # the check of purity tries cases, too
         if mark.layer or is_endless or is_replayed_puzzle or is_the_draft(self.task.name, self.source, self.course):
             return ""
         return UNTESTED
+
+    def _obstacle(self, mark: Mark, sandbox: Sandbox) -> str:
+        """Return why a right answer could have failed as this one did, or ''."""
+        if _STEP_LIMIT in f"{mark.summary} {mark.found}" and not _WHILE_LOOP.search(self.source):
+            return OUT_OF_WORK  # a `for` loop usually ends, so the answer may just be slow
+        obstacle = str(sandbox.ask(Request.OBSTACLE) or "")
+        own_mistakes = map(UNDEFINED.format, names_to_assign(self.task.name, self.course))
+        return "" if obstacle in own_mistakes else obstacle
 
     def _load(self, sandbox: Sandbox, number: int, describe: bool) -> Any:
         if handout := self.course.handouts.get(self.task.lesson):  # the answer's process must never see a solution

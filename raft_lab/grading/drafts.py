@@ -3,7 +3,9 @@
 A student may have an earlier edition of a lesson. `earlier_cells.toml` has those of its cells that matter here.
 """
 
+import ast
 import re
+import textwrap
 import tomllib
 from functools import cache, lru_cache
 from pathlib import Path
@@ -11,10 +13,10 @@ from typing import NamedTuple
 
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.lessons.declaration import OWN_MODULES
-from raft_lab.grading.answer_cells import BEGIN, split
-from raft_lab.grading.forms import Cell, code_cells
+from raft_lab.grading.answer_cells import BEGIN, between, split
+from raft_lab.grading.forms import code_cells, text_cells
 from raft_lab.grading.nbgrader_cells import cell_for_the_line, plays
-from raft_lab.grading.notebooks import Notebook, read_notebook
+from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import OURS, Course
 
 
@@ -25,11 +27,13 @@ class HandedOut(NamedTuple):
         answer_cell: the answer's cell with its draft, as it is in today's assignment.
         drafts: the bare code of that cell in all editions, from the lesson and as nbgrader releases it.
         cells: the bare code of the lesson's cells in all editions, including the drafts.
+        texts: the lesson's text cells that show a function or class.
     """
 
     answer_cell: str
     drafts: set[str]
     cells: set[str]
+    texts: set[str]
 
 
 def begun(task: str, notebook: Notebook, course: Course = OURS) -> bool:
@@ -43,6 +47,9 @@ def begun(task: str, notebook: Notebook, course: Course = OURS) -> bool:
     own_cells = [cell.source for cell in notebook.cells if _bare_code(cell.source) not in original.cells]
     if any(re.search(rf"\b{exercise}\.check\((?!{answer}\b)\w", source) for source in own_cells):
         return True  # even in a comment, this suggests an answer with another name
+    for method in getattr(course.tasks[task].exercise, "missing", ()):
+        if any(re.search(rf"(\A\s*|\n)def {method}\(", code) for code in cells - original.cells):
+            return True  # the student wrote the method without its class
     own_code = "\n".join(cells - original.cells)
     own_code = re.sub(rf"\b{exercise}\.check\({answer}\b", "", own_code)  # checking the draft again is no answer
     own_code = own_code.replace(f"{exercise}.play(", "")  # nor is opening a puzzle's lab
@@ -50,8 +57,20 @@ def begun(task: str, notebook: Notebook, course: Course = OURS) -> bool:
 
 
 def is_the_draft(task: str, source: str, course: Course = OURS) -> bool:
-    """Return whether the code that was graded comes unchanged from the draft."""
-    return any(contains_code(draft, source) for draft in handed_out(task, course).drafts)
+    """Return whether the code that was graded comes from the draft, unchanged or with a placeholder in its gap."""
+    original = handed_out(task, course)
+    emptied = [between(original.answer_cell, placeholder) for placeholder in ("pass", "...")]
+    return any(contains_code(draft, source) for draft in (*original.drafts, *emptied))
+
+
+def names_to_assign(task: str, course: Course = OURS) -> set[str]:
+    """Return the names that the draft assigns between its marks. Defining them is the student's job."""
+    lines = split(handed_out(task, course).answer_cell).draft
+    try:
+        draft = ast.parse(textwrap.dedent("\n".join(lines)))
+    except SyntaxError:  # the marks may enclose only a part of a statement
+        return set()
+    return {node.id for node in ast.walk(draft) if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)}
 
 
 def contains_code(text: str, source: str) -> bool:
@@ -72,7 +91,8 @@ def has_only_the_lab(task: str, notebook: Notebook, course: Course = OURS) -> bo
 def handed_out(task: str, course: Course = OURS) -> HandedOut:
     """Read an exercise's draft from its lesson."""
     graded = course.tasks[task]
-    cells = _cells_of(graded.lesson, course)
+    lesson = _notebook_of(graded.lesson, course)
+    cells = code_cells(f"{graded.lesson}.ipynb", lesson)
     if isinstance(graded.exercise, RunExercise):
         answer_cell = cell_for_the_line(graded)
     else:
@@ -81,14 +101,15 @@ def handed_out(task: str, course: Course = OURS) -> HandedOut:
     for draft in (answer_cell, *earlier(task, "drafts")):
         drafts |= {_bare_code(draft), _bare_code(_as_nbgrader_releases(draft))}
     others = [*(cell.source for cell in cells), *earlier(task, "others")]
-    return HandedOut(answer_cell, drafts, {_bare_code(source) for source in others} | drafts)
+    texts = {cell.source for cell in text_cells(lesson)}
+    return HandedOut(answer_cell, drafts, {_bare_code(source) for source in others} | drafts, texts)
 
 
-def _cells_of(lesson: str, course: Course) -> tuple[Cell, ...]:
-    file = f"{lesson}.ipynb"
+def _notebook_of(lesson: str, course: Course) -> bytes:
+    """Return the content of a lesson's file."""
     if handout := course.handouts.get(lesson):
-        return code_cells(file, handout.notebook.encode())
-    return read_notebook(lessons_folder() / file).cells
+        return handout.notebook.encode()
+    return (lessons_folder() / f"{lesson}.ipynb").read_bytes()
 
 
 def _as_nbgrader_releases(answer_cell: str) -> str:

@@ -29,7 +29,8 @@ _BEFORE_CODE = re.compile(r'\bhl-[\w-]{1,40}">\s{0,40}<pre>')  # in nbconvert's 
 # Results in a cell's output, which is searched as JSON
 _PASSED = re.compile(r'(?:"|\\n|>|[\[(] ?|[:,] )(✓ [^"<\\]+)')  # at the start of a text, line, element or item
 _LONGEST_RESULT = 300  # characters
-_LONGEST_TEXT = 5_000  # characters that are read of a quiz's text cell, which may contain a whole picture
+_LONGEST_TEXT = 5_000  # characters that are read of a text cell, which may contain a whole picture
+_DEFINITION = re.compile(r"^[ \t]*(def|class) \w+[(:]", re.MULTILINE)
 _POINTS = re.compile(r'"text/plain": \[?"(\d+\.?\d*)"')
 
 
@@ -75,6 +76,16 @@ def code_cells(name: str, data: bytes) -> tuple[Cell, ...]:
     if sum(len(cell.source) for cell in cells) > MOST_CHARACTERS:
         raise Unreadable(f"it contains more than {MOST_CHARACTERS:,} characters of code")
     return cells
+
+
+def text_cells(data: bytes) -> tuple[Cell, ...]:
+    """Return a notebook's Markdown and raw cells in which a line starts a function or class. Other files have none."""
+    try:
+        cells = map(_mapping, _all_cells(_read_json(_decoded(data))))
+        texts = [_source_of(cell)[:_LONGEST_TEXT] for cell in cells if cell.get("cell_type") != "code"]
+    except (Unreadable, ValueError, TypeError, KeyError, RecursionError):
+        return ()
+    return tuple(Cell((), text) for text in texts if _DEFINITION.search(text))
 
 
 def _refuse_other_formats(name: str, data: bytes) -> None:

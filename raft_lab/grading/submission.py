@@ -29,7 +29,7 @@ class Submission(Value):
         notebooks: the files, including those that could not be read.
         remarks: sentences about files that came late.
         latest: whether the latest answers count, and not the best ones.
-        skipped: texts and checkpoints. They are not graded, but the instructor is told of answers in them.
+        skipped: texts and backups. They are not graded, but the instructor is told of answers in them.
     """
 
     student: str

@@ -7,8 +7,9 @@ from dataclasses import replace
 import pytest
 
 from grading.handed_in import VOTE, cell, notebook, submission
+from raft_lab.grading.answer_cells import between
 from raft_lab.grading.deadlines import in_time
-from raft_lab.grading.drafts import handed_out
+from raft_lab.grading.drafts import handed_out, is_the_draft
 from raft_lab.grading.forms import Cell
 from raft_lab.grading.marking import grade_answer
 from raft_lab.grading.notebooks import Notebook
@@ -22,6 +23,7 @@ OWN = TASK.cell
 OTHER = GRADED["may-take-over"].cell
 DRAFT = handed_out(TASK.name).answer_cell
 CHECKPOINT = ".ipynb_checkpoints/hw-checkpoint.ipynb"
+OLD_CHECKPOINT = ".ipynb_checkpoints/old-checkpoint.ipynb"
 needs_a_sandbox = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 
 
@@ -41,6 +43,8 @@ RIGHT = filled("allowed = token == max(seen or 0, token)")
 WRONG = filled("allowed = False")
 RENAMED = RIGHT.replace("may_write", "fence")
 UNCHECKED = RENAMED.replace("MAY_WRITE.check", "# MAY_WRITE.check")
+HELPED = filled("allowed = is_new(seen, token)")
+HELPER = "def is_new(seen, token): return token >= (seen or 0)"
 EARLY_RETURN = filled("return token >= (seen or 0), max(seen or 0, token)")
 
 
@@ -77,9 +81,9 @@ def ada_with(folder, name, text, zipped=""):
 
 
 @pytest.mark.parametrize("zipped", ["", "student", "class"])
-@pytest.mark.parametrize("name", ["answers.txt", "answers.md", CHECKPOINT])
+@pytest.mark.parametrize("name", ["answers.txt", "answers.md", "a.py.bak", "a.ipynb.bak", CHECKPOINT, OLD_CHECKPOINT])
 def test_a_skipped_file_with_an_answer_is_named(tmp_path, name, zipped):
-    ada = ada_with(tmp_path, name, saved(RIGHT) if name == CHECKPOINT else RIGHT, zipped)
+    ada = ada_with(tmp_path, name, saved(RIGHT) if ".ipynb" in name else RIGHT, zipped)
     mark = grade_answer(ada, TASK.name)
     assert mark.points == 0
     assert mark.shown.startswith(SKIPPED)
@@ -87,7 +91,35 @@ def test_a_skipped_file_with_an_answer_is_named(tmp_path, name, zipped):
     assert not grade_answer(ada, "may-take-over").needs_a_look()
 
 
-NO_ANSWERS = {"notes.txt": "I had no time for may_write.", "draft.txt": DRAFT, CHECKPOINT: saved(f"{DRAFT}\n# later")}
+ANSWERS = {
+    "both.md": f"The task:\n```\n{DRAFT}\n```\nMy answer:\n```\n{RIGHT}\n```",
+    "renamed.txt": RENAMED,
+    "markdown.ipynb": notebook([cell(OWN, DRAFT), cell("new", RIGHT) | {"cell_type": "markdown"}]),
+    "raw.ipynb": notebook([cell(OWN, DRAFT), cell("new", RIGHT) | {"cell_type": "raw"}]),
+    CHECKPOINT: notebook([cell("new", RIGHT)]),
+}
+
+
+@pytest.mark.parametrize("name", ANSWERS)
+def test_a_new_definition_outside_the_graded_code_is_named(tmp_path, name):
+    assert name in grade_answer(ada_with(tmp_path, name, ANSWERS[name]), TASK.name).shown
+
+
+def test_a_checkpoint_in_a_shared_folder_belongs_only_to_its_notebook(tmp_path):
+    (tmp_path / ".ipynb_checkpoints").mkdir()
+    for name in ("ada.ipynb", "ben.ipynb", ".ipynb_checkpoints/ben-checkpoint.ipynb", OLD_CHECKPOINT):
+        (tmp_path / name).write_text(saved(RIGHT), encoding="utf-8")
+    assert [len(student.skipped) for student in submissions(tmp_path)] == [0, 1]
+
+
+NO_ANSWERS = {
+    "notes.txt": "I had no time for may_write.",
+    "README.md": "MAY_WRITE.check(may_write) does not pass, sorry.",
+    "draft.txt": DRAFT,
+    "quote.md": DRAFT.replace("MAY_WRITE.check(may_write)", "What does this do?"),
+    "draft.py.bak": DRAFT,
+    CHECKPOINT: saved(f"{DRAFT}\n# later"),
+}
 
 
 @pytest.mark.parametrize("name", NO_ANSWERS)
@@ -114,12 +146,20 @@ LISTED = {  # each with words from its reason
     "renamed beside draft": ({OWN: DRAFT, "a": UNCHECKED}, "fence looks like an answer"),
     "hides max": ({"a": "max = 14", OWN: RIGHT}, "Python's max"),
     "deleted helper": ({OWN: filled("allowed = is_new(seen, token)")}, "is_new, which is not defined"),
+    "overwritten helper": ({"a": HELPER, "b": "is_new = is_new(1, 2)", OWN: HELPED}, "cell 2 gives that name"),
+    "overwritten module": ({"a": "import math", "b": "math = 3", OWN: filled("allowed = math.e")}, "uses math"),
+    "invalid helper": ({"a": HELPER.replace(">=", ">"), "b": f"{HELPER}\nIt works.", OWN: HELPED}, "is_new again"),
+    "star import": ({"a": "from math import *", OWN: filled("allowed = pow(2, 2) < 0")}, "Python's pow"),
+    "slow": ({OWN: filled("allowed = token not in [old for old in range(seen or 0)]")}, "grader's limit"),
     "refused beside draft": ({OWN: DRAFT, "a": "import scipy\n" + filled("allowed = scipy.ok")}, "Not allowed"),
     "remembers a function": ({OWN: filled("return True, lambda: token")}, "cannot be sent"),
 }
 NOT_LISTED = {
     "draft": {OWN: DRAFT},
     "wrong": {OWN: WRONG},
+    "pass": {OWN: filled("pass")},
+    "wrong with a star import": {"a": "from math import *", OWN: WRONG},
+    "wrong helper": {"a": f"{HELPER} +", "b": HELPER.replace(">=", ">"), OWN: HELPED},
     "wrong in a mess": {"a": "max = 14", "b": "may_write(1,", OWN: filled("return False, max")},
     "compares with None": {OWN: filled("return token >= seen, token")},
     "forgets a branch": {OWN: filled("if seen: allowed = True")},
@@ -149,6 +189,18 @@ def test_the_instructor_is_told_of_exactly_the_zeros_that_no_case_explains():
 def test_a_handler_whose_helper_was_deleted_is_listed():
     mark = grade_answer(submission("request-vote", VOTE.format("helper()")), "request-vote")
     assert mark.shown.startswith(f"{UNTESTED} It uses helper")
+
+
+@pytest.mark.slow
+@needs_a_sandbox
+def test_a_method_without_its_class_is_listed():
+    task = GRADED["up-to-date"]
+    cells = cells_of({task.cell: handed_out(task.name).answer_cell, "a": "def log_is_up_to_date(self, i, t): ..."})
+    assert "looks like an answer" in grade_answer(Submission("ada", (Notebook("hw.ipynb", cells),)), task.name).shown
+
+
+def test_a_placeholder_between_the_marks_counts_as_the_draft():
+    assert is_the_draft("hide-a-bug", between(handed_out("hide-a-bug").answer_cell, "pass"))
 
 
 @pytest.mark.slow

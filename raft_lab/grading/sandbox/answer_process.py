@@ -26,9 +26,10 @@ from raft_lab.grading.sandbox.answer import Answerer, error_message
 from raft_lab.grading.sandbox.definitions import NoAnswer, find
 from raft_lab.grading.sandbox.fingerprint import fingerprint
 from raft_lab.grading.sandbox.limits import Protection
-from raft_lab.grading.sandbox.obstacles import OUT_OF_WORK, obstacle_behind
+from raft_lab.grading.sandbox.obstacles import OUT_OF_WORK, obstacle_behind, silent_obstacle
 from raft_lab.grading.sandbox.protocol import REPLY_LENGTH, Description, Request
 from raft_lab.grading.sandbox.running import run_answer
+from raft_lab.grading.sandbox.slicing import Statement
 from raft_lab.raft.guard.work_limit import work_done
 
 
@@ -40,6 +41,7 @@ class AnswerProcess(Answerer):
         self.line = line
         self.protections = protections
         self.tasks = dict(GRADED)
+        self.statements: Sequence[Statement] = ()  # those of the notebook on which the answer depends
         self.obstacle: str | None = None  # None until the answer fails for the first time
         self.handlers = {request: functools.partial(self._watched, do) for request, do in self.handlers.items()}
         self.handlers |= {
@@ -63,7 +65,7 @@ class AnswerProcess(Answerer):
 
     def do_obstacle(self) -> str:
         """Return what caused the answer's first failure if that may be no mistake of its own, or ''."""
-        return self.obstacle or ""
+        return self.obstacle or silent_obstacle(self.statements, vars(sys.modules["__main__"]))
 
     def _run(self, call: Callable[[], Any]) -> Any:
         """Watch each step, too, because a request for steps does not fail when one of them does."""
@@ -101,6 +103,7 @@ class AnswerProcess(Answerer):
         about_code = Description(answers=len(notebook.answers), note=notebook.note, left_out=notebook.left_out)
         with contextlib.suppress(Exception):  # such as a RecursionError: it must never cost points
             answer = notebook.answers[number]
+            self.statements = answer.depends
             about_code["digest"] = answer.digest()
             about_code["fingerprint"] = fingerprint(statement.node for statement in answer.depends)
             about_code["source"] = notebook.source_of(answer)

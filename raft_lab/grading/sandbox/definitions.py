@@ -20,6 +20,7 @@ from raft_lab.grading.forms import CONFLICT, Cell
 from raft_lab.grading.register import GRADED, cells_of_others
 from raft_lab.grading.sandbox.slicing import Slicer, Statement
 
+_HELPERS = (ast.FunctionDef, ast.ClassDef, ast.Import, ast.ImportFrom)
 _IN_ANOTHER_CELL = "The answer's own cell is missing. Another cell that defines the same name was graded."
 
 
@@ -64,7 +65,7 @@ class NotebookAnswers(Value):
         answers: the different answers, the most likely one first.
         note: a remark for the report, or ''.
         compiler_flags: what the notebook imports from `__future__`.
-        left_out: a sentence about code that looks like another answer but cannot be graded, or ''.
+        left_out: a sentence about code that looks like an answer or its helper, but is not graded, or ''.
     """
 
     cells: Sequence[Cell]
@@ -110,7 +111,7 @@ def find(
     note = "" if likely_answers else _IN_ANOTHER_CELL
     answers += search.with_later_corrections(answers[0])
     flags = _compiler_flags(search.slicer.statements)
-    left_out = search.invalid_answer() or search.unchecked_answer(answers)
+    left_out = search.invalid_answer() or search.unchecked_answer(answers) or search.lost_helper(answers[0])
     return NotebookAnswers(cells, _without_duplicates(answers), note, flags, left_out)
 
 
@@ -184,15 +185,35 @@ class _Search:
     def unchecked_answer(self, answers: Iterable[AnswerInCells]) -> str:
         """Return a sentence about a renamed answer that is not a part of these `answers`, or ''.
 
-        Such an answer is derived from the exercise's base, or its check has been turned into a comment.
+        Such an answer is derived from the exercise's base, or its check has been turned into a comment. It may
+        also be the method that the exercise asks for, without a class around it.
         """
         code = "\n".join(cell.source for cell in self.cells)
         names = set(re.findall(rf"\bclass (\w+)\({self.task.called}\.base\b", code))
         names.update(re.findall(rf"\b{self.task.called}\.check\((\w+)", code))
+        names.update(getattr(self.task.exercise, "missing", ()))
         defined = {name for statement in self.slicer.statements for name in statement.binds}
         graded = {name for answer in answers for statement in answer.depends for name in statement.binds}
         if unchecked := (names & defined) - graded - {self.task.defines}:
             return f"{min(unchecked)} looks like an answer, but is neither called {self.task.defines} nor checked."
+        return ""
+
+    def lost_helper(self, answer: AnswerInCells) -> str:
+        """Return a sentence about a helper or module that the answer probably does not get as intended, or ''.
+
+        Either another cell has overwritten it with a value, or its later version is in a cell that is not valid Python.
+        """
+        used = {name for statement in answer.depends for name in statement.needs}
+        last = {name: statement for statement in answer.depends for name in sorted(statement.binds & used)}
+        helpers = [statement for statement in self.slicer.statements if isinstance(statement.node, _HELPERS)]
+        for name, statement in last.items():
+            was_a_helper = any(name in helper.binds and helper.cell < statement.cell for helper in helpers)
+            if was_a_helper and not isinstance(statement.node, _HELPERS) and statement.cell != answer.cell:
+                return f"It uses {name}, but code cell {statement.cell + 1} gives that name another value."
+            definition = re.compile(rf"^((def|class) {name}\b|{name} *=(?!=))", re.MULTILINE)
+            for number, error in self.syntax_errors.items():
+                if number > statement.cell and definition.search(self.cells[number].source):
+                    return f"Code cell {number + 1} defines {name} again, but is not valid Python: {error}."
         return ""
 
     def why_nothing_was_found(self) -> NoAnswer:

@@ -82,7 +82,7 @@ class Description(TypedDict, total=False):
     Attributes:
         answers: how many different answers the notebook has.
         note: a remark for the report about where the answer was found.
-        left_out: a sentence about code that looks like another answer but cannot be graded.
+        left_out: a sentence about code that looks like an answer or its helper, but is not graded.
         source: the answer's code, as the student wrote it.
         digest: a hash of that code without its layout, so that the same answer is graded only once.
         fingerprint: the code without its names and layout, to compare it with other students' answers.
