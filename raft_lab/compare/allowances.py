@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from raft_lab.compare.case import Case
 from raft_lab.raft import Entry, Noop, messages as rpc
-from raft_lab.raft.state import Follower, Leader, ReadDone, Restart
+from raft_lab.raft.state import Follower, Leader, Outcome, ReadDone, Restart
 
 
 def is_allowed(case: Case) -> bool:
@@ -17,6 +17,8 @@ def is_allowed(case: Case) -> bool:
         _commits_no_noop,
         _appends_more_noops,
         _repeats_its_vote,
+        _refuses_after_the_election,
+        _saves_its_leader_as_its_vote,
         _reads_before_its_commit,
         _waits,
     )
@@ -44,13 +46,19 @@ def _certainly_committed(case: Case) -> int:
         return actual.log.last_index
     if case.is_crash:  # what was committed before stays committed, as far as the log still has it
         index = min(before.commit_index, actual.log.last_index)
-        expected = case.expected.state
-        is_otherwise_right = actual.on_disk == expected.on_disk and isinstance(actual.role, Follower)
-        return index if (case.is_free or is_otherwise_right) and actual.log.same_prefix(before.log, index) else 0
+        return index if (case.is_free or _restarts_properly(case)) and actual.log.same_prefix(before.log, index) else 0
     if isinstance(actual.role, Leader) and (case.is_free or _applies_all(case)):
         # An entry that every member stores is safe, whatever its term.
         return min((peer.match_index for peer in actual.role.progress.values()), default=0)
     return 0
+
+
+def _restarts_properly(case: Case) -> bool:
+    """Return whether a follower restarts with Raft's disk, and with a state machine that fits its last_applied."""
+    expected, actual = case.expected.state, case.actual.state
+    fitting = [(state.last_applied, state.machine) for state in (case.before, expected)]
+    fits = (actual.last_applied, actual.machine) in fitting
+    return fits and actual.on_disk == expected.on_disk and isinstance(actual.role, Follower)
 
 
 def _applies_all(case: Case) -> bool:
@@ -98,6 +106,23 @@ def _repeats_its_vote(case: Case) -> bool:
         replace(refusal, vote_granted=True),
     )
     return grants_instead and case.actual.state == case.expected.state
+
+
+def _refuses_after_the_election(case: Case) -> bool:
+    """Return whether a follower refuses a vote in a term whose leader it knows, as in etcd. No vote matters then."""
+    before, request = case.before, case.message
+    if not isinstance(request, rpc.RequestVote) or request.term != before.current_term or before.leader_id is None:
+        return False
+    refusal = rpc.RequestVoteReply(before.id, request.src, request.term, vote_granted=False)
+    return bool(case.expected.messages) and case.actual == Outcome(before, (refusal,))
+
+
+def _saves_its_leader_as_its_vote(case: Case) -> bool:
+    """Return whether a follower that has not voted restarts with a vote for its leader, which has already won."""
+    before = case.before
+    if not case.is_crash or before.voted_for is not None or before.disk is not None:
+        return False
+    return case.actual.state == replace(case.expected.state, voted_for=before.leader_id)
 
 
 def _reads_before_its_commit(case: Case) -> bool:

@@ -125,7 +125,8 @@ def commit(case: Case) -> Contrast | None:
     """Compare commit_index and last_applied. `allowances.py` says when a class may commit more."""
     expected = case.expected.state
     actual = case.actual.state
-    if expected.commit_index != actual.commit_index:
+    keeps_its_commits = case.is_crash and expected.commit_index < actual.commit_index <= case.before.commit_index
+    if expected.commit_index != actual.commit_index and not keeps_its_commits:
         return compare_values(f"{expected.id}'s commit_index", expected.commit_index, actual.commit_index)
     return compare_values(f"{expected.id}'s last_applied", expected.last_applied, actual.last_applied)
 

@@ -20,6 +20,8 @@ def situation_in_words(situation: Situation) -> str:
     sentences = [f"{state.id} is {role_in_words(state.role, state.current_term)}."]
     if isinstance(event, raft.Receive) and isinstance(event.message, rpc.RequestVote | rpc.PreVote):
         sentences.append(_voter_in_words(state))
+        if isinstance(state.role, raft.Follower) and state.leader_id and event.message.term == state.current_term:
+            sentences.append(f"It knows that {state.leader_id} leads this term.")
     elif isinstance(event, raft.Receive) and isinstance(event.message, rpc.RequestVoteReply | rpc.PreVoteReply):
         sentences += _unusual_members(state)  # logs and indexes play no part in counting votes
     else:

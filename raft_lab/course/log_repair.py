@@ -112,7 +112,9 @@ def repair(server: type[Server], logs: Logs) -> Walk:
     """Elect S1, and deliver its requests until S2 accepts one, or has refused more than any leader needs."""
     term = max((*logs.leader, *logs.follower), default=0)
     follower = replace(make_state(term, logs.follower, commit=logs.committed), id="S2")
-    candidate = Server.step(make_state(term, logs.leader, commit=logs.committed), ElectionTimeout()).state
+    has_newest_term = logs.leader[-1:] > logs.follower[-1:]  # then it may have committed its whole log with S3
+    committed = len(logs.leader) if logs.committed and has_newest_term else logs.committed
+    candidate = Server.step(make_state(term, logs.leader, commit=committed), ElectionTimeout()).state
     leader = Server.step(candidate, Receive(RequestVoteReply("S3", "S1", term + 1, vote_granted=True)))
     next_indexes = []
     for _ in range(len(logs.leader) + 1):

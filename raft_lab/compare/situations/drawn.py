@@ -5,7 +5,7 @@ import heapq
 import pickle
 from bisect import bisect_left
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from operator import itemgetter
 from typing import NamedTuple
 
@@ -17,7 +17,8 @@ from raft_lab.compare.situations.other_messages import (
     other_snapshots,
     replies_to_fewer_entries,
 )
-from raft_lab.compare.situations.runs import Extent, PlannedRun
+from raft_lab.compare.situations.run_steps import Extent
+from raft_lab.compare.situations.runs import PlannedRun
 from raft_lab.compare.situations.situation import Crash, Situation, kind_of, size
 from raft_lab.compare.situations.topics import Topic
 from raft_lab.raft import Server, with_rules
@@ -29,7 +30,7 @@ from raft_lab.sim.schedule import draw
 
 _TOPICS = (Topic.SNAPSHOTS, Topic.MEMBERS, Topic.SESSIONS, Topic.READS)  # those that the runs can have
 _HIGHEST_SHARED_NUMBER = 256  # up to here, Python has one object for each number, so `is` works like `==`
-_COMBINATIONS = 24  # for each set of deciding facts
+_FEW = 16  # see `_chosen_from`
 _EXTENTS = (
     *[Extent(voters=3, elections=4, burst=1)] * 4,
     *[Extent(voters=3, elections=6, burst=3)] * 5,
@@ -62,7 +63,7 @@ _MORE_EXTENTS = {
         *(Extent(voters=2, elections=1, burst=burst, commands=30) for burst in (1, 2, 4, 14, 14)),
         Extent(voters=2, elections=0, burst=2, age=_HIGHEST_SHARED_NUMBER, commands=30),
     ),
-    Topic.READS: (*[Extent(voters=3, elections=4, burst=1)] * 6, *_SMALL_DUELS[:6]),
+    Topic.READS: (*[Extent(voters=3, elections=4, burst=1)] * 6, *_SMALL_DUELS[:10]),
 }
 """Further runs for exercises on each subject. None stands for elections and replication."""
 
@@ -99,18 +100,27 @@ def drawn_situations(
         seed: chooses the runs.
     """
     possible = [drawn for run in _runs_of_raft(taught, subject, seed) for drawn in possible_in(run, kinds)]
-    seen: dict[object, set[object]] = {}
-    combinations: dict[object, set[object]] = defaultdict(set)
-    chosen = []
-    for drawn in sorted(possible, key=lambda drawn: size(drawn.situation)):
+    possible.sort(key=lambda drawn: size(drawn.situation))
+    groups: dict[object, dict[tuple[object, ...], int]] = defaultdict(dict)
+    for place, drawn in enumerate(possible):
         deciding, details = features_of(drawn.situation, subject)
-        is_new = deciding not in seen or not seen[deciding].issuperset(enumerate(details))
-        # A mistake may depend on a combination of details, so also keep the first few that differ in any way.
-        if is_new or (details not in combinations[deciding] and len(combinations[deciding]) < _COMBINATIONS):
-            seen.setdefault(deciding, set()).update(enumerate(details))
-            combinations[deciding].add(details)
-            chosen.append(drawn)
-    return _with_separate_numbers(chosen)
+        groups[deciding].setdefault(details, place)
+    chosen = sorted(place for group in groups.values() for place in _chosen_from(group))
+    return _with_separate_numbers([possible[place] for place in chosen])
+
+
+def _chosen_from(group: Mapping[tuple[object, ...], int]) -> Iterator[int]:
+    """Choose among situations that Raft decides alike. `group` has their places by their details, the smallest first.
+
+    Keep each that has a new detail. A mistake may also depend on several details, or on something that no feature
+    describes. So also keep the smallest few, and as many from all sizes.
+    """
+    seen: set[object] = set()
+    stride = max(1, len(group) // _FEW)
+    for number, (details, place) in enumerate(group.items()):
+        if number < _FEW or number % stride == 0 or not seen.issuperset(enumerate(details)):
+            seen.update(enumerate(details))
+            yield place
 
 
 def planned_runs(

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from raft_lab.compare.situations.situation import Situation
 from raft_lab.compare.situations.topics import Topic
-from raft_lab.raft import Command, Log, State, messages as rpc
+from raft_lab.raft import Command, Configuration, Log, State, messages as rpc
 from raft_lab.raft.state import Candidate, Leader, Receive
 
 _STEPS_OF_SCALE = (1, 2, 3, 5, 10, 30, 100, 257)
@@ -51,7 +51,8 @@ def features_of(situation: Situation, subject: Topic | None) -> Features:
         if subject is Topic.READS:
             return _of_reads(state, state.role, reply)
         if reply is not None:
-            return _of_a_change(state, reply) if subject is Topic.MEMBERS else _of_a_commit(state, state.role, reply)
+            describe = _of_a_change if subject is Topic.MEMBERS else _of_a_commit
+            return describe(state, state.role, reply)
     return _of_a_server(state, type(message or event))
 
 
@@ -140,6 +141,7 @@ def _of_a_snapshot(state: State, request: rpc.InstallSnapshot) -> Features:
         (_sign(index - len(log)), _sign(term - _term_near(log, state.commit_index))),
         (_sign(term - log.last_term), log.last_term == request.term),
         (_sign(term - _term_near(log, index - 1)), _sign(term - _term_near(log, index + 1))),
+        state.machine.data.items() <= snapshot.machine.data.items(),
         (snapshot.machine.data == state.machine.data, snapshot.machine.sessions == state.machine.sessions),
         type(state.role),
     )
@@ -156,7 +158,11 @@ def _of_a_commit(state: State, role: Leader, reply: _Reply) -> Features:
         return Features(deciding, (_scale(reply.prev_log_index - reply.conflict_index), _scale(reply.conflict_index)))
     stored = _stored_on_a_quorum(state, reply)
     older = state.current_term - _term_near(log, stored)
+    since_the_commit = range(max(state.commit_index, log.first_index), stored + 1)
+    latest = [log.entry(index) for index in since_the_commit[-12:]]
     details = (
+        (len({entry.term for entry in latest}), len(latest) > 1 and latest[0] == latest[-1]),
+        tuple(type(entry.value) for entry in log.after(max(stored, log.first_index) - 1, 2)),
         _scale(stored),
         _scale(stored - state.commit_index),
         _scale(log.last_index - stored),
@@ -173,12 +179,14 @@ def _of_a_commit(state: State, role: Leader, reply: _Reply) -> Features:
     return Features((_sign(stored - state.commit_index), _sign(older), is_on_all), details)
 
 
-def _of_a_change(state: State, reply: _Reply) -> Features:
+def _of_a_change(state: State, role: Leader, reply: _Reply) -> Features:
     log, now = state.log, state.configuration
     stored, change = _stored_on_a_quorum(state, reply), log.configuration_index
     if stored <= state.commit_index:
         return Features(("commits nothing", now.is_joint))
+    behind = {name for name, peer in role.progress.items() if peer.match_index < change and name != reply.src}
     details = (
+        (bool(behind & now.voters), bool(behind & now.old), bool(behind & now.learners)),
         _scale(stored - change),
         _scale(change - state.commit_index),
         _scale(log.last_index - stored),
@@ -215,7 +223,7 @@ def _of_reads(state: State, role: Leader, reply: _Reply | None) -> Features:
             _sign(2 * sum(rounds[name] > confirmed for name in group) - len(group))
             for group in (configuration.voters, configuration.old, configuration.members)
         ),
-        tuple((entry.term == state.current_term, type(entry.value)) for entry in first_uncommitted),
+        (state.commit_index > 0, *((one.term == state.current_term, type(one.value)) for one in first_uncommitted)),
         (type(reply), getattr(reply, "success", True)),
     )
     return Features((reply is None, ready > 0, ready < len(role.reads), knows_the_commits), details)
@@ -245,7 +253,11 @@ def _of_sessions(state: State, message: rpc.Message | None) -> Features:
 
 def _of_a_server(state: State, kind: type) -> Features:
     log, applied = state.log, state.last_applied
+    changes = []
+    if log.configuration_index >= log.first_index:
+        changes = [index <= applied for index, entry in log if isinstance(entry.value, Configuration)]
     details = (
+        (min(changes.count(True), 3), min(changes.count(False), 3)),
         _scale(applied - log.first_index + 1),
         _scale(log.last_index - applied),
         _scale(state.current_term),

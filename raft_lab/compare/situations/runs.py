@@ -5,61 +5,20 @@ checks no invariants and follows a plan: elect a leader, let it reach some of it
 A message that the plan does not deliver is late. It may still arrive at any time, and more than once.
 """
 
-from collections import defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Collection
 from contextlib import suppress
-from dataclasses import replace
 from typing import NamedTuple
 
 from raft_lab.base.errors import HandlerError
-from raft_lab.base.values import FrozenMap
+from raft_lab.compare.situations.run_requests import RunWithRequests
+from raft_lab.compare.situations.run_steps import Extent
 from raft_lab.compare.situations.topics import Topic
-from raft_lab.raft import Event, Message, Server, State
-from raft_lab.raft.state import Receive
-from raft_lab.sim import World, actions as act
+from raft_lab.raft import Server, State
+from raft_lab.sim import actions as act
 from raft_lab.sim.choices import Choices
-from raft_lab.sim.start import first_world
 
-_CUSTOMERS = ("Ben", "Cleo", "Dan")
 _REQUESTS_TO_CATCH_UP = 8
 _LONG = 10  # from this many requests on, a burst is long
-_SPARE_SERVERS = 3  # they can join the cluster, if members may change
-
-
-class Extent(NamedTuple):
-    """How large a run is.
-
-    Attributes:
-        voters: the number of servers at its beginning.
-        elections: how many elections it leaves to chance.
-        burst: how many requests a leader may get in a row, and how many terms a candidate may skip.
-        age: how many terms and requests pass at its beginning.
-        duel: the order in which two servers, A and B, first take turns to lead, as in Figure 8.
-        commands: how many commands of sessions a first leader commits, one at a time.
-    """
-
-    voters: int
-    elections: int
-    burst: int
-    age: int = 0
-    duel: str = ""
-    commands: int = 0
-
-
-class Moment(NamedTuple):
-    """A step of a run.
-
-    Attributes:
-        position: how many actions came before it.
-        state: the state of the server that acts, before the step.
-        event: what happens to it.
-        messages_so_far: how many messages had been sent to it by then.
-    """
-
-    position: int
-    state: State
-    event: Event
-    messages_so_far: int
 
 
 class Overview(NamedTuple):
@@ -70,37 +29,16 @@ class Overview(NamedTuple):
     followers: list[State]
 
 
-class PlannedRun:
-    """A whole run. If a handler fails, the run ends with that step.
-
-    Args:
-        choices: decides all that the plan leaves to chance.
-        extent: how large the run is.
-        topics: what happens besides elections and replication.
-        server: the class of the servers.
+class PlannedRun(RunWithRequests):
+    """A whole run, with the arguments of `RecordedRun`. If a handler fails, the run ends with that step.
 
     Attributes:
-        start: the world at its beginning.
-        actions: all that has happened since.
-        moments: the steps that are worth a look. Of a series of similar steps, that is only the last.
         overviews: the whole cluster after each round of a leader's work.
-        sent_to: for each server, the messages that these steps have sent to it.
     """
 
     def __init__(self, choices: Choices, extent: Extent, topics: Collection[Topic], server: type[Server]) -> None:
-        self._choose = choices
-        self._extent = extent
-        self._topics = topics
-        self._server = server
-        self.start = _new_world(extent.voters, _SPARE_SERVERS if Topic.MEMBERS in topics else 0, server)
-        self.actions: list[act.Action] = []
-        self.moments: list[Moment] = []
+        super().__init__(choices, extent, topics, server)
         self.overviews: list[Overview] = []
-        self.sent_to: dict[str, list[Message]] = defaultdict(list)
-        self._states = dict(self.start.servers)
-        self._on_link: dict[tuple[str, str], list[Message]] = defaultdict(list)  # what the plan may deliver next
-        self._seats = 0  # how many have been ordered
-        self._commands: dict[str, list[act.Propose]] = defaultdict(list)  # what each client has sent in its session
         with suppress(HandlerError):
             if extent.age:
                 self._grow_old()
@@ -111,21 +49,6 @@ class PlannedRun:
             if Topic.MEMBERS in topics and extent.burst == 1:
                 self._move()
             self._play_by_chance()
-
-    def time_at(self, position: int) -> int:
-        """Return what all clocks show at this position, in microseconds. Only sessions need time to pass."""
-        return 1000 * position if Topic.SESSIONS in self._topics else 0
-
-    def world_before(self, position: int) -> World:
-        """Return the world before the action at this position, without messages, and without unused spare servers."""
-        world = self.start
-        for number, action in enumerate(self.actions[:position]):
-            if isinstance(action, act.Deliver):
-                world = world.plus([action.message])
-            world = replace(action.perform(world, self.time_at(number)).world, network=FrozenMap())
-        changes = [action for action in self.actions[:position] if isinstance(action, act.Reconfigure)]
-        used = self.start.servers["S1"].configuration.voters.union(*(one.voters | one.learners for one in changes))
-        return replace(world, servers=FrozenMap({name: world.servers[name] for name in world.servers if name in used}))
 
     # Plans
 
@@ -141,6 +64,9 @@ class PlannedRun:
         first, *others, second = (f"S{number + 1}" for number in range(self._extent.voters))
         if self._choose.happens(0.6) and self._elect(first, rival=second):
             self._lead(first, [*others, second], rounds=1)
+            if self._states[first].is_leader and self._choose.happens(0.6):
+                for _ in range(2):  # the second heartbeat announces the commit
+                    self._catch_up(first, second, requests=3)
         for turn, letter in enumerate(self._extent.duel):
             leader = first if letter == "A" else second
             # If the first leader goes on, the logs part in the middle of its term.
@@ -191,10 +117,8 @@ class PlannedRun:
             hopeful = [name for name in voters if self._can_win(name)]
             leaving = [name for name in hopeful if name not in self._states[name].configuration.voters]
             leader = self._choose.one_of(hopeful + 3 * leaving if hopeful and self._choose.happens(0.9) else voters)
-            if self._elect(
-                leader,
-                rival=self._choose.one_of([None, leader, self._choose.one_of(voters), self._choose.one_of(voters)]),
-            ):
+            rival = self._choose.one_of(voters if self._choose.happens(0.5) else [None, leader])
+            if self._elect(leader, rival):
                 others = self._others(leader)
                 enough = (len(others) + 1) // 2
                 reached = others[: self._choose.one_of([0, max(0, enough - 1), enough, enough, len(others)])]
@@ -227,7 +151,7 @@ class PlannedRun:
     def _campaign(self, candidate: str, term: int) -> None:
         """Let a server time out at least once, and until it has reached this term."""
         if self._states[candidate].is_leader:
-            self._restart(candidate)
+            self._depose(candidate)
         state = self._states[candidate]
         if not Server(state).may_campaign():
             return
@@ -237,6 +161,16 @@ class PlannedRun:
             self._do_series([act.Timeout(candidate)] * (timeouts - 1))
         self._on_link.clear()
         self._do(act.Timeout(candidate))
+
+    def _depose(self, leader: str) -> None:
+        """Let a leader hear of a later term, so that it keeps its commit_index. Or else let it crash."""
+        term = self._states[leader].current_term
+        ahead = [name for name in self._others(leader) if self._states[name].current_term > term]
+        if ahead and self._choose.happens(0.8):
+            self._do(act.Heartbeat(leader))
+            self._exchange(leader, ahead[0], replies=1.0)
+        if self._states[leader].is_leader:
+            self._restart(leader)
 
     # A leader's term
 
@@ -294,134 +228,6 @@ class PlannedRun:
     def _perhaps_compact(self) -> None:
         if Topic.SNAPSHOTS in self._topics:
             for name, state in self._states.items():
-                if state.last_applied >= state.log.first_index and self._choose.happens(
-                    0.4 if state.is_leader else 0.15
-                ):
+                chance = 0.4 if state.is_leader else 0.15
+                if state.last_applied >= state.log.first_index and self._choose.happens(chance):
                     self._do(act.Compact(name))
-
-    # Clients and administrators
-
-    def _ask(self, leader: str, count: int) -> None:
-        """Send the leader some kinds of requests, `count` of each, in any order."""
-        for topic in self._choose.shuffled([None, *self._topics]):
-            if self._choose.happens(0.25):
-                continue
-            if topic is None:
-                self._do_series([self._order(leader) for _ in range(count)])
-            elif topic is Topic.READS:
-                self._read(leader, count)
-            elif topic is Topic.SESSIONS:
-                self._do_series([self._command_in_session(leader) for _ in range(min(count, 10) + 1)])
-            elif topic is Topic.MEMBERS:
-                self._change_members(leader)
-
-    def _order(self, leader: str) -> act.Propose:
-        """Return an order for the next seat. Sometimes a customer repeats the last one, so entries can be equal."""
-        self._seats += not self._seats or self._choose.happens(0.8)
-        return act.Propose(leader, f"set seat{self._seats} {_CUSTOMERS[self._seats % len(_CUSTOMERS)]}")
-
-    def _read(self, leader: str, count: int) -> None:
-        for _ in range(self._choose.between(1, min(count, 10) + 1)):
-            self._do(act.Read(leader, f"r{len(self.actions)}"))
-
-    def _command_in_session(self, leader: str) -> act.Propose:
-        """Return a client's next command, or a copy of an earlier one. If it gives up on commands, numbers skip."""
-        client = self._choose.one_of(["Dan", "Cleo"])
-        sent = self._commands[client]
-        state = self._states[leader]
-        hello = act.Propose(leader, "hello", client)
-        if client not in state.machine.sessions and (not sent or self._choose.happens(0.5)):
-            sent[:1] = [hello]
-            return hello
-        if self._choose.happens(0.5):
-            return replace(
-                self._choose.one_of([sent[-1], sent[-1], *sent[1:2], self._choose.one_of(sent)]), server=leader
-            )
-        # Both clients use the same key, so it shows if a command is applied again, even one that only sets or reads.
-        op = self._choose.one_of(["add tickets 1", "get tickets", f"set tickets {len(sent) - 1}"])
-        step = self._choose.one_of([1, self._count(), self._extent.burst])
-        skipped = self._extent.age if len(sent) == 2 else 0
-        sent.append(act.Propose(leader, op, client, sent[-1].seq + skipped + step))
-        return sent[-1]
-
-    def _change_members(self, leader: str) -> None:
-        """Ask to promote some learners and to remove some voters. Some of the other servers become learners."""
-        configuration = self._states[leader].configuration
-        stays = (
-            self._choose.one_of([1.0, 0.7, 0.4, 0.1])
-            if configuration.learners
-            else self._choose.one_of([1.0, 1.0, 0.6])
-        )
-        chances = {name: stays if name in configuration.voters else 0.8 for name in configuration.members}
-        chances[leader] = self._choose.one_of([stays, stays, 0.0])
-        voters = frozenset(name for name, chance in chances.items() if self._choose.happens(chance))
-        learners = frozenset(name for name in self._states if name not in voters and self._choose.happens(0.6))
-        single = len(voters ^ configuration.voters) == 1 and self._choose.happens(0.4)
-        self._do(act.Reconfigure(leader, voters, learners, single))
-
-    # Steps
-
-    def _exchange(self, sender: str, receiver: str, replies: float) -> None:
-        """Deliver a message on a link, usually the newest. Deliver its reply with the probability `replies`."""
-        waiting = self._on_link[sender, receiver]
-        if not waiting:
-            return
-        place = len(waiting) - 1 if self._choose.happens(0.6) else self._choose.between(0, len(waiting) - 1)
-        request = waiting[place]
-        del waiting[: place + 1]
-        for reply in self._do(act.Deliver(request)):
-            if self._choose.happens(replies):
-                self._do(act.Deliver(reply))
-
-    def _perhaps_overtaken(self, sender: str, receiver: str) -> None:
-        """Perhaps deliver a message from an earlier term of the sender, and the reply, which has the present term."""
-        term = self._states[sender].current_term
-        old = [message for message in self.sent_to[receiver] if message.src == sender and message.term < term]
-        if old and self._choose.happens(0.1 if self._states[sender].is_leader else 0.4):
-            for reply in self._do(act.Deliver(old[-1])):
-                self._do(act.Deliver(reply))
-
-    def _restart(self, name: str) -> None:
-        self.actions.append(act.Crash(name))
-        self._states[name] = self._server.crashed(self._states[name])
-        self._do(act.Restart(name))
-
-    def _do_series(self, series: Sequence[act.OnServer]) -> None:
-        """Do similar actions. The messages of all but the last are lost."""
-        for action in series[:-1]:
-            now = self.time_at(len(self.actions))
-            self.actions.append(action)
-            self._states[action.server] = self._server.step(self._states[action.server], action.event, now).state
-        self._do(series[-1])
-
-    def _do(self, action: act.OnServer | act.Deliver) -> tuple[Message, ...]:
-        """Make one step, and return the messages that it sends."""
-        name = action.actor
-        event = Receive(action.message) if isinstance(action, act.Deliver) else action.event
-        now = self.time_at(len(self.actions))
-        self.moments.append(Moment(len(self.actions), self._states[name], event, len(self.sent_to[name])))
-        self.actions.append(action)
-        outcome = self._server.step(self._states[name], event, now)
-        self._states[name] = outcome.state
-        sent = tuple(message for message in outcome.messages if message.dst in self._states)
-        for message in sent:
-            self.sent_to[message.dst].append(message)
-            self._on_link[name, message.dst].append(message)
-        return sent
-
-    # Choices
-
-    def _others(self, name: str) -> list[str]:
-        return self._choose.shuffled(member for member in self._states[name].configuration.members if member != name)
-
-    def _count(self) -> int:
-        """Return how often something happens in a row. Usually that is once or twice."""
-        return self._choose.between(1, self._choose.one_of([1, min(2, self._extent.burst), self._extent.burst]))
-
-
-def _new_world(voters: int, spares: int, server: type[Server]) -> World:
-    names = tuple(f"S{number}" for number in range(1, voters + spares + 1))
-    world = first_world(names[:voters], server, logs={})
-    for name in names[voters:]:
-        world = act.Boot(name).perform(world).world
-    return world

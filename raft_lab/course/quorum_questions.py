@@ -1,0 +1,99 @@
+"""Ask a student's `has_quorum` about many sets of servers, above all those that are just enough or just too few."""
+
+from collections.abc import Iterator
+from functools import lru_cache, partial
+from itertools import combinations, count, islice, product
+
+from raft_lab import Configuration, Server
+from raft_lab.compare.differences import Difference
+from raft_lab.compare.situations.situation import FIVE, FOUR, JOINT, THREE, WITH_LEARNER, make_state
+from raft_lab.raft.guard.step import explained
+from raft_lab.raft.guard.work_limit import limited
+from raft_lab.sim.schedule import Draws
+
+_CONFIGURATIONS = (
+    Configuration(THREE.voters),
+    FOUR,
+    FIVE,
+    WITH_LEARNER,
+    JOINT,
+    Configuration(frozenset({"S2", "S3"}), old=THREE.voters),
+    Configuration(frozenset({"S1", "S2", "S3", "S4"}), old=frozenset({"S1", "S2"}), learners=frozenset({"S5"})),
+)
+
+
+_SHORT_LIST = 5
+_MOST_VOTERS = 11  # in each list of a drawn configuration
+
+_Question = tuple[Configuration, tuple[str, ...]]  # a configuration, and the servers that agree
+
+
+def first_misjudged(answer: type[Server], seed: int) -> Difference | None:
+    """Return the smallest set of servers that the answer gets wrong, or None."""
+    for tried, (configuration, agreed) in enumerate(_sets_of_servers(seed), start=1):
+        server = answer(make_state(1, configuration=configuration))
+        ask = partial(limited, answer, "S1", server.has_quorum, frozenset(agreed))
+        result = explained(f"{answer.__name__} failed on S1", ask)
+        if bool(result) != configuration.has_quorum(agreed):
+            return _misjudged(configuration, agreed, result, tried)
+    return None
+
+
+def _misjudged(configuration: Configuration, agreed: tuple[str, ...], result: object, tried: int) -> Difference:
+    names = ", ".join(agreed) or "none"
+    found = 'yours returns None. Did you forget "return"?' if result is None else f"yours returns {bool(result)}."
+    return Difference(
+        situation=f"The configuration is {configuration}. These servers agree: {names}.",
+        expected=f"has_quorum should return {configuration.has_quorum(agreed)};",
+        found=found,
+        rule="A quorum is a majority of the voters; in joint consensus, of both lists (§6).",
+        about="quorum",
+        tried=tried,
+    )
+
+
+@lru_cache(maxsize=4)
+def _sets_of_servers(seed: int) -> list[_Question]:
+    """Return every set of members of the small configurations, and then those drawn by the seeds 0 and `seed`."""
+    small = [
+        (configuration, agreed)
+        for configuration in _CONFIGURATIONS
+        for size in range(len(configuration.members) + 1)
+        for agreed in combinations(configuration.members, size)
+    ]
+    drawn = [question for draws in map(Draws, sorted({0, seed})) for question in _drawn_sets(draws)]
+    drawn += _close_votes()
+    return list(dict.fromkeys([*small, *sorted(drawn, key=lambda question: len(question[0].members))]))
+
+
+def _close_votes() -> Iterator[_Question]:
+    """For every change between short lists, yield each split of the votes in which one more or less would matter."""
+    for staying, leaving, joining in product(range(_SHORT_LIST + 1), repeat=3):
+        if not (0 < staying + leaving <= _SHORT_LIST and 0 < staying + joining <= _SHORT_LIST and leaving + joining):
+            continue
+        names = (f"S{number}" for number in count(1))
+        both, old, new = (tuple(islice(names, length)) for length in (staying, leaving, joining))
+        configuration = Configuration(frozenset(both + new), frozenset(both + old))
+        for of_both, of_old, of_new in product(range(staying + 1), range(leaving + 1), range(joining + 1)):
+            lead = min(of_both + of_old - len(both + old) // 2, of_both + of_new - len(both + new) // 2)
+            if lead in (0, 1):
+                yield configuration, both[:of_both] + old[:of_old] + new[:of_new]
+
+
+def _drawn_sets(draws: Draws) -> Iterator[_Question]:
+    """For lists of all lengths, yield sets that are just too small or just large enough for one list or for both."""
+    for new_count, old_count in product(range(1, _MOST_VOTERS + 1), [0, 0, 0, *range(1, _MOST_VOTERS + 1)]):
+        most_shared = min(new_count, old_count) - (new_count == old_count)  # equal lists are never joint
+        voter_count = new_count + old_count - draws.between("shared", 0, most_shared)
+        names = [f"S{number + 1}" for number in range(voter_count + draws.between("others", 0, 2))]
+        names.sort(key=lambda _: draws.draw("places"))
+        new, old = frozenset(names[:new_count]), frozenset(names[voter_count - old_count : voter_count])
+        learners = frozenset(name for name in names[new_count:] if draws.happens("learns", 0.2 if name in old else 0.8))
+        configuration = Configuration(new, old, learners)
+        # S1 counts its own vote first. It can campaign even if a change that is not committed has removed it.
+        order = ["S1", *sorted(sorted(set(configuration.members) - {"S1"}), key=lambda _: draws.draw("votes"))]
+        for group in filter(None, (new, old)):
+            deciding_vote = [place for place, name in enumerate(order) if name in group][len(group) // 2]
+            for votes in (deciding_vote, deciding_vote + 1):
+                yield configuration, tuple(sorted(order[:votes]))
+        yield configuration, tuple(sorted(order))
