@@ -105,6 +105,8 @@ def _drawn_pair(choices: Choices, own_terms: str, common_terms: int, goes_on: bo
     leader, follower = logs.values()
     if choices.happens(0.7):  # otherwise, the leader's first request may skip the follower's later terms
         leader += leader[-1:] * (len(follower) - len(leader) + choices.one_of([0, 0, 1, 5]))
+    if "F" in own_terms and choices.happens(0.3):  # the follower's last term may also go far beyond the leader's log
+        follower += follower[-1:] * len(leader)
     return Logs(tuple(leader), tuple(follower), committed=choices.one_of([0, choices.between(0, min(len(common), 20))]))
 
 

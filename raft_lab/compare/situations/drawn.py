@@ -145,9 +145,12 @@ def _runs_of_raft(taught: frozenset[Topic], subject: Topic | None, seed: int) ->
 
 @functools.cache
 def sample_runs() -> tuple[PlannedRun, ...]:
-    """Return a few runs of Raft that are always the same, with and without all topics."""
+    """Return a few runs of Raft that are always the same, with none, one or all of the topics."""
     extent = Extent(voters=4, elections=3, burst=1)
-    return tuple(PlannedRun(Choices("sample"), extent, topics, Server) for topics in ((), _TOPICS))
+    return tuple(
+        PlannedRun(Choices("sample"), extent, topics, Server)
+        for topics in ((), [Topic.SNAPSHOTS], [Topic.MEMBERS], _TOPICS)
+    )
 
 
 def possible_in(run: PlannedRun, kinds: Collection[str]) -> Iterator[Drawn]:

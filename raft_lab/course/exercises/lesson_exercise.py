@@ -10,7 +10,7 @@ from raft_lab.compare.purity import refuse_impure
 from raft_lab.compare.situations.drawn import possible_in, sample_runs
 from raft_lab.compare.situations.situation import Situation, kind_of, size
 from raft_lab.compare.situations.small import handmade_situations
-from raft_lab.compare.situations.topics import topics_of
+from raft_lab.compare.situations.topics import Topic, topics_of
 from raft_lab.course.exercises.checking import is_brief
 from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.own_methods import replaces_only
@@ -29,7 +29,7 @@ class LessonExercise(Exercise):
         if not self._keeps_to_the_task(answer):
             return super()._judge(answer, seed)
         refuse_impure(answer, sample_for_purity(self, answer))
-        handmade = [situation for situation in _handmade(self.kinds) if topics_of(situation) <= self.taught]
+        handmade = _handmade(self.kinds, self.taught)
         situations = sorted([*(drawn.situation for drawn in self._drawn(answer, seed)), *handmade], key=size)
         if is_brief():
             situations[_SMALLEST:] = situations[_SMALLEST::_STRIDE]
@@ -58,8 +58,9 @@ def sample_for_purity(exercise: object, answer: type[Server]) -> list[Situation]
         return None
     kinds = tuple(kind for kind in exercise.kinds if kind != "Crash")
     from_runs = [drawn.situation for run in sample_runs() for drawn in possible_in(run, kinds)]
-    return [*_handmade(kinds), *from_runs[:: max(1, len(from_runs) // _SAMPLE)]]
+    taught = [situation for situation in from_runs if topics_of(situation) <= exercise.taught]
+    return [*_handmade(kinds, exercise.taught), *taught[:: max(1, len(taught) // _SAMPLE)]]
 
 
-def _handmade(kinds: tuple[str, ...]) -> list[Situation]:
-    return [situation for situation in handmade_situations() if kind_of(situation) in kinds]
+def _handmade(kinds: tuple[str, ...], taught: frozenset[Topic]) -> list[Situation]:
+    return [one for one in handmade_situations() if kind_of(one) in kinds and topics_of(one) <= taught]
