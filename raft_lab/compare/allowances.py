@@ -62,9 +62,11 @@ def _restarts_properly(case: Case) -> bool:
 
 
 def _applies_all(case: Case) -> bool:
-    """Return whether the class has applied all that it has committed, and has Raft's term and vote."""
+    """Return whether the class has applied all that it has committed, and has Raft's term, vote and entries."""
     expected, actual = case.expected.state, case.actual.state
     if not expected.commit_index <= actual.commit_index == actual.last_applied <= expected.log.last_index:
+        return False
+    if not actual.log.same_prefix(expected.log, expected.log.last_index):
         return False
     raft = case.raft(replace(expected, commit_index=actual.commit_index))
     raft.apply_committed()

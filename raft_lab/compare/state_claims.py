@@ -134,6 +134,9 @@ def commit(case: Case) -> Contrast | None:
 def state_machine(case: Case) -> Contrast | None:
     """Compare the state machines, clients' sessions included. A repeated command may keep its session alive."""
     expected = case.expected.state.machine
+    for client, session in case.actual.state.machine.sessions.items():
+        if not (isinstance(session, Session) and isinstance(session.active_us, int)):
+            return Contrast(f"{client}'s session should be a Session with a time;", f"yours is {session!r:.100}.")
     actual = _without_renewals(case.actual.state.machine, expected)
     if expected == actual:
         return None
@@ -149,7 +152,7 @@ def _without_renewals(actual: Machine, expected: Machine) -> Machine:
     sessions = actual.sessions
     for client, known in expected.sessions.items():
         session = sessions.get(client)
-        if isinstance(session, Session) and known.active_us < session.active_us <= expected.clock_us:
+        if session is not None and known.active_us < session.active_us <= expected.clock_us:
             sessions = FrozenMap({**sessions, client: replace(session, active_us=known.active_us)})
     return replace(actual, sessions=sessions)
 

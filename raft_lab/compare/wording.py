@@ -36,6 +36,9 @@ def situation_in_words(situation: Situation) -> str:
         sentences.append(_message_in_words(event.message, state))
     else:
         sentences.append(_event_in_words(event, state))
+    if isinstance(event, Crash) and isinstance(state.role, raft.Follower) and state.voted_for == state.id:
+        following = f", but follows {state.leader_id}" if state.leader_id else ""
+        sentences.insert(-1, f"It has voted for itself{following}.")
     if is_deposed:
         sentences.append(f"{state.id} first becomes a follower in that term.")
     return " ".join([*sentences, *_sessions_in_words(state, event)])

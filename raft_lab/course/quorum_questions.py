@@ -43,7 +43,7 @@ def _misjudged(configuration: Configuration, agreed: tuple[str, ...], result: ob
     names = ", ".join(agreed) or "none"
     found = 'yours returns None. Did you forget "return"?' if result is None else f"yours returns {bool(result)}."
     return Difference(
-        situation=f"The configuration is {configuration}. These servers agree: {names}.",
+        situation=f"The configuration is {configuration}. These servers agree: {names}. Your code runs on S1.",
         expected=f"has_quorum should return {configuration.has_quorum(agreed)};",
         found=found,
         rule="A quorum is a majority of the voters; in joint consensus, of both lists (§6).",

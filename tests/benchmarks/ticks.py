@@ -1,7 +1,7 @@
 """How long a student waits for the ✓ on each solution, in this checkout and in another one.
 
     git worktree add ../before d5bcf69a
-    python -m benchmarks.ticks ../../before [--rounds 3] [--alone] [--site]
+    python -m benchmarks.ticks ../../before [--rounds 3] [--alone] [--site] [--lessons 07 11]
 
 Each lesson gets a new IPython shell, which runs its tasks in order. So a check also records its answer and rehearses
 the grader. With `--alone`, every task is the first in its shell. The two checkouts take turns, and the table has each
@@ -96,17 +96,19 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--alone", action="store_true")
     parser.add_argument("--site", action="store_true")
+    parser.add_argument("--lessons", nargs="+", default=sorted({task.lesson[:2] for task in TASKS}))
     options = parser.parse_args()
     groups = defaultdict(list)
     for task in TASKS:
-        groups[task.name if options.alone else task.lesson].append(task)
+        if task.lesson[:2] in options.lessons:
+            groups[task.name if options.alone else task.lesson].append(task)
     places, measure = [options.other.resolve(), HERE], in_a_shell
     rows = []
     with tempfile.TemporaryDirectory() as folder:
         if options.site:
             sites = [Path(folder, "other"), Path(folder, "this")]
             for checkout, site in zip(places, sites, strict=True):
-                run_python(checkout, BUILD_THE_SITE, str(site), *sorted({task.lesson[:2] for task in TASKS}))
+                run_python(checkout, BUILD_THE_SITE, str(site), *options.lessons)
             places, measure = sites, on_a_page
         print(f"{'':18}{'other':>8}{'this':>8}{'ratio':>8}")
         for tasks in groups.values():

@@ -12,6 +12,9 @@ COMMITS_WITHOUT_APPLYING = """on_all = min(map(self.match_index, self.configurat
         if not committed and on_all > self.commit_index:
             self.commit_index = self.last_applied = on_all
         if committed:"""
+RENEWS = """if command.seq == known.seq and %s:
+                self.machine = self.remember(self.machine, command, known.reply)
+            return known.reply"""
 
 
 def verdict_on(name, old="", new=""):
@@ -32,6 +35,7 @@ def verdict_on(name, old="", new=""):
         ("install-snapshot", "= self.last_applied =", "=", "sets both commit_index and last_applied"),
         ("has-quorum", "> len(half) / 2", "> min(2, len(half) / 2)", "without a majority"),
         ("sessions", "<= known.seq", "!= known.seq + 1", "even if numbers were skipped"),
+        ("sessions", "return known.reply", RENEWS % "hasattr(self.role, 'progress')", "have different sessions"),
         ("answer-reads", ">= read.round", "== read.round", "An answer to a later round counts, too"),
         ("answer-reads", ">= read.round", ">= self.role.reads[0].round", "should still wait; your code answers it."),
         ("answer-reads", "self.role = replace(self.role, reads=tuple(left))", "", "your code answers one twice"),
@@ -41,6 +45,17 @@ def test_a_slip_is_explained(name, old, new, said):
     verdict = verdict_on(name, old, new)
     assert not verdict.passed
     assert said in str(verdict)
+
+
+def test_a_repeated_command_may_keep_its_session_alive():
+    assert verdict_on("sessions", "return known.reply", RENEWS % "True").passed
+
+
+@pytest.mark.parametrize("session", ["replace(known, active_us=None)", "(known.seq, known.reply)", "command"])
+def test_a_malformed_session_gets_a_verdict(session):
+    sessions = f"self.machine.sessions.with_item(command.client, {session})"
+    stores = f"self.machine = replace(self.machine, sessions={sessions}); return known.reply"
+    assert not verdict_on("sessions", "return known.reply", stores).passed
 
 
 def test_step_5_of_figure_2_may_be_taken_word_for_word():

@@ -5,11 +5,27 @@ from functools import partial
 from statistics import median, median_low
 from typing import TYPE_CHECKING, NamedTuple
 
-from raft_lab import Bounds, Cluster, Server, Shop, without
+from raft_lab import (
+    AppendEntries,
+    AppendEntriesReply,
+    Bounds,
+    Cluster,
+    Command,
+    Entry,
+    Log,
+    Noop,
+    Server,
+    Shop,
+    Snapshot,
+    without,
+)
+from raft_lab.compare.situations.situation import THREE, make_leader, make_state
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever
+from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.raft import Applied, ReadDone
+from raft_lab.raft.state import Receive
 from raft_lab.sim import Step, World, scenarios
 from raft_lab.sim.scenarios.elections import led
 from raft_lab.sim.shop.harms import told_free
@@ -124,7 +140,28 @@ def _asked_after_a_crash(server: type[Server]) -> Cluster:
     return cluster
 
 
-APPLY_IN_SESSION = LessonExercise(
+class _Sessions(LessonExercise):
+    """Apply each command once. A repeat may keep its session alive, but then it must do so on every server."""
+
+    def _judge(self, answer: type[Server], seed: int) -> Verdict:
+        """Check the answer as in any exercise, and that a leader and a follower treat a repeat alike."""
+        verdict = super()._judge(answer, seed)
+        if not verdict.passed:
+            return verdict
+        commands = [Command("add tickets 1", "Dan", seq, time_us) for time_us, seq in enumerate((0, 1, 1))]
+        log = Log(Snapshot(THREE), [Entry(1, Noop()), *(Entry(1, command) for command in commands)])
+        stored = AppendEntriesReply("S2", "S1", term=1, success=True, match_index=log.last_index)
+        leader = answer.step(make_leader(1, (), {"S2": 0, "S3": 0}, log=log), Receive(stored))
+        committed = AppendEntries("S2", "S1", 1, log.last_index, 1, entries=(), leader_commit=log.last_index)
+        follower = answer.step(make_state(1, log=log), Receive(committed))
+        if leader.state.machine == follower.state.machine:
+            return verdict
+        summary = "After Dan repeats a command, the leader and a follower have different sessions for him."
+        rule = "Every server must apply an entry in the same way, whatever its role (§5.3)."
+        return Verdict(False, summary, rule=rule, layer=SITUATIONS, states=1)
+
+
+APPLY_IN_SESSION = _Sessions(
     missing=("apply_in_session", "was_applied"),
     kinds=("AppendEntries", "AppendEntriesReply"),
     stages=(

@@ -8,7 +8,6 @@ from raft_lab.compare.differences import stepped
 from raft_lab.compare.purity import refuse_impure
 from raft_lab.compare.situations.situation import Situation
 from raft_lab.course.exercises.allowed import not_allowed
-from raft_lab.course.exercises.lesson_exercise import sample_for_purity
 from raft_lab.course.exercises.own_methods import is_plain, own_methods
 from raft_lab.grading.sandbox import encoding
 from raft_lab.grading.sandbox.protocol import (
@@ -159,6 +158,8 @@ def _describe_value(answer: Any) -> Description:
 
 
 def _describe_class(answer: type, exercise: Any) -> Description:
+    from raft_lab.course.exercises.lesson_exercise import sample_for_purity  # a function need not wait for this
+
     base = getattr(exercise, "base", Server)
     if not issubclass(answer, base) or not issubclass(answer, Server):
         return Description(kind="class", name=answer.__name__, is_subclass=False)

@@ -9,23 +9,27 @@ Raft itself. If an answer does the same in each of them, a search would find the
 be repeated for every student of a class. That matters most for an instructor's own tasks, which always search.
 """
 
+from __future__ import annotations
+
 import contextlib
 import functools
 from collections.abc import Callable, Collection, Generator, Iterable, Mapping
-from typing import Any, ClassVar, NamedTuple, NoReturn, cast
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, NoReturn, cast
 
 from raft_lab import TraceError
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.values import FrozenMap
 from raft_lab.compare.situations.situation import Crash
 from raft_lab.course.exercises.checking import without_records
-from raft_lab.course.exercises.exercise import Exercise, Looked
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.grading.sandbox import encoding
 from raft_lab.grading.sandbox.asking import Asker, Here
 from raft_lab.grading.sandbox.protocol import Description, Request, Rules, StepInput, with_rules
 from raft_lab.raft import Event, Outcome, Server, State
+
+if TYPE_CHECKING:  # the check of a function need not load the searches
+    from raft_lab.course.exercises.exercise import Exercise, Looked
 
 
 class AnswerNeeded(BaseException):

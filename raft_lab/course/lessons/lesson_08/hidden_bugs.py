@@ -35,10 +35,10 @@ _KINDS_BY_SUBJECT = {
     Topic.MEMBERS: ("RequestVoteReply", "AppendEntriesReply"),
     Topic.SESSIONS: ("AppendEntriesReply",),
 }
-_HIDE_IT_BETTER = "He tries the most obvious case of each rule. Keep the rule there, and break it in a rarer case."
+_HIDE_IT_BETTER = "He tries only the most obvious case. Keep the rule there, and break it in a rarer case."
 _HARMLESS = (
     "Your servers behave differently from Raft, but the check found no run in which this does harm. It may only cost "
-    "time, or be another correct way to do the same."
+    "time, or be another correct way to do the same. Or its harm is too rare for this search: try a bolder bug."
 )
 
 
@@ -87,9 +87,10 @@ class HideABug(Exercise):
             harm, difference = _in_larger_situations(answer, difference)
         if harm is not None:
             difference = next(filter(None, map(mistake_in, harm.cluster().history)), difference)
+            steps = "1 step" if len(harm.actions) == 1 else f"{len(harm.actions)} steps"
             summary = (
                 "Well hidden: your servers work on a good day, and pass Ravi's tests. "
-                f"But a run of {len(harm.actions)} steps breaks {harm.violation.invariant}."
+                f"But a run of {steps} breaks {harm.violation.invariant}."
             )
             looked = f"Tried a good day and Ravi's {len(RAVIS_TESTS)} tests, and then searched for this run."
             return Verdict(True, summary, difference, harm, looked, points=self.points)

@@ -1,6 +1,6 @@
-"""Ravi's tests, which a hidden bug must pass. Each tries the most obvious case of one rule on a new server.
+"""Ravi's tests, which a hidden bug must pass. Each tries the most obvious case of one decision on a new server.
 
-So a rule that is simply switched off is no hidden bug. Students must find a case that a tester would not think of.
+So a decision that is always the same is no hidden bug. Students must find a case that a tester would not think of.
 """
 
 from collections.abc import Callable
