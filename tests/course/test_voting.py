@@ -42,7 +42,7 @@ def test_the_right_answer_earns_its_points():
     assert verdict.passed, verdict
     assert verdict.points == 5
     assert "does what Figure 2 says" in verdict.summary
-    tried = r"Tried \d+ situations with up to 11 servers and \d+ entries\. That is evidence, not proof\."
+    tried = r"Tried [\d,]+ situations with up to 11 servers and \d+ entries\. That is evidence, not proof\."
     assert re.fullmatch(tried, verdict.looked)
 
 
