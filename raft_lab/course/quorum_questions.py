@@ -9,7 +9,7 @@ from raft_lab.compare.differences import Difference
 from raft_lab.compare.situations.situation import FIVE, FOUR, JOINT, THREE, WITH_LEARNER, make_state
 from raft_lab.raft.guard.step import explained
 from raft_lab.raft.guard.work_limit import limited
-from raft_lab.sim.schedule import Draws
+from raft_lab.sim.choices import Choices
 
 _CONFIGURATIONS = (
     Configuration(THREE.voters),
@@ -22,7 +22,7 @@ _CONFIGURATIONS = (
 )
 
 
-_SHORT_LIST = 5
+_SHORT_LIST = 5  # up to this many voters in each list, every close vote is tried
 _MOST_VOTERS = 11  # in each list of a drawn configuration
 
 _Question = tuple[Configuration, tuple[str, ...]]  # a configuration, and the servers that agree
@@ -61,7 +61,7 @@ def _sets_of_servers(seed: int) -> list[_Question]:
         for size in range(len(configuration.members) + 1)
         for agreed in combinations(configuration.members, size)
     ]
-    drawn = [question for draws in map(Draws, sorted({0, seed})) for question in _drawn_sets(draws)]
+    drawn = [question for number in sorted({0, seed}) for question in _drawn_sets(Choices("quorums", number))]
     drawn += _close_votes()
     return list(dict.fromkeys([*small, *sorted(drawn, key=lambda question: len(question[0].members))]))
 
@@ -80,18 +80,17 @@ def _close_votes() -> Iterator[_Question]:
                 yield configuration, both[:of_both] + old[:of_old] + new[:of_new]
 
 
-def _drawn_sets(draws: Draws) -> Iterator[_Question]:
+def _drawn_sets(choices: Choices) -> Iterator[_Question]:
     """For lists of all lengths, yield sets that are just too small or just large enough for one list or for both."""
     for new_count, old_count in product(range(1, _MOST_VOTERS + 1), [0, 0, 0, *range(1, _MOST_VOTERS + 1)]):
         most_shared = min(new_count, old_count) - (new_count == old_count)  # equal lists are never joint
-        voter_count = new_count + old_count - draws.between("shared", 0, most_shared)
-        names = [f"S{number + 1}" for number in range(voter_count + draws.between("others", 0, 2))]
-        names.sort(key=lambda _: draws.draw("places"))
+        voter_count = new_count + old_count - choices.between(0, most_shared)
+        names = choices.shuffled(f"S{number + 1}" for number in range(voter_count + choices.between(0, 2)))
         new, old = frozenset(names[:new_count]), frozenset(names[voter_count - old_count : voter_count])
-        learners = frozenset(name for name in names[new_count:] if draws.happens("learns", 0.2 if name in old else 0.8))
+        learners = frozenset(name for name in names[new_count:] if choices.happens(0.2 if name in old else 0.8))
         configuration = Configuration(new, old, learners)
         # S1 counts its own vote first. It can campaign even if a change that is not committed has removed it.
-        order = ["S1", *sorted(sorted(set(configuration.members) - {"S1"}), key=lambda _: draws.draw("votes"))]
+        order = ["S1", *choices.shuffled(name for name in configuration.members if name != "S1")]
         for group in filter(None, (new, old)):
             deciding_vote = [place for place, name in enumerate(order) if name in group][len(group) // 2]
             for votes in (deciding_vote, deciding_vote + 1):

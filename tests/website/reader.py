@@ -8,17 +8,10 @@ import nbformat
 
 from browser.driver import expect
 from raft_lab.cli.dispatch import main
-from raft_lab.grading.answer_cells import BEGIN, split
+from raft_lab.grading.answer_cells import between
 from raft_lab.grading.register import GRADED
 
 PATIENCE_MS = 180_000
-
-
-def with_answer(draft: str, lines: str) -> str:
-    """Return an exercise's code with other lines between its marks."""
-    before, _, after = split(draft)
-    indent = before[-1].removesuffix(BEGIN)
-    return "\n".join([*before, *(indent + line for line in lines.splitlines()), *after])
 
 
 class Bench:
@@ -33,7 +26,7 @@ class Bench:
         self.root.get_by_role("button", name=name, exact=True).click()
 
     def write(self, lines: str) -> None:
-        self.field.fill(with_answer(self.field.input_value(), lines))
+        self.field.fill(between(self.field.input_value(), lines))
 
     def run(self) -> None:
         """Press Check or Run, and wait for the result."""

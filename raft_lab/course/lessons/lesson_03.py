@@ -8,7 +8,6 @@ from typing import Any, cast
 from raft_lab import Bounds, Cluster, HandlerError, InstallSnapshot, Log, Server, Shop, Snapshot, State
 from raft_lab.compare.situations.situation import make_state
 from raft_lab.compare.situations.topics import Topic
-from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.exercise import SAFETY, opened_by_raft
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
@@ -177,11 +176,13 @@ def _one_voted() -> Cluster:
 class _Persist(LessonExercise):
     """Choose what goes to disk. An answer may write more than it must, and the verdict says so."""
 
-    @checks_an_answer
-    def check(self, answer: type[Server], *, seed: int = 0) -> Verdict:
-        """Check the answer as in any exercise. `seed` chooses further situations."""
-        verdict = super().check(answer, seed=seed)
-        if not verdict.passed or _written(cast("type[Persists]", answer), make_state(0)).keys().isdisjoint(_VOLATILE):
+    def _judge(self, answer: type[Server], seed: int) -> Verdict:
+        """Check the answer as in any exercise. If it writes more than it must, say what would be enough."""
+        verdict = super()._judge(answer, seed)
+        if not verdict.passed:
+            return verdict
+        written = _written(cast("type[Persists]", answer), make_state(0))
+        if written.keys().isdisjoint(_VOLATILE):
             return verdict
         remark = "Figure 2 needs only the term, the vote and the log on disk. The check does not object to more."
         return replace(verdict, looked=f"{verdict.looked} {remark}")
