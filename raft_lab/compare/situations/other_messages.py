@@ -1,7 +1,7 @@
 """Make the messages that a run could have had, with other timeouts or with other correct leaders.
 
 Our leader sends all that a follower lacks, and little else. But Raft lets a leader go back as far as it likes, send any
-number of entries, and compact whatever it has applied. A follower must cope with all of that.
+number of entries, and compact any applied entries. A follower must cope with all of that.
 """
 
 from collections.abc import Iterator, Sequence

@@ -210,7 +210,7 @@ class PlannedRun(RunWithRequests):
                 self._exchange(leader, follower, replies=1.0)
 
     def _catch_up(self, leader: str, follower: str, requests: int) -> None:
-        """Deliver up to so many requests to a follower, and most of its replies."""
+        """Deliver at most `requests` messages to a follower, and most of its replies."""
         if self._states[leader].is_leader and not self._on_link[leader, follower]:
             self._do(act.Heartbeat(leader))
         for _ in range(requests):

@@ -1,8 +1,8 @@
-"""The course's own exercises on handlers, which give a right answer its ✓ without searching.
+"""The course's own exercises on handlers, which give most right answers their ✓ without searching.
 
 If an answer does exactly what Raft does in every situation, searches only repeat Raft's own runs. That needs
-situations that reach every part of the rule. The mutation tests show that ours do, but nothing shows it for an
-instructor's `Exercise`, so that one always searches.
+situations that reach every part of the rule. We test ours with mutants and with nearly right answers. An
+instructor's `Exercise` has no such tests, so it always searches.
 """
 
 from raft_lab.compare.differences import Difference, compare_in
@@ -22,7 +22,15 @@ _SMALLEST, _STRIDE = 60, 10  # a brief check tries the 60 smallest situations, a
 
 
 class LessonExercise(Exercise):
-    """An exercise in which students write the methods that are missing from `base`. See `Exercise` for its fields."""
+    """An exercise in which students write the methods that are missing from `base`. See `Exercise` for its fields.
+
+    Example:
+        >>> from raft_lab.course import TALLY
+        >>> class Counts(TALLY.base):
+        ...     pass
+        >>> TALLY.check(Counts)
+        ✗ Counts has no on_request_vote_reply yet. Please write one.
+    """
 
     def _judge(self, answer: type[Server], seed: int) -> Verdict:
         """Compare the answer with Raft. Search only if it makes other choices, or does more than it was asked to."""

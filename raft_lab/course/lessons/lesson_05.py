@@ -157,7 +157,7 @@ class _Sessions(LessonExercise):
         if leader.state.machine == follower.state.machine:
             return verdict
         summary = "After Dan repeats a command, the leader and a follower have different sessions for him."
-        rule = "Every server must apply an entry in the same way, whatever its role (§5.3)."
+        rule = "Every server must apply an entry in the same way, regardless of its role (§5.3)."
         return Verdict(False, summary, rule=rule, layer=SITUATIONS, states=1)
 
 

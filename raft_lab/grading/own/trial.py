@@ -34,7 +34,7 @@ from raft_lab.grading.submission import Submission
 
 _STEPS_OF_PLAY = 300  # how long the clock runs, to see whether it solves a puzzle by itself
 _SHORTEST_SECRET = 25  # characters; shorter code, such as `return True`, is in a check by chance
-_MOST_MUTANTS = 200  # of a long solution, only so many are tried
+_MOST_MUTANTS = 200  # the most changes that are tried for one solution
 _PATIENCE_S = 10.0  # how long to wait for one reply from a mutant
 _MOST_SURVIVORS = 10  # each needs a whole check
 
