@@ -22,7 +22,7 @@ def badge_of(step: Step) -> str:
         return ""  # such servers do not claim to be Raft
     modified = _without_name_of_relative(step) if is_relative else step.modified
     parts = modified.split(", ")
-    if parts[0].startswith("handlers of ") and _is_the_readers(step.world.behaviour):
+    if parts[0].startswith("handlers of ") and is_the_readers(step.world.behaviour):
         parts[0] = YOUR_CODE
     return ", ".join(_PLAIN_WORDS.get(part, part) for part in parts)
 
@@ -39,6 +39,6 @@ def _without_name_of_relative(step: Step) -> str:
     return "; ".join(periods)
 
 
-def _is_the_readers(behaviour: object) -> bool:
+def is_the_readers(behaviour: object) -> bool:
     """Return whether the reader wrote a class. In the grader, a class with a `sandbox` stands in for the reader's."""
     return isinstance(behaviour, type) and (hasattr(behaviour, "sandbox") or not is_all_ours(behaviour))

@@ -13,6 +13,7 @@ from raft_lab.sim import Step, World, actions
 from raft_lab.sim.machine_words import words_of
 from raft_lab.sim.shop.orders import ANY, Order, Ticket
 from raft_lab.sim.shop.server import Shop
+from raft_lab.view.lab.badge import is_the_readers
 from raft_lab.view.lab.slips import SOLD, order_in, shortened
 from raft_lab.view.lab.story.proposed_again import last_kept_index
 
@@ -115,8 +116,7 @@ def _new_outcomes(old: State | None, new: State, world: World) -> dict[int, str]
 def _stand_in(world: World) -> type[Server]:
     """Return the class that applies entries once more. A user's code may print or fail, so it is not run again."""
     behaviour: Any = world.behaviour
-    is_proxy = hasattr(behaviour, "sandbox")  # the grader's class is ours, but it calls a student's code
-    if is_all_ours(behaviour) and not is_proxy:
+    if is_all_ours(behaviour) and not is_the_readers(behaviour):
         ours: type[Server] = behaviour
         return ours
     return Shop if world.is_shop else Server
