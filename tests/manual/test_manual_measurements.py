@@ -5,6 +5,7 @@ from pathlib import Path
 
 from benchmarks.grading import hand_in, mixed
 from course import answer_cells
+from course.blind import blind_answers
 from course.careful import CAREFUL
 from course.right import RIGHT
 from course.wrong import WRONG
@@ -15,8 +16,12 @@ from raft_lab.grading.register import GRADED
 def test_the_page_counts_our_collections_of_answers() -> None:
     page = (answer_cells.LESSONS / "manual" / "measurements.md").read_text(encoding="utf-8")
     right, careful, wrong, wrong_too = (sum(map(len, bank.values())) for bank in (RIGHT, CAREFUL, WRONG, WRONG_TOO))
-    assert f"| the {len(GRADED)} solutions, and {right} right answers" in page
-    assert f"| {careful} more right answers" in page
+    blind_right, blind_wrong = blind_answers("right"), blind_answers("wrong")
+    refused, missed = (sum("misjudged" in answer for answer in answers) for answers in (blind_right, blind_wrong))
+    assert f"| the {len(GRADED)} solutions, and {right + careful + len(blind_right)} right answers" in page
+    assert f"| all but {refused} pass" in page
+    assert f"| {len(blind_wrong)} nearly right answers" in page
+    assert f"| all but {missed} are caught" in page
     assert f"| {wrong + wrong_too} wrong answers" in page
 
 
