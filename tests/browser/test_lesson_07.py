@@ -119,7 +119,7 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
 
     first = lesson.cell("l7-build-answer").locator(".jp-OutputArea-output").first
     expect(first).to_contain_text("and its clock is 3,600 s behind yours")
-    expect(first).to_contain_text("You must wait, but your function takes over, and then there are two leaders.")
+    expect(first).to_contain_text("You must wait, but your function takes over, and then there can be two leaders.")
     verdict = lesson.hand_in("l7-build-answer", DRAFT, SOLUTION)
     expect(verdict).to_contain_text("Your pod takes over only if the lease is free")
     assert lesson.errors() == []
