@@ -1,9 +1,10 @@
 """Sort all modules into packs, and compile them. This runs in Pyodide while the site is built.
 
-Only Pyodide can write bytecode that Pyodide reads, and only it knows which modules it needs to start. There are three
+Only Pyodide can write bytecode that Pyodide reads, and only it knows which modules it needs to start. There are four
 packs. The first is loaded at once (`unpacking.py`), and the others when one of their modules is imported (`packs.py`):
 
 - "first" has what Pyodide needs to start, and what a lab of Raft or the game needs;
+- "advanced" is small, and has what only the later lessons about Raft need;
 - "second" has the folders of raft_lab for etcd, Kubernetes and checks, and the libraries that they need;
 - "rest" has all other modules, as source code. Only a reader's own code imports them.
 """
@@ -25,6 +26,24 @@ from raft_lab.website.kernel import generated_code, unpacking
 from raft_lab.website.kernel.packs import HOMES
 from raft_lab.website.kernel.unpacking import BOOT_ZIP, FIRST_PACK, LIBRARY, PACKAGES
 
+ADVANCED = (
+    "check/quorum_pairs.py",
+    "check/rounds.py",
+    "course/claim_harms.py",
+    "course/claims.py",
+    "course/lessons/lesson_08/",
+    "course/lessons/lesson_11.py",
+    "course/runs/lesson_09.py",
+    "course/scenes/breaking/",
+    "course/scenes/design.py",
+    "course/scenes/finale.py",
+    "course/scenes/relatives.py",
+    "game/personal/",
+    "sim/scenarios/relatives.py",
+    "view/histories/",
+    "view/pair.py",
+)
+"""The folders and files of raft_lab that are in the pack "advanced"."""
 LOADED_LATER = (
     "kv/",
     "kube/",
@@ -37,8 +56,17 @@ LOADED_LATER = (
     "course/scenes/etcd.py",
     "course/scenes/kubernetes.py",
     "course/scenes/incident.py",
+    "course/scenes/_incident_logs.py",
+    "course/runs/lesson_10.py",
+    "course/lessons/lesson_06/",
+    "course/lessons/lesson_07/",
+    "course/homework.py",
+    "course/quiz/",
+    "histories/first_values.py",
+    "histories/readings.py",
 )
-"""The folders and files of raft_lab that are in the second pack. Those in `view` and `course` show the other ones."""
+"""The folders and files of raft_lab that are in the second pack: etcd, Kubernetes, real logs, grading, and whatever
+only these need."""
 UNUSED_FOLDERS = ("programs/", "serve/", "cli/")
 """Those that no page needs, because a browser tab can neither start programs nor open ports."""
 USED_FIRST = (
@@ -52,14 +80,16 @@ USED_FIRST = (
 )
 """The first pack has all libraries that these modules import."""
 USED_BY_CHECKS = ("_ast_unparse", "multiprocessing.synchronize", "tqdm.auto")
-"""A check imports these only while it runs. They are in the second pack, so that it does not need the third."""
+"""A check imports these only while it runs. They are in the second pack, so that it does not need the rest."""
 TRIED_IN_VAIN = ("yaml.cyaml",)
-"""A library of the second pack tries to import these, and fails. That must not need the third pack either."""
+"""A library of the second pack tries to import these, and fails. That must not need the rest either."""
 
 _OURS = f"{PACKAGES}/raft_lab/"
 _WITHOUT_DOCSTRINGS = 2  # a level of optimization
 _INTERNAL = (
+    "base/",
     "compare/",
+    "course/lessons/lesson_",
     "course/progress/",
     "course/runs/",
     "histories/formats/",
@@ -77,6 +107,8 @@ _INTERNAL = (
     "website/",
 )
 """The folders of raft_lab that lose their docstrings. In the others, `help()` and the invariants need them."""
+_LZMA = {"id": lzma.FILTER_LZMA2, "preset": 6 | lzma.PRESET_EXTREME, "lc": 4, "pb": 0}
+"""Settings that suit marshalled code, whose values are not aligned. They save about 1%."""
 _UNCHECKED_HEADER = MAGIC_NUMBER + bytes(12)  # there is no source file to compare the bytecode with
 
 Files = dict[str, bytes]
@@ -84,13 +116,14 @@ Files = dict[str, bytes]
 
 
 def make_packs() -> dict[str, bytes]:
-    """Return "boot", the zip file with the first pack, and the packs "second" and "rest"."""
+    """Return "boot", the zip file with the first pack, and the packs "advanced", "second" and "rest"."""
     generated_code.reuse()
     files = _standard_library() | _installed_files()
     libraries = [path for path in files if not path.startswith(_OURS)]
     ours = [path for path in files if path.startswith(_OURS) and not _is_in(UNUSED_FOLDERS, path)]
 
     encodings = _take(files, _paths_of([name for name in sys.modules if name.startswith("encodings")], libraries))
+    advanced = _take(files, [path for path in ours if _is_in(ADVANCED, path)])
     first = _take(files, [path for path in ours if not _is_in(LOADED_LATER, path) and not _builds_the_site(path)])
     first |= _take(files, _paths_of(_loaded_with(USED_FIRST), libraries))
     first[generated_code.SAVED] = generated_code.saved()
@@ -98,10 +131,10 @@ def make_packs() -> dict[str, bytes]:
     used_later = _loaded_with([*map(_module_in, ours), *USED_BY_CHECKS]) | {*USED_BY_CHECKS, *TRIED_IN_VAIN}
     second = _take(files, [*ours, *_paths_of(used_later, libraries)])
 
-    packs = {"first": _compiled(first), "second": _compiled(second), "rest": files}
+    packs = {"first": _compiled(first), "advanced": _compiled(advanced), "second": _compiled(second), "rest": files}
     homes = {_module_in(path): (name, path) for name, pack in packs.items() for path in pack if _module_in(path)}
     packs["first"][HOMES] = json.dumps(homes).encode()
-    packed = {name: lzma.compress(marshal.dumps(pack)) for name, pack in packs.items()}
+    packed = {name: lzma.compress(marshal.dumps(pack), filters=[_LZMA]) for name, pack in packs.items()}
     return {"boot": _boot_zip(encodings, packed.pop("first")), **packed}
 
 
