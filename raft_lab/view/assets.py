@@ -14,11 +14,17 @@ from functools import cached_property
 from pathlib import Path
 
 STATIC = Path(__file__).parent / "static"
-PARTS_OF_THE_LAB = ("common", "stage", "tabs", "lab", "playback", "quiz")
+PARTS_OF_THE_LAB = ("frame", "stage", "tabs", "lab", "playback", "quiz")
 _IMPORT = re.compile(r'^import (\{[^}]*\}) from "(\..*)";$', flags=re.MULTILINE)
 _EXPORT = re.compile(r"^export (?=(?:async )?(?:function\*?|class|const) (\w+))", flags=re.MULTILINE)
 _DOC_COMMENT = re.compile(r"^ */\*\*(?:(?!\*/).)*\*/\n", flags=re.MULTILINE | re.DOTALL)
 """A JSDoc comment on lines of its own."""
+
+_SCRIPT_WITH_STYLES = "frame/styles.js"
+_STYLES = re.compile(r"^const STYLES = .*;$", flags=re.MULTILINE)
+_CSS_IMPORT = re.compile(r'^@import "(\..*)";$', flags=re.MULTILINE)
+_CSS_FILLING = re.compile(r"/\*.*?\*/|^ +", flags=re.MULTILINE | re.DOTALL)
+_KEYFRAMES = re.compile(r"^@keyframes .*?^}$", flags=re.MULTILINE | re.DOTALL)
 
 _UNPACKING = """const modules = (globalThis.raftLabModules ??= new Map());
 const load = () => {{
@@ -62,9 +68,22 @@ def bundle(entry: str) -> str:
     Each imported script becomes a function that returns its exports, so that it has its own scope, as in an ES module.
     """
     scripts = {path: _with_look_ups(path, source) for path, source in _read_with_imports(entry).items()}
+    if _SCRIPT_WITH_STYLES in scripts:
+        written = f"const STYLES = {json.dumps(scoped_styles(entry))};"
+        scripts[_SCRIPT_WITH_STYLES] = _STYLES.sub(lambda _: written, scripts[_SCRIPT_WITH_STYLES])
     main_script = scripts.pop(entry)
     imported = [_in_own_scope(path, source) for path, source in scripts.items()]
     return "".join(["const scripts = {};\n", *imported, main_script])
+
+
+def scoped_styles(entry: str) -> dict[str, str]:
+    """Return the `rules` of the style sheet beside a script, and the class, or `scope`, inside which they apply."""
+    sheet = entry.removesuffix(".js") + ".css"
+    text = "".join(_read_with_imports(sheet if (STATIC / sheet).exists() else "frame/frame.css").values())
+    text = _CSS_IMPORT.sub("", text)
+    scope = f"rl-styles-{zlib.crc32(text.encode()):08x}"
+    rules = f":where(.{scope}) {{{_KEYFRAMES.sub('', text)}}}" + "".join(_KEYFRAMES.findall(text))
+    return {"scope": scope, "rules": _CSS_FILLING.sub("", rules)}
 
 
 def _read_with_imports(entry: str) -> dict[str, str]:
@@ -75,7 +94,7 @@ def _read_with_imports(entry: str) -> dict[str, str]:
         if path in sources:
             return
         source = (STATIC / path).read_text(encoding="utf-8")
-        for _, relative_path in _IMPORT.findall(source):
+        for relative_path in [found for _, found in _IMPORT.findall(source)] + _CSS_IMPORT.findall(source):
             read(_resolve(relative_path, importer=path))
         sources[path] = source
 
@@ -142,10 +161,10 @@ def styles(*more_folders: str) -> str:
     sheets = []
     for folder in (*PARTS_OF_THE_LAB, *more_folders):
         sheets += sorted((STATIC / folder).glob("*.css"))
-    return "\n".join(sheet.read_text(encoding="utf-8") for sheet in sheets)
+    return _CSS_IMPORT.sub("", "\n".join(sheet.read_text(encoding="utf-8") for sheet in sheets))
 
 
 def explorable_styles() -> str:
     """Return the style sheets of the pictures in `explorables/`, which look like a lab but need none on the page."""
-    sheets = (STATIC / "common" / "theme.css", STATIC / "explorables" / "explorables.css")
+    sheets = (STATIC / "frame" / "theme.css", STATIC / "explorables" / "explorables.css")
     return "\n".join(sheet.read_text(encoding="utf-8") for sheet in sheets)

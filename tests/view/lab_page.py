@@ -78,7 +78,7 @@ class LabPage:
         options: dict[str, Any] | None = None,
     ) -> LabPage:
         state = {"tape": toy.tape(cursor), "options": {"show": ["everything"], **(options or {})}}
-        self.show_widget("lab/lab.js", state, assets.styles() + css, width)
+        self.show_widget("lab/lab.js", state, css, width)
         return self
 
     def show_widget(self, script: str, state: dict[str, Any], css: str = "", width: int = 1000) -> None:

@@ -29,7 +29,7 @@ TO_XYZ: Matrix = (
 )
 WHITE = (0.95047, 1.0, 1.08883)
 
-THEME = (STATIC / "common" / "theme.css").read_text(encoding="utf-8")
+THEME = (STATIC / "frame" / "theme.css").read_text(encoding="utf-8")
 PAPERS = {
     "light": ("light", "#fff"),
     "dark": ("dark", "#212121"),

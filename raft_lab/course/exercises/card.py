@@ -23,7 +23,7 @@ _NAME_IN_CODE = re.compile(r"\b(?:self\.)?[a-z]+(?:_[a-z]+)+\b")
 _SMALLEST = "The smallest case"
 _PLACE = re.compile(rf"(?P<place>Step \d+ of the run below|{_SMALLEST}): ")
 
-# As in view/static/common/theme.css. White text is readable on the first three in both themes.
+# As in view/static/frame/theme.css. White text is readable on the first three in both themes.
 _ALARM, _ACCENT, _GREY = "#c24400", "#00629c", "#565b64"
 _LINE = "color-mix(in srgb, currentColor 20%, transparent)"
 _WASH = "color-mix(in srgb, currentColor 5%, transparent)"

@@ -850,3 +850,9 @@ interface PairPicture {
   /** The index to compare, which the logs keep in a frame. */
   entry: number | null;
 }
+
+/** The space that something may take, in pixels. */
+interface Room {
+  width: number;
+  height: number;
+}

@@ -21,6 +21,8 @@ const ICON_STROKES = {
   clock: "M8 2a6 6 0 1 0 0 12 6 6 0 1 0 0 -12zM8 4.8V8l2.4 1.6",
   tree: "M2.5 8h4M6.5 8c2 0 1.5-4.5 4-4.5H13.5M6.5 8c2 0 1.5 4.5 4 4.5H13.5",
   copy: "M3 3h7v7H3zM6 12.8h7V6",
+  enlarge: "M2 6V2h4M10 2h4v4M14 10v4h-4M6 14H2v-4",
+  shrink: "M6 2v4H2M14 6h-4V2M10 14v-4h4M2 10h4v4",
   left: "M9.5 4 5.5 8l4 4",
   right: "M6.5 4l4 4-4 4",
 };

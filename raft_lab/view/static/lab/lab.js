@@ -1,12 +1,11 @@
 /** The lab: builds all parts, shows the session's current step in them, and handles clicks and keys. */
 
-import { make, setData } from "../common/dom.js";
-import { handleShortcuts } from "../common/keyboard.js";
+import { setData } from "../common/dom.js";
 import { isDisconnected, listenTo } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
-import { bringIntoView, SETTLE_MS } from "../common/scrolling.js";
+import { SETTLE_MS } from "../common/scrolling.js";
 import { nameServers } from "../common/short_names.js";
-import { copyStylesIntoShadowRoot, followTheme } from "../common/theme.js";
+import { WidgetFrame } from "../frame/frame.js";
 import { Transport } from "../playback/transport.js";
 import { changedFieldsOf, changesBetween } from "../run/changes.js";
 import { sessionOf } from "../run/session.js";
@@ -14,7 +13,6 @@ import { NO_STEP } from "../run/tape.js";
 import { momentOf, Stage } from "../stage/stage.js";
 import { Tabs } from "../tabs/tabs.js";
 import { Alarm } from "./alarm.js";
-import { Caption } from "./caption.js";
 import { ClusterControls } from "./cluster_controls.js";
 import { codeDrawer } from "./code.js";
 import { Drawer } from "./drawer.js";
@@ -30,11 +28,10 @@ import { Prediction } from "./prediction.js";
 import { rulesDrawer } from "./rules.js";
 import { Sentence } from "./sentence.js";
 import { shareDrawer } from "./share.js";
+import { captionOfStep } from "./step_caption.js";
 import { showGoal } from "./tasks.js";
 import { Tour } from "./tour.js";
 import { FULL_UNFOLDING_MS, Unfolding } from "./unfolding.js";
-
-// `packed` in `assets.py` appends a line that calls `make`, so this script must import that function.
 
 /** While the run plays, the animation of a step takes this fraction of the step's time on screen. */
 const ANIMATED_FRACTION = 0.8;
@@ -43,10 +40,9 @@ const VISIBLE_FRACTION = 0.95;
 const FOCUSABLE = "button, input, select, summary, [tabindex]:not(.raft-lab)";
 
 export class Lab {
-  root = make("div", { class: "raft-lab", tabindex: "-1", role: "region", "aria-label": "Raft lab" });
   #alarm = new Alarm(() => this.#paintBand());
   #unfolding = new Unfolding();
-  #highlight = new Highlight(this.root);
+  #highlight;
   /** The step that the pictures show. While a step unfolds, this is still the one before it. */
   #shownStep = NO_STEP;
   /**
@@ -77,11 +73,19 @@ export class Lab {
     this.model = model;
     this.session = session;
     this.parts = parts;
+    /** @type {WidgetFrame} */
+    this.widgetFrame = new WidgetFrame(container, {
+      label: "Raft lab",
+      kind: "rl-lab",
+      onKey: (event) => this.#runShortcut(event),
+      remote: { back: () => this.transport.shortcuts.ArrowLeft(), forward: () => this.transport.shortcuts["."]() },
+    });
+    this.root = this.widgetFrame.root;
+    this.#highlight = new Highlight(this.root);
 
     /** @type {(target: Target, anchor: HTMLElement | SVGElement) => void} */
     const onClick = (target, anchor) => this.#onClicked(target, anchor);
     this.stage = new Stage(onClick);
-    this.caption = new Caption(session);
     this.tabs = new Tabs(session, parts, onClick);
     this.controls = new ClusterControls(session, parts, (servers) => this.stage.mark(servers));
     this.sentence = new Sentence(parts, this.controls);
@@ -97,10 +101,8 @@ export class Lab {
     this.layout = new Layout(this);
 
     this.#listenToUser();
-    container.append(this.root);
     this.#connect();
     if (options.play !== undefined) this.#playOnceVisible(options.play);
-    bringIntoView(this.root);
   }
 
   close() {
@@ -108,8 +110,7 @@ export class Lab {
     this.session.detach(this.model);
     this.#unfolding.cancel();
     this.#alarm.cancel();
-    this.caption.close();
-    this.root.remove();
+    this.widgetFrame.close();
   }
 
   // Setting up
@@ -128,7 +129,6 @@ export class Lab {
     const { root, stage } = this;
     /** @param {Event} event */
     const targetOf = (event) => /** @type {Element} */ (event.target);
-    handleShortcuts(root, (event) => this.#runShortcut(event));
     root.addEventListener("pointerdown", (event) => this.#onPointerDown(targetOf(event)));
     root.addEventListener("click", (event) => this.prediction.chooseEntryAt(targetOf(event)));
     root.addEventListener("pointerenter", () => this.session.probe());
@@ -150,7 +150,6 @@ export class Lab {
     updateQuestion();
     updateGoal();
     this.#cleanUps = [
-      followTheme(this.root),
       this.layout.close,
       this.stage.close,
       this.tabs.close,
@@ -162,7 +161,7 @@ export class Lab {
     ];
     session.attach(model, () => isDisconnected(this.root));
     this.#arrangeParts();
-    this.sentence.showNotice(session.link.notice);
+    this.widgetFrame.showNotice(session.link.notice);
   }
 
   /**
@@ -175,7 +174,7 @@ export class Lab {
       observer.disconnect();
       setTimeout(() => this.session.playIntroduction(firstStep), SETTLE_MS);
     }, { threshold: VISIBLE_FRACTION });
-    observer.observe(this.layout.picture);
+    observer.observe(this.widgetFrame.picture);
   }
 
   #arrangeParts() {
@@ -193,7 +192,7 @@ export class Lab {
         if (!this.#unfolding.isMessageArriving) this.stage.glide(session.player.timeUs());
         break;
       case "notice":
-        this.sentence.showNotice(session.link.notice);
+        this.widgetFrame.showNotice(session.link.notice);
         break;
       case "requests":
         setData(this.root, { asking: !session.isSettled });
@@ -324,8 +323,8 @@ export class Lab {
 
   #paintBand() {
     const { disaster, isAnnouncing } = this.#alarm;
-    setData(this.root, { disaster: disaster !== undefined });
-    this.caption.update(this.#shownStep, this.#alarm, !this.layout.goal.hidden);
+    this.widgetFrame.showDisaster(disaster !== undefined);
+    this.widgetFrame.caption.show(captionOfStep(this.session, this.#shownStep, this.#alarm, !this.layout.goal.hidden));
     this.transport.showDisaster(isAnnouncing);
   }
 
@@ -393,7 +392,6 @@ export default {
   initialize,
   /** @param {{model: Model, el: HTMLElement}} context */
   render({ model, el }) {
-    copyStylesIntoShadowRoot(el);
     const lab = new Lab(model, el);
     return () => lab.close();
   },

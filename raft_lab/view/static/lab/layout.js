@@ -1,14 +1,12 @@
 /** Put the parts of a lab in their places, and show only those that were chosen. lab.css has their sizes. */
 
-import { fill, make, setData, setVisible } from "../common/dom.js";
+import { make, setData, setVisible } from "../common/dom.js";
 import { TAB_NAMES } from "../tabs/tabs.js";
 import { followOverflow } from "./overflow.js";
 
 /** @typedef {import("./lab.js").Lab} Lab */
 
 export class Layout {
-  /** The stage and the large logs. */
-  picture = make("div", { class: "rl-picture" });
   goal = make("section", { class: "rl-ask rl-goal", "aria-label": "Task" });
   #desk = make("div", { class: "rl-desk" });
   #side = make("div", { class: "rl-desk-side" });
@@ -18,24 +16,19 @@ export class Layout {
 
   /** @param {Lab} lab */
   constructor(lab) {
-    const { stage, prediction, caption, transport, sentence, tabs, controls, events, invariants, drawers } = lab;
+    const { stage, prediction, transport, sentence, tabs, controls, events, invariants, drawers } = lab;
     this.lab = lab;
-    this.picture.append(tabs.largeLogs, stage.element);
+    const { root, head, picture, aside, buttons, below } = lab.widgetFrame;
+    picture.append(tabs.largeLogs, stage.element);
     this.#side.append(sentence.footnote, controls.element);
     this.#desk.append(this.#side, controls.formElement, tabs.element);
     this.#foot.append(invariants.element, ...drawers.map(({ element }) => element));
-    const aside = make("div", { class: "rl-tasks" }, this.goal, prediction.element, this.#taskControls);
+    aside.append(this.goal, prediction.element, this.#taskControls);
     this.close = followOverflow(aside);
-    fill(lab.root)`
-      <p class="rl-quiet rl-waiting">Waiting for the cluster…</p>
-      <div class="rl-sheet">
-        ${lab.tour.element}
-        <div class="rl-scene">${aside}${this.picture}</div>
-        <div class="rl-band">${caption.element}${transport.element}</div>
-        <div class="rl-below-band">${sentence.notice}${transport.toolbar.element}</div>
-        ${sentence.element}${this.#desk}${events.element}${this.#foot}
-      </div>
-      ${lab.menu.element}`;
+    head.append(lab.tour.element);
+    buttons.append(transport.element);
+    below.append(transport.toolbar.element, sentence.element, this.#desk, events.element, this.#foot);
+    root.append(make("p", { class: "rl-quiet rl-waiting" }, "Waiting for the cluster…"), lab.menu.element);
   }
 
   /** Show the chosen parts, and leave out the others. */

@@ -11,8 +11,6 @@ export class Sentence {
   element = make("section", { class: "rl-explanation", tabindex: "0", "aria-label": "The step in full" });
   /** The quiet note on the desk. */
   footnote = make("div", { class: "rl-footnote" });
-  /** What the lab has to say about its kernel. */
-  notice = make("div", { class: "rl-notice" });
 
   /**
    * @param {Parts} parts
@@ -43,17 +41,6 @@ export class Sentence {
         <p class="rl-changes">${changes && changesLine(changes)}</p>
       </div>
       <div>${ruleAndCode}</div>`;
-  }
-
-  /**
-   * Show a refusal as an alert, and any other notice quietly.
-   * @param {Notice} notice
-   */
-  showNotice({ kind, text }) {
-    const isRefusal = kind === "refused";
-    fill(this.notice)`
-      <div class="rl-alert" role="alert">${isRefusal && text}</div>
-      <p class="rl-silent" role="status">${!isRefusal && text}</p>`;
   }
 }
 

@@ -10,7 +10,7 @@
  */
 
 import { clamp } from "../common/numbers.js";
-import { KernelLink, NO_ANSWER_YET, PROBE_AFTER_MS } from "./kernel_link.js";
+import { KernelLink, NO_ANSWER_YET, PROBE_AFTER_MS } from "../frame/kernel_link.js";
 import { Player } from "./player.js";
 import { SavedTape, sessionsByState, unpackSteps } from "./saved_tape.js";
 import { NO_STEP, Tape } from "./tape.js";

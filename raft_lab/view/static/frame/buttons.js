@@ -1,0 +1,26 @@
+/** The buttons of all widgets. */
+
+import { markup } from "../common/dom.js";
+
+/**
+ * Describe a button. If it is off, it keeps the focus, so that users of the keyboard do not lose their place.
+ * @param {Value} label
+ * @param {() => void} onClick
+ * @param {{isOff?: boolean, isPrimary?: boolean}} [look] the primary button is the one to press next
+ */
+export function buttonPart(label, onClick, { isOff = false, isPrimary = false } = {}) {
+  const classes = ["rl-button", isPrimary && "rl-primary"];
+  return markup`<button class=${classes} aria-disabled=${isOff} click=${onClick}>${label}</button>`;
+}
+
+/**
+ * Return a listener that lets Space and Enter press a drawn button.
+ * @param {() => void} press
+ */
+export function pressedByKey(press) {
+  return (/** @type {KeyboardEvent} */ event) => {
+    if (event.key !== " " && event.key !== "Enter") return;
+    event.preventDefault();
+    press();
+  };
+}

@@ -1,0 +1,96 @@
+/**
+ * The words in the band: one headline and one reason, below a quiet line with a title. The band's height is
+ * fixed, so that nothing moves from step to step. Long texts get smaller type instead.
+ */
+
+import { BOLD, linesOf } from "../art/text.js";
+import { withTermChips } from "../common/controls.js";
+import { fill, make, setAttribute } from "../common/dom.js";
+
+/** The sizes of type in pixels, the largest first. Only a disaster may use the first. */
+const TYPE_SIZES = [
+  { headline: 27, reason: 14 },
+  { headline: 21, reason: 14 },
+  { headline: 19, reason: 14 },
+  { headline: 17, reason: 13 },
+  { headline: 15, reason: 12.5 },
+  { headline: 14, reason: 12 },
+];
+// As in frame.css
+const LINE_HEIGHTS = { headline: 1.2, reason: 1.35 };
+const QUIET_LINE_HEIGHT = 19;
+const GAP = 3;
+/** Added to "term" when a reason is measured, because a chip is wider than its words. */
+const CHIP_PADDING = "n";
+
+/**
+ * @typedef {object} CaptionTexts
+ * @property {string} headline
+ * @property {string} [reason]
+ * @property {string} [note] the quiet line above the headline, such as a title
+ * @property {Value} [badges] what follows the note in its line
+ * @property {boolean} [isLoud] whether the headline announces a disaster
+ * @property {boolean} [isFleeting] whether the texts change too fast to be read aloud
+ */
+
+export class Caption {
+  element = make("div", { class: "rl-caption" });
+  #room = { width: 650, height: 84 };
+  /** @type {CaptionTexts | undefined} */
+  #texts;
+  #observer = new ResizeObserver(([{ contentRect }]) => {
+    if (!contentRect.width) return;
+    this.#room = contentRect;
+    this.#paint();
+  });
+
+  constructor() {
+    this.#observer.observe(this.element, { box: "border-box" });
+  }
+
+  close() {
+    this.#observer.disconnect();
+  }
+
+  /** @param {CaptionTexts} texts */
+  show(texts) {
+    this.#texts = texts;
+    this.#paint();
+  }
+
+  #paint() {
+    if (!this.#texts) return;
+    const { headline, reason = "", note = "", badges, isLoud, isFleeting } = this.#texts;
+    const hasQuietLine = Boolean(note || badges);
+    const height = this.#room.height - (hasQuietLine ? QUIET_LINE_HEIGHT : 0);
+    const sizes = isLoud ? TYPE_SIZES : TYPE_SIZES.slice(1);
+    const fitting = sizes.find((size) => heightOf(headline, reason, size, this.#room.width) <= height);
+    const size = fitting ?? sizes[sizes.length - 1];
+    setAttribute(this.element, "tabindex", fitting ? null : 0); // then the caption scrolls, also with the keyboard
+    fill(this.element)`
+      <div class="rl-words">
+        <p class="rl-quiet-line" hidden=${!hasQuietLine}>
+          <span class="rl-title" title=${note}>${note}</span>
+          ${badges}
+        </p>
+        <div aria-live=${isFleeting ? "off" : "polite"} aria-atomic="true">
+          <p class="rl-headline" style="font-size:${size.headline}px">${headline}</p>
+          <p class="rl-caption-reason" style="font-size:${size.reason}px">${withTermChips(reason)}</p>
+        </div>
+      </div>`;
+  }
+}
+
+/**
+ * Work out how high a caption is without asking the browser, which would have to lay out the whole notebook.
+ * @param {string} headline
+ * @param {string} reason
+ * @param {{headline: number, reason: number}} size
+ * @param {number} width
+ */
+function heightOf(headline, reason, size, width) {
+  const headlineLines = linesOf(headline, width, { size: size.headline, weight: BOLD });
+  const reasonLines = linesOf(reason.replaceAll("term ", `term${CHIP_PADDING} `), width, { size: size.reason });
+  const headlineHeight = headlineLines.length * size.headline * LINE_HEIGHTS.headline;
+  return headlineHeight + GAP + reasonLines.length * size.reason * LINE_HEIGHTS.reason;
+}

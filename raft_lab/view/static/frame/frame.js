@@ -1,0 +1,163 @@
+/**
+ * The frame around every widget. It has the theme, the keys, the caption and full screen, and knows how much room the
+ * picture has. A widget fills these places, and those that stay empty take no room:
+ *
+ *     head
+ *     picture | aside       in a narrow frame, the aside is above the picture
+ *     caption | buttons     together, these are the band
+ *     notice
+ *     below
+ */
+
+import { fill, make, setData } from "../common/dom.js";
+import { consume, handleShortcuts, keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
+import { bringIntoView } from "../common/scrolling.js";
+import { followTheme } from "../common/theme.js";
+import { Caption } from "./caption.js";
+import { FullScreen } from "./full_screen.js";
+import { LAPTOP, lectureZoom, NOTEBOOK_SCROLLER, visibleHeight } from "./room.js";
+import { applyStyles } from "./styles.js";
+
+const BORDERS = 2;
+
+/**
+ * @typedef {object} FrameOptions
+ * @property {string} label what screen readers call the widget
+ * @property {string} [kind] a class for the root, such as "rl-game"
+ * @property {(room: Room) => void} [onRoom] is told the room for the picture, at first and whenever it changes
+ * @property {(event: KeyboardEvent) => boolean} [onKey] handles a key, and returns whether the widget uses it
+ * @property {{back: () => void, forward: () => void}} [remote] what a presenter's Page Up and Page Down do
+ */
+
+export class WidgetFrame {
+  root = make("div", { class: "raft-lab", tabindex: "-1", role: "region" });
+  head = make("div", { class: "rl-head" });
+  picture = make("div", { class: "rl-picture" });
+  /** The place of a question, a goal or a verdict. */
+  aside = make("div", { class: "rl-tasks" });
+  caption = new Caption();
+  buttons = make("div", { class: "rl-band-buttons" });
+  notice = make("div", { class: "rl-notice" });
+  below = make("div", { class: "rl-below" });
+  /** How high the whole frame may be. Style sheets know this as `--rl-room`. */
+  height = LAPTOP.height;
+  /**
+   * The picture's width, and how high it may be.
+   * @type {Room}
+   */
+  room = { width: 0, height: 0 };
+
+  #screen = make("div", { class: "rl-screen" }, this.root);
+  #scene = make("div", { class: "rl-scene" }, this.aside, this.picture);
+  #fullScreen = new FullScreen(this.#screen, () => this.#onFullScreenChange());
+  #sizes = new ResizeObserver(() => this.#measureSoon());
+  #nextMeasuring = 0;
+  #closing = new AbortController();
+
+  /**
+   * @param {HTMLElement} container
+   * @param {FrameOptions} options
+   */
+  constructor(container, options) {
+    const { root } = this;
+    this.container = container;
+    this.options = options;
+    this.band = make("div", { class: "rl-band" }, this.caption.element, this.buttons, this.#fullScreen.button);
+    this.sheet = make("div", { class: "rl-sheet" }, this.head, this.#scene, this.band, this.notice, this.below);
+    root.setAttribute("aria-label", options.label);
+    if (options.kind) root.classList.add(options.kind);
+    root.append(this.sheet);
+    applyStyles(container);
+    container.append(this.#screen);
+    this.#listenToKeys();
+    const { signal } = this.#closing;
+    signal.addEventListener("abort", followTheme(root));
+    addEventListener("resize", () => this.#measureSoon(), { signal });
+    for (const element of [root, this.picture, this.#scene]) this.#sizes.observe(element);
+    bringIntoView(root);
+  }
+
+  /**
+   * Show a refusal as an alert, and any other notice quietly.
+   * @param {Notice} notice
+   */
+  showNotice({ kind, text }) {
+    const isRefusal = kind === "refused";
+    fill(this.notice)`
+      <div class="rl-alert" role="alert">${isRefusal && text}</div>
+      <p class="rl-silent" role="status">${!isRefusal && text}</p>`;
+  }
+
+  /**
+   * Show or end the alarm for a broken promise.
+   * @param {boolean} isDisaster
+   */
+  showDisaster(isDisaster) {
+    setData(this.root, { disaster: isDisaster });
+  }
+
+  /** Work out the room now. The frame does this by itself after each change of size, but one painting later. */
+  measure() {
+    if (!this.root.offsetWidth) return; // not on the page yet, or hidden
+    this.#settleIn();
+    const zoom = this.#fullScreen.isOn ? lectureZoom({ width: innerWidth, height: innerHeight }) : 1;
+    this.height = this.#fullScreen.isOn ? Math.floor(innerHeight / zoom) : visibleHeight(this.container);
+    this.root.style.zoom = String(zoom);
+    this.root.style.setProperty("--rl-room", `${this.height}px`);
+
+    const takenHeight = this.sheet.offsetHeight - this.picture.offsetHeight + BORDERS;
+    const room = { width: this.picture.clientWidth, height: this.height - takenHeight };
+    // Heights are rounded, so a picture that follows a difference of one pixel might never come to rest.
+    const isSame = room.width === this.room.width && Math.abs(room.height - this.room.height) <= 1;
+    if (isSame || !room.width) return;
+    this.room = room;
+    this.options.onRoom?.(room);
+  }
+
+  close() {
+    this.#closing.abort();
+    this.#sizes.disconnect();
+    cancelAnimationFrame(this.#nextMeasuring);
+    this.caption.close();
+    this.#screen.remove();
+  }
+
+  /** Do what needs the frame's place on the page. A notebook may build a widget first, and show it later. */
+  #settleIn() {
+    if (this.root.dataset.settled) return;
+    setData(this.root, { settled: true });
+    applyStyles(this.container);
+    const scroller = this.container.closest(NOTEBOOK_SCROLLER);
+    if (scroller) this.#sizes.observe(scroller);
+  }
+
+  /** Drawing changes the frame's size, which an observer of that size must not do at once. */
+  #measureSoon() {
+    cancelAnimationFrame(this.#nextMeasuring);
+    this.#nextMeasuring = requestAnimationFrame(() => this.measure());
+  }
+
+  #onFullScreenChange() {
+    setData(this.root, { "full-screen": this.#fullScreen.isOn });
+    if (this.#fullScreen.isOn) this.root.focus(); // so that Space does not press the button again
+    this.measure();
+  }
+
+  #listenToKeys() {
+    const { root } = this;
+    const { onKey, remote } = this.options;
+    // In full screen, the remote comes first, whichever element has the focus. Elsewhere, its keys scroll the page.
+    addEventListener("keydown", (event) => {
+      const move = { PageUp: remote?.back, PageDown: remote?.forward }[event.key];
+      if (!move || !this.#fullScreen.isOn) return;
+      consume(event);
+      move();
+    }, { capture: true, signal: this.#closing.signal });
+    if (onKey) {
+      handleShortcuts(root, onKey);
+    } else {
+      root.addEventListener("keydown", keepFromNotebook);
+      leaveWithShiftEnter(root);
+    }
+  }
+}

@@ -1,0 +1,41 @@
+/** How much of a widget a reader can see at once. */
+
+/** The element of JupyterLab and Notebook that scrolls the cells. */
+export const NOTEBOOK_SCROLLER = ".jp-WindowedPanel-outer";
+/** What JupyterLab leaves a widget on a laptop of 1366 x 768 pixels, beside its file browser. Every lesson fits this. */
+export const LAPTOP = { width: 998, height: 521 };
+/** The free space above and below a widget, together. */
+const MARGINS = 8;
+/** What a browser and a notebook take of a screen's height, about. */
+const BARS_HEIGHT = 250;
+
+/**
+ * Return how high a widget can be, and still be seen whole.
+ * @param {HTMLElement} container
+ */
+export function visibleHeight(container) {
+  const scroller = container.closest(NOTEBOOK_SCROLLER);
+  if (scroller) return scroller.clientHeight - MARGINS;
+  // Colab and VS Code show outputs in an iframe that grows with them, so its height says nothing.
+  if (globalThis.top !== globalThis.self) return Math.max(LAPTOP.height, screen.height - BARS_HEIGHT);
+  const page = document.documentElement;
+  const belowHeader = parseFloat(getComputedStyle(page).scrollPaddingTop) || 0;
+  return page.clientHeight - belowHeader - MARGINS;
+}
+
+/**
+ * Return how many times a widget is enlarged to fill a screen. It keeps at least the room that it has on a laptop.
+ * @param {Room} screen
+ */
+export function lectureZoom({ width, height }) {
+  return Math.max(1, Math.min(width / LAPTOP.width, height / LAPTOP.height));
+}
+
+/**
+ * Return how many pixels of the screen one of an element's own pixels takes. This is 1, except in full screen. Divide by
+ * it whatever comes from `getBoundingClientRect` or from a pointer.
+ * @param {Element} element
+ */
+export function zoomOf(element) {
+  return element.currentCSSZoom ?? 1;
+}

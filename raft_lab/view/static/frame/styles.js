@@ -1,0 +1,19 @@
+/** Bring a widget's style sheet to the page. */
+
+import { make } from "../common/dom.js";
+
+/** `assets.py` writes the widget's rules here. They apply only inside elements with the class `scope`. */
+const STYLES = { scope: "rl-unstyled", rules: "" };
+
+/**
+ * Let our rules apply inside an element. Widgets of the same kind share one sheet. A shadow root, in which marimo shows
+ * widgets, needs a sheet of its own.
+ * @param {HTMLElement} container
+ */
+export function applyStyles(container) {
+  const { scope, rules } = STYLES;
+  container.classList.add(scope);
+  const root = container.getRootNode();
+  const home = root instanceof ShadowRoot ? root : document.head;
+  if (!home.querySelector(`style#${scope}`)) home.append(make("style", { id: scope }, rules));
+}

@@ -1,0 +1,143 @@
+"""Show the lessons' widgets on a plain page, with this process as their kernel. That is much faster than JupyterLab.
+
+To look at widgets, run this in the folder `tests`. It prints what does not fit, and saves pictures:
+
+    python -m view.gallery FOLDER 02 l5-first-lab [--dark] [--size 390x660]
+"""
+
+import argparse
+import contextlib
+import json
+import re
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
+
+from IPython.core.interactiveshell import InteractiveShell
+from IPython.utils.capture import capture_output
+
+from browser.chromium import ARGUMENTS, find_chromium
+from browser.driver import Locator, Page
+from browser.fast_forward import fast_forward
+from raft_lab.view.widget import Widget
+from view.fit import fit_problems
+from view.lab_page import DARK, LIGHT, PAGE
+
+LESSONS = Path(__file__).parents[2] / "lessons"
+NOTEBOOK_ON_A_LAPTOP = {"width": 998, "height": 529}
+"""What JupyterLab leaves of a window of 1366 x 650, with the file browser open."""
+_VIEW = "application/vnd.jupyter.widget-view+json"
+_SHOW = """async ([code, css, state]) => {
+  document.body.style.margin = "4px 0";
+  await start(await importCode(code), css, JSON.parse(state), "");
+}"""
+_EXCHANGE = """async (news) => {
+  for (const { method, content, state } of JSON.parse(news)) {
+    if (method === "custom") kernel(content);
+    else for (const [name, value] of Object.entries(state)) model.set(name, value);
+  }
+  for (let paintings = 0; paintings < 3; paintings++) await new Promise(requestAnimationFrame);
+  return [model.sent.splice(0), document.querySelector("[data-playing], [data-asking], [aria-busy=true]") !== null];
+}"""
+
+
+def widgets_of(lesson: str) -> Iterator[tuple[str, Widget]]:
+    """Run a lesson, such as "02", and yield each widget that it shows, with the id of its cell."""
+    [path] = LESSONS.glob(f"{lesson}-*.ipynb")
+    made = []
+    Widget.on_widget_constructed(made.append)
+    shell = InteractiveShell.instance()
+    with tempfile.TemporaryDirectory() as folder:
+        for cell in json.loads(path.read_text(encoding="utf-8"))["cells"]:
+            if cell["cell_type"] != "code" or "needs-installation" in cell["metadata"].get("tags", []):
+                continue
+            with contextlib.chdir(folder), capture_output() as captured:
+                result = shell.run_cell("".join(cell["source"]), store_history=True)
+            result.raise_error()
+            shown = {output.data[_VIEW]["model_id"] for output in captured.outputs if _VIEW in output.data}
+            shown.add(getattr(result.result, "own_id", ""))
+            yield from ((cell["id"], one) for one in made if isinstance(one, Widget) and one.own_id in shown)
+
+
+class Shown:
+    """A widget that is alone on a page, and as wide as the window. Call `settle` to let its kernel answer."""
+
+    def __init__(self, page: Page, widget: Widget, *, is_dark: bool = False) -> None:
+        self.page = page
+        self.widget = widget
+        self.root = page.locator(".raft-lab, .raft-quiz, .raft-demo, .raft-site").first
+        self._news = []
+        widget._send = lambda message, buffers=None: self._news.append(message)
+        state = widget.get_state()
+        page.evaluate("window.views?.forEach((view) => view.close?.())")
+        page.set_content(PAGE)
+        css = state.pop("_css", "") + (DARK if is_dark else LIGHT)
+        page.evaluate(_SHOW, [state.pop("_esm"), css, json.dumps(state)])
+        self.settle()
+
+    def settle(self) -> None:
+        """Pass messages in both directions, until there are none and nothing plays."""
+        for _ in range(600):
+            news, self._news = self._news, []
+            requests, is_busy = self.page.evaluate(_EXCHANGE, json.dumps(news))
+            for request in requests:
+                self.widget._handle_custom_msg(request, [])
+            if not (requests or is_busy):
+                return
+        raise AssertionError("the widget does not come to rest")
+
+    def click(self, control: Locator) -> None:
+        control.click()
+        self.settle()
+
+    def moments(self) -> Iterator[str]:
+        """Use the widget as a hasty student does, and yield a name for each state on the way."""
+        yield "opened"
+        answers = self.root.get_by_role("radio")
+        if answers.count():
+            answers.first.check()
+            self.settle()
+            yield "guessed"
+            reveal = self.root.get_by_role("button", name=re.compile("^(Find out|Check)$"), disabled=False)
+            if reveal.count():
+                self.click(reveal.first)
+                yield "marked"
+
+
+def main() -> None:
+    from playwright.sync_api import sync_playwright
+
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("folder", type=Path)
+    parser.add_argument("wanted", nargs="+", help="numbers of lessons, or ids of cells")
+    parser.add_argument("--dark", action="store_true")
+    parser.add_argument("--size", default="{width}x{height}".format(**NOTEBOOK_ON_A_LAPTOP))
+    options = parser.parse_args()
+    width, height = map(int, options.size.split("x"))
+    with sync_playwright() as playwright:
+        browser = playwright.chromium.launch(executable_path=find_chromium(), args=ARGUMENTS)
+        page = fast_forward(browser.new_page(viewport={"width": width, "height": height}, reduced_motion="reduce"))
+        page.reload()
+        page.on("pageerror", lambda error: print(error.stack))
+        for cell, widget in _chosen(options.wanted):
+            shown = Shown(page, widget, is_dark=options.dark)
+            for moment in shown.moments():
+                page.evaluate("scrollTo(0, 0)")
+                print(cell, type(widget).__name__, moment, *fit_problems(shown.root)[:4], sep=" | ", flush=True)
+                page.screenshot(path=options.folder / f"{cell}-{moment}.png", full_page=True)
+
+
+def _chosen(wanted: list[str]) -> Iterator[tuple[str, Widget]]:
+    for path in sorted(LESSONS.glob("[0-9][0-9]-*.ipynb")):
+        lesson = path.name[:2]
+        cells = [cell["id"] for cell in json.loads(path.read_text(encoding="utf-8"))["cells"]]
+        chosen = [cell for cell in cells if cell in wanted or lesson in wanted]
+        for cell, widget in widgets_of(lesson) if chosen else ():
+            if cell in chosen:
+                yield cell, widget
+            if cell == chosen[-1]:
+                break
+
+
+if __name__ == "__main__":
+    main()
