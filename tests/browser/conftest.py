@@ -13,6 +13,7 @@ from browser.fast_forward import fast_forward
 from browser.jupyter import Jupyter, running_jupyter
 from browser.notebook import Notebook, close_notebooks, write_notebook
 
+_TALL_WINDOW = {"width": 1400, "height": 1600}
 _LOOPBACK = {"127.0.0.1", "localhost", "::1", None}
 _CLOSED = "Cannot send"
 """The reason if a lab saves its latest steps after its notebook was closed."""
@@ -49,7 +50,7 @@ def own_page(shared_browser: Browser) -> Iterator[Page]:
 
 def _new_page(browser: Browser) -> Page:
     """Open a page on which nothing moves, so that each click on Step is a step, and ends no animation."""
-    return browser.new_page(viewport={"width": 1400, "height": 1600}, reduced_motion="reduce")
+    return browser.new_page(viewport=_TALL_WINDOW, reduced_motion="reduce")
 
 
 @pytest.fixture
@@ -67,6 +68,7 @@ def page(request: pytest.FixtureRequest, jupyter: Jupyter) -> Iterator[Page]:
         page.on(event, listener)
     yield page
     close_notebooks(page)
+    page.set_viewport_size(_TALL_WINDOW)
     if page.url.startswith("http"):  # the next test's player is a newcomer again
         page.evaluate("localStorage.removeItem('raft-lab-game-1')")
     for event, listener in hear.items():

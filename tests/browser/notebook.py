@@ -12,6 +12,9 @@ import nbformat
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 
+LAPTOP = {"width": 1366, "height": 650}
+"""What a screen of 1366 x 768 pixels leaves a page."""
+
 # `panel` is the open notebook, with its session started and its kernel at rest.
 _PANEL = """
   const app = window.jupyterapp;

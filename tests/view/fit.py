@@ -16,3 +16,12 @@ _MEASURE = f"""async (widget) => {{
 def fit_problems(widget: Locator) -> list[str]:
     """Return what is out of view, cut off, behind a scroll bar or smaller than 12 px."""
     return widget.evaluate(_MEASURE)
+
+
+def await_fit(widget: Locator, name: str = "the widget") -> None:
+    """Wait until a reader sees the whole widget. A notebook needs a moment to draw it and to scroll."""
+    for _ in range(30):
+        if not (problems := fit_problems(widget)):
+            return
+        widget.page.wait_for_timeout(100)
+    raise AssertionError(f"{name} does not fit: {problems}")

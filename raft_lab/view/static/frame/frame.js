@@ -11,11 +11,11 @@
 
 import { fill, make, setData } from "../common/dom.js";
 import { consume, handleShortcuts, keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
-import { bringIntoView } from "../common/scrolling.js";
 import { followTheme } from "../common/theme.js";
 import { Caption } from "./caption.js";
 import { FullScreen } from "./full_screen.js";
-import { LAPTOP, lectureZoom, NOTEBOOK_SCROLLER, visibleHeight } from "./room.js";
+import { keepInView } from "./in_view.js";
+import { LAPTOP, lectureZoom, NOTEBOOK_SCROLLER, takeRoomOfPrompt, visibleHeight } from "./room.js";
 import { applyStyles } from "./styles.js";
 
 const BORDERS = 2;
@@ -74,7 +74,6 @@ export class WidgetFrame {
     signal.addEventListener("abort", followTheme(root));
     addEventListener("resize", () => this.#measureSoon(), { signal });
     for (const element of [root, this.picture, this.#scene]) this.#sizes.observe(element);
-    bringIntoView(root);
   }
 
   /**
@@ -129,6 +128,8 @@ export class WidgetFrame {
     applyStyles(this.container);
     const scroller = this.container.closest(NOTEBOOK_SCROLLER);
     if (scroller) this.#sizes.observe(scroller);
+    takeRoomOfPrompt(this.container);
+    keepInView(this.root, this.#closing.signal);
   }
 
   /** Drawing changes the frame's size, which an observer of that size must not do at once. */

@@ -39,3 +39,15 @@ export function lectureZoom({ width, height }) {
 export function zoomOf(element) {
   return element.currentCSSZoom ?? 1;
 }
+
+/**
+ * Give a widget the column in which JupyterLab repeats the number of its cell.
+ * @param {HTMLElement} container
+ */
+export function takeRoomOfPrompt(container) {
+  const prompt = container.closest(".jp-OutputArea-child")?.querySelector(":scope > .jp-OutputPrompt");
+  if (!(prompt instanceof HTMLElement)) return;
+  prompt.style.display = "none";
+  // That column also has an invisible button, which folds the output. The widget must lie above it.
+  Object.assign(container.style, { position: "relative", zIndex: "1" });
+}
