@@ -102,6 +102,11 @@ class Shown:
             if reveal.count():
                 self.click(reveal.first)
                 yield "marked"
+        if self.root.get_attribute("data-step") is not None:
+            for key, moment in (("Home", "first-step"), ("End", "last-step")):
+                self.root.press(key)
+                self.settle()
+                yield moment
 
 
 def main() -> None:
