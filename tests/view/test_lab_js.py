@@ -324,7 +324,7 @@ def test_without_a_kernel_the_lab_says_so_quietly(lab_apart: LabPage) -> None:
     lab.show(sample_tapes.election())
     lab.button("Step").click()
     lab.page.clock.fast_forward(4500)
-    assert "waiting for a running cell, or the connection to Jupyter is lost." in lab.text(".rl-silent")
+    assert "a cell is still running, or the connection to Jupyter is lost." in lab.text(".rl-silent")
     lab.button("Back").click()
     assert lab.step == 3
     lab.button("Step").click()
@@ -347,7 +347,7 @@ def test_after_a_lost_answer_the_lab_asks_what_happened_and_repeats_no_action(la
     assert lab.sent("step")[1:] == [{"do": "step", "at": 5, "count": 1}]
 
 
-RESTARTED = "The kernel was restarted or disconnected. Run this cell again, or play the recorded steps."
+RESTARTED = "The kernel was restarted or disconnected. Run this cell again. You can still play the recorded steps."
 
 
 def test_after_a_restart_the_lab_plays_and_does_not_act(lab: LabPage) -> None:

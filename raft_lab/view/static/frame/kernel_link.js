@@ -1,26 +1,47 @@
 /**
- * The connection to the kernel.
+ * A widget's connection to the kernel.
  *
- * We number our messages, and each message of the kernel says which of them it had read. So we know whether an answer
- * is missing, and can tell the user when the kernel is busy or gone.
+ * We number our messages, and each message of the kernel says which of them it had read; see `request_numbers.py`. So
+ * we know whether an answer is missing, and can tell the user when the kernel is busy or gone.
+ *
+ *     const link = new KernelLink({ onMessage: show, onChange: () => frame.showNotice(link.notice) });
+ *     link.attach(model, () => isDisconnected(root));
+ *     link.request({ do: "run" });
+ *     link.detach(model);
  */
 
 import { listenTo } from "../common/model.js";
 import { whileWaiting, withoutPython } from "../common/notices.js";
+import { clamp } from "../common/numbers.js";
+
+/** Our messages are numbered from 1. This stands for a message that was not sent. */
+export const NO_MESSAGE = 0;
 
 const ANSWER_WITHIN_MS = 4000;
-export const PROBE_AFTER_MS = 2000;
+const PROBE_AFTER_MS = 2000;
 
-export const NO_ANSWER_YET = whileWaiting(
-  "The kernel has not answered yet. Either your clicks are waiting for a running cell, or the connection to Jupyter is lost. You can still play the recorded steps.",
-);
+const NO_ANSWER_YET =
+  "The kernel has not answered yet. Either a cell is still running, or the connection to Jupyter is lost.";
 const RECORDED = "This is a recording. You can play it and look at every step.";
-const RESTARTED = withoutPython(
-  "The kernel was restarted or disconnected. Run this cell again, or play the recorded steps.",
-);
-const NEVER_RAN = withoutPython(
-  "This lab has no kernel yet. To change something, run this cell. You can already play the recorded steps.",
-);
+const RESTARTED = "The kernel was restarted or disconnected. Run this cell again.";
+const NEVER_RAN = "There is no kernel yet. To change something, run this cell.";
+
+/**
+ * What has changed: `notice`, `isWaiting`, or `state` and `whyGone`.
+ * @typedef {"notice" | "requests" | "state"} LinkNews
+ */
+
+/**
+ * @typedef {object} LinkOptions
+ * @property {(content: any, isAnswer: boolean) => void} [onMessage] gets each message of the kernel once. `isAnswer`
+ *   says that it answers our latest request
+ * @property {(news: LinkNews) => void} [onChange]
+ * @property {() => void} [catchUp] asks the kernel for what we may have missed. It is called when a view opens, when
+ *   the connection returns, and when an answer is overdue
+ * @property {() => Record<string, unknown>} [greeting] returns a message that changes nothing, for `probe`
+ * @property {string} [stillPossible] a sentence for the notices, which says what works without a kernel
+ * @property {boolean} [isRecording] whether the widget has no kernel by design
+ */
 
 export class KernelLink {
   /**
@@ -31,7 +52,7 @@ export class KernelLink {
   /** Why there will be no more answers, or "" while a kernel may be connected. */
   whyGone = "";
   /**
-   * What the lab tells the user about the kernel.
+   * What the widget tells the user about the kernel.
    * @type {Notice}
    */
   notice = { kind: "", text: "" };
@@ -49,28 +70,26 @@ export class KernelLink {
   /** How long to wait for an answer before we ask again. */
   #patienceMs = ANSWER_WITHIN_MS;
   /**
-   * The model of each view, with the function that stops listening to it.
-   * @type {Map<Model, () => void>}
+   * The open views, by their models.
+   * @type {Map<Model, {hasNoKernel: () => boolean, stopListening: () => void}>}
    */
-  #models = new Map();
+  #views = new Map();
   /**
    * The messages that we have read. Every view passes on the same ones.
    * @type {WeakSet<object>}
    */
   #received = new WeakSet();
+  #options;
 
-  /**
-   * @param {Pick<Session, "notify" | "catchUp">} session
-   * @param {boolean} isRecording whether this run has no kernel by design
-   */
-  constructor(session, isRecording) {
-    this.session = session;
-    this.isRecording = isRecording;
+  /** @param {LinkOptions} [options] */
+  constructor(options = {}) {
+    this.#options = options;
+    this.isRecording = options.isRecording ?? false;
   }
 
   /** The model of the newest view, or undefined if all views are closed. */
   get model() {
-    return [...this.#models.keys()].at(-1);
+    return [...this.#views.keys()].at(-1);
   }
 
   /** Is the answer to a request still missing? */
@@ -79,18 +98,39 @@ export class KernelLink {
   }
 
   /**
+   * Connect a view. This can already call `onChange` and `catchUp`.
    * @param {Model} model
-   * @param {ModelListeners} listeners
+   * @param {() => boolean} isViewDisconnected whether the notebook has marked the view as having no kernel
+   * @param {ModelListeners} [listeners] for other events of the model, until `detach`
    */
-  addModel(model, listeners) {
-    this.#models.set(model, listenTo(model, listeners));
+  attach(model, isViewDisconnected, listeners = {}) {
+    const hasNoKernel = () => this.isRecording || model.comm_live === false || isViewDisconnected();
+    const connect = () => {
+      if (hasNoKernel()) this.giveUp();
+      else if (this.#options.catchUp) this.#options.catchUp(); // a kernel that was gone is alive again if it answers
+      else if (this.whyGone) this.#markAlive();
+    };
+    const onConnectionChange = () => {
+      if (this.whyGone || hasNoKernel()) connect();
+      else setTimeout(() => this.probe(), PROBE_AFTER_MS);
+    };
+    const stopListening = listenTo(model, {
+      ...listeners,
+      "msg:custom": (content) => this.receive(content),
+      comm_live_update: onConnectionChange,
+    });
+    this.#views.set(model, { hasNoKernel, stopListening });
+    connect();
   }
 
-  /** @param {Model} model */
-  removeModel(model) {
-    const stopListening = this.#models.get(model);
-    stopListening?.();
-    this.#models.delete(model);
+  /**
+   * Disconnect a view that is closed.
+   * @param {Model} model
+   */
+  detach(model) {
+    this.#views.get(model)?.stopListening();
+    this.#views.delete(model);
+    if (this.#views.size === 0) this.#stopWaiting();
   }
 
   /**
@@ -115,7 +155,7 @@ export class KernelLink {
    */
   ask(content) {
     const number = this.send(content);
-    if (this.whyGone) return number;
+    if (this.whyGone || this.#lastHeard >= number) return number;
     this.#lastQuestion = number;
     clearTimeout(this.#answerTimer);
     if (this.model?.is_patient) return number;
@@ -124,57 +164,54 @@ export class KernelLink {
   }
 
   /**
-   * Ask for a change.
+   * Ask for something that the user waits for. This ends the notice about an earlier request.
    * @param {Record<string, unknown>} content
-   * @returns {number} the number of the message
+   * @returns {number} the number of the message, or NO_MESSAGE if there is no kernel
    */
   request(content) {
+    if ([...this.#views.values()].every((view) => view.hasNoKernel())) this.giveUp();
+    if (this.whyGone) return NO_MESSAGE;
+    if (this.state === "silent") this.#showNoAnswerYet();
+    else if (this.notice.kind) this.clearNotice();
     this.lastRequest = this.ask(content);
-    this.session.notify("requests");
-    return this.lastRequest;
+    this.#options.onChange?.("requests");
+    return this.whyGone ? NO_MESSAGE : this.lastRequest;
   }
 
   /**
-   * Read a message from the kernel.
+   * Read a message from the kernel. Call this yourself only for an answer that arrives as a value of the model.
    * @param {any} content
-   * @returns {boolean} false if another view has already passed it on
    */
   receive(content) {
-    if (typeof content !== "object" || content === null || this.#received.has(content)) return false;
+    if (typeof content !== "object" || content === null || this.#received.has(content)) return;
     this.#received.add(content);
-    this.#lastHeard = content.heard ?? this.#lastHeard;
+    const wasWaiting = this.isWaiting;
+    // The number can also be that of another window's message.
+    this.#lastHeard = clamp(content.heard ?? NO_MESSAGE, this.#lastHeard, this.#lastSent);
     if (this.#lastHeard >= this.#lastQuestion) clearTimeout(this.#answerTimer);
     if (!this.isRecording) this.#markAlive();
-    return true;
+    this.#options.onMessage?.(content, wasWaiting && !this.isWaiting);
+    this.#options.onChange?.("requests");
   }
 
-  /** Expect no more answers to the messages so far. */
-  stopWaiting() {
-    this.#lastHeard = this.#lastSent;
-    clearTimeout(this.#answerTimer);
-  }
-
-  /**
-   * Send a message to find out whether the kernel is still there, unless we have been in contact recently.
-   * @param {Record<string, unknown>} content
-   */
-  probe(content) {
+  /** Find out whether the kernel is still there, unless we have been in contact recently. */
+  probe() {
+    const { greeting } = this.#options;
     const hadRecentContact = performance.now() - this.#lastContactMs < PROBE_AFTER_MS;
-    if (this.whyGone || this.isWaiting || hadRecentContact) return;
+    if (!greeting || this.whyGone || this.isWaiting || hadRecentContact) return;
     this.#lastContactMs = performance.now();
-    this.send(content);
+    this.send(greeting());
   }
 
-  /** Treat the kernel as gone until it sends a message again. The recorded steps remain. */
+  /** Treat the kernel as gone until it sends a message again. */
   giveUp() {
     if (this.whyGone) return;
-    if (this.isRecording) this.whyGone = RECORDED;
-    else if (this.state === "unknown") this.whyGone = NEVER_RAN;
-    else this.whyGone = RESTARTED;
+    const cause = this.state === "unknown" ? NEVER_RAN : RESTARTED;
+    this.whyGone = this.isRecording ? RECORDED : withoutPython(this.#withWhatIsPossible(cause));
     this.state = "silent";
-    this.stopWaiting();
+    this.#stopWaiting();
     this.showNotice("gone", this.whyGone);
-    this.session.notify("repaint");
+    this.#options.onChange?.("state");
   }
 
   /**
@@ -184,11 +221,27 @@ export class KernelLink {
    */
   showNotice(kind, text) {
     this.notice = this.whyGone ? { kind: "gone", text: this.whyGone } : { kind, text };
-    this.session.notify("notice");
+    this.#options.onChange?.("notice");
   }
 
   clearNotice() {
     this.showNotice("", "");
+  }
+
+  #showNoAnswerYet() {
+    this.showNotice("silent", whileWaiting(this.#withWhatIsPossible(NO_ANSWER_YET)));
+  }
+
+  /** @param {string} trouble */
+  #withWhatIsPossible(trouble) {
+    const { stillPossible } = this.#options;
+    return stillPossible ? `${trouble} ${stillPossible}` : trouble;
+  }
+
+  /** Expect no more answers to the messages so far. */
+  #stopWaiting() {
+    this.#lastHeard = this.#lastSent;
+    clearTimeout(this.#answerTimer);
   }
 
   #markAlive() {
@@ -198,7 +251,7 @@ export class KernelLink {
     if (this.whyGone) {
       this.whyGone = "";
       this.clearNotice();
-      this.session.notify("repaint");
+      this.#options.onChange?.("state");
     } else if (this.notice.kind === "silent") {
       this.clearNotice();
     }
@@ -212,9 +265,9 @@ export class KernelLink {
     this.#patienceMs *= 2;
     if (this.state !== "silent") {
       this.state = "silent";
-      if (this.isWaiting) this.showNotice("silent", NO_ANSWER_YET);
-      this.session.notify("play"); // the views paint their controls again
+      if (this.isWaiting) this.#showNoAnswerYet();
+      this.#options.onChange?.("state");
     }
-    this.session.catchUp();
+    this.#options.catchUp?.();
   }
 }

@@ -10,7 +10,7 @@
  */
 
 import { clamp } from "../common/numbers.js";
-import { KernelLink, NO_ANSWER_YET, PROBE_AFTER_MS } from "../frame/kernel_link.js";
+import { KernelLink, NO_MESSAGE } from "../frame/kernel_link.js";
 import { Player } from "./player.js";
 import { SavedTape, sessionsByState, unpackSteps } from "./saved_tape.js";
 import { NO_STEP, Tape } from "./tape.js";
@@ -19,8 +19,7 @@ import { NO_STEP, Tape } from "./tape.js";
 const EVENT_MARKS = ["election", "leader", "commit", "crash", "violation"];
 /** While the user drags along the tape, we tell the kernel at most this often. */
 const REPORT_AFTER_MS = 80;
-/** Our messages to the kernel are numbered from 1. These two compare as earlier and as later than all of them. */
-const NO_MESSAGE = 0;
+/** This compares as later than the number of any message to the kernel. */
 const STILL_TO_SEND = Infinity;
 const SLOWEST_SPEED = 0.25;
 const FASTEST_SPEED = 8;
@@ -107,7 +106,14 @@ export class Session {
     this.rules = rules ?? [];
     /** The kind of read with which the menus let a customer ask about a seat. */
     this.customersRead = reads ?? "read-index";
-    this.link = new KernelLink(this, Boolean(recording));
+    this.link = new KernelLink({
+      onMessage: (content, isAnswer) => this.#receive(content, isAnswer),
+      onChange: (news) => this.notify(news === "state" ? "repaint" : news),
+      catchUp: () => this.catchUp(),
+      greeting: () => this.#greeting(),
+      stillPossible: "You can still play the recorded steps.",
+      isRecording: Boolean(recording),
+    });
     this.saved = new SavedTape(this);
     this.player = new Player(this);
     this.#open(state);
@@ -183,21 +189,7 @@ export class Session {
    * @param {() => boolean} isViewDisconnected whether the notebook has marked the view as having no kernel
    */
   attach(model, isViewDisconnected) {
-    const hasNoKernel = () => model.comm_live === false || isViewDisconnected();
-    const connect = () => {
-      if (this.link.isRecording || hasNoKernel()) this.link.giveUp();
-      else this.catchUp(); // if a kernel that was gone answers, it counts as alive again
-    };
-    const onConnectionChange = () => {
-      if (this.isReadOnly || hasNoKernel()) connect();
-      else setTimeout(() => this.probe(), PROBE_AFTER_MS);
-    };
-    this.link.addModel(model, {
-      "msg:custom": (content) => this.#receive(content),
-      "change:tape": () => this.#reopen(model.get("tape")),
-      comm_live_update: onConnectionChange,
-    });
-    connect();
+    this.link.attach(model, isViewDisconnected, { "change:tape": () => this.#reopen(model.get("tape")) });
   }
 
   /**
@@ -207,11 +199,9 @@ export class Session {
   detach(model) {
     this.#reportCursor();
     this.saved.saveNow();
-    this.link.removeModel(model);
+    this.link.detach(model);
     const hasOtherViews = this.link.model !== undefined;
-    if (hasOtherViews) return;
-    this.pause();
-    this.link.stopWaiting();
+    if (!hasOtherViews) this.pause();
   }
 
   /**
@@ -397,7 +387,7 @@ export class Session {
 
   /** Check whether the kernel was restarted, so that users find out before they try to change something. */
   probe() {
-    this.link.probe({ do: "hello", have: this.confirmedSize });
+    this.link.probe();
   }
 
   /** Ask for the steps that we missed. */
@@ -405,7 +395,11 @@ export class Session {
     await this.#loaded;
     if (!this.link.model) return;
     this.#reportCursor();
-    this.link.ask({ do: "hello", have: this.confirmedSize });
+    this.link.ask(this.#greeting());
+  }
+
+  #greeting() {
+    return { do: "hello", have: this.confirmedSize };
   }
 
   #likelyNextStep() {
@@ -421,8 +415,6 @@ export class Session {
    */
   #sendRequest(request) {
     if (this.isReadOnly) return NO_MESSAGE;
-    if (this.isKernelSilent) this.link.showNotice("silent", NO_ANSWER_YET);
-    else if (this.link.notice.kind) this.link.clearNotice();
     this.#reportCursor();
     this.#lastRequestKind = request.do;
     this.#onRunRecorded = undefined;
@@ -441,21 +433,20 @@ export class Session {
 
   // Messages from the kernel
 
-  /** @param {any} content a `KernelUpdate` or, if its type is "text", the whole text of a log entry */
-  #receive(content) {
-    const wasWaiting = this.link.isWaiting;
-    if (!this.link.receive(content)) return;
+  /**
+   * @param {any} content a `KernelUpdate` or, if its type is "text", the whole text of a log entry
+   * @param {boolean} isAnswer whether it answers our latest request
+   */
+  #receive(content, isAnswer) {
     if (content.type === "text") return this.#completeEntry(content);
     if (content.live) this.link.send({ do: "look" }); // the kernel sends no more until we have read this
 
-    const isAnswer = wasWaiting && !this.link.isWaiting;
     if (content.type === "refused") this.#onRunRecorded = undefined;
     this.#applyUpdate(content, isAnswer ? this.#lastRequestKind : "");
     if (content.type === "refused") {
       this.pause();
       this.link.showNotice("refused", content.text);
     }
-    this.notify("requests");
   }
 
   /**
