@@ -12,6 +12,7 @@
 import { fill, make, setData } from "../common/dom.js";
 import { consume, handleShortcuts, keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
 import { followTheme } from "../common/theme.js";
+import { fitAside } from "./aside.js";
 import { Caption } from "./caption.js";
 import { FullScreen } from "./full_screen.js";
 import { keepInView } from "./in_view.js";
@@ -19,6 +20,12 @@ import { LAPTOP, lectureZoom, NOTEBOOK_SCROLLER, takeRoomOfPrompt, visibleHeight
 import { applyStyles } from "./styles.js";
 
 const BORDERS = 2;
+const CHANGES_OF_CONTENT = {
+  subtree: true,
+  childList: true,
+  characterData: true,
+  attributeFilter: ["hidden", "open", "aria-expanded"],
+};
 
 /**
  * @typedef {object} FrameOptions
@@ -51,6 +58,7 @@ export class WidgetFrame {
   #scene = make("div", { class: "rl-scene" }, this.aside, this.picture);
   #fullScreen = new FullScreen(this.#screen, () => this.#onFullScreenChange());
   #sizes = new ResizeObserver(() => this.#measureSoon());
+  #asideChanges = new MutationObserver(() => this.#measureSoon());
   #nextMeasuring = 0;
   #closing = new AbortController();
 
@@ -74,6 +82,7 @@ export class WidgetFrame {
     signal.addEventListener("abort", followTheme(root));
     addEventListener("resize", () => this.#measureSoon(), { signal });
     for (const element of [root, this.picture, this.#scene]) this.#sizes.observe(element);
+    this.#asideChanges.observe(this.aside, CHANGES_OF_CONTENT);
   }
 
   /**
@@ -104,6 +113,8 @@ export class WidgetFrame {
     this.root.style.zoom = String(zoom);
     this.root.style.setProperty("--rl-room", `${this.height}px`);
 
+    const aroundAside = this.head.offsetHeight + this.band.offsetHeight + this.notice.offsetHeight + BORDERS;
+    fitAside(this.aside, this.height - aroundAside);
     const takenHeight = this.sheet.offsetHeight - this.picture.offsetHeight + BORDERS;
     const room = { width: this.picture.clientWidth, height: this.height - takenHeight };
     // Heights are rounded, so a picture that follows a difference of one pixel might never come to rest.
@@ -116,6 +127,7 @@ export class WidgetFrame {
   close() {
     this.#closing.abort();
     this.#sizes.disconnect();
+    this.#asideChanges.disconnect();
     cancelAnimationFrame(this.#nextMeasuring);
     this.caption.close();
     this.#screen.remove();

@@ -6,6 +6,7 @@
  */
 
 import { prefersReducedMotion } from "../common/theme.js";
+import { choicesAmong, rightKeysAmong } from "../frame/question_state.js";
 import { unpackSteps } from "../run/saved_tape.js";
 import { NO_STEP } from "../run/tape.js";
 import { choicesOf, NO_ENTRY, outcomeOf } from "./outcomes.js";
@@ -118,9 +119,7 @@ export class Guess {
   get choices() {
     const { question } = this;
     if (question.kind !== "answers") return choicesOf(question, this.session.tape.frame(question.at));
-    return question.answers.flatMap(({ text, because, runs, is_hint }, number) =>
-      is_hint ? [] : [{ key: String(number), words: text, because, runs }]
-    );
+    return choicesAmong(question.answers);
   }
 
   /** The keys of the chosen answers. */
@@ -150,14 +149,15 @@ export class Guess {
 
   get isRight() {
     const { rightKeys = [], unknownKeys = [] } = this.result ?? {};
+    if (this.question.kind === "answers") return rightKeys.includes(this.keys[0]);
     const judged = this.keys.filter((key) => !unknownKeys.includes(key));
     const keys = judged.length ? judged : [NO_ENTRY];
     return keys.length === rightKeys.length && keys.every((key) => rightKeys.includes(key));
   }
 
-  /** A guess cannot be changed while the run is on its way to the answer. */
+  /** A guess cannot be changed while the run is on its way to the answer, or once it has been there. */
   get canChange() {
-    if (this.result || this.isFindingOut) return false;
+    if (this.result || this.isFindingOut || this.#markTimer) return false;
     return !this.hasGuessed || this.position === "before" || this.position === "elsewhere";
   }
 
@@ -300,7 +300,7 @@ export class Guess {
    * @returns {Result}
    */
   #resultOfOwn({ answers, decision = {} }, step) {
-    const rightKeys = answers.flatMap(({ right }, number) => (right ? [String(number)] : []));
+    const rightKeys = rightKeysAmong(answers);
     if (step === NO_STEP) return { step, rightKeys, words: "", focus: {} };
     const server = decision.server || this.session.tape.step(step).actor;
     return { step, rightKeys, words: "", focus: { server: server || undefined, index: decision.index || undefined } };

@@ -7,10 +7,7 @@ import { isSameEntry } from "../run/entries.js";
 /** The key of the answer that no entry is overwritten. */
 export const NO_ENTRY = "none";
 
-/**
- * An answer that users can choose. Those of a notebook's own question have an explanation, and perhaps a run.
- * @typedef {{key: string, words: string, because?: string, runs?: boolean}} Choice
- */
+/** @typedef {import("../frame/question_state.js").Choice} Choice */
 /**
  * How a question turned out.
  * @typedef {object} Verdict

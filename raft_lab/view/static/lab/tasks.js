@@ -2,7 +2,7 @@
 
 import { emphasised } from "../common/controls.js";
 import { fill, markup, setAttribute, setVisible } from "../common/dom.js";
-import { signPart } from "../quiz/choices.js";
+import { signPart } from "../frame/question.js";
 import { copyButton } from "./drawer.js";
 
 /**

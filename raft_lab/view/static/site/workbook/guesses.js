@@ -1,7 +1,7 @@
 /**
  * Remember the answers that the reader chooses in a cell's questions, and choose them again on the next visit.
  *
- * Quizzes, labs and pictures all show their answers with the cards of quiz/choices.js, so this works on those cards. A
+ * Quizzes, labs and pictures all show their answers on the card of frame/question.js, so this works on that card. A
  * question is known by the words of its answers. If the author changes them, the question is open again.
  */
 
@@ -56,7 +56,7 @@ function chooseAgain(element, waiting) {
  * @param {HTMLElement} element
  */
 function questionsIn(element) {
-  const groups = [...element.querySelectorAll(".rq-choices")].map((group) => [...group.querySelectorAll("input")]);
+  const groups = [...element.querySelectorAll(".rl-choices")].map((group) => [...group.querySelectorAll("input")]);
   return new Map(groups.map((inputs) => [inputs.map(wordsOf).join("|"), inputs]));
 }
 

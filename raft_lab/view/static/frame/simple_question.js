@@ -1,0 +1,85 @@
+/** The question of a picture or a quiz: a card, together with the reader's guess. */
+
+import { QuestionCard } from "./question.js";
+import { SimpleGuess } from "./question_state.js";
+
+/**
+ * @typedef {object} SimpleQuestionOptions
+ * @property {() => void} [onFindOut] plays what shows the answer; call `mark` at its end. Without it, a guess is marked
+ *   at once.
+ * @property {boolean} [hasButton] false if the widget has its own button, which calls `findOut`
+ * @property {(number: number) => void} [onChoose] is told the position of the answer that the reader has chosen
+ * @property {(number: number) => void} [onRun] handles "See it happen"
+ */
+
+export class SimpleQuestion {
+  #text;
+  #options;
+  #guess;
+  #card;
+
+  /**
+   * @param {{text: string, answers: QuizAnswer[]}} question
+   * @param {SimpleQuestionOptions} [options]
+   */
+  constructor({ text, answers }, options = {}) {
+    const { onFindOut, onChoose, onRun } = options;
+    this.#text = text;
+    this.#options = options;
+    this.#guess = new SimpleGuess(answers);
+    this.#card = new QuestionCard({
+      onChoose: (key) => {
+        this.choose(Number(key));
+        onChoose?.(Number(key));
+      },
+      onSubmit: onFindOut && (() => this.findOut()),
+      onRun: onRun && ((key) => onRun(Number(key))),
+    });
+    this.element = this.#card.element;
+    this.#paint();
+  }
+
+  get hasGuessed() {
+    return this.#guess.keys.length > 0;
+  }
+
+  get isMarked() {
+    return this.#guess.mark !== undefined;
+  }
+
+  /**
+   * Choose an answer, unless the guess is locked or there is no such answer.
+   * @param {number} number its position, counted from 0
+   */
+  choose(number) {
+    this.#guess.choose(String(number));
+    if (this.hasGuessed && !this.#options.onFindOut) this.#guess.decide({ wasShown: false });
+    this.#paint();
+  }
+
+  /** Lock the guess, and let the widget show the answer. */
+  findOut() {
+    this.#guess.commit();
+    this.#paint();
+    this.#options.onFindOut?.();
+  }
+
+  /** Show which answer is right, now that the reader has seen it. */
+  mark() {
+    if (this.isMarked) return;
+    this.#guess.decide({ wasShown: true });
+    this.#paint();
+  }
+
+  #paint() {
+    const { answers, choices, keys, mark, isLocked } = this.#guess;
+    const hints = answers.filter(({ is_hint }) => is_hint);
+    this.#card.show({ text: this.#text, choices, keys, mark, isLocked, hints, action: this.#action() });
+  }
+
+  #action() {
+    const { onFindOut, hasButton = true } = this.#options;
+    if (!onFindOut || !hasButton) return undefined;
+    return { label: this.isMarked ? "Watch again" : "Find out", run: () => this.findOut() };
+  }
+}
