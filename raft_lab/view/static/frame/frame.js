@@ -34,6 +34,8 @@ const CHANGES_OF_CONTENT = {
  * @property {(room: Room) => void} [onRoom] is told the room for the picture, at first and whenever it changes
  * @property {(event: KeyboardEvent) => boolean} [onKey] handles a key, and returns whether the widget uses it
  * @property {{back: () => void, forward: () => void}} [remote] what a presenter's Page Up and Page Down do
+ * @property {WidgetFrame} [parent] the frame in whose picture this one lies. This one is then as high as that picture's
+ *   room, and leaves the border, full screen and scrolling to its parent.
  */
 
 export class WidgetFrame {
@@ -61,6 +63,8 @@ export class WidgetFrame {
   #asideChanges = new MutationObserver(() => this.#measureSoon());
   #nextMeasuring = 0;
   #closing = new AbortController();
+  /** @type {Set<WidgetFrame>} */
+  #children = new Set();
 
   /**
    * @param {HTMLElement} container
@@ -77,6 +81,7 @@ export class WidgetFrame {
     root.append(this.sheet);
     applyStyles(container);
     container.append(this.#screen);
+    if (options.parent) this.#embedIn(options.parent);
     this.#listenToKeys();
     const { signal } = this.#closing;
     signal.addEventListener("abort", followTheme(root));
@@ -109,7 +114,7 @@ export class WidgetFrame {
     if (!this.root.offsetWidth) return; // not on the page yet, or hidden
     this.#settleIn();
     const zoom = this.#fullScreen.isOn ? lectureZoom({ width: innerWidth, height: innerHeight }) : 1;
-    this.height = this.#fullScreen.isOn ? Math.floor(innerHeight / zoom) : visibleHeight(this.container);
+    this.height = this.#fullScreen.isOn ? Math.floor(innerHeight / zoom) : this.#heightOnPage();
     this.root.style.zoom = String(zoom);
     this.root.style.setProperty("--rl-room", `${this.height}px`);
 
@@ -122,6 +127,7 @@ export class WidgetFrame {
     if (isSame || !room.width) return;
     this.room = room;
     this.options.onRoom?.(room);
+    for (const child of this.#children) child.measure();
   }
 
   close() {
@@ -131,6 +137,17 @@ export class WidgetFrame {
     cancelAnimationFrame(this.#nextMeasuring);
     this.caption.close();
     this.#screen.remove();
+  }
+
+  /** @param {WidgetFrame} parent */
+  #embedIn(parent) {
+    setData(this.root, { embedded: true, settled: true });
+    this.#fullScreen.button.remove();
+    parent.#children.add(this);
+  }
+
+  #heightOnPage() {
+    return this.options.parent?.room.height || visibleHeight(this.container);
   }
 
   /** Do what needs the frame's place on the page. A notebook may build a widget first, and show it later. */

@@ -64,8 +64,9 @@ export class Lab {
   /**
    * @param {Model} model
    * @param {HTMLElement} container
+   * @param {{label?: string, parent?: WidgetFrame}} [frameOptions] for a lab that is part of another widget
    */
-  constructor(model, container) {
+  constructor(model, container, frameOptions = {}) {
     const options = model.get("options") ?? {};
     nameServers(options.names ?? {});
     const session = sessionOf(model);
@@ -79,6 +80,7 @@ export class Lab {
       kind: "rl-lab",
       onKey: (event) => this.#runShortcut(event),
       remote: { back: () => this.transport.shortcuts.ArrowLeft(), forward: () => this.transport.shortcuts["."]() },
+      ...frameOptions,
     });
     this.root = this.widgetFrame.root;
     this.#highlight = new Highlight(this.root);
