@@ -6,8 +6,9 @@ import traitlets
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.sim import Cluster
-from raft_lab.view.assets import STATIC, Script
+from raft_lab.view.assets import Script
 from raft_lab.view.questions import Question
+from raft_lab.view.request_numbers import RequestNumbers
 from raft_lab.view.widget import Widget
 
 
@@ -22,11 +23,10 @@ class Quiz(Widget):
     Attributes:
         question: the text of the question.
         answers: the possible answers, as JSON for the browser.
-        chosen: the number of the latest answer, counted from 0, or -1 if there is none yet.
+        chosen: the number of the reader's answer, counted from 0, or -1 if there is none yet. The first one is final.
     """
 
     _esm = Script("quiz/quiz.js")
-    _css = STATIC / "quiz" / "quiz.css"
 
     question = traitlets.Unicode().tag(sync=True)
     answers: Any = traitlets.List().tag(sync=True)
@@ -36,10 +36,11 @@ class Quiz(Widget):
         super().__init__(question=question.text, answers=question.encode_options(can_run=cluster is not None))
         self._question = question
         self._cluster = cluster
+        self._numbers = RequestNumbers()
         self.on_msg(self._receive)
 
     def _receive(self, _widget: object, request: object, _buffers: object) -> None:
-        match request:
+        match self._numbers.read(request):
             case {"do": "run", "answer": int(number)}:
                 self._show_answer(number)
 
@@ -54,7 +55,7 @@ class Quiz(Widget):
                 run(self._cluster)
         except RaftLabError as error:
             text = str(error)
-        self.send({"type": "said", "text": text})
+        self.send(self._numbers.stamped({"type": "said", "text": text}))
 
     def _draw(self) -> dict[str, str]:
         return {"text/plain": "\n".join([self.question, *(f"  ( ) {answer['text']}" for answer in self.answers)])}

@@ -23,18 +23,14 @@ class Lesson(Notebook):
         expect(root).to_be_visible(timeout=60_000)
         return LabOnScreen(root)
 
-    def answer(self, cell: str, answer: str) -> Locator:
-        """Choose an answer to the quiz in a cell, and return the explanation. In a lab, use `predict`."""
-        quiz = self.cell(cell).locator(".raft-quiz")
-        quiz.get_by_role("radio", name=answer).check()
-        said = quiz.locator(".rq-feedback")
-        expect(said).to_be_visible()
-        return said
-
     def expect_wrong_and_right(self, cell: str, wrong: str, right: str) -> None:
-        """Check that a quiz explains a wrong and a right answer."""
-        expect(self.answer(cell, wrong)).to_contain_text("Not quite.")
-        expect(self.answer(cell, right)).to_contain_text("Right.")
+        """Answer a quiz wrongly, and check that it shows the right answer, but takes no second guess."""
+        quiz = self.cell(cell).locator(".rl-question")
+        quiz.get_by_role("radio", name=wrong).check()
+        expect(self.choice(cell, right)).to_have_attribute("data-look", "right")
+        quiz.get_by_role("radio", name=right).click(force=True)
+        expect(self.choice(cell, wrong)).to_have_attribute("data-look", "wrong")
+        expect(quiz.locator(".rl-ask-verdict")).to_contain_text("Not quite.")
 
     def predict(self, cell: str, answer: str) -> Locator:
         """Guess the answer to the question in a lab, press "Find out" or "Check", and return the verdict."""
@@ -53,14 +49,14 @@ class Lesson(Notebook):
         expect(self.choice(cell, right)).to_have_attribute("data-look", "right")
 
     def choice(self, cell: str, answer: str) -> Locator:
-        """Return the card of an answer in a lab."""
-        return self.cell(cell).locator(".rq-choice").filter(has=self.page.get_by_role("radio", name=answer))
+        """Return the box of an answer."""
+        return self.cell(cell).locator(".rl-choice").filter(has=self.page.get_by_role("radio", name=answer))
 
     def see_it_happen(self, cell: str, answer: str) -> None:
         """Play the run that belongs to an answer in a lab, after the guess has been marked."""
         choice = self.choice(cell, answer)
-        if choice.get_attribute("data-look") == "open":
-            choice.get_by_role("button", name="Why not?").click()
+        if choice.locator(".rl-choice-reason").is_hidden():
+            choice.get_by_role("button", name="Why").click()
         choice.get_by_role("button", name="See it happen").click()
 
     def hand_in(self, cell: str, draft: str, solution: str) -> Locator:
@@ -68,4 +64,4 @@ class Lesson(Notebook):
         source = self.source(cell)
         assert source.count(draft) == 1
         self.rewrite(cell, source.replace(draft, solution))
-        return self.cell(cell).locator(".jp-OutputArea-output").first
+        return self.cell(cell).locator(".jp-OutputArea-output:visible").first

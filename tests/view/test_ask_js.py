@@ -17,6 +17,8 @@ from raft_lab.view.lab.ask import COMMIT, OVERWRITTEN, WINNER
 from raft_lab.view.lab.session import LabSession
 from raft_lab.view.payload import Json
 from raft_lab.view.questions import Decision, Option, Question
+from raft_lab.view.quiz import Quiz
+from view.gallery import Shown
 from view.lab_page import DARK, LIGHT, LabPage, Recorded
 
 pytestmark = pytest.mark.usefixtures("fast_animations")
@@ -78,7 +80,7 @@ class Asking:
 
     @property
     def tags(self) -> list[str]:
-        return self.panel.locator(".rq-choice-tag").all_text_contents()
+        return self.panel.locator(".rl-choice-tag").all_text_contents()
 
     @property
     def note(self) -> str:
@@ -99,15 +101,15 @@ def test_a_click_pins_a_guess_that_can_be_changed_and_marks_nothing(lab: LabPage
     assert lab.button("Find out").count() == 0
 
     asking.choose(WRONG)
-    wrong = asking.panel.locator(".rq-choice").first.inner_html().replace(WRONG, RIGHT)
+    wrong = asking.panel.locator(".rl-choice").first.inner_html().replace(WRONG, RIGHT)
     asking.choose(RIGHT)
 
-    assert asking.panel.locator(".rq-choice").last.inner_html() == wrong
+    assert asking.panel.locator(".rl-choice").last.inner_html() == wrong
     assert (asking.tags, asking.verdict) == (["Your guess"], "")
 
 
-def test_a_guess_brings_up_a_button_below_the_answers_that_finds_out(lab: LabPage) -> None:
-    asking = about_ben(lab)
+def test_in_a_narrow_lab_a_guess_brings_up_a_button_below_the_answers(lab: LabPage) -> None:
+    asking = about_ben(lab, width=390)
     button = asking.panel.get_by_text("Find out", exact=True)
     expect(button).to_have_count(0)
 
@@ -281,7 +283,7 @@ def test_after_the_mark_any_answer_is_explained_and_shown(lab: LabPage) -> None:
     asking.choose("Refuse it")
     asking.find_out()
 
-    asking.panel.locator(".rq-choice", has_text="Store it in place").get_by_role("button", name="Why not?").click()
+    asking.panel.locator(".rl-choice", has_text="Store it in place").get_by_role("button", name="Why not?").click()
     lab.button("See it happen").click()
     asking.until("document.querySelector('.raft-lab').dataset.step == 3")
 
@@ -318,19 +320,6 @@ def test_the_mark_in_words_has_no_asterisks(lab: LabPage) -> None:
     asking = Asking(lab, Cluster(3), Question("Will it?", options))
     asking.choose("Yes")
     assert asking.find_out("Check") == "✓ Right. The answer is “Yes”. It does."
-
-
-def test_an_aside_that_scrolls_shows_where_it_has_more(lab: LabPage) -> None:
-    options = (Option("Yes", True, "It does."), Option("No", False, "Look again. " * 80))
-    asking = Asking(lab, Cluster(3), Question("Will it?", options), width=1100)
-    aside = lab.page.locator(".rl-tasks")
-    asking.choose("No")
-    asking.find_out("Check")
-    expect(aside).to_have_attribute("data-more-below", "true")
-
-    aside.evaluate("(aside) => aside.scrollTo(0, aside.scrollHeight)")
-    expect(aside).to_have_attribute("data-more-above", "true")
-    expect(aside).not_to_have_attribute("data-more-below", "true")
 
 
 def test_a_hint_opens_at_once_and_is_no_guess(lab: LabPage) -> None:
@@ -484,9 +473,9 @@ def test_asterisks_in_a_question_and_its_answers_are_emphasis_and_nothing_is_rea
     state = {"question": "What is *one* <i>term</i>?", "answers": answers, "chosen": 0}
     lab.show_widget("quiz/quiz.js", state, width=700)
 
-    assert lab.page.locator(".raft-quiz em").all_text_contents() == ["one", "votes", "was", "the"]
-    assert lab.page.locator("legend").text_content() == "Your predictionWhat is one <i>term</i>?"
-    assert lab.page.locator(".rq-feedback p").text_content() == 'Right. It was "the leader". <b>2*3*4</b>'
+    assert lab.page.locator(".rl-quiz em:not(output *)").all_text_contents() == ["one", "votes", "was", "the"]
+    assert lab.page.locator(".rl-question-title").text_content() == "Your predictionWhat is one <i>term</i>?"
+    assert lab.page.locator(".rl-choice-reason p").text_content() == 'It was "the leader". <b>2*3*4</b>'
 
 
 def test_shift_enter_leads_from_an_answer_to_the_next_cell(lab: LabPage) -> None:
@@ -496,7 +485,7 @@ def test_shift_enter_leads_from_an_answer_to_the_next_cell(lab: LabPage) -> None
       const make = () => Object.assign(document.createElement("div"), { tabIndex: 0, className: "jp-Cell" });
       const [cell, next] = [make(), make()];
       document.body.append(cell, next);
-      cell.append(document.querySelector(".raft-quiz"));
+      cell.append(document.querySelector(".rl-quiz"));
       next.id = "next";
     }""")
     lab.page.get_by_role("radio", name="one").focus()
@@ -514,3 +503,21 @@ def test_arrow_keys_only_move_between_answers(lab: LabPage) -> None:
     assert lab.page.evaluate("model.get('chosen')") == -1
     lab.page.keyboard.press("Enter")
     assert lab.page.evaluate("model.get('chosen')") == 1
+
+
+def test_a_quiz_takes_no_second_guess_but_explains_and_shows_every_answer(lab: LabPage) -> None:
+    cluster = Cluster(3)
+    crash = Option("Perhaps", False, "S1 may crash.", lambda cluster: cluster.crash("S1"))
+    quiz = Quiz(Question("Will it?", (*yes_or_no().options, crash)), cluster)
+    with lab.page.context.new_page() as page:
+        shown = Shown(page, quiz)
+        page.evaluate("() => { model.save_changes = () => {}; }")
+        page.get_by_text("No", exact=True).click()
+        page.get_by_role("radio", name="Yes").click(force=True)
+        assert page.locator(".rl-ask-verdict b").text_content() == "✗ Not quite."
+        assert page.get_by_role("radio", name="No").is_checked()
+
+        page.get_by_role("button", name="Why not?").click()
+        shown.click(page.get_by_role("button", name="See it happen"))
+        expect(page.get_by_text("Look at the lab above.")).to_be_visible()
+        assert "S1" in cluster.world.crashed

@@ -1,10 +1,13 @@
 """Draw a verdict as a card in the look of the lab.
 
 The card of a wrong answer shows what goes wrong. What Raft does instead is folded, so students can work it out first.
-All styles are inline, because some editors remove a style sheet from an output. The colours follow the notebook's text.
+
+Each element is written with a class. In a lab, view/static/lab/verdict.css styles these classes. A card on its own gets
+inline styles instead, because some editors remove a style sheet from an output. Its colours follow the notebook's text.
 """
 
 import re
+import zlib
 from html import escape
 from typing import TYPE_CHECKING
 
@@ -21,7 +24,8 @@ DISSERTATION = "https://github.com/ongardie/dissertation"
 _SOURCES = re.compile(r"(?P<ours>Figure 2\b)|(?P<paper>§\d+(?:\.\d+)*|Figure \d+)|dissertation(?: \d+(?:\.\d+)*)?")
 _NAME_IN_CODE = re.compile(r"\b(?:self\.)?[a-z]+(?:_[a-z]+)+\b")
 _SMALLEST = "The smallest case"
-_PLACE = re.compile(rf"(?P<place>Step \d+ of the run below|{_SMALLEST}): ")
+_PLACE = re.compile(rf"(?P<place>Step \d+|{_SMALLEST})(?: of the run)?: ")
+_START_TAG = re.compile(r'<(?P<tag>\w+) class="rl-verdict-(?P<part>\w+)"')
 
 # As in view/static/frame/theme.css. White text is readable on the first three in both themes.
 _ALARM, _ACCENT, _GREY = "#c24400", "#00629c", "#565b64"
@@ -29,59 +33,95 @@ _LINE = "color-mix(in srgb, currentColor 20%, transparent)"
 _WASH = "color-mix(in srgb, currentColor 5%, transparent)"
 _LINK = "color-mix(in srgb, #2b93d1 65%, currentColor)"
 _FONT = "14px/1.45 Inter, system-ui, sans-serif"
-_CODE_FONT = "0.92em ui-monospace, Menlo, Consolas, monospace"
-_QUIET = "font-size:13px;color:color-mix(in srgb, currentColor 80%, transparent)"  # opacity would make links too pale
+_CODE_FONT = "0.93em ui-monospace, Menlo, Consolas, monospace"
+_SOFT = "color-mix(in srgb, currentColor 80%, transparent)"  # opacity would make links too pale
+_TEXT = "margin:6px 0 0;max-width:820px;text-align:left"
+_TAG = "display:inline-block;padding:0 9px;border-radius:10px;font-size:12px;font-weight:700;line-height:20px"
+_OPENER = "display:list-item;width:fit-content;min-height:24px;font-size:13px;font-weight:600;cursor:pointer"
+_INLINE_STYLES = {
+    "passed": f"{_TAG};background:{_ACCENT};color:#fff",
+    "harmful": f"{_TAG};background:{_ALARM};color:#fff",
+    "failed": f"{_TAG};background:{_GREY};color:#fff",
+    "headline": f"{_TEXT};font-size:17px;font-weight:700;line-height:1.3",
+    "text": _TEXT,
+    "harm": _TEXT,
+    "quiet": f"{_TEXT};font-size:13px;color:{_SOFT}",
+    "reminder": f"{_TEXT};margin:0",
+    "line": f"{_TEXT};font:{_CODE_FONT};user-select:all",
+    "case": f"margin:10px 0 0;padding:9px 12px;border-radius:11px;background:{_WASH}",
+    "heading": f"{_TEXT};margin:0 0 -4px;font-size:13px;font-weight:700",
+    "fold": "margin:6px 0 0",
+    "opener": f"{_OPENER};color:{_LINK}",
+    "code": f"font:{_CODE_FONT}",
+    "link": f"color:{_LINK};text-decoration:underline",
+}
 
 
 def card_of(verdict: "Verdict") -> str:
-    """Return the HTML of a verdict, with its invisible record."""
-    parts = _reminder(verdict) if verdict.is_reminder else _judgement(verdict)
+    """Return the HTML of a verdict on its own, with its invisible record."""
+    content = _content(verdict)
+    html = _START_TAG.sub(_with_inline_style, content)
     if verdict.record:
-        parts.append(verdict.record.html())
+        html += verdict.record.html()
     border = f"2px solid {_LINK}" if verdict.passed else f"1px solid {_LINE}"
-    style = f"box-sizing:border-box;margin:4px 0;padding:12px 18px;border:{border};border-radius:14px;font:{_FONT}"
-    return f'<div class="raft-verdict" style="{style};overflow-wrap:anywhere">{"".join(parts)}</div>'
+    box = f"box-sizing:border-box;margin:4px 0;padding:12px 18px;border:{border};border-radius:14px"
+    style = f"{box};font:{_FONT};overflow-wrap:anywhere"
+    return f'<div class="raft-verdict" data-card="{_id_of(content)}" style="{style}">{html}</div>'
+
+
+def card_for_lab(verdict: "Verdict") -> dict[str, str]:
+    """Return the `html` of a verdict for a lab's aside, and the `id` by which the lab finds the card of `card_of`."""
+    content = _content(verdict)
+    return {"id": _id_of(content), "html": content}
+
+
+def _content(verdict: "Verdict") -> str:
+    return "".join(_reminder(verdict) if verdict.is_reminder else _judgement(verdict))
+
+
+def _id_of(content: str) -> str:
+    return f"{zlib.crc32(content.encode(errors='replace')):08x}"
+
+
+def _with_inline_style(start: re.Match[str]) -> str:
+    return f'<{start["tag"]} style="{_INLINE_STYLES[start["part"]]}"'
 
 
 def _reminder(verdict: "Verdict") -> list[str]:
-    parts = [_paragraph(escape(verdict.summary), "margin:0")]
+    parts = [_paragraph(escape(verdict.summary), "reminder")]
     if verdict.line:
-        parts.append(_paragraph(escape(verdict.line), f"font:{_CODE_FONT};user-select:all"))
+        parts.append(_paragraph(escape(verdict.line), "line"))
     return parts
 
 
 def _judgement(verdict: "Verdict") -> list[str]:
     # The grader looks for the ✓ and its sentence in saved output, so no element may come between their words.
-    headline = _paragraph(escape(verdict.headline), "margin:6px 0 0;font-size:17px;font-weight:700;line-height:1.3")
-    parts = [_tag(verdict), headline]
+    parts = [_tag(verdict), _paragraph(escape(verdict.headline), "headline")]
     if verdict.harm:
-        parts.append(_paragraph(escape(verdict.harm)))
+        parts.append(_paragraph(escape(verdict.harm), "harm"))
     if verdict.difference:
         parts.append(_situation(verdict.difference, is_open=verdict.passed, has_a_lab=bool(verdict.counterexample)))
     if verdict.picture:
         parts.append(verdict.picture)
     if verdict.looked and (verdict.passed or not verdict.picture):
-        parts.append(_paragraph(_marked_up(verdict.looked), _QUIET if verdict.passed else ""))
+        parts.append(_paragraph(_marked_up(verdict.looked), "quiet" if verdict.passed else "text"))
     if verdict.rule:
         parts.append(_folded("Show the rule", _paragraph(_marked_up(verdict.rule))))
     if verdict.counterexample:
-        parts.append(_paragraph(_invitation(verdict.counterexample), _QUIET))
+        parts.append(_paragraph(_invitation(verdict.counterexample), "quiet"))
     if links := _links_for(verdict.summary):
-        parts.append(_paragraph(links, _QUIET))
+        parts.append(_paragraph(links, "quiet"))
     if verdict.advice:
-        parts.append(_paragraph(escape(verdict.advice), _QUIET))
+        parts.append(_paragraph(escape(verdict.advice), "quiet"))
     return parts
 
 
 def _tag(verdict: "Verdict") -> str:
     if verdict.passed:
-        words, colour = "Passed", _ACCENT
-    elif verdict.harm:
-        words, colour = "A promise breaks", _ALARM
-    else:
-        words, colour = "Partly right" if verdict.points else "Not yet", _GREY
-    shape = "display:inline-block;padding:0 9px;border-radius:10px;font-size:12px;font-weight:700;line-height:20px"
-    return f'<span style="{shape};background:{colour};color:#fff">{words}</span>'
+        return _element("span", "passed", "Passed")
+    if verdict.harm:
+        return _element("span", "harmful", "A promise breaks")
+    return _element("span", "failed", "Partly right" if verdict.points else "Not yet")
 
 
 def _situation(difference: "Difference", *, is_open: bool, has_a_lab: bool) -> str:
@@ -90,11 +130,10 @@ def _situation(difference: "Difference", *, is_open: bool, has_a_lab: bool) -> s
     title = place["place"] if place else _SMALLEST
     is_another_story = has_a_lab and title == _SMALLEST
     if is_another_story:
-        title = "A smaller case than the run below"
+        title = "A smaller case than this run"
     situation = difference.situation[place.end() :] if place else difference.situation
     heading = "How these servers differ from Raft" if is_open else f"{title}: your code differs from Raft"
-    seen = _paragraph(heading, "margin:0;font-size:13px;font-weight:700")
-    seen += _paragraph(_marked_up(situation), "margin:2px 0 0")
+    seen = _paragraph(heading, "heading") + _paragraph(_marked_up(situation))
     contrast = _paragraph(_marked_up(f"{difference.expected} {difference.found}"))
     rule = _paragraph(_marked_up(difference.rule)) if difference.rule else ""
     is_error = difference.about in ("error", "purity")
@@ -103,9 +142,10 @@ def _situation(difference: "Difference", *, is_open: bool, has_a_lab: bool) -> s
     elif is_error:  # nobody can guess an error message
         rest = contrast + (rule and _folded("Show the rule", rule))
     else:
-        rest = _folded("What should happen here? Show what Raft does, and why", contrast + rule)
-    style = f"margin:10px 0 0;padding:9px 12px;border-radius:11px;background:{_WASH}"
-    box = f'<div style="{style}">{seen}{rest}</div>'
+        rest = _folded("What should happen here?", contrast + rule)
+    box = _element("div", "case", seen + rest)
+    if is_open and has_a_lab:  # beside a run, there is room for either the praise or this
+        return _folded("Show the bug", box)
     if is_another_story and not (is_open or is_error):  # the headline and the lab already tell one story
         return _folded("Stuck? Show a small case in which your code goes wrong", box)
     return box
@@ -114,12 +154,12 @@ def _situation(difference: "Difference", *, is_open: bool, has_a_lab: bool) -> s
 def _invitation(run: "Counterexample") -> str:
     steps = len(run.actions)
     if run.violation.invariant == NO_HANDLER_FAILS:
-        return "The lab below shows the moment before your code fails."
+        return "The lab shows the moment before your code fails."
     if steps == 0:
-        return "The lab below shows this situation."
+        return "The lab shows this situation."
     if steps == 1:
-        return "The lab below shows the result of a single step. Press <b>Back</b> to see the situation before it."
-    return f"The lab below shows the last of {steps} steps. Press <b>Back</b> to see how it happened."
+        return "The lab shows the result of a single step. Press <b>Back</b> to see the situation before it."
+    return f"The lab shows the last of {steps} steps. Press <b>Back</b> to see how it happened."
 
 
 def _links_for(summary: str) -> str:
@@ -129,23 +169,25 @@ def _links_for(summary: str) -> str:
 
 
 def _folded(title: str, content: str) -> str:
-    style = f"display:list-item;width:fit-content;min-height:24px;color:{_LINK};font-size:13px;font-weight:600"
-    return (
-        f'<details style="margin:6px 0 0"><summary style="{style};cursor:pointer">{title}</summary>{content}</details>'
-    )
+    return _element("details", "fold", _element("summary", "opener", title) + content)
 
 
-def _paragraph(html: str, style: str = "") -> str:
-    return f'<p style="margin:6px 0 0;max-width:820px;text-align:left;{style}">{html}</p>'
+def _paragraph(html: str, part: str = "text") -> str:
+    return _element("p", part, html)
+
+
+def _element(tag: str, part: str, html: str) -> str:
+    """Return an element with the class of a part of the card. `_INLINE_STYLES` lists the parts."""
+    return f'<{tag} class="rl-verdict-{part}">{html}</{tag}>'
 
 
 def _marked_up(text: str) -> str:
     """Return text as HTML, in which names from the code look like code, and sources are links."""
-    html = _NAME_IN_CODE.sub(rf'<span style="font:{_CODE_FONT}">\g<0></span>', escape(text, quote=False))
+    html = _NAME_IN_CODE.sub(_element("span", "code", r"\g<0>"), escape(text, quote=False))
     return _SOURCES.sub(_link, html)
 
 
 def _link(source: re.Match[str]) -> str:
     figure_2 = "figure-2.html" if on_a_page() else "figure-2.md"
     address = {"ours": figure_2, "paper": PAPER}.get(source.lastgroup or "", DISSERTATION)
-    return f'<a href="{address}" style="color:{_LINK};text-decoration:underline">{source[0]}</a>'
+    return f'<a class="rl-verdict-link" href="{address}">{source[0]}</a>'

@@ -398,7 +398,7 @@ class Exercise:
         for number, step in enumerate(counterexample.cluster().history):
             difference = departure(step) if isinstance(step.action, Deliver) else None
             if difference is not None and difference.kind in self.kinds:
-                return replace(difference, situation=f"Step {number} of the run below: {difference.situation}")
+                return replace(difference, situation=f"Step {number} of the run: {difference.situation}")
         if smallest is None:
             return None
         return replace(smallest, situation=f"The smallest case: {smallest.situation}")

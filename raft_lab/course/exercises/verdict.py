@@ -5,7 +5,7 @@ from dataclasses import field
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.compare.differences import Difference
-from raft_lab.course.exercises.card import card_of
+from raft_lab.course.exercises.card import card_for_lab, card_of
 from raft_lab.course.exercises.record import Record
 
 # The layers of a check, in order
@@ -20,7 +20,7 @@ def evidence(tried: str) -> str:
 
 
 class Verdict(Value):
-    """The result of a check. A notebook displays it together with the run that breaks the answer.
+    """The result of a check. A notebook displays it beside the run that breaks the answer.
 
     A notebook folds away the rule and what Raft does. `print(verdict)` shows everything.
 
@@ -85,8 +85,11 @@ class Verdict(Value):
     def _ipython_display_(self) -> None:
         from IPython.display import display
 
+        # This output is what the grader reads. The lab hides it on screen, and shows the verdict beside the run.
         display({"text/html": card_of(self), "text/plain": str(self)}, raw=True)  # type: ignore[no-untyped-call]
         if self.counterexample is not None:
             at_the_harm = self.counterexample.cluster()
             # Verdicts name steps by the numbers that the clock shows.
-            display(at_the_harm.lab(show=(*self.show, "clock")))  # type: ignore[no-untyped-call]
+            lab = at_the_harm.lab(show=(*self.show, "clock"))
+            lab.options = {**lab.options, "verdict": card_for_lab(self)}
+            display(lab)  # type: ignore[no-untyped-call]

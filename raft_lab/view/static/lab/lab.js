@@ -32,6 +32,7 @@ import { captionOfStep } from "./step_caption.js";
 import { showGoal } from "./tasks.js";
 import { Tour } from "./tour.js";
 import { FULL_UNFOLDING_MS, Unfolding } from "./unfolding.js";
+import { showVerdict } from "./verdict.js";
 
 /** While the run plays, the animation of a step takes this fraction of the step's time on screen. */
 const ANIMATED_FRACTION = 0.8;
@@ -103,6 +104,7 @@ export class Lab {
     this.layout = new Layout(this);
 
     this.#listenToUser();
+    if (options.verdict) this.#cleanUps.push(showVerdict(this.widgetFrame.aside, options.verdict));
     this.#connect();
     if (options.play !== undefined) this.#playOnceVisible(options.play);
   }
@@ -152,6 +154,7 @@ export class Lab {
     updateQuestion();
     updateGoal();
     this.#cleanUps = [
+      ...this.#cleanUps,
       this.layout.close,
       this.stage.close,
       this.tabs.close,
