@@ -521,6 +521,8 @@ type Deed = Pick<Step, "verb" | "actor" | "message">;
 /** All that a layout depends on. */
 interface Situation {
   width: number;
+  /** How high the stage may be, or Infinity. */
+  maxHeight: number;
   ids: string[];
   /** The groups of servers between which all links are cut. */
   partition: string[][];
@@ -546,6 +548,11 @@ interface Plan {
   seats: Map<string, Point>;
   /** On how many sides of the floor clients can stand. */
   wingCount?: number;
+  wingWidth?: number;
+  /** How high the stage may get with its clients, counts and stamp. Without this, it grows as they need. */
+  maxHeight?: number;
+  /** How much lower a hall is than usual. */
+  lostHeight?: number;
   outlines?: Outlines;
   /** Whether the groups of the partition are so mixed that no tear can separate them. */
   mixesPartition?: boolean;

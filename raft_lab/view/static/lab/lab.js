@@ -80,7 +80,8 @@ export class Lab {
       label: "Raft lab",
       kind: "rl-lab",
       onKey: (event) => this.#runShortcut(event),
-      remote: { back: () => this.transport.shortcuts.ArrowLeft(), forward: () => this.transport.shortcuts["."]() },
+      onRoom: () => this.layout.fit(),
+      remote: { back: () => this.#turnBack(), forward: () => this.#turnForward() },
       ...frameOptions,
     });
     this.root = this.widgetFrame.root;
@@ -185,6 +186,8 @@ export class Lab {
   #arrangeParts() {
     this.layout.arrange();
     this.#repaint();
+    this.widgetFrame.measure();
+    this.layout.fit();
   }
 
   // Painting
@@ -329,11 +332,26 @@ export class Lab {
   #paintBand() {
     const { disaster, isAnnouncing } = this.#alarm;
     this.widgetFrame.showDisaster(disaster !== undefined);
-    this.widgetFrame.caption.show(captionOfStep(this.session, this.#shownStep, this.#alarm, !this.layout.goal.hidden));
+    const texts = captionOfStep(this.session, this.#shownStep, this.#alarm, !this.layout.goal.hidden);
+    const clock = this.transport.toolbar.loneClockPart();
+    this.widgetFrame.caption.show(clock ? { ...texts, badges: [texts.badges, clock] } : texts);
     this.transport.showDisaster(isAnnouncing);
   }
 
   // Clicks and keys
+
+  /** Do what a presenter's remote means by "next": the tour's next move, the run that decides a guess, or a step. */
+  #turnForward() {
+    const { guide, playing, isReady } = this.session;
+    if (!isReady || this.tour.goOn()) return;
+    if (guide.action && !playing) guide.action.run();
+    else this.transport.shortcuts["."]();
+  }
+
+  /** Take back the tour's latest move, or else one step. */
+  #turnBack() {
+    if (this.session.isReady && !this.tour.goBack()) this.transport.shortcuts.ArrowLeft();
+  }
 
   /**
    * Cut or mend the cable, or open the menu of what was clicked. A click on a server goes to an open form or question

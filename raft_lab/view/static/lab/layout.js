@@ -1,41 +1,62 @@
-/** Put the parts of a lab in their places, and show only those that were chosen. lab.css has their sizes. */
+/**
+ * Put the parts of a lab in their places, show only those that were chosen, and tell the pictures how high they may be.
+ * arrangement.js chooses the desk's place. Sizes are read only when one has changed, and never for a step.
+ */
 
 import { make, setData, setVisible } from "../common/dom.js";
 import { TAB_NAMES } from "../tabs/tabs.js";
-import { followOverflow } from "./overflow.js";
+import { arrangementFor, NARROWEST_WITH_COLUMNS } from "./arrangement.js";
 
 /** @typedef {import("./lab.js").Lab} Lab */
+/** @typedef {import("./arrangement.js").LabArrangement} LabArrangement */
+
+const CONTROLS = ["commands", "network", "members"];
+/** With any of these parts, a lab is a page to scroll through, and only picture and band share the room. */
+const LONG_PARTS = ["space-time", "fields", "store", "events", "explanation", "invariants"];
+const BORDERS = 2;
+/** As in lab.css: above and below large logs together. */
+const LARGE_LOGS_MARGINS = 6;
+/** In a narrow lab, clients stand below large logs, and get this share of the height. */
+const CLIENTS_SHARE = 0.42;
 
 export class Layout {
   goal = make("section", { class: "rl-ask rl-goal", "aria-label": "Task" });
+  /** Holds the stage and the large logs. */
+  #drawings = make("div", { class: "rl-drawings" });
   #desk = make("div", { class: "rl-desk" });
   #side = make("div", { class: "rl-desk-side" });
   /** Holds the controls while they are below the task. */
   #taskControls = make("div", { class: "rl-task-controls", hidden: "" });
   #foot = make("footer", { class: "rl-foot" });
+  /** The most servers so far. The arrangement does not change back when the reader goes back. */
+  #serverCount = 0;
+  /** Drawing changes sizes, which an observer of sizes must not do at once. */
+  #deskSize = new ResizeObserver(() => requestAnimationFrame(() => this.fit()));
 
   /** @param {Lab} lab */
   constructor(lab) {
     const { stage, prediction, transport, sentence, tabs, controls, events, invariants, drawers } = lab;
     this.lab = lab;
     const { root, head, picture, aside, buttons, below } = lab.widgetFrame;
-    picture.append(tabs.largeLogs, stage.element);
+    this.#drawings.append(tabs.largeLogs, stage.element);
+    picture.append(this.#drawings);
     this.#side.append(sentence.footnote, controls.element);
     this.#desk.append(this.#side, controls.formElement, tabs.element);
     this.#foot.append(invariants.element, ...drawers.map(({ element }) => element));
     aside.append(this.goal, prediction.element, this.#taskControls);
-    this.close = followOverflow(aside);
     head.append(lab.tour.element);
     buttons.append(transport.element);
     below.append(transport.toolbar.element, sentence.element, this.#desk, events.element, this.#foot);
     root.append(make("p", { class: "rl-quiet rl-waiting" }, "Waiting for the cluster…"), lab.menu.element);
+    this.#deskSize.observe(this.#desk);
+    this.close = () => this.#deskSize.disconnect();
   }
 
   /** Show the chosen parts, and leave out the others. */
   arrange() {
     const { root, parts, stage, tabs, events } = this.lab;
     setData(root, { open: parts.showsAll, "large-logs": parts.hasLargeLogs });
-    setVisible(this.#desk, parts.has(...TAB_NAMES, "commands", "network", "members"));
+    setVisible(this.#desk, parts.has(...TAB_NAMES, ...CONTROLS));
     setVisible(events.element, parts.has("events"));
     setVisible(this.#foot, parts.has("invariants"));
     tabs.setLarge(parts.hasLargeLogs);
@@ -44,7 +65,81 @@ export class Layout {
     this.#placeControls();
   }
 
-  /** Put the controls below a task that changes the members. Many servers would push them out of the window. */
+  /**
+   * Give large logs the whole width if there are no clients to draw beside them.
+   * @param {Frame} frame
+   */
+  update({ shop, servers, clients = {} }) {
+    const hasClients = shop !== undefined || Object.keys(clients).length > 0;
+    this.#serverCount = Math.max(this.#serverCount, Object.keys(servers).length);
+    setVisible(this.lab.stage.element, hasClients || !this.lab.parts.hasLargeLogs);
+    this.#placeControls();
+  }
+
+  /** Fit the lab into the frame's room. */
+  fit() {
+    const { root, parts, widgetFrame } = this.lab;
+    const { picture, below, options } = widgetFrame;
+    if (!picture.offsetWidth) return;
+    const width = root.clientWidth;
+    // On a phone, the parts are one below another, and no plan would get them all on the screen.
+    const isUnlimited = width < NARROWEST_WITH_COLUMNS && !options.parent;
+    if (isUnlimited || parts.has(...LONG_PARTS)) {
+      this.#placeDesk({ desk: "below-band" });
+      const height = isUnlimited ? Infinity : this.#pictureHeight() + below.offsetHeight;
+      const keepsBandInPlace = !isUnlimited && picture.style.minHeight !== "";
+      picture.style.minHeight = keepsBandInPlace ? `${Math.min(height, picture.offsetHeight)}px` : "";
+      this.#limitDrawings({ width, height });
+      return;
+    }
+    const deskBelowBand = below.contains(this.#desk) ? this.#desk.offsetHeight : 0;
+    const room = { width, height: this.#pictureHeight() + deskBelowBand };
+    const { desk, shape, fillsRoom } = arrangementFor(room, this.#content());
+    this.#placeDesk({ desk, shape });
+    const height = this.#pictureHeight();
+    picture.style.minHeight = fillsRoom ? `${height}px` : "";
+    this.#limitDrawings({ width, height: desk === "below-stage" ? height - this.#desk.offsetHeight : height });
+  }
+
+  /** Return how high the picture may be now. The frame's own `room` follows a move of the desk one painting later. */
+  #pictureHeight() {
+    const { height, sheet, picture } = this.lab.widgetFrame;
+    return height - BORDERS - (sheet.offsetHeight - picture.offsetHeight);
+  }
+
+  /** @returns {import("./arrangement.js").LabContent} */
+  #content() {
+    const { parts, prediction, widgetFrame } = this.lab;
+    return {
+      logCount: parts.has("logs") && !parts.hasLargeLogs ? this.#serverCount : 0,
+      hasControls: parts.has(...CONTROLS) || (parts.has("logs") && parts.hasLargeLogs),
+      hasAside: widgetFrame.aside.offsetWidth > 0,
+      hasQuestion: !prediction.element.hidden,
+    };
+  }
+
+  /** @param {Pick<LabArrangement, "desk" | "shape">} arrangement */
+  #placeDesk({ desk, shape }) {
+    const { root, sentence } = this.lab;
+    setData(root, { desk });
+    setData(this.#desk, { shape: shape ?? false });
+    const neighbour = desk === "below-band" ? sentence.element : this.#drawings;
+    if (neighbour.nextElementSibling === this.#desk) return;
+    /** @type {HTMLElement | null} */
+    const focused = this.#desk.querySelector(":focus");
+    neighbour.after(this.#desk);
+    focused?.focus({ preventScroll: true });
+  }
+
+  /** @param {Room} room the lab's width, and the height for the stage and the large logs */
+  #limitDrawings({ width, height }) {
+    const { stage, tabs, parts } = this.lab;
+    const areStacked = width < NARROWEST_WITH_COLUMNS && parts.hasLargeLogs && !stage.element.hidden;
+    tabs.limitLargeLogs((areStacked ? height * (1 - CLIENTS_SHARE) : height) - LARGE_LOGS_MARGINS);
+    stage.limitHeight(areStacked ? Math.floor(height * CLIENTS_SHARE) : height);
+  }
+
+  /** Put the controls below a task that changes the members. Their form is too high for the desk. */
   #placeControls() {
     const { parts, controls } = this.lab;
     const belongToTask = !this.goal.hidden && parts.has("members") && !parts.showsAll && !parts.hasLargeLogs;
@@ -56,15 +151,5 @@ export class Layout {
       this.#side.append(controls.element);
       this.#side.after(controls.formElement);
     }
-  }
-
-  /**
-   * Give large logs the whole width if there are no clients to draw beside them.
-   * @param {Frame} frame
-   */
-  update({ shop, clients = {} }) {
-    const hasClients = shop !== undefined || Object.keys(clients).length > 0;
-    setVisible(this.lab.stage.element, hasClients || !this.lab.parts.hasLargeLogs);
-    this.#placeControls();
   }
 }

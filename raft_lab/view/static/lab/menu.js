@@ -4,6 +4,7 @@ import { fill, make, markup, setAttribute } from "../common/dom.js";
 import { consume } from "../common/keyboard.js";
 import { clamp, wrappingAt } from "../common/numbers.js";
 import { clockText } from "../common/words.js";
+import { unzoomedBoxOf } from "../frame/zoom.js";
 import { roleWords, timerLeft } from "../run/cluster.js";
 import { serverFields } from "../tabs/fields.js";
 import { TAB_NAMES } from "../tabs/tabs.js";
@@ -149,9 +150,9 @@ export class Menu {
     const anchor = this.#anchor;
     const root = this.element.parentElement;
     if (!anchor || !root) return;
-    const lab = root.getBoundingClientRect();
-    const shape = (anchor.querySelector(".rl-halo") ?? anchor).getBoundingClientRect();
-    const menu = this.element.getBoundingClientRect();
+    const lab = unzoomedBoxOf(root);
+    const shape = unzoomedBoxOf(anchor.querySelector(".rl-halo") ?? anchor);
+    const menu = unzoomedBoxOf(this.element);
 
     const keptFree = rangeToKeepFree(shape, this.#subject);
     const onRight = keptFree.right - lab.left;
@@ -163,7 +164,7 @@ export class Menu {
     const above = shape.top - GAP_TO_LINK - lab.top - menu.height;
     const belowOrAbove = below + menu.height <= lab.height - MARGIN ? below : above;
     const left = side ?? middle - menu.width / 2;
-    const picture = (anchor.closest(".rl-picture") ?? root).getBoundingClientRect();
+    const picture = unzoomedBoxOf(anchor.closest(".rl-picture") ?? root);
     const aboveBand = picture.bottom - MARGIN - menu.height;
     const beside = Math.min(shape.top + shape.height / 2 - TOP_ABOVE_ANCHOR, aboveBand) - lab.top;
     const top = side === undefined ? belowOrAbove : beside;

@@ -10,6 +10,7 @@ import { ALARM, INK, LINE, PAPER, placedPart, SOFT, WHITE } from "../art/pen.js"
 import { BOLD, linesOf, textPart } from "../art/text.js";
 import { create, make, makeSvg, markup, setAttribute } from "../common/dom.js";
 import { clamp } from "../common/numbers.js";
+import { unzoomedBoxOf } from "../frame/zoom.js";
 import { momentOf, Stage } from "../stage/stage.js";
 import { Logs } from "../tabs/logs.js";
 import { Parts } from "./parts.js";
@@ -100,7 +101,7 @@ function assembled(strips, workbench, width) {
  */
 function placedCopy(svg, { x, y }) {
   const copy = /** @type {SVGElement} */ (standaloneCopy(svg));
-  const { width, height } = svg.getBoundingClientRect();
+  const { width, height } = unzoomedBoxOf(svg);
   const attributes = { x, y, width, height, overflow: getComputedStyle(svg).overflow };
   for (const [name, value] of Object.entries(attributes)) setAttribute(copy, name, value);
   return copy;
@@ -169,10 +170,10 @@ function logsStrip(session, workbench, width) {
   workbench.append(logs.element);
   logs.update(frame, tape.frameBefore(cursor), {});
 
-  const whole = logs.element.getBoundingClientRect();
+  const whole = unzoomedBoxOf(logs.element);
   /** @param {Element | Range} thing */
   const placeOf = (thing) => {
-    const { x, y, width, height } = thing.getBoundingClientRect();
+    const { x, y, width, height } = unzoomedBoxOf(thing, logs.element);
     return { x: x - whole.x, y: y - whole.y, width, height };
   };
   const shelves = [...logs.element.querySelectorAll(".rl-ledger-row")].map(placeOf).map(({ x, y, width, height }) =>

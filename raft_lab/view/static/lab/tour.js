@@ -122,6 +122,34 @@ export class Tour {
     return true;
   }
 
+  /**
+   * Make the next move, or skip to the end of the one that plays. After the last move, stay at the ending.
+   * @returns {boolean} false if there is no tour
+   */
+  goOn() {
+    if (!this.#isReady) return false;
+    const hasJustEnded = this.session.cursor === this.#lastStep && !this.session.playing;
+    if (this.#isMoving && !hasJustEnded) this.#press();
+    else this.#move();
+    return true;
+  }
+
+  /**
+   * Go back to where the latest move began.
+   * @returns {boolean} false if no move has begun
+   */
+  goBack() {
+    if (!this.plan || !this.#isReady) return false;
+    const { tape, cursor } = this.session;
+    const steps = this.#stepsOnTape();
+    const stops = [steps[0], ...this.plan.moves.map(({ end }) => steps[end])];
+    const earlier = tape.path(cursor).findLast((id) => id !== cursor && stops.includes(id));
+    if (earlier === undefined) return false;
+    this.#isMoving = false;
+    this.session.visit(earlier);
+    return true;
+  }
+
   /** Do what the button says. */
   #press() {
     const { session, plan } = this;

@@ -7,6 +7,7 @@ import { fill, make, markup } from "../common/dom.js";
 import { consume, horizontalDirection } from "../common/keyboard.js";
 import { clamp } from "../common/numbers.js";
 import { shortened } from "../common/words.js";
+import { pointerXIn } from "../frame/zoom.js";
 import { NO_STEP } from "../run/tape.js";
 import { miniaturePart } from "./miniature.js";
 
@@ -133,7 +134,7 @@ export class Branches {
    */
   #stepUnderPointer({ steps, tip }, event) {
     const { tape } = this.session;
-    const x = event.clientX - event.currentTarget.ownerSVGElement.getBoundingClientRect().left;
+    const x = pointerXIn(event.currentTarget.ownerSVGElement, event);
     return steps.find((id) => this.#x(tape.depth(id) + 0.5) >= x) ?? tip; // a step reaches halfway to the next one
   }
 

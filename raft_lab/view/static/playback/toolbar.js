@@ -43,9 +43,9 @@ export class Toolbar {
   update() {
     const { parts, session } = this;
     const isLive = session.live !== null;
-    const isShown = isLive || parts.has("timeline", "clock", "speed");
+    const isShown = isLive || parts.has("timeline", "speed");
     setVisible(this.element, isShown);
-    if (!isShown) return;
+    if (!isShown) return fill(this.element)``;
     const mayShowFuture = parts.showsAll && !session.guide.isOpen;
     const isDrawerOpen = mayShowFuture && this.#wantsDrawer;
     fill(this.element)`
@@ -59,6 +59,13 @@ export class Toolbar {
         ${parts.has("timeline") && this.#branchSwitcher()}
       </div>
       ${isDrawerOpen && this.#drawerPart()}`;
+  }
+
+  /** Describe the clock if it would be alone in the toolbar. The caption then shows it, which saves a row. */
+  loneClockPart() {
+    const { parts, session } = this;
+    const isAlone = parts.has("clock") && !parts.has("timeline", "speed") && !session.live;
+    return isAlone ? this.#positionLabel() : undefined;
   }
 
   #drawerPart() {

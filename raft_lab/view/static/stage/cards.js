@@ -249,12 +249,12 @@ function smallWindowPart({ window, headNote, isCrashed }) {
  * @param {CardFacts} facts
  * @param {CardSize} card
  */
-function hatPart({ hat, hatWords, hasAwning }, { width, isSmall }) {
+function hatPart({ hat, hatWords, hasAwning }, { width, isSmall, hatHeight }) {
   switch (hat) {
     case "":
       return null;
     case "leader":
-      return leaderHatPart(hatWords, width, hasAwning && !isSmall);
+      return leaderHatPart(hatWords, width, hasAwning && hatHeight > HAT_HEIGHT);
     case "candidate":
     case "pre-candidate":
       return candidateHatPart(hatWords, width + (isSmall ? 14 : 0), hat === "pre-candidate");

@@ -9,6 +9,7 @@ import { hallSizeFor } from "./hall.js";
 
 /** The sizes of a stamp's letters, in the order in which we look for room. */
 const STAMP_SIZES = [33, 26, 20];
+const SQUEEZED_SIZES = [20, 16, 13];
 /** How far from the middle we look for room: first nearby, and then anywhere. */
 const REACHES = [72, 360];
 const STAMP_TURN = -3;
@@ -25,20 +26,26 @@ const BURST_POINTS = 44;
 const lastPlaces = new WeakMap();
 
 /**
- * Find room for the stamp: as large as possible, and near the middle. If there is none, it goes below everything.
+ * Find room for the stamp: as large as possible, and near the middle. If there is none, it goes below everything
+ * or, if the stage must not grow, gets smaller.
  * @param {Disaster} disaster
  * @param {Layout | undefined} layout undefined on a stage without servers
  * @param {Space} space
+ * @param {number} [maxHeight] of the stage
  * @returns {StampPlace}
  */
-export function placeStamp({ stamp }, layout, space) {
+export function placeStamp({ stamp }, layout, space, maxHeight = Infinity) {
   const { right: width, bottom } = space.bounds;
   const middle = layout ? centreOf(layout.floor) : { x: width / 2, y: 90 };
   const measuresOf = (/** @type {number} */ size) => {
     return { size, width: textWidth(stamp, stampStyle(size, width)) + size * 1.2, height: size * 1.58 };
   };
   if (layout?.kind === "hall") {
-    return { ...measuresOf(width < 500 ? 28 : 33), x: middle.x, y: hallSizeFor(width).stampY };
+    return {
+      ...measuresOf(width < 500 ? 28 : 33),
+      x: middle.x,
+      y: hallSizeFor(width).stampY - (layout.lostHeight ?? 0),
+    };
   }
   const roomFor = (/** @type {{width: number, height: number}} */ size) => {
     return { width: size.width + 24, height: size.height + size.width / 18 + 10 }; // it is turned a little
@@ -54,7 +61,13 @@ export function placeStamp({ stamp }, layout, space) {
       return place;
     }
   }
-  return { ...measuresOf(STAMP_SIZES[1]), x: width / 2, y: bottom + STAMP_STRIP / 2 };
+  const below = { ...measuresOf(STAMP_SIZES[1]), x: width / 2, y: bottom + STAMP_STRIP / 2 };
+  if (below.y + below.height <= maxHeight) return below;
+  for (const measures of SQUEEZED_SIZES.map(measuresOf)) {
+    const centre = space.takeNearest({ width: measures.width + 4, height: measures.height + 8 }, middle, REACHES[1]);
+    if (centre) return { ...measures, ...centre };
+  }
+  return { ...measuresOf(SQUEEZED_SIZES[1]), ...middle };
 }
 
 /**

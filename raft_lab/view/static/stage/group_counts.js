@@ -7,7 +7,7 @@ import { clamp } from "../common/numbers.js";
 import { isCampaigning, leaderOf } from "../run/cluster.js";
 import { disputedVictoryTally, tallyOf } from "../run/tallies.js";
 import { bubbleHeight, bubblePart, groupBorderPart, spokenCounts } from "./counts.js";
-import { BUBBLE_WIDTH, isWaiting, standsBelow } from "./stands.js";
+import { BUBBLE_WIDTH, byRank, isBystander, isWaiting, standsBelow } from "./stands.js";
 
 const WIDEST_COUNT = 236;
 /** The room between the two counts, with and without a client. */
@@ -17,8 +17,14 @@ const HANGER_LENGTH = 16;
 /** How far a hanger stays from the corners of an outline, and from those of a count. */
 const OUTLINE_CORNER = 50;
 const COUNT_CORNER = 14;
-const COUNT_HEIGHT = 122;
-export const ROOM_FOR_COUNTS = HANGER_LENGTH + COUNT_HEIGHT + 6;
+const SHORT_HANGER = 10;
+const COUNT_HEIGHT = { large: 122, small: 87 };
+export const ROOM_FOR_COUNTS = {
+  large: HANGER_LENGTH + COUNT_HEIGHT.large + 6,
+  small: SHORT_HANGER + COUNT_HEIGHT.small + 3,
+};
+/** The room for a client beside the counts. */
+const NARROWEST_STAND = 160;
 
 /** @typedef {{copies: Copies, term: number}} Decision */
 
@@ -30,7 +36,7 @@ export const ROOM_FOR_COUNTS = HANGER_LENGTH + COUNT_HEIGHT + 6;
  * @returns {{counts: Content[], stands: Stand[], boxes: Box[]}}
  */
 export function groupCounts(frame, visitors, layout) {
-  const { width, floor } = layout;
+  const { width, floor, maxHeight = Infinity } = layout;
   const waiting = visitors.find((visitor) => waitsForTheseGroups(visitor, frame.quorum));
   const decision = waiting?.copies ? { copies: waiting.copies, term: waiting.term } : serversDecision(frame);
   const isBetween = waiting !== undefined && width >= 2 * (BUBBLE_WIDTH + GAP) + CLIENT_WIDTH;
@@ -41,13 +47,37 @@ export function groupCounts(frame, visitors, layout) {
   const others = visitors.filter((visitor) => visitor !== waiting && !(decision && isBystander(visitor)));
   if (waiting && !isBetween) others.unshift({ ...waiting, copies: undefined });
   const stands = standsBelow(others, width, Math.max(floor.bottom, ...boxes.map(({ bottom }) => bottom)) + GAP);
-  if (isBetween) stands.unshift(standBetweenCounts(waiting, width / 2, floor.bottom + HANGER_LENGTH));
+  if (stands.some(({ box }) => box.bottom + 2 > maxHeight)) {
+    return inOneRow(frame, isBetween ? [waiting, ...others] : others, layout, decision);
+  }
+  if (isBetween) stands.unshift(standInRow(waiting, width / 2, layout));
   return { counts: markup`${hung.map(({ part }) => part)}`, stands, boxes };
 }
 
-/** @param {Visitor} visitor */
-function isBystander(visitor) {
-  return !isWaiting(visitor) && !visitor.isVictim && !visitor.hasNews;
+/**
+ * Place counts and clients on a stage that has no room for a second row. If the victims need the whole row, they get it.
+ * @param {Frame} frame
+ * @param {Visitor[]} visitors the most important first
+ * @param {Layout} layout
+ * @param {Decision | undefined} decision
+ */
+function inOneRow(frame, visitors, layout, decision) {
+  const { width } = layout;
+  const sideWidth = (width - CLIENT_WIDTH) / 2 - WIDEST_COUNT;
+  const places = sideWidth >= NARROWEST_STAND ? [width / 2, sideWidth / 2, width - sideWidth / 2] : [width / 2];
+  if (!decision || visitors.filter(({ isVictim }) => isVictim).length > places.length) {
+    const shown = byRank(visitors.slice(0, Math.floor(width / CLIENT_WIDTH)));
+    const stands = shown.map((visitor, index) => standInRow(visitor, (index + 0.5) * width / shown.length, layout));
+    return { counts: markup``, stands, boxes: [] };
+  }
+  const hung = hungCounts(frame, layout, decision, CLIENT_WIDTH);
+  const stands = visitors.slice(0, places.length).map((visitor, index) => standInRow(visitor, places[index], layout));
+  return { counts: markup`${hung.map(({ part }) => part)}`, stands, boxes: hung.map(({ box }) => box) };
+}
+
+/** @param {Layout} layout */
+function hasLargeCounts({ height, floor }) {
+  return Math.round(height - floor.bottom) >= ROOM_FOR_COUNTS.large;
 }
 
 /**
@@ -97,13 +127,17 @@ function serversDecision(frame) {
  */
 function hungCounts(frame, layout, { copies, term }, gap) {
   const width = Math.min(WIDEST_COUNT, (layout.width - gap) / 2 - 8);
-  const top = layout.floor.bottom + HANGER_LENGTH;
+  const top = layout.floor.bottom + (hasLargeCounts(layout) ? HANGER_LENGTH : SHORT_HANGER);
+  const room = (layout.maxHeight ?? Infinity) - top - 2;
+  const single = { ...copies, counts: copies.counts.slice(0, 1) };
+  const isLarge = hasLargeCounts(layout) && bubbleHeight(single, width, true) <= room;
+  const why = bubbleHeight(single, width, isLarge) <= room ? copies.why : "";
   return copies.counts.map((count) => {
     const border = count.name === "old" ? "old" : "new";
     const left = border === "old" ? (layout.width - gap) / 2 - width : (layout.width + gap) / 2;
-    const own = { ...copies, about: titleOf(border, copies.about, width), counts: [count] };
-    const box = { left, top, right: left + width, bottom: top + bubbleHeight(own, width, true) };
-    const bubble = bubblePart({ copies: own, term, width, isLarge: true, border }, frame);
+    const own = { ...copies, about: titleOf(border, copies.about, width), counts: [count], why };
+    const box = { left, top, right: left + width, bottom: top + bubbleHeight(own, width, isLarge) };
+    const bubble = bubblePart({ copies: own, term, width, isLarge, border }, frame);
     const part = markup`
       <g class="rl-group-count" role="img" aria-label=${spokenCounts(own)} data-group=${border}>
         <g stroke-linecap="butt">${hangerPart(border, layout, box)}</g>
@@ -142,18 +176,18 @@ function hangerPart(group, { outlines, floor }, { left, right, top }) {
 /**
  * @param {Visitor} visitor
  * @param {number} x
- * @param {number} top
+ * @param {Layout} layout
  * @returns {Stand}
  */
-function standBetweenCounts(visitor, x, top) {
-  const bottom = top + COUNT_HEIGHT + 6;
-  const room = CLIENT_WIDTH - 16;
-  const lacksMajority = visitor.state === "waiting" && visitor.copies?.why === "";
+function standInRow(visitor, x, layout) {
+  const bottom = layout.height - 2;
+  const room = Math.min(CLIENT_WIDTH - 16, 2 * Math.min(x, layout.width - x) - 4);
+  const lacksMajority = visitor.state === "waiting" && visitor.copies?.why === "" && visitor.copies.counts.length > 1;
   return {
     visitor: lacksMajority ? { ...visitor, words: "waits for both" } : visitor,
-    box: { left: x - room / 2, right: x + room / 2, top: top - GAP, bottom },
+    box: { left: x - room / 2, right: x + room / 2, top: layout.floor.bottom + 4, bottom },
     feet: { x: visitor.tickets.length ? x - 38 : x, y: bottom - 23 },
-    scale: 0.8,
+    scale: hasLargeCounts(layout) ? 0.8 : 0.5,
     facing: 1,
     nameAt: { x, y: bottom - 5, room, anchor: "middle" },
     hasNoArrow: true,

@@ -9,7 +9,7 @@ import { markup } from "../common/dom.js";
 import { groupBorderPart } from "./counts.js";
 import { grown, intersect, overlapOf, rectangleOf, unionOf } from "./geometry.js";
 import { ROOM_FOR_COUNTS } from "./group_counts.js";
-import { cardSizeFor, footprintOf, pitchOf } from "./seating.js";
+import { cardSizesFor, footprintOf, pitchOf } from "./seating.js";
 import { groupNumber } from "./tear.js";
 
 const MARGIN = 14;
@@ -19,6 +19,7 @@ const SECTION_GAP = 26;
 const TITLE_ROOM = 12;
 /** In a single row, every second card is this much lower, so that links can pass. */
 const STAGGER = 62;
+const FLAT_STAGGER = 36;
 /** Without clients, there is room to spread the cards further, so that a stamp fits between them. */
 const TALL_STAGGER = 130;
 /** On a narrower stage, the sections are one below another. */
@@ -26,14 +27,33 @@ const NARROWEST_ROW = 640;
 const WIDEST_PITCH = 205;
 
 /**
- * Seat the servers in sections: only old, both, only new, and neither. They go from left to right if the stage is wide
- * enough, and otherwise from top to bottom.
+ * Return the most generous plan that fits the height. First the row gets flatter, then the counts get smaller, and then
+ * the cards. If none fits, return the lowest.
  * @param {Situation} situation
  * @param {Configuration} joint
  * @returns {Plan}
  */
-export function groupsPlan({ width, ids, partition, needsRoomForClients }, { old, voters }) {
-  const card = cardSizeFor(ids.length);
+export function groupsPlan(situation, joint) {
+  const { ids, maxHeight, needsRoomForClients } = situation;
+  const usualStagger = needsRoomForClients ? STAGGER : TALL_STAGGER;
+  const plans = cardSizesFor(ids.length).flatMap((card) => [
+    planWith(situation, joint, { card, stagger: usualStagger, countsHeight: ROOM_FOR_COUNTS.large }),
+    planWith(situation, joint, { card, stagger: FLAT_STAGGER, countsHeight: ROOM_FOR_COUNTS.large }),
+    planWith(situation, joint, { card, stagger: FLAT_STAGGER, countsHeight: ROOM_FOR_COUNTS.small }),
+    planWith(situation, joint, { card, stagger: 0, countsHeight: ROOM_FOR_COUNTS.small }),
+  ]);
+  return plans.find(({ height }) => height <= maxHeight) ?? plans[plans.length - 1];
+}
+
+/**
+ * Seat the servers in sections: only old, both, only new, and neither. They go from left to right if the stage is wide
+ * enough, and otherwise from top to bottom.
+ * @param {Situation} situation
+ * @param {Configuration} joint
+ * @param {{card: CardSize, stagger: number, countsHeight: number}} measures
+ * @returns {Plan}
+ */
+function planWith({ width, ids, partition }, { old, voters }, { card, stagger, countsHeight }) {
   const isOld = (/** @type {string} */ id) => old.includes(id);
   const isNew = (/** @type {string} */ id) => voters.includes(id);
   const groupOf = (/** @type {string} */ id) => groupNumber(partition, id);
@@ -46,7 +66,7 @@ export function groupsPlan({ width, ids, partition, needsRoomForClients }, { old
     newcomers,
     ids.filter((id) => !isOld(id) && !isNew(id)),
   ].filter((section) => section.length > 0);
-  const sideBySide = seatsSideBySide(sections, card, width, needsRoomForClients ? STAGGER : TALL_STAGGER);
+  const sideBySide = seatsSideBySide(sections, card, width, stagger);
   const seats = sideBySide ?? seatsOneBelowAnother(sections, card, width);
 
   /** @type {(isMember: (id: string) => boolean) => Box} */
@@ -61,7 +81,7 @@ export function groupsPlan({ width, ids, partition, needsRoomForClients }, { old
 
   const order = sections.flat();
   const borderCount = order.slice(1).filter((id, index) => groupOf(id) !== groupOf(order[index])).length;
-  const height = floor.bottom + ROOM_FOR_COUNTS;
+  const height = floor.bottom + countsHeight;
   return { kind: "groups", height, floor, card, seats, outlines, mixesPartition: borderCount >= partition.length };
 }
 

@@ -53,6 +53,8 @@ const SIZES = [
   },
   { from: 0, height: 462, cardScale: 1, inset: 80, cardY: 124, scale: 0.96, apart: 128, stampY: 262, seatScale: 0.9 },
 ];
+/** In a low room, the ground moves up by at most this much. */
+const MOST_LOST_HEIGHT = 56;
 const GROUND_HEIGHT = 32;
 const THOUGHT = { width: 156, height: 50 };
 const SEATS_ON_EACH_SIDE = 3;
@@ -72,12 +74,15 @@ export function hallSizeFor(width) {
  * @param {Situation} situation
  * @returns {Plan}
  */
-export function hallPlan({ width, ids }) {
-  const { height, cardScale, inset, cardY } = hallSizeFor(width);
+export function hallPlan({ width, maxHeight, ids }) {
+  const { height: usualHeight, cardScale, inset, cardY } = hallSizeFor(width);
+  const lostHeight = clamp(usualHeight - maxHeight, 0, MOST_LOST_HEIGHT);
+  const height = usualHeight - lostHeight;
   const x = Math.max(inset, width / 2 - FURTHEST_CARD);
   return {
     kind: "hall",
     height,
+    lostHeight,
     floor: { left: 0, top: 6, right: width, bottom: height - GROUND_HEIGHT },
     card: { ...FULL_CARD, scale: cardScale },
     seats: new Map([[ids[0], { x, y: cardY }], [ids[1], { x: width - x, y: cardY }]]),

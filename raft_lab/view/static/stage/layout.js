@@ -1,8 +1,8 @@
 /**
- * The plan of the stage: where the floor and the servers are, and where clients can stand. It follows from the width and
+ * The plan of the stage: where the floor and the servers are, and where clients can stand. It follows from its room and
  * from the few facts of a frame that `situationOf` collects, so most steps keep the layout of the step before.
  *
- * The stage is never scaled, so that all text keeps its size. In a narrow lab, its parts are rearranged instead.
+ * The stage is never scaled, so that all text keeps its size. In a narrow or low lab, its parts are rearranged instead.
  */
 
 import { cableBetween } from "./cable.js";
@@ -13,9 +13,11 @@ import { cardAndHat, pointOn, Routes } from "./routes.js";
 import { cardSizeFor, NARROWEST_RING, NOTES_HEIGHT, seatingOrder, seatsOnFloor } from "./seating.js";
 import { TOP_STRIP_HEIGHT, WING_WIDTH } from "./stands.js";
 import { partitionOf, Tear } from "./tear.js";
+import { tightFloorPlan } from "./tight_floor.js";
 
 /** The room around the floor. Its front edge needs more below. */
 const MARGIN = { top: 10, bottom: 14, side: 8 };
+const MOST_STRIPS_BELOW = 3;
 const ROLES_WITHOUT_RAFT = ["primary", "backup", "copy"];
 
 /**
@@ -23,15 +25,17 @@ const ROLES_WITHOUT_RAFT = ["primary", "backup", "copy"];
  * @param {Frame} frame
  * @param {number} width
  * @param {boolean} needsRoomForClients
+ * @param {number} [maxHeight]
  * @returns {Situation}
  */
-export function situationOf(frame, width, needsRoomForClients) {
+export function situationOf(frame, width, needsRoomForClients, maxHeight = Infinity) {
   const ids = Object.keys(frame.servers);
   const isWithoutRaft = Object.values(frame.servers).every(({ role }) => ROLES_WITHOUT_RAFT.includes(role));
   const { old, voters } = frame.quorum;
   const hasTwoGroups = [old, voters].every((group) => group.some((id) => ids.includes(id)));
   return {
     width,
+    maxHeight,
     ids,
     partition: partitionOf(frame),
     joint: hasTwoGroups ? frame.quorum : undefined,
@@ -89,8 +93,14 @@ function boxWithNotes(seat, card) {
  * @returns {Plan}
  */
 export function usualPlan(situation) {
-  if (situation.isHall) return hallPlan(situation);
-  return situation.joint ? groupsPlan(situation, situation.joint) : floorPlan(situation);
+  const { isHall, joint, maxHeight } = situation;
+  if (isHall) return { ...hallPlan(situation), maxHeight };
+  if (joint) return { ...groupsPlan(situation, joint), maxHeight };
+  const generous = floorPlan(situation);
+  const hasStrips = situation.needsRoomForClients && generous.wingCount === 0;
+  const mostHeight = hasStrips ? generous.height + MOST_STRIPS_BELOW * TOP_STRIP_HEIGHT : generous.height;
+  const plan = mostHeight <= maxHeight ? generous : tightFloorPlan(situation);
+  return plan ? { ...plan, maxHeight } : generous;
 }
 
 /**

@@ -6,6 +6,7 @@
 import { SOFT } from "../art/pen.js";
 import { textPart } from "../art/text.js";
 import { markup } from "../common/dom.js";
+import { clamp } from "../common/numbers.js";
 import { scissorsPart } from "./cable.js";
 import { boxesOfStand, clientPart } from "./clients.js";
 import { burstsPart, placeStamp, stampPart } from "./disaster.js";
@@ -21,6 +22,7 @@ import { tracesOf } from "./traces.js";
 
 /** The height of a stage without servers. */
 const HEIGHT_OF_CLIENTS = 372;
+const LOWEST_CLIENTS = 124;
 const MORE_CLIENTS_HEIGHT = 20;
 
 /**
@@ -43,7 +45,7 @@ const MORE_CLIENTS_HEIGHT = 20;
  */
 export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
   const { frame } = moment;
-  const { kind, width, outlines } = layout;
+  const { kind, width, outlines, maxHeight = Infinity } = layout;
   const visitors = visitorsOf(moment);
   const underGroups = kind === "groups" ? groupCounts(frame, visitors, layout) : undefined;
   const standsOf = layout.standsOf ?? (kind === "hall" ? standsInHall : standsAroundFloor);
@@ -56,7 +58,7 @@ export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
   const titles = outlines && outlinesPart(outlines, space);
   const thoughts = kind === "hall" && thoughtsPart(frame, layout, space);
   const scissors = layout.hasCable && scissorsPart(frame, layout, space);
-  const stamp = frame.disaster && placeStamp(frame.disaster, layout, space);
+  const stamp = frame.disaster && placeStamp(frame.disaster, layout, space, maxHeight);
   const traces = tracesOf(moment, layout, cardBoxes, space);
   const links = linksOf(frame);
   space.taken.push(...crossBoxes(links, layout));
@@ -64,7 +66,8 @@ export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
   const tearLabel = !layout.hasUnnamedTear && tearLabelPart(tearWords, healed ?? layout, space);
 
   const bursts = stamp && burstsPart(stamp, stands, layout);
-  const moreClients = moreClientsPart(frame, stands, width, Math.max(bottom, stamp ? stamp.y + stamp.height : 0));
+  const lowest = Math.max(bottom, stamp ? Math.min(maxHeight, stamp.y + stamp.height) : 0);
+  const moreClients = moreClientsPart(frame, stands, { width, height: maxHeight }, lowest);
   return {
     ground: markup`
       <g>${kind === "floor" && floorPart(layout.floor)}${outlines && groupGroundPart(outlines)}</g>
@@ -88,16 +91,18 @@ export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
  * Return the scenery of a stage that has only clients, because the logs take the place of the floor.
  * @param {Moment} moment
  * @param {number} width
+ * @param {number} maxHeight
  * @returns {Scenery}
  */
-export function sceneryOfClients(moment, width) {
+export function sceneryOfClients(moment, width, maxHeight) {
   const { frame } = moment;
-  const stands = standsAlone(visitorsOf(moment), width, HEIGHT_OF_CLIENTS);
-  const space = new Space({ left: 0, top: 0, right: width, bottom: HEIGHT_OF_CLIENTS }, stands.flatMap(boxesOfStand));
-  const stamp = frame.disaster && placeStamp(frame.disaster, undefined, space);
-  const bottom = Math.max(stands.length ? HEIGHT_OF_CLIENTS : 0, stamp ? stamp.y + stamp.height : 0);
+  const height = clamp(maxHeight, LOWEST_CLIENTS, HEIGHT_OF_CLIENTS);
+  const stands = standsAlone(visitorsOf(moment), width, height);
+  const space = new Space({ left: 0, top: 0, right: width, bottom: height }, stands.flatMap(boxesOfStand));
+  const stamp = frame.disaster && placeStamp(frame.disaster, undefined, space, maxHeight);
+  const bottom = Math.max(stands.length ? height : 0, stamp ? Math.min(maxHeight, stamp.y + stamp.height) : 0);
   const stamped = frame.disaster && stamp && stampPart(frame.disaster, stamp, width);
-  const moreClients = moreClientsPart(frame, stands, width, bottom);
+  const moreClients = moreClientsPart(frame, stands, { width, height: maxHeight }, bottom);
   return {
     ground: stamp && burstsPart(stamp, stands, undefined),
     links: null,
@@ -114,19 +119,20 @@ export function sceneryOfClients(moment, width) {
  * Say below everything else how many clients wait without being drawn.
  * @param {Frame} frame
  * @param {Stand[]} stands
- * @param {number} width
+ * @param {Room} room if the stage must not grow, the words go on its lower edge
  * @param {number} top
  */
-function moreClientsPart(frame, stands, width, top) {
+function moreClientsPart(frame, stands, { width, height }, top) {
   const drawn = new Set(stands.map(({ visitor }) => visitor.name));
   const leftOut = Object.entries(frame.clients ?? {}).filter(([name, client]) => isWaiting(client) && !drawn.has(name));
   const count = (frame.more_clients ?? 0) + leftOut.length;
   if (!count) return { part: null, bottom: top };
   const words = count === 1 ? "1 more client waits" : `${count} more clients wait`;
-  const part = textPart({ x: width / 2, y: top + 12 }, words, {
+  const hasRoomBelow = top + MORE_CLIENTS_HEIGHT <= height;
+  const part = textPart({ x: width / 2, y: hasRoomBelow ? top + 12 : top - 3 }, words, {
     anchor: "middle",
     colour: SOFT,
     className: "rl-more-clients",
   });
-  return { part, bottom: top + MORE_CLIENTS_HEIGHT };
+  return { part, bottom: hasRoomBelow ? top + MORE_CLIENTS_HEIGHT : top };
 }

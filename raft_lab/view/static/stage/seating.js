@@ -9,6 +9,11 @@ import { groupNumber } from "./tear.js";
 export const FULL_CARD = { width: 124, height: 78, hatHeight: AWNING_HAT_HEIGHT, scale: 1, isSmall: false };
 /** @type {CardSize} */
 export const SMALL_CARD = { width: 84, height: 50, hatHeight: HAT_HEIGHT, scale: 1, isSmall: true };
+/**
+ * A small card that still has room for the shop's awning.
+ * @type {CardSize}
+ */
+const MEDIUM_CARD = { ...SMALL_CARD, width: 100, hatHeight: AWNING_HAT_HEIGHT };
 const MOST_FULL_CARDS = 7;
 /** The room for a line of notes below a card. */
 export const NOTES_HEIGHT = 18;
@@ -22,7 +27,7 @@ const AISLE = 14;
  * The seats of the usual numbers of servers, as fractions of the floor's width and height.
  * @type {Record<number, [number, number][]>}
  */
-const RINGS = {
+export const RINGS = {
   1: [[0.5, 0.5]],
   2: [[0.02, 0.62], [0.98, 0.62]],
   3: [[0.03, 0.52], [0.8, 0.04], [0.92, 1]],
@@ -47,6 +52,14 @@ export const NARROWEST_RING = 440;
 /** @param {number} serverCount */
 export function cardSizeFor(serverCount) {
   return serverCount > MOST_FULL_CARDS ? SMALL_CARD : FULL_CARD;
+}
+
+/**
+ * Return the sizes of cards to try in a low room, the largest first.
+ * @param {number} serverCount
+ */
+export function cardSizesFor(serverCount) {
+  return serverCount > MOST_FULL_CARDS ? [SMALL_CARD] : [FULL_CARD, MEDIUM_CARD, SMALL_CARD];
 }
 
 /**
@@ -108,10 +121,15 @@ export function seatingOrder(ids, groups) {
  * @param {number} width
  * @param {number} height
  */
-function rangeOfSeats(card, width, height) {
+export function rangeOfSeats(card, width, height) {
   const { right, top, bottom } = footprintOf({ x: 0, y: 0 }, card);
   const side = right + (width < ROOMY_FLOOR ? 8 : AISLE);
-  return { left: side, right: width - side, top: -top + (card.isSmall ? 10 : -8), bottom: height - bottom - 2 };
+  return {
+    left: side,
+    right: width - side,
+    top: -top + (card.hatHeight === HAT_HEIGHT ? 10 : -8),
+    bottom: height - bottom - 2,
+  };
 }
 
 /**

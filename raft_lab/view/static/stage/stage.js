@@ -1,6 +1,6 @@
 /**
  * The stage: the picture of a cluster, with the floor, the servers' cards, the messages, and the clients. Everything on it
- * follows from a frame and from the stage's width.
+ * follows from a frame and from the stage's room.
  */
 
 import { create, fill, followWidth, make, makeSvg, setAttribute, setData, uniqueId } from "../common/dom.js";
@@ -53,6 +53,7 @@ export class Stage {
   /** @type {Arrangement | undefined} */
   #arrangement;
   #width = 0;
+  #maxHeight = Infinity;
   /** Within one kind of layout, the stage does not get lower again, so that the buttons below it stay in place. */
   #height = 0;
   #hasHadClients = false;
@@ -112,13 +113,14 @@ export class Stage {
       const lost = step.verb === "drop" ? before?.messages[step.message] : undefined;
       this.#flight.update({ frame, layout, space: scenery.space }, animate ? step : null, lost, replyDelayMs);
     } else {
-      this.#paint(sceneryOfClients(moment, this.#width));
+      this.#paint(sceneryOfClients(moment, this.#width, this.#maxHeight));
     }
     setData(this.picture, {
       layout: layout?.kind ?? "clients",
       loud: frame.disaster !== undefined,
       focused: Boolean(moment.focus?.server),
     });
+    setData(this.element, { loud: frame.disaster !== undefined });
     if (hadFocus && !this.picture.matches(":focus-within")) this.#focusNearby(step.actor);
     if (was) animateStep(this.picture, was, moment, layout);
     this.onShown();
@@ -224,6 +226,13 @@ export class Stage {
 
   // Layout
 
+  /** @param {number} maxHeight the height to plan for, or Infinity */
+  limitHeight(maxHeight) {
+    if (maxHeight === this.#maxHeight) return this.#fitWidth();
+    this.#maxHeight = maxHeight;
+    this.#startOver();
+  }
+
   #measuredWidth() {
     return Math.max(SMALLEST_WIDTH, this.element.clientWidth || USUAL_WIDTH);
   }
@@ -241,7 +250,7 @@ export class Stage {
 
   /** @param {Frame} frame */
   #layoutOf(frame) {
-    const situation = situationOf(frame, this.#width, this.#hasHadClients);
+    const situation = situationOf(frame, this.#width, this.#hasHadClients, this.#maxHeight);
     const key = JSON.stringify(situation);
     const layout = this.#layouts.get(key) ?? layoutOf(situation, this.planOf(situation));
     if (this.#layouts.size >= MOST_LAYOUTS_KEPT) this.#layouts.clear();

@@ -27,6 +27,8 @@ const GAP = 10;
 const TAIL_LENGTH = 12;
 /** How much of a strip is for the client, and not for its count. */
 const FIGURE_WIDTH = 160;
+/** On a stage without servers: the height of a name, and of a small count with its reason. */
+const ROOM_AROUND_PERSON = 166;
 
 /**
  * The ways to draw a client in a wing, from large to small. A scale of 0 leaves only the face.
@@ -69,6 +71,11 @@ export function isWaiting({ state }) {
   return state === "waiting" || state === "at risk";
 }
 
+/** @param {Visitor} visitor */
+export function isBystander(visitor) {
+  return !isWaiting(visitor) && !visitor.isVictim && !visitor.hasNews;
+}
+
 /** @param {Visitor[]} visitors */
 export function byRank(visitors) {
   return visitors.toSorted((a, b) => a.rank - b.rank);
@@ -81,7 +88,7 @@ export function byRank(visitors) {
  * @returns {Stand[]}
  */
 export function standsAroundFloor(visitors, layout) {
-  const { floor, width, height, wingCount = 0 } = layout;
+  const { floor, width, height, wingCount = 0, wingWidth = WING_WIDTH, maxHeight = Infinity } = layout;
   if (wingCount === 0) {
     const shown = byRank(worthShowing(visitors, FEW_IN_STRIPS, MOST_IN_STRIPS));
     const above = shown.slice(0, Math.floor(width / NARROWEST_STRIP) || 1).filter((one) => !hasHighCount(one, width));
@@ -91,8 +98,8 @@ export function standsAroundFloor(visitors, layout) {
   const shown = worthShowing(visitors, FEW_IN_WING * wingCount, MOST_IN_WING * wingCount);
   const [left, right] = wingCount === 1 ? [shown, []] : sidesOf(shown, layout);
   return [
-    ...standsInWing(byRank(left), floor.left - WING_WIDTH / 2, 1, height),
-    ...standsInWing(byRank(right), floor.right + WING_WIDTH / 2, -1, height),
+    ...standsInWing(byRank(thinnedOut(left, maxHeight)), floor.left - wingWidth / 2, 1, height),
+    ...standsInWing(byRank(thinnedOut(right, maxHeight)), floor.right + wingWidth / 2, -1, height),
   ];
 }
 
@@ -145,23 +152,28 @@ export function standsAlone(visitors, width, height) {
   const countable = visitors.filter((one) => shown.includes(one) && countOf(one));
   const [counted] = countable.toSorted((a, b) => copiesOf(b) - copiesOf(a));
   const centres = spread(width / shown.length / 2, width - width / shown.length / 2, shown.length);
+  const fullScale = clamp((height - ROOM_AROUND_PERSON) / PERSON_HEIGHT, 0.62, 1.08);
   return shown.map((visitor, index) => {
     const x = centres[index];
     const room = width / shown.length - 8;
     const scaleWithTicket = shown.length > 1 ? 0.8 : 0.9;
-    const scale = visitor.tickets.length ? scaleWithTicket : 1.08;
+    const scale = visitor.tickets.length ? Math.min(scaleWithTicket, fullScale) : fullScale;
     const feet = { x: visitor.tickets.length ? x + 34 : x, y: height - NAME_HEIGHT - 6 };
-    const box = { left: x - room / 2, right: x + room / 2, top: feet.y - PERSON_HEIGHT * 1.08, bottom: height };
+    const box = { left: x - room / 2, right: x + room / 2, top: feet.y - PERSON_HEIGHT * fullScale, bottom: height };
     /** @type {Stand} */
     const stand = { visitor, box, feet, scale, facing: -1, nameAt: { x, y: height - 9, room, anchor: "middle" } };
-    if (!visitor.is_customer) stand.box = { ...box, top: feet.y - TERMINAL_HEIGHT - 60, bottom: feet.y - 60 };
+    if (!visitor.is_customer) stand.box = { ...box, top: box.top + GAP, bottom: box.top + GAP + TERMINAL_HEIGHT };
     const copies = visitor === counted ? countOf(visitor) : undefined;
     if (!copies) return stand;
     const bubbleWidth = Math.min(WIDEST_STRIP, width - 24);
     const bubbleX = clamp(x - bubbleWidth / 2, 12, width - 12 - bubbleWidth);
-    const y = Math.max(6, box.top - TAIL_LENGTH - 6 - bubbleHeight(copies, bubbleWidth, true));
-    const tail = { x: x - bubbleX, y: bubbleHeight(copies, bubbleWidth, true), turn: 90 };
-    return { ...stand, bubble: { x: bubbleX, y, copies, term: visitor.term, width: bubbleWidth, isLarge: true, tail } };
+    const roomAbove = box.top - TAIL_LENGTH - 6;
+    const isLarge = bubbleHeight(copies, bubbleWidth, true) <= roomAbove;
+    const countHeight = bubbleHeight(copies, bubbleWidth, isLarge);
+    if (countHeight > box.top) return stand;
+    const y = Math.max(2, roomAbove - countHeight);
+    const tail = { x: x - bubbleX, y: countHeight, turn: 90 };
+    return { ...stand, bubble: { x: bubbleX, y, copies, term: visitor.term, width: bubbleWidth, isLarge, tail } };
   });
 }
 
@@ -209,6 +221,21 @@ function sidesOf(visitors, { seats, floor }) {
 }
 
 /**
+ * Leave out counts, and then clients, until those who matter fit into a wing in the smallest pose.
+ * @param {Visitor[]} visitors the most important first
+ * @param {number} height
+ * @returns {Visitor[]}
+ */
+function thinnedOut(visitors, height) {
+  const smallest = POSES[POSES.length - 1];
+  const needed = visitors.filter((one) => !isBystander(one)).map((one) => heightsOf(one, smallest).whole + GAP);
+  if (visitors.length === 0 || sum(needed) <= height) return visitors;
+  const counted = visitors.findLast((one) => heightsOf(one, smallest).copies);
+  if (!counted) return thinnedOut(visitors.slice(0, -1), height);
+  return thinnedOut(visitors.map((one) => (one === counted ? { ...one, copies: undefined } : one)), height);
+}
+
+/**
  * Stack clients in a wing, each under its count, in the largest pose in which they fit. Before only faces are
  * left, clients whose business is done make room.
  * @param {Visitor[]} visitors
@@ -220,7 +247,7 @@ function sidesOf(visitors, { seats, floor }) {
 export function standsInWing(visitors, x, facing, height) {
   const neededFor = (/** @type {Pose} */ pose) => sum(visitors.map((one) => heightsOf(one, pose).whole + GAP));
   const pose = POSES.find((candidate) => neededFor(candidate) <= height) ?? POSES[POSES.length - 1];
-  const bystander = visitors.findLast((one) => !isWaiting(one) && !one.isVictim && !one.hasNews);
+  const bystander = visitors.findLast(isBystander);
   if (pose.scale === 0 && bystander) {
     return standsInWing(visitors.filter((one) => one !== bystander), x, facing, height);
   }

@@ -2,6 +2,7 @@
 
 import { wearsAwning } from "./log_cards.js";
 import { columnAt, columnsFor } from "./log_columns.js";
+import { BOTTOM_MARGIN, COMPACT_ROWS, largestRowsFor } from "./log_rows.js";
 import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "./log_slips.js";
 
 /**
@@ -32,10 +33,7 @@ import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "./log_slips.js";
  */
 
 // Lengths in pixels
-const SIZES = {
-  compact: { heading: 20, shelf: 35, row: 37, gap: 4, margin: 1, progress: 15 },
-  large: { heading: 26, shelf: 56, row: 60, gap: 9, margin: 6, progress: 27 },
-};
+const SPACING = { compact: { gap: 4, margin: 1 }, large: { gap: 9, margin: 6 } };
 const CARD_WIDTH = { usual: 116, narrow: 68 };
 const CARD_HEIGHT = 46;
 /** The room for an awning with its sign. While nobody leads, the shelves share it, so that the logs keep their height. */
@@ -47,25 +45,28 @@ const TORN_LANE = 144;
 const SMALLEST_CONCESSION = 6;
 const NARROW_BELOW = 560;
 const NARROW_GAP = 3;
-/** With more servers, large logs would be higher than the window, so they get compact rows. */
-const MOST_LARGE_ROWS = 7;
+/** The room for the line that explains narrow slips. */
+const NOTE_HEIGHT = 20;
 
 /**
  * @param {Frame} frame
  * @param {LogScene} scene
- * @param {number} width
+ * @param {Room} room only large logs adapt to its height
  * @param {boolean} wantsLarge
  * @returns {LogLayout}
  */
-export function layOutLogs(frame, scene, width, wantsLarge) {
+export function layOutLogs(frame, scene, { width, height }, wantsLarge) {
   const ids = Object.keys(frame.servers);
   const servers = Object.values(frame.servers);
   const { arrival, deletion } = scene;
-  const isLarge = wantsLarge && ids.length <= MOST_LARGE_ROWS;
   const isNarrow = width < NARROW_BELOW;
-  const size = isLarge ? SIZES.large : SIZES.compact;
-  const gap = isNarrow ? NARROW_GAP : size.gap;
-  const margin = isNarrow ? SIZES.compact.margin : size.margin;
+  // A shop keeps room for a second leader's awning, so that its rows keep their size when one is elected.
+  const reserved = frame.shop === undefined || isNarrow ? NOTE_HEIGHT : 2 * HEADROOM;
+  const size = wantsLarge ? largestRowsFor(height - reserved, ids.length, scene.showsProgress) : COMPACT_ROWS;
+  const { isLarge } = size;
+  const spacing = isLarge ? SPACING.large : SPACING.compact;
+  const gap = isNarrow ? NARROW_GAP : spacing.gap;
+  const margin = isNarrow ? SPACING.compact.margin : spacing.margin;
   const hasHat = isLarge && !isNarrow;
   const card = {
     width: isNarrow ? CARD_WIDTH.narrow : CARD_WIDTH.usual,
@@ -117,7 +118,7 @@ export function layOutLogs(frame, scene, width, wantsLarge) {
     gapAbove: (id) => gapsAbove[ids.indexOf(id)],
     gapBelow,
     width: Math.max(width, lastColumn.left + lastColumn.width + (lanes.get(lastColumn.last) ?? 0)),
-    height: bottom + 2,
+    height: bottom + BOTTOM_MARGIN,
     middleOf: (id) => middles[ids.indexOf(id)],
   };
 }

@@ -46,6 +46,7 @@ export class Logs {
   #sheet = make("div", { class: "rl-ledger-scroll" });
   element = make("div", { class: "rl-ledger", role: "group", "aria-label": "Logs" }, this.#sheet);
   width = 600;
+  maxHeight = Infinity;
 
   #reader;
   #frame = EMPTY_FRAME;
@@ -107,7 +108,8 @@ export class Logs {
     const frame = this.#frame;
     this.#reader.update(frame);
     const scene = this.#scene();
-    const layout = layOutLogs(frame, scene, Math.floor(this.width), this.host.isLarge);
+    const room = { width: Math.floor(this.width), height: this.maxHeight };
+    const layout = layOutLogs(frame, scene, room, this.host.isLarge);
     const { width, height, headingHeight, shelfHeight, gapBelow, card } = layout;
     const heights = `--rl-heading:${headingHeight}px;--rl-shelf:${shelfHeight}px;--rl-gap:${gapBelow}px`;
     setData(this.element, { large: layout.isLarge, hats: card.hasHat, overflows: width > this.width });

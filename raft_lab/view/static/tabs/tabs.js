@@ -76,6 +76,13 @@ export class Tabs {
     this.#paint();
   }
 
+  /** @param {number} maxHeight how high the large logs may be */
+  limitLargeLogs(maxHeight) {
+    if (maxHeight === this.#largeView.maxHeight) return;
+    this.#largeView.maxHeight = maxHeight;
+    if (this.#isLarge) this.repaintView();
+  }
+
   get #isLarge() {
     return !this.largeLogs.hidden;
   }

@@ -1,0 +1,69 @@
+/**
+ * Decide where the desk goes, so that the whole lab fits its room. The desk has the logs and the controls.
+ *
+ *     "below-band"       "below-stage"      "beside-stage"
+ *     stage | aside      stage | aside      stage | desk
+ *     band               desk  |            band
+ *     desk               band
+ *
+ * The stage and large logs then plan for the height that is left.
+ */
+
+import { compactLogsHeight } from "../tabs/log_rows.js";
+
+/** What the stage takes if it has all the room that it wants, and what it needs for a ring of full cards. */
+const STAGE_HEIGHT = { usual: 366, lowestRing: 290 };
+/** Questions and verdicts are written to fit this height. */
+const ASIDE_HEIGHT = 435;
+const CONTROLS_HEIGHT = 32;
+const LITTLE_TO_SPARE = 32;
+const DESK_PADDING = 9;
+/** In a narrower lab, the frame puts the aside above the picture. */
+export const NARROWEST_WITH_COLUMNS = 900;
+/** As in desk.css. */
+const NARROWEST_WIDE_DESK = 980;
+
+/**
+ * @typedef {object} LabContent
+ * @property {number} logCount how many logs are on the desk
+ * @property {boolean} hasControls
+ * @property {boolean} hasAside whether there is a question, a goal or a verdict
+ * @property {boolean} hasQuestion its card grows when it is marked
+ */
+/**
+ * @typedef {object} LabArrangement
+ * @property {"below-band" | "below-stage" | "beside-stage"} desk
+ * @property {"wide" | "slim" | "bare"} [shape] of a desk below the stage: its controls are beside the logs, in a slim
+ *   row below them, or it has none
+ * @property {boolean} fillsRoom whether the lab takes all its room at once, so that the band stays when a part grows
+ */
+
+/**
+ * @param {Room} room for picture, aside and desk together
+ * @param {LabContent} content
+ * @returns {LabArrangement}
+ */
+export function arrangementFor({ width, height }, { logCount, hasControls, hasAside, hasQuestion }) {
+  const deskHeight = deskHeightOf(logCount, hasControls);
+  const aboveBand = height - deskHeight;
+  const isInTheWay = hasAside ? aboveBand < ASIDE_HEIGHT : logCount > 0 && aboveBand < STAGE_HEIGHT.usual;
+  if (deskHeight === 0 || !isInTheWay) {
+    const wantedHeight = hasQuestion ? ASIDE_HEIGHT : STAGE_HEIGHT.usual;
+    return { desk: "below-band", fillsRoom: aboveBand < wantedHeight + LITTLE_TO_SPARE };
+  }
+  if (hasAside || width < NARROWEST_WIDE_DESK) {
+    return { desk: "below-stage", shape: hasControls ? "slim" : "bare", fillsRoom: true };
+  }
+  if (aboveBand < STAGE_HEIGHT.lowestRing) return { desk: "beside-stage", fillsRoom: true };
+  return { desk: "below-stage", shape: "wide", fillsRoom: true };
+}
+
+/**
+ * Return how high a desk is that has the lab's whole width. Its controls are then beside its logs.
+ * @param {number} logCount
+ * @param {boolean} hasControls
+ */
+function deskHeightOf(logCount, hasControls) {
+  if (logCount > 0) return compactLogsHeight(logCount) + DESK_PADDING;
+  return hasControls ? CONTROLS_HEIGHT : 0;
+}
