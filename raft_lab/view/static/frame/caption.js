@@ -5,7 +5,7 @@
 
 import { BOLD, linesOf } from "../art/text.js";
 import { withTermChips } from "../common/controls.js";
-import { fill, make, setAttribute } from "../common/dom.js";
+import { fill, make, setAttribute, setData } from "../common/dom.js";
 
 /** The sizes of type in pixels, the largest first. Only a disaster may use the first. */
 const TYPE_SIZES = [
@@ -66,7 +66,8 @@ export class Caption {
     const sizes = isLoud ? TYPE_SIZES : TYPE_SIZES.slice(1);
     const fitting = sizes.find((size) => heightOf(headline, reason, size, this.#room.width) <= height);
     const size = fitting ?? sizes[sizes.length - 1];
-    setAttribute(this.element, "tabindex", fitting ? null : 0); // then the caption scrolls, also with the keyboard
+    setData(this.element, { crowded: !fitting });
+    setAttribute(this.element, "tabindex", fitting ? null : 0); // at worst, the caption scrolls, also with the keyboard
     fill(this.element)`
       <div class="rl-words">
         <p class="rl-quiet-line" hidden=${!hasQuietLine}>
