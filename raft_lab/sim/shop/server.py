@@ -74,8 +74,8 @@ def _sell(data: Seats, order: Order) -> tuple[Seats, Ticket | str]:
     if seat is None or data.get(key_of(seat), order.customer) != order.customer:
         return data, SOLD_OUT
     data = data.with_item(key_of(seat), order.customer)
-    payments = list(owners(data).values()).count(order.customer)
-    return data, Ticket(seat, order.customer, payments)
+    own_seats = owners({key: owner for key, owner in data.items() if owner == order.customer})
+    return data, Ticket(seat, order.customer, len(own_seats))
 
 
 def _first_free_seat(data: Seats) -> str | None:

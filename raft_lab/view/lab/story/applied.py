@@ -68,18 +68,27 @@ def work_after(work: Work, old: State, new: State, step: Step) -> Work:
         )
     if new.log is old.log and new.machine is old.machine and new.last_applied == old.last_applied:
         return work
-    outcomes = work.outcomes
+    outcomes = _outcomes_after(work.outcomes, old, new, step.world)
+    latest = _latest_after(work.latest, old, new, step)
+    forgotten_commit = work.forgotten_commit
+    if forgotten_commit:
+        forgotten_commit = min(forgotten_commit, last_kept_index(new.log, old.log, step.world))
+    if (outcomes, latest, forgotten_commit) == (work.outcomes, work.latest, work.forgotten_commit):
+        return work
+    return Work(outcomes, latest, forgotten_commit=forgotten_commit, forgotten_outcomes=work.forgotten_outcomes)
+
+
+def _outcomes_after(outcomes: Mapping[int, str], old: State, new: State, world: World) -> Mapping[int, str]:
+    """Drop the outcomes of entries that have left the log, and add those of entries that were just applied."""
     if outcomes:
-        last_kept = min(new.last_applied, last_kept_index(new.log, old.log, step.world))
-        outcomes = {index: outcomes[index] for index in outcomes if new.log.first_index <= index <= last_kept}
-    if added := _new_outcomes(old, new, step.world):
-        outcomes = dict([*outcomes.items(), *added.items()][-MOST_OUTCOMES:])
-    after = replace(work, outcomes=outcomes, latest=_latest_after(work.latest, old, new, step))
-    if work.forgotten_commit:
-        after = replace(
-            after, forgotten_commit=min(work.forgotten_commit, last_kept_index(new.log, old.log, step.world))
-        )
-    return work if after == work else after
+        first_kept, last_kept = new.log.first_index, min(new.last_applied, last_kept_index(new.log, old.log, world))
+        if min(outcomes) < first_kept or max(outcomes) > last_kept:
+            outcomes = {index: outcomes[index] for index in outcomes if first_kept <= index <= last_kept}
+    if added := _new_outcomes(old, new, world):
+        outcomes = {**outcomes, **added}
+        for index in list(outcomes)[:-MOST_OUTCOMES]:
+            del outcomes[index]
+    return outcomes
 
 
 def _work_after_crash(work: Work, old: State, new: State, step: Step) -> Work:
@@ -98,6 +107,8 @@ def _new_outcomes(old: State | None, new: State, world: World) -> dict[int, str]
     done, machine = log.snapshot.last_included_index, log.snapshot.machine
     if old is not None and old.last_applied >= done:
         done, machine = old.last_applied, old.machine
+    if new.last_applied <= done:
+        return {}
     values = {index: log.entry(index).value for index in range(done + 1, min(new.last_applied, log.last_index) + 1)}
     if not isinstance(machine.data, FrozenMap) or not any(order_in(value, behaviour) for value in values.values()):
         return {}

@@ -63,7 +63,8 @@ def disaster_after(
         has_crashed: whether a server has ever crashed in this run.
     """
     found = [earlier] if earlier else []
-    found += [_of_violation(violation, step.world, answered) for violation in _most_telling_first(step.violations)]
+    if step.violations:
+        found += [_of_violation(violation, step.world, answered) for violation in _most_telling_first(step.violations)]
     if found and (cause := _first_of_the_worst(found)).gravity < Gravity.SALE_ERASED:
         found += [_erased(sale, cause) for sale in sales if _is_erased(sale, step.world)]
     if answered:

@@ -144,6 +144,8 @@ class Request(Value):
 
     def is_anywhere_in(self, world: World) -> bool:
         """Return whether a log, a disk or a message still has the request's entry."""
+        if self.server in world.servers and self.is_in(world.servers[self.server].log):  # the usual case
+            return True
         states = world.servers.values()
         if any(self.is_in(state.log) or self.is_in(state.on_disk.log) for state in states):
             return True

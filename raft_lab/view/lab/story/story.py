@@ -1,9 +1,10 @@
 """The story of a step, and how it follows from that of its parent."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
+from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Leader, State
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.shop.backup import has_backup
@@ -15,19 +16,21 @@ from raft_lab.view.lab.story.callers import Callers, callers_after
 from raft_lab.view.lab.story.disasters import Disaster, disaster_after
 from raft_lab.view.lab.story.leaving import has_lingered, remembered
 from raft_lab.view.lab.story.requests import Request, Status
-from raft_lab.view.lab.story.tickets import Sale, still_valid, with_new_sales, with_replacement
+from raft_lab.view.lab.story.tickets import Sale, sets_seat, still_valid, with_new_sales, with_replacement
 from raft_lab.view.lab.story.unknown import Unknown, unknown_after, unknown_at_start
 from raft_lab.view.lab.story.visits import requests_in_diary
-from raft_lab.view.lab.story.waiting import followed
+from raft_lab.view.lab.story.waiting import followed, open_positions
 
 
-@dataclass(frozen=True, slots=True)
-class Story:
+class Story(NamedTuple):
     """What has happened to the clients up to a step.
+
+    A lab needs the stories of all earlier steps before it can open, so each must be quick to work out.
 
     Attributes:
         length: the number of steps up to here.
         requests: the open requests and the latest ones that have ended. A client's last one is the one to show.
+        open_positions: where the open ones are among them.
         idle: the customers of a `Shop` who are shown although they have not ordered yet.
         expected: the customers whom the shop expected from the beginning. They stay until they have ordered.
         ranks: for each client of these requests, how many clients appeared before it.
@@ -38,6 +41,7 @@ class Story:
         unknown: what is not known about each server of a recording or a program.
         callers: the clients of etcd that users have instructed.
         has_crashed: whether a server has ever crashed.
+        has_set_seat: whether a client has ever ordered a seat with `set`.
         broken: why each invariant was first broken, by its name.
         disaster: the broken promise to show, or None.
         asked: the request that was sent at this very step, or None.
@@ -46,17 +50,19 @@ class Story:
 
     length: int = 0
     requests: tuple[Request, ...] = ()
+    open_positions: tuple[int, ...] = ()
     idle: tuple[str, ...] = ()
     expected: tuple[str, ...] = ()
-    ranks: Mapping[str, int] = field(default_factory=dict)
+    ranks: Mapping[str, int] = FrozenMap()
     client_count: int = 0
     sales: tuple[Sale, ...] = ()
     seat: str = ""
-    work: Mapping[str, Work] = field(default_factory=dict)
-    unknown: Unknown = field(default_factory=dict)
-    callers: Callers = field(default_factory=dict)
+    work: Mapping[str, Work] = FrozenMap()
+    unknown: Unknown = FrozenMap()
+    callers: Callers = FrozenMap()
     has_crashed: bool = False
-    broken: Mapping[str, str] = field(default_factory=dict)
+    has_set_seat: bool = False
+    broken: Mapping[str, str] = FrozenMap()
     disaster: Disaster | None = None
     asked: Request | None = None
     answered: tuple[Request, ...] = ()
@@ -97,8 +103,10 @@ def _beginning(step: Step) -> Story:
     clients = dict.fromkeys((*regulars, *(request.client for request in in_diary), *expected))
     sales = with_new_sales((), in_diary, in_silence=False)
     disaster = disaster_after(None, step, sales, answered=in_diary, has_crashed=True)
+    requests = remembered(in_diary, 0, _staying(sales, disaster))
     return Story(
-        requests=remembered(in_diary, 0, _staying(sales, disaster)),
+        requests=requests,
+        open_positions=open_positions(requests),
         idle=expected or _still_idle(regulars, orders, world),
         expected=expected,
         ranks={client: rank for rank, client in enumerate(clients)},
@@ -108,6 +116,7 @@ def _beginning(step: Step) -> Story:
         work={name: work_at_start(state, world) for name, state in world.servers.items()},
         unknown=unknown_at_start(step),
         has_crashed=bool(world.crashed) or step.id > 0,  # the deleted steps may have had a crash
+        has_set_seat=any(map(sets_seat, in_diary)),
         broken=_broken_after({}, step),
         disaster=disaster,
     )
@@ -136,7 +145,9 @@ def _continued(story: Story, before: World, step: Step) -> Story:
     world, number = step.world, story.length + 1
     asked = None if is_recorded(world.behaviour) else new_request(before, step, number, story.requests, story.callers)
     earlier = _with_new_request(story.requests, asked) if asked else story.requests
-    requests = followed(earlier, before, step, number)
+    positions = open_positions(earlier) if asked else story.open_positions
+    requests = followed(earlier, positions, before, step, number)
+    has_set_seat = story.has_set_seat or sets_seat(asked)
     sales, work = story.sales, story.work
     actor = step.action.actor if step.action else ""
     if actor in before.servers:
@@ -144,24 +155,23 @@ def _continued(story: Story, before: World, step: Step) -> Story:
         if (done := work_after(story.work_of(actor), old, new, step)) is not story.work_of(actor):
             work = {**work, actor: done}
         requests, sales = _after_compaction(requests, sales, old, new, step)
-        is_only_a_copy = new.log.last_index == 0 and asked is None  # copies arrive in any order, and prove nothing
-        if story.seat and new.machine is not old.machine and not is_only_a_copy:
+        if has_set_seat and story.seat and _has_decided_something(old, new, asked):
             requests = tuple(with_replacement(request, old, new) for request in requests)
             sales = still_valid(sales, old, new)
-    answered = tuple(
-        request
-        for request, was in zip(requests, earlier, strict=True)
-        if was.is_open and request.status is Status.ANSWERED
-    )
-    sales = with_new_sales(sales, answered, in_silence=len(world.servers) == 2 and len(world.cuts) == 2)
+    answered: tuple[Request, ...] = ()
+    if requests is not earlier:
+        answered = tuple(requests[position] for position in positions if requests[position].status is Status.ANSWERED)
+        sales = with_new_sales(sales, answered, in_silence=len(world.servers) == 2 and len(world.cuts) == 2)
     has_crashed = story.has_crashed or isinstance(step.action, actions.Crash)
     disaster = disaster_after(story.disaster, step, sales, answered, has_crashed)
-    if requests != story.requests or any(has_lingered(request, number) for request in requests):
+    if requests != story.requests or any(has_lingered(request, number) for request in requests if request.is_nameless):
         requests = remembered(requests, number, _staying(sales, disaster))
+        positions = open_positions(requests)
     ranks, client_count = _ranks_after(story, requests, asked)
     return Story(
         length=number,
         requests=requests,
+        open_positions=positions,
         idle=_idle_after(story, asked.order, world) if asked and asked.order else story.idle,
         expected=story.expected,
         ranks=ranks,
@@ -172,11 +182,17 @@ def _continued(story: Story, before: World, step: Step) -> Story:
         unknown=unknown_after(story.unknown, before, step),
         callers=callers_after(story.callers, step, asked),
         has_crashed=has_crashed,
+        has_set_seat=has_set_seat,
         broken=_broken_after(story.broken, step),
         disaster=disaster,
         asked=asked,
         answered=answered,
     )
+
+
+def _has_decided_something(old: State, new: State, asked: Request | None) -> bool:
+    is_only_a_copy = new.log.last_index == 0 and asked is None  # copies arrive in any order, and prove nothing
+    return new.machine is not old.machine and not is_only_a_copy
 
 
 def _with_new_request(requests: Sequence[Request], asked: Request) -> tuple[Request, ...]:

@@ -44,9 +44,14 @@ def with_new_sales(sales: tuple[Sale, ...], answered: Sequence[Request], in_sile
     for request in answered:
         if request.ticket and request.replaced_by is None:
             new = Sale(request, in_silence)
-            others = (sale for sale in sales if (sale.seat, sale.customer) != (new.seat, new.customer))
+            others = (sale for sale in sales if sale.customer != request.client or sale.seat != new.seat)
             sales = (*others, new)[-MOST_SALES:]
     return sales
+
+
+def sets_seat(request: Request | None) -> bool:
+    """Return whether this is a `set` of a seat. A later command can undo no other kind of order."""
+    return request is not None and request.order is not None and request.order.kind == "set"
 
 
 def still_valid(sales: Sequence[Sale], old: State, new: State) -> tuple[Sale, ...]:

@@ -16,12 +16,29 @@ from raft_lab.view.lab.story.requests import Request, Status
 from raft_lab.view.lab.story.visits import as_told, visit_of
 
 
-def followed(requests: Sequence[Request], before: World, step: Step, number: int) -> tuple[Request, ...]:
-    """Return the requests after a step, in the same order. `number` is how many steps came before it."""
+def open_positions(requests: Sequence[Request]) -> tuple[int, ...]:
+    """Return the positions of the open requests. In a long run, these are few among many."""
+    return tuple(position for position, request in enumerate(requests) if request.is_open)
+
+
+def followed(
+    requests: tuple[Request, ...], positions: Sequence[int], before: World, step: Step, number: int
+) -> tuple[Request, ...]:
+    """Return the requests after a step, in the same order. If none has changed, return the very same tuple.
+
+    Args:
+        requests: the requests before the step.
+        positions: their `open_positions`.
+        before: the world before the step.
+        step: the step.
+        number: how many steps came before it.
+    """
     unclaimed = list(step.transition.answers)
-    return tuple(
-        _followed(request, before, step, number, unclaimed) if request.is_open else request for request in requests
-    )
+    for position in positions:
+        request = _followed(requests[position], before, step, number, unclaimed)
+        if request is not requests[position]:
+            requests = (*requests[:position], request, *requests[position + 1 :])
+    return requests
 
 
 def _followed(request: Request, before: World, step: Step, number: int, unclaimed: list[Answer]) -> Request:
