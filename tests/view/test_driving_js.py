@@ -25,7 +25,7 @@ class Run:
     def tape(self, cursor: int | None = None) -> dict[str, Any]:
         tape = self.cluster.tape
         return {
-            "packed": frames.Recording(self.cluster).packed(),
+            "packed": frames.Recording(self.cluster).whole("")["packed"],
             "cursor": self.cluster.now.id if cursor is None else cursor,
             "names": frames.names(tape),
         }

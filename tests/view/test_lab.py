@@ -100,9 +100,9 @@ def test_a_time_that_never_was_is_not_shown_as_a_number():
 def test_what_is_packed_is_the_whole_tape():
     cluster = eventful()
     recording = frames.Recording(cluster)
-    recording.packed()
+    recording.whole("")["packed"]
     cluster.step(400)
-    chunks = [json.loads(zlib.decompress(base64.b64decode(chunk))) for chunk in recording.packed()]
+    chunks = [json.loads(zlib.decompress(base64.b64decode(chunk))) for chunk in recording.whole("")["packed"]]
     first, *rest = [step for chunk in chunks for step in chunk]
     assert first["code"] == "cluster = Cluster(5, seed=7, rules=['slow disk'])"
     assert rest == [frames.encode_step(step) for step in cluster.tape.steps[1:]]

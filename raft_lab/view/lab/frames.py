@@ -3,13 +3,15 @@
 A frame is the whole state after a step. A patch is what a step changed in the frame before it; see `merge_patch`. In a
 patch, null deletes a key, so frames contain no null. Only the first step has a frame, so the others are only as large
 as their changes. Long texts are cut; the browser asks for the rest.
+
+Encoding takes longer than running, so the lab of a long run begins shortly before its current step. It gets earlier
+steps when it asks for them; see `static/run/earlier_steps.js`.
 """
 
 import base64
 import itertools
 import json
 import zlib
-from collections.abc import Sequence
 from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
@@ -29,6 +31,7 @@ from raft_lab.view.lab.marks import marked_customer, marks
 from raft_lab.view.lab.messages import encode_flight, flight_id
 from raft_lab.view.lab.relatives import encode_relative
 from raft_lab.view.lab.servers import due_times, encode_log, encode_server, log_patch
+from raft_lab.view.lab.situation import caption_in_lab
 from raft_lab.view.lab.stores import encode_store, holds_store
 from raft_lab.view.lab.story.story import story_of
 from raft_lab.view.payload import Json, cut, merge_patch
@@ -36,34 +39,86 @@ from raft_lab.view.payload import Json, cut, merge_patch
 CHUNK = 256  # how many steps are compressed together
 MOST_AT_ONCE = 512  # if the browser has missed more steps than this, it gets only the latest ones
 MOST_ENTRIES = 500  # how many of the latest entries of each log the first frame shows
+LONGEST_WHOLE_RUN = 2000  # a lab opens with all steps of a run that has at most this many
+NEARBY_STEPS = 100  # the lab of a longer run opens with this many before and after its current step
 NO_PARENT = -1  # the parent of the first step that the browser gets
 
 
 class Recording:
     """The tape of a cluster as the browser gets it. Each step is encoded only once.
 
+    Args:
+        cluster: the cluster whose tape it is.
+        can_add_later: whether the browser can ask for more, so that most steps of a long run can be left out at first.
+
     Attributes:
-        first: the number of the oldest step. It grows when a live cluster deletes old steps.
+        first: the number of the oldest step. It grows when a live cluster deletes old steps. `reach_back` lowers it.
     """
 
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: Cluster, *, can_add_later: bool = False) -> None:
         self._cluster = cluster
         self._tape = cluster.tape
         self._origin = cluster.origin  # the line of Python that makes the cluster at step `first`
         self._steps: list[Json] = []
         self._stores: dict[int, Json] = {}  # the encoded key-value store, by step number
         self.first = self._tape.first
+        self._is_partial = can_add_later and cluster.driver is None and len(self._tape.steps) > LONGEST_WHOLE_RUN
+        if self._is_partial:
+            self.first = self._root_for(cluster.now.id - NEARBY_STEPS, len(self._tape))
+        self._has_left_out_steps = self.first > self._tape.first  # as opposed to steps that are gone for good
 
-    def steps(self) -> list[Json]:
-        """Return all steps that are still on the tape, and encode those that are new."""
+    def steps(self, beyond_now: int | None = None) -> list[Json]:
+        """Return the steps from `first` on, and encode those that are new.
+
+        Args:
+            beyond_now: how many steps after the current one are enough, if the run is long. By default, all are needed.
+        """
         end = len(self._tape)
         self._forget_before(self._first_worth_sending(end))
-        for number in range(self.first + len(self._steps), end):
-            step = self.encoded(self._tape[number])
-            if number == self.first:
-                step = self._as_beginning(step)
-            self._steps.append(step)
+        if self._has_left_out_steps:
+            self._reach_current_and_new_steps()
+        if self._is_partial and beyond_now is not None:
+            end = min(end, self._cluster.now.id + beyond_now + 1)
+        self._steps += self._encoded_range(self.first + len(self._steps), end)
         return self._steps
+
+    def reach_back(self, number: int) -> None:
+        """Add the steps from this one on that were left out, as far as the tape still has them."""
+        self.steps()
+        if self._has_left_out_steps and number < self.first:
+            self._begin_at(number)
+
+    def _reach_current_and_new_steps(self) -> None:
+        """Begin earlier if the cluster has gone back to a step that was left out, or has branched off there."""
+        new_steps = self._tape.steps[self.first + max(1, len(self._steps)) - self._tape.first :]
+        oldest_needed = min([self._cluster.now.id, *(step.parent.id for step in new_steps if step.parent)])
+        if oldest_needed < self.first:
+            self._begin_at(oldest_needed - NEARBY_STEPS)
+
+    def _begin_at(self, number: int) -> None:
+        former_first = self.first
+        self.first = self._root_for(number, former_first + 1)
+        self._has_left_out_steps = self.first > self._tape.first
+        self._origin = self._cluster.origin
+        self._steps[:1] = self._encoded_range(self.first, former_first + 1, kept_store=former_first)
+
+    def _root_for(self, number: int, end: int) -> int:
+        """Return the latest step, up to `number`, from which all later steps before `end` descend."""
+        root = max(number, self._tape.first)
+        later = end - 1
+        while later > root:
+            if parent := self._tape[later].parent:
+                root = min(root, parent.id)
+            later -= 1
+        return root
+
+    def _encoded_range(self, start: int, end: int, kept_store: int | None = None) -> list[Json]:
+        """Encode some steps of the tape. The store of the step `kept_store` stays, because patches build on it."""
+        steps = []
+        for number in range(start, end):
+            step = self.encoded(self._tape[number], self._stores.get(number) if number == kept_store else None)
+            steps.append(self._as_beginning(step) if number == self.first else step)
+        return steps
 
     def _first_worth_sending(self, end: int) -> int:
         """Return the number of the oldest step to send. If a live cluster is far ahead, skip whole chunks."""
@@ -81,27 +136,35 @@ class Recording:
         self._stores = {number: store for number, store in self._stores.items() if number >= first}
         self._origin = self._cluster.origin
         self.first = first
+        self._has_left_out_steps = False
         if self._steps:
             self._steps[0] = self._as_beginning(self._steps[0])
 
     def _as_beginning(self, step: Json) -> Json:
         """Return a step with its whole frame and without its parent, as the first step that the browser gets."""
         number = step["id"]
-        whole_frame = step.get("frame") or frame(self._tape[number])
+        whole_frame = step.get("frame") or frame(self._tape[number], with_whole_logs=self._has_left_out_steps)
         if store := self._stores.get(number):
             whole_frame["store"] = store
-        beginning = {**step, "parent": NO_PARENT, "code": self._origin, "frame": whole_frame}
+        beginning = {**step, "parent": NO_PARENT, "frame": whole_frame}
         beginning.pop("patch", None)
-        if number > 0:  # a share line must begin at step 0
-            beginning["share"] = ""
-        return beginning
+        if self._has_left_out_steps:
+            start, *others = self._tape[number].path()[:-1]
+            return beginning | {"leftOut": [_recipe(start) | self._recipe_of_start(start.id), *map(_recipe, others)]}
+        return beginning | self._recipe_of_start(number)
 
-    def encoded(self, step: Step) -> Json:
-        """Encode a step, which need not be on the tape yet, with the cluster's key-value store if it has one."""
+    def _recipe_of_start(self, number: int) -> Json:
+        """Return how the recipe of a step differs if no step before it is known."""
+        if number > 0:  # a share line must begin at step 0
+            return {"code": self._origin, "share": ""}
+        return {"code": self._origin}
+
+    def encoded(self, step: Step, store: Json | None = None) -> Json:
+        """Encode a step, which need not be on the tape yet, with this key-value store or else the cluster's, if any."""
         encoded = encode_step(step)
         if not holds_store(step.world):
             return encoded
-        store = encode_store(self._cluster, step.world)
+        store = store or encode_store(self._cluster, step.world)
         if step.parent is None:
             self._stores[step.id] = store
             encoded["frame"]["store"] = store
@@ -116,14 +179,18 @@ class Recording:
         return encoded
 
     def whole(self, title: str, ahead: int = 0) -> Json:
-        """Return the whole tape with all branches and `ahead` more steps, for a view that opens at the current step."""
-        packed = self.packed(self._cluster.foresee(ahead))
-        return {"packed": packed, "cursor": self._cluster.now.id, "title": title, "names": names(self._tape)}
+        """Return the tape with its branches and `ahead` more steps, for a view that opens at the current step."""
+        now = self._cluster.now
+        steps = self.steps(beyond_now=None if ahead else NEARBY_STEPS)
+        packed = _in_chunks([*steps, *map(self.encoded, self._cluster.foresee(ahead))])
+        state = {"packed": packed, "cursor": now.id, "title": title, "names": names(self._tape)}
+        if self.first + len(steps) < len(self._tape):
+            state["total"] = len(self._tape)
+        return state
 
-    def packed(self, foreseen: Sequence[Step] = ()) -> list[str]:
-        """Return all steps, followed by the `foreseen` ones, as compressed chunks of `CHUNK` steps."""
-        steps = [*self.steps(), *map(self.encoded, foreseen)]
-        return [compress(steps[start : start + CHUNK]) for start in range(0, len(steps), CHUNK)]
+
+def _in_chunks(steps: list[Json]) -> list[str]:
+    return [compress(steps[start : start + CHUNK]) for start in range(0, len(steps), CHUNK)]
 
 
 def compress(steps: list[Json]) -> str:
@@ -159,11 +226,11 @@ def encode_step(step: Step) -> Json:
     """Encode a step without its key-value store."""
     action = step.action
     sentence = step.sentence
-    code = step_code(step)
-    is_users_choice = bool(code) and not step.is_by_servers
+    caption = caption_in_lab(step, sentence)
+    recipe = _recipe(step)
+    is_users_choice = bool(recipe["code"]) and not step.is_by_servers
     state = {"frame": frame(step)} if step.parent is None else {"patch": patch(step)}
     customer = marked_customer(step)
-    why_no_link = links.why_no_link(step)
     return {
         "id": step.id,
         "parent": step.parent.id if step.parent else NO_PARENT,
@@ -172,20 +239,26 @@ def encode_step(step: Step) -> Json:
         "message": affected_flight_id(step),
         "timed": step.is_by_servers,
         "chosen": cut(_action_text(action)) if action and is_users_choice else "",
-        "headline": sentence.headline,
-        "reason": sentence.reason,
+        "headline": caption.headline,
+        "reason": caption.reason,
         "sentence": sentence.text,
         "rule": sentence.rule,
         "section": sentence.section,
-        "code": code,
-        "share": share.part(step),
+        **recipe,
         "shareEnd": share.ending(step),
-        **({"noLink": why_no_link} if why_no_link else {}),
         "marks": marks(step),
         **({"customer": customer} if customer else {}),
         **encode_client_traffic(step),
         **state,
     }
+
+
+def _recipe(step: Step) -> Json:
+    """Return what a step adds to the code and to the share line that repeat the run."""
+    recipe = {"code": step_code(step), "share": share.part(step)}
+    if why_no_link := links.why_no_link(step):
+        recipe["noLink"] = why_no_link
+    return recipe
 
 
 def affected_flight_id(step: Step) -> str:
@@ -213,12 +286,14 @@ def _action_text(action: actions.Action) -> str:
 
 
 # --- Frames ---
-def frame(step: Step) -> Json:
-    """Return the whole state after a step."""
+def frame(step: Step, *, with_whole_logs: bool = False) -> Json:
+    """Return the whole state after a step. By default, a long log has only its latest entries."""
     world, schedule = step.world, step.schedule
     servers = {}
     for name, state in world.servers.items():
-        first_shown = max(state.log.first_index, state.log.last_index - MOST_ENTRIES + 1)
+        first_shown = state.log.first_index
+        if not with_whole_logs:
+            first_shown = max(first_shown, state.log.last_index - MOST_ENTRIES + 1)
         servers[name] = {**encode_server(state, step), "log": encode_log(state, step, first_shown)}
     whole = {
         **_cluster_fields(step),

@@ -41,5 +41,5 @@ def continuation(cluster: Cluster, copy: Cluster) -> list[Step]:
 
 def pack(route: list[Step], recording: Recording) -> str:
     """Return the steps as one compressed chunk of a saved tape."""
-    recording.steps()  # a step's patch builds on the steps before it
+    recording.steps(beyond_now=0)  # a step's patch builds on the steps before it
     return compress([recording.encoded(step) for step in route])

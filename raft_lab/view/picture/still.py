@@ -5,6 +5,7 @@ It is drawn from the same frame as the lab. It brings its own white paper, so it
 
 from raft_lab.sim import Cluster, Step
 from raft_lab.view.lab import frames
+from raft_lab.view.lab.situation import caption_in_lab
 from raft_lab.view.palette import ALARM, ALARM_WASH, FONT, INK, LINE, PAPER, SOFT
 from raft_lab.view.payload import Json
 from raft_lab.view.picture.clients import clients
@@ -80,7 +81,7 @@ def _band(step: Step, frame: Json) -> Block:
     if disaster:
         headline, reason = disaster["headline"], disaster["reason"]
     else:
-        headline, reason = step.sentence.headline, step.sentence.reason
+        headline, reason = caption_in_lab(step, step.sentence)
     ink, soft = (PAPER, PAPER) if disaster else (INK, SOFT)
     modified = label_of(frame["modified"]) if frame["modified"] else ""
     words = stacked(

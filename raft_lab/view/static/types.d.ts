@@ -330,7 +330,12 @@ interface Step {
   timed?: boolean;
   /** What the user chose to do at this step, or "" if it happened because it was due. */
   chosen?: string;
+  /** For our oldest step of a long run, the steps that lead to it, which the kernel has not sent yet. */
+  leftOut?: Recipe[];
 }
+
+/** How to repeat a step. */
+type Recipe = Pick<Step, "code" | "share" | "noLink">;
 
 /** What a client asked for at a step. Only reads have an id. */
 type ClientRequest = { kind: "propose" | "read"; what: string; id?: string };
@@ -345,7 +350,15 @@ interface ClientAnswer {
 }
 
 /** The tape in a widget's model. Its steps are either plain, or `packed` into compressed chunks. */
-type TapeState = { steps?: Step[]; packed?: string[]; cursor: number; title?: string; names?: Record<string, string> };
+interface TapeState {
+  steps?: Step[];
+  packed?: string[];
+  cursor: number;
+  title?: string;
+  names?: Record<string, string>;
+  /** How many steps there have been, if the last ones are missing here. */
+  total?: number;
+}
 
 // The session and its kernel
 
@@ -361,6 +374,8 @@ type KernelRequest =
 interface KernelUpdate {
   /** The steps that we may not have yet. */
   steps: Step[];
+  /** Steps that were left out so far, followed by the one that was the oldest until now. */
+  earlier?: Step[];
   /** The kernel's current step. */
   cursor: number;
   /** How many steps there have been. */

@@ -71,5 +71,5 @@ function codeSoFar(session) {
  * @param {Session} session
  */
 function codeOfSteps({ tape, cursor }) {
-  return tape.path(cursor).map((id) => tape.step(id).code);
+  return tape.recipes(cursor).map(({ code }) => code);
 }

@@ -77,7 +77,7 @@ export class Invariants {
     );
     const sentences = [`✗ ${name}: ${reason}`];
     if (missingRule) sentences.push(`The rule “${missingRule.name}”, which protects it, is off.`);
-    const goToCause = () => session.visit(session.tape.brokenSince(session.cursor, name));
+    const goToCause = () => session.earlier.visit(() => session.tape.brokenSince(session.cursor, name));
     return markup`
       <li class="rl-chip" data-broken="true">
         <span>${sentences.join(" ")}</span>

@@ -167,7 +167,7 @@ export class Lab {
     ];
     session.attach(model, () => isDisconnected(this.root));
     this.#arrangeParts();
-    this.widgetFrame.showNotice(session.link.notice);
+    this.widgetFrame.showNotice(session.notice);
   }
 
   /**
@@ -200,7 +200,7 @@ export class Lab {
         if (!this.#unfolding.isMessageArriving) this.stage.glide(session.player.timeUs());
         break;
       case "notice":
-        this.widgetFrame.showNotice(session.link.notice);
+        this.widgetFrame.showNotice(session.notice);
         break;
       case "requests":
         setData(this.root, { asking: !session.isSettled });

@@ -64,7 +64,7 @@ export function shareLine(session) {
  */
 export function linkOf(session, view) {
   const { tape, cursor, step } = session;
-  const whyNot = tape.path(cursor).map((id) => tape.step(id).noLink).find(Boolean);
+  const whyNot = tape.recipes(cursor).map(({ noLink }) => noLink).find(Boolean);
   const pieces = piecesOf(session);
   const [beginning, ...rest] = partsOf(pieces, step);
   if (whyNot || !beginning) return { text: "", whyNot: whyNot ?? "No link can describe how this run began." };
@@ -103,8 +103,8 @@ export function linkPart({ text, whyNot }, otherButtons, what = "the run up to t
  * @param {Session} session
  */
 function piecesOf({ tape, cursor }) {
-  return tape.path(cursor)
-    .map((id) => tape.step(id).share)
+  return tape.recipes(cursor)
+    .map(({ share }) => share)
     .filter((piece) => piece !== null) // the line leaves these steps out
     .map((piece) => piece ?? TIMED_STEP);
 }

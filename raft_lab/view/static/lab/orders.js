@@ -90,7 +90,7 @@ export class OrderForm {
   #question(name, customer, server) {
     const { frame, readOnlyReason, tape, cursor, customersRead } = this.session;
     const refusal = readOnlyReason || (frame.servers[server].can.read ?? "");
-    const read = `ask ${this.#seat()} ${customer} (${tape.depth(cursor) + FIRST_READ_NUMBER})`;
+    const read = `ask ${this.#seat()} ${customer} (${tape.leftOut.length + tape.depth(cursor) + FIRST_READ_NUMBER})`;
     return { verb: "order", name, refusal, calls: [{ verb: "read", args: [server, read, customersRead] }] };
   }
 

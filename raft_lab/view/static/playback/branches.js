@@ -76,7 +76,7 @@ export class Branches {
   /** Describe the tracks again if the branches, their names or the width have changed. */
   #refreshTracks() {
     const { tape, names } = this.session;
-    const cacheKey = `${this.width} ${tape.size} ${tape.tip} ${JSON.stringify(names)}`;
+    const cacheKey = `${this.width} ${tape.first} ${tape.size} ${tape.tip} ${JSON.stringify(names)}`;
     if (cacheKey === this.#cacheKey) return;
     this.#cacheKey = cacheKey;
     this.#tracks = tracksOf(tape);

@@ -44,7 +44,8 @@ export class Jumps {
    * @param {1 | -1} direction
    */
   jump(direction) {
-    this.session.visit(this.#destination(direction));
+    if (direction < 0) this.session.earlier.visit(() => this.#destination(direction));
+    else this.session.visit(this.#destination(direction));
   }
 
   update() {
@@ -73,9 +74,10 @@ export class Jumps {
 
   /** @param {JumpButton} button */
   #buttonPart({ name, key, icon, direction }) {
+    const canJump = this.#destination(direction) !== NO_STEP || (direction < 0 && this.session.earlier.areAvailable);
     return markup`
       <button class="rl-tape-button" aria-label="${name} moment" title="${name} (${key})"
-        aria-disabled=${this.#destination(direction) === NO_STEP} click=${() => this.jump(direction)}>
+        aria-disabled=${!canJump} click=${() => this.jump(direction)}>
         ${iconPart(icon)}
       </button>`;
   }

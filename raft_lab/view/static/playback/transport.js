@@ -15,7 +15,7 @@ export class Transport {
    * @type {Record<string, () => void>}
    */
   shortcuts = {
-    Home: () => this.session.visit(this.session.tape.branch[0]),
+    Home: () => this.session.goHome(),
     ArrowLeft: () => this.session.visit(this.session.step.parent),
     " ": () => this.#playOrPause(),
     ArrowRight: () => this.session.forward(),

@@ -54,7 +54,7 @@ export class SavedTape {
 
   /** @param {Model} model */
   async #saveTo(model) {
-    const { tape, cursor, title, names, confirmedSize } = this.session;
+    const { tape, cursor, title, names, confirmedSize, totalAtOpening } = this.session;
     const chunks = [];
     for (let start = tape.first; start < tape.size; start += STEPS_PER_CHUNK) {
       const steps = tape.steps.slice(start, start + STEPS_PER_CHUNK);
@@ -66,6 +66,7 @@ export class SavedTape {
     const wasReplacedMeanwhile = tape !== this.session.tape;
     if (wasReplacedMeanwhile) return;
     this.latest = { packed: chunks, cursor, title, names };
+    if (totalAtOpening > confirmedSize) this.latest.total = totalAtOpening;
     sessionsByState.set(this.latest, this.session);
     model.set("tape", this.latest);
   }

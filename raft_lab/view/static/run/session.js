@@ -11,6 +11,7 @@
 
 import { clamp } from "../common/numbers.js";
 import { KernelLink, NO_MESSAGE } from "../frame/kernel_link.js";
+import { EarlierSteps } from "./earlier_steps.js";
 import { Player } from "./player.js";
 import { SavedTape, sessionsByState, unpackSteps } from "./saved_tape.js";
 import { NO_STEP, Tape } from "./tape.js";
@@ -48,6 +49,8 @@ export class Session {
   cursor = 0;
   /** How many steps the kernel has confirmed. Later ones on the tape are only likely. */
   confirmedSize = 0;
+  /** How many steps the run had when the lab opened. The last ones of a long run follow with the first answer. */
+  totalAtOpening = 0;
   /** Did we skip over other steps to reach the one on screen? If so, the lab still shows how this one happened. */
   hasSkipped = false;
   playing = false;
@@ -115,6 +118,7 @@ export class Session {
       isRecording: Boolean(recording),
     });
     this.saved = new SavedTape(this);
+    this.earlier = new EarlierSteps(this);
     this.player = new Player(this);
     this.#open(state);
   }
@@ -147,6 +151,22 @@ export class Session {
   /** Why the cluster can no longer be changed, or "" while a kernel may be connected. */
   get readOnlyReason() {
     return this.link.whyGone;
+  }
+
+  /**
+   * What to tell the user about the kernel, and about the steps that we lack.
+   * @returns {Notice}
+   */
+  get notice() {
+    const { tape, link, confirmedSize } = this;
+    const lacksLaterSteps = this.totalAtOpening > confirmedSize;
+    if (this.isReadOnly && (lacksLaterSteps || tape.leftOut.length > 0)) {
+      const extent = `This run is long, so only steps ${tape.first} to ${confirmedSize - 1} were recorded.`;
+      return { kind: "gone", text: `${link.whyGone} ${extent}` };
+    }
+    if (link.notice.kind) return link.notice;
+    const text = lacksLaterSteps ? `Loading the steps after step ${confirmedSize - 1}…` : this.earlier.remark;
+    return { kind: text ? "silent" : "", text };
   }
 
   /** Does the kernel seem to be busy or gone, so that we cannot ask it for more steps? */
@@ -213,6 +233,7 @@ export class Session {
     this.#loaded = unpackSteps(state.packed).then(
       (steps) => {
         this.#load(steps, state);
+        this.notify("notice");
         this.notify("steps");
       },
       () => this.link.showNotice("silent", DAMAGED),
@@ -235,7 +256,8 @@ export class Session {
    * @param {Step[]} steps
    * @param {TapeState} state
    */
-  #load(steps, { cursor = 0, title = "", names = {} }) {
+  #load(steps, { cursor = 0, title = "", names = {}, total = 0 }) {
+    this.totalAtOpening = total;
     this.tape = new Tape(steps);
     this.title = title;
     this.names = names;
@@ -267,6 +289,11 @@ export class Session {
   visit(id) {
     this.pause();
     this.go(id);
+  }
+
+  /** Go to the first step of the run. */
+  goHome() {
+    this.earlier.visit(() => this.tape.first);
   }
 
   /** Go to the next recorded step, if there is one. */
@@ -308,6 +335,7 @@ export class Session {
     this.saved.saveSoon();
     if (this.link.notice.kind === "refused") this.link.clearNotice();
     this.notify("cursor");
+    this.earlier.onMove();
   }
 
   // Playing
@@ -393,9 +421,17 @@ export class Session {
   /** Ask for the steps that we missed. */
   async catchUp() {
     await this.#loaded;
-    if (!this.link.model) return;
+    if (this.link.model) this.askKernel(this.#greeting());
+  }
+
+  /**
+   * Ask the kernel for steps, without changing the cluster.
+   * @param {Record<string, unknown>} question
+   * @returns {number} the number of the message
+   */
+  askKernel(question) {
     this.#reportCursor();
-    this.link.ask(this.#greeting());
+    return this.link.ask(question);
   }
 
   #greeting() {
@@ -442,7 +478,10 @@ export class Session {
     if (content.live) this.link.send({ do: "look" }); // the kernel sends no more until we have read this
 
     if (content.type === "refused") this.#onRunRecorded = undefined;
+    const formerNotice = this.notice.text;
     this.#applyUpdate(content, isAnswer ? this.#lastRequestKind : "");
+    this.earlier.resume();
+    if (this.notice.text !== formerNotice) this.notify("notice");
     if (content.type === "refused") {
       this.pause();
       this.link.showNotice("refused", content.text);
@@ -473,6 +512,9 @@ export class Session {
     this.live = live;
     this.names = names;
 
+    const isStillUnpacking = !this.isReady && !steps[0]?.frame;
+    if (isStillUnpacking) return void this.catchUp();
+    if (!this.earlier.receive(update)) return this.earlier.fetchPiece();
     this.#forgetStepsBefore(first, steps);
     this.#takeBackWrongGuesses(update, kernelKnowsCursor);
     const hasNoGap = this.tape.add(steps);
@@ -486,7 +528,7 @@ export class Session {
     this.confirmedSize = total;
     this.#likelySteps = likely;
     if (!this.tape.has(this.cursor)) this.cursor = cursor; // the step on screen is gone, such as a wrong guess
-    if (steps.length) {
+    if (steps.length || update.earlier) {
       this.tape.chooseBranch(this.cursor);
       this.saved.saveSoon();
     }

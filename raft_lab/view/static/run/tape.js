@@ -55,6 +55,14 @@ export class Tape {
     return this.branch.at(-1) ?? 0;
   }
 
+  /**
+   * The recipes of the steps that lead to our oldest one, if the kernel has left these steps out.
+   * @returns {Recipe[]}
+   */
+  get leftOut() {
+    return this.steps[this.first]?.leftOut ?? [];
+  }
+
   // Changing the tape
 
   /**
@@ -72,6 +80,21 @@ export class Tape {
       this.#children[step.parent]?.push(step.id); // the root has no parent
     }
     return true;
+  }
+
+  /**
+   * Add steps before our oldest one, and stay on the same branch.
+   * @param {Step[]} steps in order. They are ignored unless they include our oldest step, which then gets its parent
+   */
+  addEarlier(steps) {
+    const junction = steps.findIndex(({ id }) => id === this.first);
+    if (junction <= 0) return;
+    const allSteps = [...steps.slice(0, junction + 1), ...this.steps.slice(this.first + 1)];
+    this.first = steps[0].id;
+    this.steps = new Array(this.first);
+    this.#frames = []; // they must share their objects with the earlier frames
+    this.add(allSteps);
+    this.branch = this.path(this.tip);
   }
 
   /**
@@ -213,6 +236,15 @@ export class Tape {
     const ancestors = [];
     for (let ancestor = id; ancestor !== NO_STEP; ancestor = this.step(ancestor).parent) ancestors.push(ancestor);
     return ancestors.reverse();
+  }
+
+  /**
+   * Return how to repeat each step from the beginning of the run to this one, even those that were left out.
+   * @param {number} id
+   * @returns {Recipe[]}
+   */
+  recipes(id) {
+    return [...this.leftOut, ...this.path(id).map((ancestor) => this.step(ancestor))];
   }
 
   /**
