@@ -21,19 +21,3 @@ class CitiesPicture(Widget):
 
     def _draw(self) -> dict[str, str]:
         return {"text/plain": f"Spread servers over {', '.join(self.servers)}, so that any one city can lose power."}
-
-
-class SearchesPicture(Widget):
-    """The states that some searches have tried, as dots.
-
-    Attributes:
-        searches: a `Search` of `explorables/searches.js` for each.
-    """
-
-    _esm = Script("explorables/searches.js")
-    _css = _STYLES
-    searches = traitlets.List(traitlets.Dict()).tag(sync=True)
-
-    def _draw(self) -> dict[str, str]:
-        lines = (f"“{search['claim']}” {search['headline']} {search['reason']}" for search in self.searches)
-        return {"text/plain": "\n".join(lines)}

@@ -1,53 +1,50 @@
-"""Two finished runs side by side, which go from one key moment to the next together. `static/pair/` draws them."""
+"""Two finished runs side by side, which go from one key moment to the next together."""
 
 from collections.abc import Mapping, Sequence
 from itertools import pairwise
 from os import PathLike
 from pathlib import Path
 
-import traitlets
-
 from raft_lab.base.files import write_whole
 from raft_lab.sim import Cluster, Step
-from raft_lab.view.assets import STATIC, Script, styles
 from raft_lab.view.lab import page
 from raft_lab.view.payload import Json
-from raft_lab.view.widget import Widget
+from raft_lab.view.widget import Picture
 
 KeyMoments = Sequence[str] | Mapping[str, Sequence[int | Step]]
 """The names of steps that both runs have, or for each moment its words and its step in each run."""
 
-_SCRIPT = "pair/pair.js"
-_STYLE = (STATIC / "pair" / "pair.css").read_text(encoding="utf-8")
+_SCRIPT = "pictures/pair/pair.js"
 _PARTS_OF_THE_LABS = {"both": ["logs"], "logs": ["large-logs"], "network": []}
 
 
-class SideBySide(Widget):
-    """Two runs with one pair of buttons. It needs no kernel. `side_by_side` makes one, and explains the arguments.
-
-    Attributes:
-        picture: the runs and their key moments, as JSON for the browser.
-    """
-
-    _esm = Script(_SCRIPT, styles() + _STYLE)
-    picture = traitlets.Dict().tag(sync=True)
+class SideBySide(Picture):
+    """Two runs with one pair of buttons. It needs no kernel. `side_by_side` makes one, and explains the arguments."""
 
     def __init__(
         self, runs: Mapping[str, Cluster], title: str, moments: KeyMoments | None, show: str, entry: int | None
     ) -> None:
         _check_arguments(runs, show, entry)
         self._names = list(runs)
-        self._moments = _steps_of_moments(runs, moments)
-        first_steps = next(iter(self._moments.values()))
+        steps_by_words = _steps_of_moments(runs, moments)
+        first_words, first_steps = next(iter(steps_by_words.items()))
         sides = [
             {"name": name, "tape": page.recording(cluster) | {"cursor": first.id}, "leaders": _leaders(cluster)}
             for (name, cluster), first in zip(runs.items(), first_steps, strict=True)
         ]
         encoded: list[Json] = [
-            {"words": words, "steps": [step.id for step in steps]} for words, steps in self._moments.items()
+            {"words": words, "steps": [step.id for step in steps]} for words, steps in steps_by_words.items()
         ]
         parts = _PARTS_OF_THE_LABS[show]
-        super().__init__(picture={"title": title, "sides": sides, "moments": encoded, "show": parts, "entry": entry})
+        data = {"title": title, "sides": sides, "moments": encoded, "show": parts, "entry": entry}
+        # The text has only the first moment, because the later ones may answer a question.
+        headlines = [f"  {name}: {step.sentence.headline}" for name, step in zip(runs, first_steps, strict=True)]
+        super().__init__(_SCRIPT, data, "\n".join(filter(None, [title, first_words, *headlines])))
+
+    @property
+    def picture(self) -> Json:
+        """The runs and their key moments, as JSON for the browser."""
+        return dict(self.data)
 
     def save_html(self, path: str | PathLike[str]) -> Path:
         """Write both runs as one web page that plays offline, and return its path.
@@ -58,15 +55,9 @@ class SideBySide(Widget):
         Raises:
             TraceError: if the page cannot be written.
         """
-        title = self.picture["title"] or " and ".join(self._names)
-        body = page.body_of_one_run(self._draw()["text/plain"])
-        return write_whole(path, page.with_runs(title, body, [self.picture], style=_STYLE, widget=_SCRIPT))
-
-    def _draw(self) -> dict[str, str]:
-        """Describe only the first moment, because the later ones may answer a question."""
-        words, steps = next(iter(self._moments.items()))
-        sides = [f"  {name}: {step.sentence.headline}" for name, step in zip(self._names, steps, strict=True)]
-        return {"text/plain": "\n".join(filter(None, [self.picture["title"], words, *sides]))}
+        title = self.data["title"] or " and ".join(self._names)
+        body = page.body_of_one_run(self.text)
+        return write_whole(path, page.with_runs(title, body, [self.data], widget=_SCRIPT))
 
 
 def side_by_side(

@@ -28,7 +28,7 @@ def test_a_student_breaks_a_rule_finds_the_step_and_hides_a_bug(page: Page, jupy
     search = lesson.cell("l8-deep-run")
     expect(search).to_contain_text("SOLD TWICE")
     search.get_by_role("button", name="Step 4:").click()
-    expect(search).to_contain_text("by counting copies")
+    expect(search).to_contain_text("S1 committed entry 2 of term 2, but it leads term 4.")
 
     expect(lesson.cell("l8-fuzz-run")).to_contain_text("Random run 152 sells a seat twice.")
     expect(lesson.cell("l8-game-run").locator(".rl-game")).to_contain_text("The whole of Raft")

@@ -52,5 +52,5 @@ def test_a_student_refutes_claims_by_clicks_and_signs_another(page: Page, jupyte
     expect(cities.get_by_role("status")).to_contain_text("depends on Frankfurt and on London")
 
     lesson.expect_wrong_guess("l9-dead-lab", "After three election timeouts", "When S2 commits its no-op")
-    expect(lesson.cell("l9-search-run").locator(".rx-search")).to_contain_text(["Refuted after", "None of"])
+    expect(lesson.cell("l9-search-run").locator(".rf-attack")).to_contain_text(["Refuted after", "None of"])
     assert lesson.errors() == []

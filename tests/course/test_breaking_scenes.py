@@ -9,7 +9,6 @@ from raft_lab import Cluster, Shop, explore, without
 from raft_lab.course import FIND_THE_STEP
 from raft_lab.course.exercises.card import card_of
 from raft_lab.course.scenes import breaking
-from raft_lab.course.scenes.breaking.search_chart import SearchChart
 
 
 @pytest.mark.parametrize("number", [1, 2, 3])
@@ -55,19 +54,18 @@ def test_the_bars_of_a_search_add_up_to_its_situations(states: int, headline: st
     report = explore(Cluster(3, server=Shop), term=1, commands=0, states=states)
     assert sum(report.levels) == report.states
     assert len(report.levels) == report.depth + 1
-    assert headline in SearchChart(report).headline
+    assert headline in breaking.chart(report).headline
 
 
 def test_the_last_bar_of_a_search_is_at_the_step_that_breaks_the_invariant() -> None:
     report = explore(Cluster(3, server=without(Shop, "one vote per term")), term=1, invariants=["Election Safety"])
     assert len(report.levels) == 1 + 6
-    assert "breaks Election Safety in 6 steps" in SearchChart(report).headline
+    assert "breaks Election Safety in 6 steps" in breaking.chart(report).headline
 
 
 def test_the_film_of_the_first_patch_explains_nothing_by_the_rule_that_is_missing() -> None:
     patched = Cluster(3, server=without(Shop, "one vote per term"))
     chart = breaking.chart(explore(patched, term=1, commands=0, invariants=["Election Safety"]))
-    assert isinstance(chart, SearchChart)
     reasons = {frame["headline"]: frame["reason"] for frame in chart.film}
     assert reasons["S2 refuses to vote for S1."].startswith("Its own log is more up-to-date")
     assert "confirms them and stores nothing" in reasons["S1 steps down."]

@@ -7,14 +7,14 @@ from importlib import import_module
 
 from raft_lab import Cluster, explore, play
 from raft_lab.course import FIGURE_8_RUN, ask, quiz_puzzle
-from raft_lab.course.design_pictures import CitiesPicture, SearchesPicture
+from raft_lab.course.design_pictures import CitiesPicture
 from raft_lab.course.leases import LeasePicture
 from raft_lab.course.majorities import two_majorities_picture
 from raft_lab.course.quorum_grid import QuorumGrid
-from raft_lab.course.scenes import clients, etcd, incident, kubernetes
+from raft_lab.course.scenes import clients, design, etcd, incident, kubernetes
 from raft_lab.course.scenes.breaking import pictures
 from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
-from raft_lab.course.scenes.breaking.search_chart import SearchChart
+from raft_lab.course.scenes.breaking.search_chart import chart
 from raft_lab.course.timeouts import TimeoutSlider
 from raft_lab.game.personal.puzzle import PersonalPuzzle
 from raft_lab.grading.quiz.secret import Secret
@@ -45,8 +45,8 @@ def every_widget() -> list[Widget]:
         FuzzChart(),
         LeasePicture(),
         QuorumGrid(size=3),
-        SearchChart(explore(Cluster(1), term=1)),
-        SearchesPicture(),
+        chart(explore(Cluster(1), term=1)),
+        design.search_for_attacks(),
         TimeoutSlider(),
         two_majorities_picture(),
         clients.monday(),
@@ -57,7 +57,6 @@ def every_widget() -> list[Widget]:
         incident.the_mailer_reconnects(),
         kubernetes.the_demo_of_the_talk(),
         kubernetes.three_pods_and_a_printer(),
-        pictures.hiding_places(),
         pictures.ravis_bugs(),
         pictures.ravis_test(),
     ]

@@ -44,10 +44,3 @@ def test_the_keyboard_moves_a_server_to_another_city(blank_page: Any) -> None:
     expect(page.get_by_role("status")).to_contain_text("Any one city can fail")
     expect(page.get_by_label("Server 1 in Dublin")).to_be_focused()
     assert Axe().run(page, ".rx-frame").violations_count == 0
-
-
-def test_only_the_search_that_refutes_its_claim_marks_a_state(blank_page: Any) -> None:
-    page = show(blank_page, design.search_for_attacks(), "searches")
-
-    expect(page.locator(".rx-search")).to_have_count(2)
-    expect(page.locator(".rx-search:has(.rx-states circle:not([r='0']))")).to_contain_text("Refuted after")

@@ -1,4 +1,4 @@
-"""The pictures of lesson 08: what a search or random runs have found, and the puzzle of the guilty step."""
+"""The pictures of lessons 08 and 09: what searches or random runs have found, and the puzzle of the guilty step."""
 
 from __future__ import annotations
 
@@ -8,11 +8,10 @@ import pytest
 
 from browser.driver import expect
 from raft_lab import Cluster, Server, Shop, explore, fuzz, without
-from raft_lab.course.scenes import breaking
+from raft_lab.course.scenes import breaking, design
 from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
-from view.explorables import show
+from view.gallery import Shown
 
-SEARCH = ("headline", "levels", "gave_up", "film")
 FUZZING = {"actions": 200, "mix": "plain", "invariants": ["One Ticket per Seat"], "progress": False}
 
 
@@ -21,41 +20,46 @@ def search(server: type[Server], **bounds: int) -> Any:
 
 
 def test_a_broken_invariant_is_followed_to_the_cheated_customers(blank_page: Any) -> None:
-    page = show(blank_page, search(without(Shop, "one vote per term"), term=1), *SEARCH)
-    expect(page.get_by_role("status")).to_contain_text("Ben and Cleo both have a ticket for seat 14.")
-    expect(page.locator(".rl-ticket")).to_have_count(2)
-    expect(page.locator(".rs-pile").last).to_contain_text("after 23")
+    page = Shown(blank_page, search(without(Shop, "one vote per term"), term=1)).page
+    expect(page.locator(".rl-caption")).to_contain_text("S1 sold seat 14 to Ben, and S2 sold it to Cleo.")
+    expect(page.locator(".rl-stage .rl-ticket")).to_have_count(2)
+    expect(page.locator(".rf-pile").last).to_contain_text("after 23")
 
-    page.locator(".rs-step:has(.rs-flag) button").press("Enter")
-    expect(page.get_by_role("status")).to_contain_text("Step 4: S1 votes a second time in term 1.")
-    expect(page.locator(".rl-ticket")).to_have_count(0)
+    page.locator(".rf-bead:has(.rf-flag) button").press("Enter")
+    expect(page.locator(".rl-caption")).to_contain_text("S1 voted for S1 and then for S2.")
+    expect(page.get_by_role("button", name="Log of S1")).to_contain_text("vote: S2")
+    expect(page.locator(".rl-stage .rl-ticket")).to_have_count(0)
 
-    page.get_by_role("button", name="Play").click()
-    expect(page.get_by_role("status")).to_contain_text("Step 6:")
+    page.get_by_role("button", name="Step", exact=True).click()
+    expect(page.get_by_role("button", name="Step 5:", pressed=True)).to_be_visible()
 
 
 def test_servers_that_are_no_shop_have_no_customers(blank_page: Any) -> None:
-    page = show(blank_page, search(without(Server, "one vote per term"), term=1), *SEARCH)
-    expect(page.get_by_role("status")).to_contain_text("Step 6:")
-    expect(page.locator(".rs-customers")).to_have_count(0)
+    page = Shown(blank_page, search(without(Server, "one vote per term"), term=1)).page
+    expect(page.get_by_role("button", name="Step 6:", pressed=True)).to_be_visible()
+    expect(page.locator(".rl-client")).to_have_count(0)
 
 
 @pytest.mark.parametrize(("states", "said"), [(20_000, "found nothing"), (100, "gave up after 100 situations")])
 def test_a_search_without_a_counterexample_says_whether_it_finished(blank_page: Any, states: int, said: str) -> None:
-    page = show(blank_page, search(Shop, term=1, states=states), *SEARCH)
-    expect(page.locator(".rx-task")).to_contain_text(said)
-    expect(page.get_by_role("button")).to_have_count(0)
+    page = Shown(blank_page, search(Shop, term=1, states=states)).page
+    expect(page.locator(".rl-headline")).to_contain_text(said)
+    expect(page.get_by_role("button", name="Step")).to_have_count(0)
 
 
 @pytest.mark.slow
-def test_random_runs_stop_at_the_first_that_goes_wrong() -> None:
+def test_random_runs_stop_at_the_first_that_goes_wrong(blank_page: Any) -> None:
     patched = without(Shop, "election restriction")
     picture = FuzzChart()
+    shown = Shown(blank_page, picture)
+    expect(shown.root).to_contain_text("Trying random run 1")
     picture.follow(fuzz(patched, seeds=[seed], **FUZZING) for seed in range(149, 155))
 
     assert (picture.runs, picture.is_over) == (3, True)
     assert len(picture.film) < picture.actions
     assert picture.film[-1]["harm"] == "Ben and Cleo both have a ticket for seat 14."
+    shown.settle()
+    expect(shown.root).to_contain_text("SOLD TWICE")
 
 
 def test_random_runs_of_raft_end_without_a_film() -> None:
@@ -66,22 +70,32 @@ def test_random_runs_of_raft_end_without_a_film() -> None:
 
 
 def test_the_cards_of_the_bugs_name_every_vote_and_ticket() -> None:
-    first, second = breaking.ravis_bugs().get_state()["films"]
+    first, second = breaking.ravis_bugs().films
     assert first[3]["headline"] == "S2 steps down and votes for S1."
     assert second[5]["headline"] == "Mia and Ben get their tickets."
 
 
 def test_blaming_a_step_tells_on_which_side_the_bug_is(blank_page: Any) -> None:
-    page = show(blank_page, breaking.ravis_bugs(), "films")
+    page = Shown(blank_page, breaking.ravis_bugs()).page
 
     def blame(step: int) -> Any:
-        page.locator(".rs-cards button").nth(step).click()
+        page.locator(".rf-suspects button").nth(step).click()
         page.get_by_role("button", name=f"Blame step {step}").click()
-        return page.get_by_role("status")
+        return page.locator(".rf-inquiry").get_by_role("status")
 
     expect(blame(1)).to_contain_text("Nothing has gone wrong yet.")
     expect(blame(10)).to_contain_text("The mistake has already happened.")
+    # No alarm, badge or further part may point to the guilty step.
+    expect(page.locator("[data-disaster], .rl-modified, .rl-more-parts:visible")).to_have_count(0)
     expect(blame(3)).to_contain_text("Caught!")
     page.get_by_role("button", name="Next bug").click()
     expect(blame(3)).to_contain_text("Nothing has gone wrong yet.")
     expect(blame(4)).to_contain_text("only if they conflict")
+    expect(page.locator(".rl-caption-reason")).to_have_text("S2 has received a message from S1 with entry 2.")
+
+
+def test_only_the_search_that_refutes_its_claim_marks_a_pile(blank_page: Any) -> None:
+    page = Shown(blank_page, design.search_for_attacks()).page
+
+    expect(page.locator(".rf-attack")).to_have_count(2)
+    expect(page.locator(".rf-attack:has([data-ending=found])")).to_contain_text("Refuted after")

@@ -13,6 +13,9 @@ from raft_lab import Cluster, PaxosShop, Shop
 from raft_lab.sim.scenarios import relatives
 from raft_lab.view.pair import side_by_side
 
+BAND = ".rl-pair > .rl-sheet > .rl-band"
+MOMENT = f"{BAND} .rl-headline"
+
 
 @pytest.fixture(scope="module")
 def runs() -> dict[str, Cluster]:
@@ -36,7 +39,7 @@ def page(blank_page: Any, runs: dict[str, Cluster], tmp_path: Path) -> Iterator[
 
 
 def steps_on(page: Any) -> list[int]:
-    return page.locator(".rp-side > .raft-lab").evaluate_all("labs => labs.map((lab) => Number(lab.dataset.step))")
+    return page.locator(".rl-pair-side .raft-lab").evaluate_all("labs => labs.map((lab) => Number(lab.dataset.step))")
 
 
 def press(page: Any, name: str) -> None:
@@ -46,10 +49,10 @@ def press(page: Any, name: str) -> None:
 def test_next_and_back_take_both_runs_through_the_moments(page: Any, runs: dict[str, Cluster]) -> None:
     first, *later = side_by_side(runs).picture["moments"]
     assert steps_on(page) == first["steps"]
-    assert not any(moment["words"] in page.locator(".rp-bar").inner_text() for moment in later)
+    assert not any(moment["words"] in page.locator(BAND).inner_text() for moment in later)
     for moment in later:
         press(page, "Next")
-        assert (steps_on(page), page.locator(".rp-moment").inner_text()) == (moment["steps"], moment["words"])
+        assert (steps_on(page), page.locator(MOMENT).inner_text()) == (moment["steps"], moment["words"])
     page.keyboard.press("ArrowLeft")
     assert steps_on(page) == later[-2]["steps"]
 
@@ -58,7 +61,7 @@ def test_after_a_single_step_next_brings_both_runs_together_again(page: Any, run
     first, second, *_ = side_by_side(runs).picture["moments"]
     press(page, "Paxos: one step forward")
     assert steps_on(page) == [first["steps"][0], first["steps"][1] + 1]
-    assert page.locator(".rp-moment").inner_text() != first["words"]
+    assert page.locator(MOMENT).inner_text() != first["words"]
     press(page, "Next")
     assert steps_on(page) == second["steps"]
 
@@ -67,25 +70,37 @@ def test_with_motion_both_runs_play_to_the_moment_and_stop(page: Any, runs: dict
     second = side_by_side(runs).picture["moments"][1]
     page.emulate_media(reduced_motion="no-preference")
     press(page, "Next")
-    expect(page.locator(".rp-moment")).to_have_text(second["words"], timeout=30_000)
+    expect(page.locator(MOMENT)).to_have_text(second["words"], timeout=30_000)
     page.emulate_media(reduced_motion="reduce")
-    for lab, step in zip(page.locator(".rp-side > .raft-lab").all(), second["steps"], strict=True):
+    for lab, step in zip(page.locator(".rl-pair-side .raft-lab").all(), second["steps"], strict=True):
         expect(lab).to_have_attribute("data-step", str(step))
 
 
 def test_the_runs_are_beside_each_other_in_a_notebook_and_stacked_on_a_phone(page: Any) -> None:
-    left, right = (side.bounding_box() for side in page.locator(".rp-side").all())
+    left, right = (side.bounding_box() for side in page.locator(".rl-pair-side").all())
     assert left["y"] == right["y"]
     page.set_viewport_size({"width": 360, "height": 700})
-    upper, lower = (side.bounding_box() for side in page.locator(".rp-side").all())
+    upper, lower = (side.bounding_box() for side in page.locator(".rl-pair-side").all())
     assert lower["y"] >= upper["y"] + upper["height"] - 1
     assert page.evaluate("document.documentElement.scrollWidth") == 360
 
 
+def test_one_button_fills_the_screen_and_a_remote_moves_both_runs(page: Any, runs: dict[str, Cluster]) -> None:
+    first, second, *_ = side_by_side(runs).picture["moments"]
+    press(page, "Full screen")
+    expect(page.locator(".rl-pair")).to_have_attribute("data-full-screen", "true")
+    page.keyboard.press("PageDown")
+    assert steps_on(page) == second["steps"]
+    page.keyboard.press("PageUp")
+    assert steps_on(page) == first["steps"]
+    press(page, "Leave full screen")
+    expect(page.locator("[data-full-screen]")).to_have_count(0)
+
+
 def test_each_run_lists_only_the_leaders_so_far(page: Any) -> None:
-    raft, paxos = page.locator(".rp-leaders").all()
+    raft, paxos = page.locator(".rl-pair-leaders").all()
     expect(paxos.get_by_role("listitem")).to_have_text(["S1"])
-    page.locator(".rp-stop").last.click()
+    page.locator(".rl-pair-stop").last.click()
     expect(paxos.get_by_role("listitem")).to_have_text(["S1", "S3"])
     expect(raft.get_by_role("listitem")).to_have_text(["S1"])
 

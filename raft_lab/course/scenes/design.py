@@ -2,11 +2,12 @@
 
 from raft_lab.check.explore import explore
 from raft_lab.course.claims import CLAIMS
-from raft_lab.course.design_pictures import CitiesPicture, SearchesPicture
+from raft_lab.course.design_pictures import CitiesPicture
 from raft_lab.course.questions import question
 from raft_lab.sim import Cluster
 from raft_lab.view.lab import Lab
 from raft_lab.view.payload import Json
+from raft_lab.view.widget import Picture
 
 _MOST_STATES = 20_000
 _HIGHEST_TERM = 3
@@ -23,14 +24,14 @@ def theo_asks_how_long_to_wait() -> Lab:
     return cluster.lab(ask=question("09-dead"), show="logs")
 
 
-def search_for_attacks() -> SearchesPicture:
-    """Search for a run that commits Ben's old entry, from two different moments on. Show each state as a dot."""
-    return SearchesPicture(
-        searches=[
-            _search("09-refund", "Ben's entry is dead once S2 is elected."),
-            _search("09-settled", "Ben's entry is dead once S2 has committed its no-op."),
-        ]
-    )
+def search_for_attacks() -> Picture:
+    """Search for a run that commits Ben's old entry, from two different moments on. Show the states as dots."""
+    searches = [
+        _search("09-refund", "Ben's entry is dead once S2 is elected."),
+        _search("09-settled", "Ben's entry is dead once S2 has committed its no-op."),
+    ]
+    lines = ("“{claim}” {headline} {reason}".format(**search) for search in searches)
+    return Picture("pictures/searches/attacks.js", {"searches": searches}, "\n".join(lines))
 
 
 def _search(name: str, words: str) -> Json:
@@ -43,8 +44,14 @@ def _search(name: str, words: str) -> Json:
     else:
         headline = f"None of {report.states:,} states refutes it."
         reason = "Within its limits, the search has tried them all."
-    is_refuted = report.found is not None
-    return {"claim": words, "states": report.states, "is_refuted": is_refuted, "headline": headline, "reason": reason}
+    return {
+        "claim": words,
+        "states": report.states,
+        "levels": list(report.levels),
+        "is_refuted": report.found is not None,
+        "headline": headline,
+        "reason": reason,
+    }
 
 
 class Finding(str):

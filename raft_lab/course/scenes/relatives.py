@@ -40,7 +40,8 @@ def the_same_crash_twice() -> SideBySide:
         "Cleo orders seat 14": lambda world: _has_answer(world, "Cleo"),
     }
     runs = {name: _until_cleo_is_answered(shop) for name, shop in SHOPS.items()}
-    return side_by_side(runs, title="S3 lacks Ben's order", moments=_steps_of(moments, runs), entry=_BENS_INDEX)
+    steps = _steps_of(moments, runs)
+    return side_by_side(runs, title="S3 lacks Ben's order", moments=steps, show="logs", entry=_BENS_INDEX)
 
 
 def two_timers_run_out() -> Lab:

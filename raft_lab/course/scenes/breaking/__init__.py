@@ -1,5 +1,6 @@
 """The scenes of lesson 08, break it."""
 
+from raft_lab.course.scenes.breaking.decisions import hiding_places
 from raft_lab.course.scenes.breaking.fuzz_chart import watch
 from raft_lab.course.scenes.breaking.labs import (
     after_a_partition,
@@ -10,7 +11,7 @@ from raft_lab.course.scenes.breaking.labs import (
     ravis_check,
     suspect,
 )
-from raft_lab.course.scenes.breaking.pictures import hiding_places, ravis_bugs, ravis_test
+from raft_lab.course.scenes.breaking.pictures import ravis_bugs, ravis_test
 from raft_lab.course.scenes.breaking.search_chart import chart
 
 __all__ = [

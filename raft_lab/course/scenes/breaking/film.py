@@ -1,45 +1,50 @@
-"""A short run as a film: for each step, the logs of the servers and the customers who want the seat."""
+"""The words for each step of a short run, which we call its film, and the tape with which a lab plays that run."""
 
 from raft_lab.course.lessons.lesson_08.hidden_bugs import mistake_in
-from raft_lab.sim import Step, World
+from raft_lab.sim import Cluster, Step
 from raft_lab.sim.shop.harms import two_tickets
-from raft_lab.sim.shop.orders import REGULARS
-from raft_lab.view.assets import STATIC, explorable_styles
-from raft_lab.view.lab.slips import encode_entry
+from raft_lab.view.lab.frames import Recording, compress
 from raft_lab.view.payload import Json
 
-STYLES = explorable_styles() + (STATIC / "searches" / "searches.css").read_text(encoding="utf-8")
+
+def film_and_tape(cluster: Cluster) -> Json:
+    """Return the `film` and the `tape` of a run, for `static/pictures/searches/found_run.js`."""
+    film = film_until(cluster.now)
+    return {"film": film, "tape": as_tape(steps_with_captions(cluster, film))}
 
 
 def film_until(last: Step) -> list[Json]:
-    """Return a frame for each step from the start of a run to `last`. The first departure from Raft has its `rule`."""
+    """Return a shot for each step from the start of a run to `last`. The first departure from Raft has its `rule`."""
     steps = last.path()
-    harm = next(two_tickets(last.world.customers), None) if last.world.is_shop else None
-    customers = harm.victims if harm else REGULARS
-    frames = [_frame(step, customers) for step in steps]
-    for step, frame in zip(steps[1:], frames[1:], strict=True):
+    film = [_shot(step) for step in steps]
+    for step, shot in zip(steps[1:], film[1:], strict=True):
         if mistake := mistake_in(step):
-            frame["rule"] = mistake.rule
+            shot["rule"] = mistake.rule
             break
-    return frames
+    return film
 
 
 def as_text(film: list[Json]) -> str:
     """Return the headlines of a film's steps, one in each line."""
-    return "\n".join(f"{number}. {frame['headline']}" for number, frame in enumerate(film[1:], start=1))
+    return "\n".join(f"{number}. {shot['headline']}" for number, shot in enumerate(film[1:], start=1))
 
 
-def _frame(step: Step, customers: tuple[str, ...]) -> Json:
-    world = step.world
-    harm = next(two_tickets(world.customers), None) if world.is_shop else None
-    return {
-        "headline": step.sentence.headline,
-        "reason": _reason(step),
-        "actor": getattr(step.action, "actor", ""),
-        "servers": [_server(world, name) for name in world.servers],
-        "customers": [_customer(world, name) for name in customers] if world.is_shop else [],
-        "harm": harm.reason if harm else "",
-    }
+def steps_with_captions(cluster: Cluster, film: list[Json]) -> list[Json]:
+    """Encode a run without branches for a lab, with the captions of its film."""
+    return [
+        step | {"headline": shot["headline"], "reason": shot["reason"]}
+        for step, shot in zip(Recording(cluster).steps(), film, strict=True)
+    ]
+
+
+def as_tape(steps: list[Json]) -> Json:
+    """Return encoded steps as a tape that opens at its end."""
+    return {"packed": [compress(steps)], "cursor": steps[-1]["id"]}
+
+
+def _shot(step: Step) -> Json:
+    harm = next(two_tickets(step.world.customers), None) if step.world.is_shop else None
+    return {"headline": step.sentence.headline, "reason": _reason(step), "harm": harm.reason if harm else ""}
 
 
 def _reason(step: Step) -> str:
@@ -53,20 +58,3 @@ def _reason(step: Step) -> str:
                 f"It has entries with the same indexes and terms as {rival}’s, so it confirms them and stores nothing."
             )
     return step.sentence.reason
-
-
-def _server(world: World, name: str) -> Json:
-    state = world.servers[name]
-    log = [
-        encode_entry(state.log.entry(index), world.behaviour)
-        | {"index": index, "is_committed": index <= state.commit_index}
-        for index in range(state.log.first_index, state.log.last_index + 1)
-    ]
-    role = "crashed" if name in world.crashed else world.role(name)
-    return {"name": name, "role": role, "term": state.current_term, "vote": state.voted_for or "", "log": log}
-
-
-def _customer(world: World, name: str) -> Json:
-    tickets = world.customers.tickets(name)
-    has_ordered = world.customers.latest(name) is not None
-    return {"name": name, "seat": tickets[0].seat if tickets else "", "has_ordered": has_ordered}

@@ -3,34 +3,29 @@
 import time
 from collections.abc import Iterable
 
-import traitlets
 from IPython.display import display
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.check.fuzz.report import FuzzReport
-from raft_lab.course.scenes.breaking.film import STYLES, as_text, film_until
-from raft_lab.view.assets import Script
-from raft_lab.view.widget import Widget
+from raft_lab.course.scenes.breaking.film import as_text, film_and_tape
+from raft_lab.view.widget import Picture
 
 _UPDATE_EVERY_S = 0.25  # a message for each run would keep the browser busier than the kernel
 
 
-class FuzzChart(Widget):
+class FuzzChart(Picture):
     """Reports of `fuzz` as a picture, with a tile for each run.
 
     Attributes:
         runs: how many runs have been made so far.
         is_over: whether no more runs will be made.
         actions: how many steps the run that went wrong had before it was shortened.
-        film: the shortened run. It is empty if no run has gone wrong.
+        film: the words for each step of the shortened run. It is empty if no run has gone wrong.
     """
 
-    _esm = Script("searches/fuzz.js")
-    _css = STYLES
-    runs = traitlets.Int().tag(sync=True)
-    is_over = traitlets.Bool().tag(sync=True)
-    actions = traitlets.Int().tag(sync=True)
-    film = traitlets.List(traitlets.Dict()).tag(sync=True)
+    def __init__(self) -> None:
+        campaign = {"runs": 0, "is_over": False, "actions": 0, "film": []}
+        super().__init__("pictures/searches/fuzz.js", campaign, "The random runs appear here while they are made.")
 
     def follow(self, reports: Iterable[FuzzReport]) -> None:
         """Count the runs of each report as it arrives, until one has gone wrong or the reader interrupts."""
@@ -42,27 +37,29 @@ class FuzzChart(Widget):
                     raise RaftLabError(report.summary())
                 runs += report.runs
                 if time.monotonic() - shown_s > _UPDATE_EVERY_S:
-                    self.runs, shown_s = runs, time.monotonic()
+                    self._update(runs=runs)
+                    shown_s = time.monotonic()
                 if report.is_wrong or report.interrupted:
                     self._show_finding(report, runs)
                     break
         finally:
-            self.runs, self.is_over = runs, True
+            self._update(runs=runs, is_over=True)
 
     def _show_finding(self, report: FuzzReport, runs: int) -> None:
         for finding in report.findings:
             if finding.counterexample:
-                film = film_until(finding.counterexample.cluster().now)
-                with self.hold_sync():
-                    self.runs, self.actions, self.film = runs, finding.actions, film
+                self._update(runs=runs, actions=finding.actions, **film_and_tape(finding.counterexample.cluster()))
                 return
+
+    def _update(self, **changes: object) -> None:
+        self.data = {**self.data, **changes}
 
     def _draw(self) -> dict[str, str]:
         if self.film:
             return {"text/plain": f"Random run {self.runs} went wrong. In short:\n{as_text(self.film)}"}
         if self.is_over:
             return {"text/plain": f"None of {self.runs} random runs went wrong."}
-        return {"text/plain": "The random runs appear here while they are made."}
+        return super()._draw()
 
 
 def watch(reports: Iterable[FuzzReport]) -> None:

@@ -1,14 +1,12 @@
 """The pictures of lesson 08 that need no search by the reader. They work without a kernel."""
 
-import traitlets
-
 from raft_lab import AppendEntries, AppendEntriesReply, Cluster, RequestVote, Shop, without
-from raft_lab.course.scenes.breaking.film import STYLES, as_text, film_until
+from raft_lab.course.scenes.breaking.film import as_tape, as_text, film_until, steps_with_captions
 from raft_lab.course.scenes.breaking.labs import run_of_suspect
 from raft_lab.sim import Step
-from raft_lab.view.assets import Script
+from raft_lab.view.lab.clients import encode_layer
 from raft_lab.view.payload import Json
-from raft_lab.view.widget import Widget
+from raft_lab.view.widget import Picture
 
 _SEATS = 40
 _PATCHES = {
@@ -19,19 +17,11 @@ _PATCHES = {
 """The titles of Ravi's patches, by the rule that each removes."""
 
 
-class _Patches(Widget):
-    _esm = Script("searches/patches.js")
-    _css = STYLES
-    patches = traitlets.List(traitlets.Dict()).tag(sync=True)
-
-    def _draw(self) -> dict[str, str]:
-        lines = ("{title}: {sold} seats sold, {problems} problems".format(**patch) for patch in self.patches)
-        return {"text/plain": "\n".join(lines)}
-
-
-def ravis_test() -> Widget:
+def ravis_test() -> Picture:
     """Sell seats with each of Ravi's patches on a day without faults, and show the tickets."""
-    return _Patches(patches=[_sell_seats_without(rule) for rule in _PATCHES])
+    patches = [_sell_seats_without(rule) for rule in _PATCHES]
+    lines = ("{title}: {sold} seats sold, {problems} problems".format(**patch) for patch in patches)
+    return Picture("pictures/searches/patches.js", {"patches": patches}, "\n".join(lines))
 
 
 def _sell_seats_without(rule: str) -> Json:
@@ -44,32 +34,27 @@ def _sell_seats_without(rule: str) -> Json:
     return {"title": _PATCHES[rule], "rule": rule, "sold": sold, "problems": len(cluster.violations)}
 
 
-class _Blame(Widget):
-    _esm = Script("searches/blame.js")
-    _css = STYLES
-    films = traitlets.List(traitlets.List(traitlets.Dict())).tag(sync=True)
-
-    def _draw(self) -> dict[str, str]:
-        return {"text/plain": f"In which step does a server break a rule of Raft?\n{as_text(self.films[0])}"}
-
-
-def ravis_bugs() -> Widget:
+def ravis_bugs() -> Picture:
     """Show two runs in which servers with a secret mistake sell seat 14 twice, and let you blame a step of each."""
-    return _Blame(films=[_film_without_clues(run_of_suspect(number)) for number in (1, 2)])
+    runs = [run_of_suspect(number) for number in (1, 2)]
+    films = [_film_without_clues(run) for run in runs]
+    tapes = [_tape_without_clues(run, film) for run, film in zip(runs, films, strict=True)]
+    text = f"In which step does a server break a rule of Raft?\n{as_text(films[0])}"
+    return Picture("pictures/searches/blame.js", {"films": films, "tapes": tapes}, text)
 
 
 def _film_without_clues(cluster: Cluster) -> list[Json]:
     """Return the film of a run. Its captions say what a message carries, and not who is right."""
     film = film_until(cluster.now)
-    for step, frame in zip(cluster.now.path(), film, strict=True):
+    for step, shot in zip(cluster.now.path(), film, strict=True):
         message = getattr(step.action, "message", None)
         if isinstance(message, AppendEntries) and message.entries:
             first, last = message.prev_log_index + 1, message.prev_log_index + len(message.entries)
             entries = f"entry {first}" if first == last else f"entries {first} to {last}"
-            frame["reason"] = f"{message.dst} has received a message from {message.src} with {entries}."
+            shot["reason"] = f"{message.dst} has received a message from {message.src} with {entries}."
         elif isinstance(message, AppendEntriesReply) and message.success:
-            frame["reason"] = f"{message.src} has confirmed the log up to entry {message.match_index}."
-        frame["headline"] = _headline_of_card(step)
+            shot["reason"] = f"{message.src} has confirmed the log up to entry {message.match_index}."
+        shot["headline"] = _headline_of_card(step)
     return film
 
 
@@ -89,14 +74,16 @@ def _headline_of_card(step: Step) -> str:
     return step.sentence.headline
 
 
-class _HidingPlaces(Widget):
-    _esm = Script("searches/hiding_places.js")
-    _css = STYLES
-
-    def _draw(self) -> dict[str, str]:
-        return {"text/plain": "A bug can hide in may_vote_for, log_is_up_to_date, log_matches or conflicts."}
-
-
-def hiding_places() -> Widget:
-    """Show four methods with which a server makes a decision, each with an example."""
-    return _HidingPlaces()
+def _tape_without_clues(cluster: Cluster, film: list[Json]) -> Json:
+    """Return the tape of a run, without its badge and its rules. An early alarm would point to the guilty step."""
+    steps = steps_with_captions(cluster, film)
+    for step in steps:
+        step.update(sentence=step["reason"], rule="", section="")
+        step["marks"] = [mark for mark in step["marks"] if mark != "violation"]
+    first, *later = steps
+    first["frame"].update(modified="", rules={})
+    for step in later:
+        step["patch"].pop("invariants", None)
+        step["patch"].pop("disaster", None)
+    later[-1]["patch"]["disaster"] = encode_layer(cluster.now)["disaster"]
+    return as_tape(steps)

@@ -209,7 +209,7 @@ export class Session {
    * @param {() => boolean} isViewDisconnected whether the notebook has marked the view as having no kernel
    */
   attach(model, isViewDisconnected) {
-    this.link.attach(model, isViewDisconnected, { "change:tape": () => this.#reopen(model.get("tape")) });
+    this.link.attach(model, isViewDisconnected, { "change:tape": () => this.reopen(model.get("tape")) });
   }
 
   /**
@@ -241,10 +241,10 @@ export class Session {
   }
 
   /**
-   * Load the tape that the model has now, unless we saved it there ourselves.
+   * Load another tape, such as the one that the model has now. Do nothing if we saved it there ourselves.
    * @param {TapeState | undefined} state
    */
-  #reopen(state) {
+  reopen(state) {
     if (!state || state === this.saved.latest) return;
     if (!state.steps && !state.packed) return;
     sessionsByState.set(state, this);

@@ -1,27 +1,40 @@
 /** Two recorded runs side by side. One pair of buttons takes both from one key moment to the next. */
 
-import { fill, make, markup } from "../common/dom.js";
-import { handleShortcuts } from "../common/keyboard.js";
-import { initialize } from "../common/saved_widget.js";
-import { copyStylesIntoShadowRoot, followTheme, prefersReducedMotion } from "../common/theme.js";
+import { fill, make, markup } from "../../common/dom.js";
+import { initialize } from "../../common/saved_widget.js";
+import { prefersReducedMotion } from "../../common/theme.js";
+import { buttonPart } from "../../frame/buttons.js";
+import { WidgetFrame } from "../../frame/frame.js";
 import { Side } from "./side.js";
 
 class Pair {
-  element = make("div", { class: "raft-lab rp-pair", role: "group", "aria-label": "Two runs side by side" });
-  #bar = make("div", { class: "rp-bar" });
   /** The number of the moment that the runs show, or are on their way to. */
   #moment = 0;
   /** @type {Side[]} */
   sides = [];
 
-  /** @param {PairPicture} picture */
-  constructor({ title, sides, moments, show, entry }) {
+  /**
+   * @param {HTMLElement} container
+   * @param {PairPicture} picture
+   */
+  constructor(container, { title, sides, moments, show, entry }) {
     this.title = title;
     this.moments = moments;
-    this.sides = sides.map((side) => new Side(side, { show, entry: entry ?? undefined }, () => this.#update()));
-    this.element.append(this.#bar, make("div", { class: "rp-sides" }, ...this.sides.map((side) => side.element)));
-    handleShortcuts(this.#bar, (event) => this.#runShortcut(event));
+    this.frame = new WidgetFrame(container, {
+      label: "Two runs side by side",
+      kind: "rl-pair",
+      onKey: (event) => this.#runShortcut(event),
+      remote: { back: () => this.#back(), forward: () => this.#next() },
+    });
+    const options = { show, entry: entry ?? undefined };
+    this.sides = sides.map((side) => new Side(this.frame, side, options, () => this.#update()));
+    this.frame.picture.append(make("div", { class: "rl-pair-sides" }, ...this.sides.map((side) => side.element)));
     this.#update();
+  }
+
+  close() {
+    for (const { lab } of this.sides) lab.close();
+    this.frame.close();
   }
 
   get #isPlaying() {
@@ -41,6 +54,10 @@ class Pair {
     else this.#goTo(this.#nextMoment, !prefersReducedMotion());
   }
 
+  #back() {
+    this.#goTo(this.#moment - 1);
+  }
+
   /**
    * @param {number} number of a moment; if there is no such moment, nothing happens
    * @param {boolean} [plays]
@@ -55,7 +72,7 @@ class Pair {
   /** @param {KeyboardEvent} event */
   #runShortcut({ key }) {
     if (key === "ArrowRight") this.#next();
-    else if (key === "ArrowLeft") this.#goTo(this.#moment - 1);
+    else if (key === "ArrowLeft") this.#back();
     else return false;
     return true;
   }
@@ -68,21 +85,14 @@ class Pair {
     // The words of later moments could give their outcome away, so their buttons have only numbers.
     const stops = moments.map((_, number) =>
       markup`
-        <button class="rp-stop" aria-label="Moment ${number + 1}" aria-current=${number === this.#moment && "step"}
+        <button class="rl-pair-stop" aria-label="Moment ${number + 1}" aria-current=${number === this.#moment && "step"}
           click=${() => this.#goTo(number)}>${number + 1}</button>`
     );
-    fill(this.#bar)`
-      <div class="rp-words">
-        <p class="rp-title" hidden=${!this.title}>${this.title}</p>
-        <p class="rp-moment" role="status">${this.#momentWords()}</p>
-      </div>
-      <div class="rp-stops" role="group" aria-label="Key moments">${stops}</div>
-      <div class="rp-keys">
-        <button class="rl-button" aria-disabled=${this.#moment === 0 && "true"}
-          click=${() => this.#goTo(this.#moment - 1)}>Back</button>
-        <button class="rl-button rl-primary" aria-disabled=${isAtEnd && "true"}
-          click=${() => this.#next()}>${this.#isPlaying ? "Skip" : "Next"}</button>
-      </div>`;
+    this.frame.caption.show({ note: this.title, headline: this.#momentWords() });
+    fill(this.frame.buttons)`
+      <div class="rl-pair-stops" role="group" aria-label="Key moments">${stops}</div>
+      ${buttonPart("Back", () => this.#back(), { isOff: this.#moment === 0 })}
+      ${buttonPart(this.#isPlaying ? "Skip" : "Next", () => this.#next(), { isOff: isAtEnd, isPrimary: true })}`;
   }
 
   /** Return the words of the moment only while both runs show it. */
@@ -96,17 +106,11 @@ class Pair {
 
 /**
  * Show the two runs.
- * @param {{model: {get(name: "picture"): PairPicture}, el: HTMLElement}} context
+ * @param {{model: {get(name: "data"): PairPicture}, el: HTMLElement}} context
  */
 function render({ model, el }) {
-  copyStylesIntoShadowRoot(el);
-  const pair = new Pair(model.get("picture"));
-  el.append(pair.element);
-  const stopFollowingTheme = followTheme(pair.element);
-  return () => {
-    stopFollowingTheme();
-    for (const { lab } of pair.sides) lab.close();
-  };
+  const pair = new Pair(el, model.get("data"));
+  return () => pair.close();
 }
 
 export default { initialize, render };

@@ -1,24 +1,25 @@
 /** One of two runs: a heading, buttons for single steps, and a lab that plays the recording. */
 
-import { fill, make, markup, setData } from "../common/dom.js";
-import { hueOf } from "../common/theme.js";
-import { Lab } from "../lab/lab.js";
+import { fill, make, markup, setData } from "../../common/dom.js";
+import { hueOf } from "../../common/theme.js";
+import { recordedLabModel } from "../../frame/recorded_model.js";
+import { Lab } from "../../lab/lab.js";
 
 export class Side {
-  #head = make("header", { class: "rp-head" });
+  #head = make("header", { class: "rl-pair-head" });
 
   /**
+   * @param {import("../../frame/frame.js").WidgetFrame} parent
    * @param {PairPicture["sides"][number]} side
    * @param {{show: string[], entry?: number}} options the parts of the lab, and the index to keep in a frame
    * @param {() => void} onChange is called when the run has moved, or has begun or stopped playing
    */
-  constructor({ name, tape, leaders }, options, onChange) {
+  constructor(parent, { name, tape, leaders }, options, onChange) {
     this.name = name;
     this.leaders = leaders;
-    this.element = make("div", { class: "rp-side", role: "group", "aria-label": name }, this.#head);
-    // Each view needs a session of its own, and a session belongs to the object that has its tape.
-    this.lab = new Lab(modelOf({ tape: { ...tape }, options: { ...options, recording: true } }), this.element);
-    this.lab.root.setAttribute("aria-label", `The run of ${name}`);
+    this.element = make("div", { class: "rl-pair-side", role: "group", "aria-label": name });
+    this.lab = new Lab(recordedLabModel(tape, options), this.element, { label: `The run of ${name}`, parent });
+    this.lab.widgetFrame.head.append(this.#head);
     this.session = this.lab.session;
     this.session.listen((news) => {
       if (["cursor", "play", "steps"].includes(news)) onChange();
@@ -47,12 +48,12 @@ export class Side {
     setData(this.element, { named: session.isReady && session.frame.relative?.name === name });
     fill(this.#head)`
       <b>${name}</b>
+      ${this.#leadersPart()}
       <button class="rl-button" aria-label="${name}: one step back" aria-disabled=${!canGoBack && "true"}
         click=${() => canGoBack && session.visit(session.step.parent)}>‹</button>
-      <span class="rp-step">step ${session.cursor}</span>
+      <span class="rl-pair-step">step ${session.cursor}</span>
       <button class="rl-button" aria-label="${name}: one step forward" aria-disabled=${!canGoOn && "true"}
-        click=${() => canGoOn && session.forward()}>›</button>
-      ${this.#leadersPart()}`;
+        click=${() => canGoOn && session.forward()}>›</button>`;
   }
 
   /** List the leaders up to the step on screen. A single step cannot show how often the leader has changed. */
@@ -61,16 +62,8 @@ export class Side {
     const items = elected.map(({ server, term }) =>
       markup`<li class="rl-term" data-hue=${hueOf(term)} title="${server} in term ${term}">${server}</li>`
     );
-    return markup`<div class="rp-leaders">Leaders so far:${items.length ? markup`<ol>${items}</ol>` : " none"}</div>`;
+    return markup`<div class="rl-pair-leaders">Leaders so far:${
+      items.length ? markup`<ol>${items}</ol>` : " none"
+    }</div>`;
   }
-}
-
-/**
- * Return a model that never changes, and has no kernel.
- * @param {Record<string, unknown>} state
- * @returns {Model}
- */
-function modelOf(state) {
-  const ignore = () => {};
-  return { get: (name) => state[name], set: ignore, send: ignore, on: ignore, off: ignore, comm_live: false };
 }

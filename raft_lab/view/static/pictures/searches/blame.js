@@ -1,0 +1,109 @@
+/** A puzzle: a run ends with a seat that is sold twice. Find the step in which a server breaks a rule of Raft. */
+
+import { markup } from "../../common/dom.js";
+import { initialize } from "../../common/saved_widget.js";
+import { buttonPart } from "../../frame/buttons.js";
+import { FoundRun } from "./found_run.js";
+
+/** @typedef {import("./found_run.js").Shot} Shot */
+
+class Inquiry {
+  #bug = 0;
+  /** @type {Set<number>} */
+  #blamed = new Set();
+
+  /**
+   * @param {HTMLElement} container
+   * @param {{films: Shot[][], tapes: TapeState[]}} bugs
+   */
+  constructor(container, { films, tapes }) {
+    this.films = films;
+    this.tapes = tapes;
+    /** @type {FoundRun} */
+    this.run = new FoundRun(container, "Find the step with the bug", tapes[0], () => this.#stripPart());
+  }
+
+  get #film() {
+    return this.films[this.#bug];
+  }
+
+  get #step() {
+    return this.run.session.cursor;
+  }
+
+  get #guiltyStep() {
+    return this.#film.findIndex((shot) => shot.rule);
+  }
+
+  get #isSolved() {
+    return this.#blamed.has(this.#guiltyStep);
+  }
+
+  #blame() {
+    this.#blamed.add(this.#step);
+    this.run.session.pause();
+    this.run.paintStrip();
+  }
+
+  /** @param {number} bug */
+  #open(bug) {
+    this.#bug = bug;
+    this.#blamed.clear();
+    this.run.session.pause();
+    this.run.session.reopen({ ...this.tapes[bug] });
+  }
+
+  #stripPart() {
+    return markup`
+      <div class="rf-inquiry">
+        <p class="rf-heading">
+          In which step does a server break a rule of Raft? <span>Bug ${this.#bug + 1} of ${this.films.length}</span>
+        </p>
+        <p class="rf-key" role="status">${this.#verdictPart()}</p>
+        ${this.#buttonPart()}
+      </div>
+      <div class="rf-suspects">${this.#film.map((shot, step) => this.#suspectPart(shot, step))}</div>`;
+  }
+
+  /**
+   * @param {Shot} shot
+   * @param {number} step
+   */
+  #suspectPart({ headline, rule }, step) {
+    const verdict = this.#blamed.has(step) && (rule ? "guilty" : "innocent");
+    const words = step === 0 ? "The start" : headline;
+    const label = verdict ? `Step ${step}, ${verdict}: ${words}` : `Step ${step}: ${words}`;
+    return markup`
+      <button aria-label=${label} aria-pressed="${step === this.#step}" data-verdict=${verdict}
+          click=${() => this.run.session.visit(step)}>
+        <b>${step}</b><span>${words}</span>${verdict && markup`<i>${rule ? "✗" : "✓"}</i>`}
+      </button>`;
+  }
+
+  #verdictPart() {
+    if (this.#isSolved) {
+      const { rule } = this.#film[this.#guiltyStep];
+      return markup`<b>Caught! Ravi’s bug is in step ${this.#guiltyStep}.</b> It breaks this rule: ${rule}`;
+    }
+    if (!this.#blamed.has(this.#step)) return "Choose a step to see the logs after it. Then blame one.";
+    const clue = this.#step < this.#guiltyStep ? "Nothing has gone wrong yet." : "The mistake has already happened.";
+    return markup`<b>In step ${this.#step}, a correct server would do the same.</b> ${clue}`;
+  }
+
+  #buttonPart() {
+    if (this.#isSolved) {
+      const next = (this.#bug + 1) % this.films.length;
+      return buttonPart(next > 0 ? "Next bug" : "Start again", () => this.#open(next), { isPrimary: true });
+    }
+    const isOff = this.#step === 0 || this.#blamed.has(this.#step);
+    return buttonPart(`Blame step ${this.#step}`, () => this.#blame(), { isOff, isPrimary: true });
+  }
+}
+
+/** @param {{model: Pick<Model, "get">, el: HTMLElement}} context */
+function render({ model, el }) {
+  const inquiry = new Inquiry(el, model.get("data"));
+  return () => inquiry.run.close();
+}
+
+export default { initialize, render };
