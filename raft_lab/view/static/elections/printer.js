@@ -5,7 +5,7 @@ import { facePart } from "../art/people.js";
 import { ticketPart } from "../art/props.js";
 import { BOLD, textPart } from "../art/text.js";
 import { markup } from "../common/dom.js";
-import { hallSeatPart, soldTwicePart } from "../rehearsals/hall.js";
+import { hallSeatPart, soldTwicePart } from "../art/hall.js";
 import { podHue } from "./hues.js";
 
 /** @typedef {import("../art/people.js").Mood} Mood */

@@ -1,5 +1,7 @@
 /** The outline of a group of cards: the shape of a rubber band that is stretched around them. */
 
+import { convexHull } from "../art/hull.js";
+
 /**
  * Return the path around some cards.
  * @param {Point[]} centres
@@ -20,35 +22,6 @@ export function outlineAround(centres, { width, height }, gap) {
     return `L${end.x} ${end.y}A${gap} ${gap} 0 0 1 ${nextStart.x} ${nextStart.y}`;
   });
   return `M${edges[0][0].x} ${edges[0][0].y}${pieces.join("")}z`;
-}
-
-/**
- * Return the outermost points, clockwise on the screen (Andrew's monotone chain).
- * @param {Point[]} points
- */
-function convexHull(points) {
-  const leftToRight = points.toSorted((a, b) => a.x - b.x || a.y - b.y);
-  return [...halfOfHull(leftToRight), ...halfOfHull(leftToRight.toReversed())];
-}
-
-/** @param {Point[]} sortedPoints */
-function halfOfHull(sortedPoints) {
-  /** @type {Point[]} */
-  const chain = [];
-  for (const point of sortedPoints) {
-    while (chain.length >= 2 && !turnsClockwise(chain[chain.length - 2], chain[chain.length - 1], point)) chain.pop();
-    chain.push(point);
-  }
-  return chain.slice(0, -1); // the other half begins with the last point
-}
-
-/**
- * @param {Point} a
- * @param {Point} b
- * @param {Point} c
- */
-function turnsClockwise(a, b, c) {
-  return (b.x - a.x) * (c.y - a.y) > (b.y - a.y) * (c.x - a.x);
 }
 
 /**

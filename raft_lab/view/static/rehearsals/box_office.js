@@ -3,7 +3,7 @@
 import { placedPart } from "../art/pen.js";
 import { fill, markup, setData } from "../common/dom.js";
 import { initialize } from "../common/saved_widget.js";
-import { customerPart, hallSeatPart, soldTwicePart } from "./hall.js";
+import { customerPart, hallSeatPart, soldTwicePart } from "../art/hall.js";
 import { bandPart, buttonPart, Shell } from "./shell.js";
 
 /** @typedef {import("../art/people.js").Mood} Mood */

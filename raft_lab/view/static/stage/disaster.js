@@ -1,7 +1,6 @@
 /** A broken promise is loud: the stage changes its colour, bursts open behind the victims, and gets a stamp. */
 
-import { ALARM, centredPath, PEN, placedPart, shapePart, WHITE } from "../art/pen.js";
-import { textPart, textWidth } from "../art/text.js";
+import { rubberStampPart, stampSize } from "../art/stamp.js";
 import { markup } from "../common/dom.js";
 import { figureBox } from "./clients.js";
 import { centreOf, pathThrough } from "./geometry.js";
@@ -12,7 +11,6 @@ const STAMP_SIZES = [33, 26, 20];
 const SQUEEZED_SIZES = [20, 16, 13];
 /** How far from the middle we look for room: first nearby, and then anywhere. */
 const REACHES = [72, 360];
-const STAMP_TURN = -3;
 /** The height of the strip that is added for a stamp that finds no room. */
 const STAMP_STRIP = 56;
 const BURST_POINTS = 44;
@@ -38,7 +36,7 @@ export function placeStamp({ stamp }, layout, space, maxHeight = Infinity) {
   const { right: width, bottom } = space.bounds;
   const middle = layout ? centreOf(layout.floor) : { x: width / 2, y: 90 };
   const measuresOf = (/** @type {number} */ size) => {
-    return { size, width: textWidth(stamp, stampStyle(size, width)) + size * 1.2, height: size * 1.58 };
+    return { size, ...stampSize(stamp, stampStyle(size, width)) };
   };
   if (layout?.kind === "hall") {
     return {
@@ -75,13 +73,8 @@ export function placeStamp({ stamp }, layout, space, maxHeight = Infinity) {
  * @param {StampPlace} place
  * @param {number} stageWidth
  */
-export function stampPart({ stamp }, { x, y, size, width, height }, stageWidth) {
-  const drawing = markup`
-    <g class="rl-stamp">
-      ${shapePart(centredPath(width, height, 9), ALARM, PEN, 2.4)}
-      ${textPart({ x: 0, y: size * 0.36 }, stamp, { ...stampStyle(size, stageWidth), anchor: "middle" })}
-    </g>`;
-  return placedPart({ x, y, turn: STAMP_TURN }, drawing);
+export function stampPart({ stamp }, place, stageWidth) {
+  return rubberStampPart(place, stamp, stampStyle(place.size, stageWidth));
 }
 
 /**
@@ -107,7 +100,7 @@ export function burstsPart(stamp, stands, layout) {
  * @param {number} stageWidth
  */
 function stampStyle(size, stageWidth) {
-  return { size, weight: 850, colour: WHITE, room: stageWidth - 64 };
+  return { size, room: stageWidth - 64 };
 }
 
 /**

@@ -1,12 +1,13 @@
-/** Customers and their tickets at a seat, for the box office and for the printer of an election. */
+/** Customers and their tickets, and the seat that they want. */
 
 import { markup } from "../common/dom.js";
-import { ALARM, CARD, PEN, placedPart, roundedPath, shapePart, SOFT, WHITE } from "../art/pen.js";
-import { personPart, RAISED_HAND } from "../art/people.js";
-import { seatPart, ticketPart } from "../art/props.js";
-import { BOLD, textPart } from "../art/text.js";
+import { ALARM, CARD, PEN, placedPart, SOFT, WHITE } from "./pen.js";
+import { personPart, RAISED_HAND } from "./people.js";
+import { seatPart, ticketPart } from "./props.js";
+import { rubberStampPart } from "./stamp.js";
+import { BOLD, textPart } from "./text.js";
 
-/** @typedef {import("../art/people.js").Mood} Mood */
+/** @typedef {import("./people.js").Mood} Mood */
 
 /**
  * Describe a person who stands on (0, 0), and perhaps holds up a ticket.
@@ -33,15 +34,7 @@ export function hallSeatPart(seat, isSoldTwice) {
   return seatPart(seat, { cloth: CARD, outline: SOFT, ink: SOFT });
 }
 
-/** The stamp of a double sale, around (0, 0). It is 170 pixels wide. */
+/** The stamp of a double sale, around (0, 0). It is at most 170 pixels wide. */
 export function soldTwicePart() {
-  const words = textPart({ x: 0, y: 7.5 }, "SOLD TWICE", {
-    size: 21,
-    weight: BOLD,
-    anchor: "middle",
-    colour: WHITE,
-    room: 152,
-  });
-  const plate = shapePart(roundedPath({ x: -85, y: -17, width: 170, height: 34 }, 8), ALARM);
-  return placedPart({ x: 0, y: 0, turn: -3 }, markup`${plate}${words}`);
+  return rubberStampPart({ x: 0, y: 0 }, "SOLD TWICE", { size: 21, room: 144 });
 }
