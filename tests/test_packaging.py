@@ -47,10 +47,10 @@ def fresh_venv(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 def test_the_wheel_holds_everything_that_is_not_python(wheel: Path) -> None:
     inside = set(zipfile.ZipFile(wheel).namelist())
-    files = (ROOT / "raft_lab" / "view").rglob("*.*")
+    files = ROOT.glob("raft_lab/*/static/**/*.*")
     browser = {path.relative_to(ROOT).as_posix() for path in files if path.suffix in {".js", ".css"}}
     lessons = {path.name for path in (ROOT / "lessons").glob("*.ipynb")}
-    assert {"raft_lab/view/static/lab/lab.js", "raft_lab/view/static/lab/lab.css"} <= browser
+    assert {"raft_lab/view/static/lab/lab.js", "raft_lab/website/static/site.css"} <= browser
     assert browser <= inside
     assert {f"raft_lab/_lessons/{name}" for name in lessons} <= inside
     assert "raft_lab/py.typed" in inside

@@ -16,14 +16,14 @@ pytestmark = pytest.mark.external
 
 ROOT = Path(__file__).parents[1]
 LESSONS = sorted(str(path.relative_to(ROOT)) for path in (ROOT / "lessons").glob("*.ipynb"))
-SCRIPTS = "raft_lab/view/static"
 TOOLS = {
     "lint": ["ruff", "check", "raft_lab", "tests", "lessons", "binder"],
     "format": ["ruff", "format", "--check", "raft_lab", "tests", "lessons", "binder"],
     "types": ["mypy"],
-    "format of the browser's scripts": ["deno", "fmt", "--check", "--config", f"{SCRIPTS}/deno.json"],
-    "lint of the browser's scripts": ["deno", "lint", "--config", f"{SCRIPTS}/deno.json"],
-    "types of the browser's scripts": ["deno", "check", "--config", f"{SCRIPTS}/deno.json", SCRIPTS],
+    "format of the browser's scripts": ["deno", "fmt", "--check"],
+    "lint of the browser's scripts": ["deno", "lint"],
+    "types of the browser's scripts": ["deno", "check", "raft_lab/view/static", "raft_lab/website/static"],
+    "unit tests of the browser's scripts": ["deno", "test", "--no-check", "--allow-read"],
     "notebooks without outputs": ["nbstripout", "--verify", "--keep-id", *LESSONS],
 }
 

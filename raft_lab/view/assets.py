@@ -6,7 +6,7 @@ The scripts are in folders under `static/`. Each imports what it needs with line
 
 import base64
 import json
-import posixpath
+import os
 import re
 import zlib
 from dataclasses import dataclass
@@ -104,7 +104,7 @@ def _read_with_imports(entry: str) -> dict[str, str]:
 
 def _resolve(relative_path: str, importer: str) -> str:
     """Return the path in `static/` that an import refers to."""
-    return posixpath.normpath(posixpath.join(posixpath.dirname(importer), relative_path))
+    return Path(os.path.relpath((STATIC / importer).parent / relative_path, STATIC)).as_posix()
 
 
 def _with_look_ups(path: str, source: str) -> str:

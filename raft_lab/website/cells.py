@@ -54,7 +54,7 @@ class TaskOnPage(Value):
 
 
 class CellOnPage(Value):
-    """A code cell, as `static/site/workbook/cell.js` needs to know it.
+    """A code cell, as `static/workbook/cell.js` needs to know it.
 
     Attributes:
         id: the cell's id.

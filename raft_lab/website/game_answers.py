@@ -2,7 +2,7 @@
 
 The recording is a graph. Its nodes are the situations of a game, and each edge is a request with the very answer that
 a `GameSession` gives. It has the beginning of each level. In level 0, it also has every shortest win with its rematch,
-and each single step aside. `static/site/game_model.js` follows the graph, and lets Python take over where it ends.
+and each single step aside. `static/game_model.js` follows the graph, and lets Python take over where it ends.
 """
 
 import functools

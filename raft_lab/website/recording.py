@@ -39,7 +39,7 @@ def record(path: Path, site: Site, home: Path) -> list[Any]:
     """
     notebook = nbformat.read(path, as_version=4)  # type: ignore[no-untyped-call]
     for number, cell in enumerate(notebook.cells):
-        cell.setdefault("id", f"cell-{number}")  # older notebooks have no ids; static/site/workbook/notebook.js agrees
+        cell.setdefault("id", f"cell-{number}")  # older notebooks have no ids; static/workbook/notebook.js agrees
     (home / THIS_LESSON).write_text(path.stem, encoding="utf-8")
     notebook.cells.insert(0, nbformat.v4.new_code_cell(_PREPARATION))  # type: ignore[no-untyped-call]
     client = NotebookClient(
@@ -97,7 +97,7 @@ def _for_the_page(output: Json, widgets: dict[str, Json], site: Site) -> Json:
 
 
 def _widget_output(state: Json, site: Site) -> Json:
-    """Return a `WidgetOutput`; see static/site/types.d.ts."""
+    """Return a `WidgetOutput`; see static/types.d.ts."""
     view: Json = {"kind": state["_anywidget_id"], "state": copy.deepcopy(for_scripts(state))}
     if "_tape_with_steps_ahead" in state:
         view["without_python"] = site.add_json("assets/ahead.json", {"tape": state["_tape_with_steps_ahead"]})

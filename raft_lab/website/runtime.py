@@ -59,7 +59,7 @@ def _is_needed(path: Path) -> bool:
         return False
     if path.is_relative_to("raft_lab/website"):  # the rest of that folder builds the site
         return path.parts[2] == "kernel" or path.stem == "__init__"
-    return not path.is_relative_to("raft_lab/view/static/site")
+    return True
 
 
 def _packs_of(files: dict[str, bytes], core: Path) -> dict[str, bytes]:

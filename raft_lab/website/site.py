@@ -23,6 +23,7 @@ from raft_lab.view.widget import Widget
 from raft_lab.website.github import address_on_github_pages
 from raft_lab.website.kernel.widgets import VIEW, kind_of
 from raft_lab.website.runtime import make_packs
+from raft_lab.website.static_files import of_site
 
 HERE = Path(__file__).parent
 TEXTS = tomllib.loads((HERE / "texts.toml").read_text(encoding="utf-8"))
@@ -49,7 +50,7 @@ class Site:
 
     def __init__(self, folder: Path, pyodide: Path, repository: str = "", cache: Path | None = None) -> None:
         self.folder = folder
-        facts = {  # see `SiteFacts` in static/site/types.d.ts
+        facts = {  # see `SiteFacts` in static/types.d.ts
             "python": self._add_python(pyodide, cache),
             "widgets": {kind_of(widget): self._add_files_of(widget) for widget in _our_widgets()},
             "plotly": self.add("assets/plotly.js", (files("plotly") / "package_data/plotly.min.js").read_bytes()),
@@ -77,8 +78,8 @@ class Site:
         return str(hashed)
 
     def asset(self, name: str) -> str:
-        """Write a file of `static/`, such as "site/lesson.js", and return its path. A script includes its imports."""
-        content = _minified(Script(name)) if name.endswith(".js") else (STATIC / name).read_bytes()
+        """Write a file of `static/`, such as "lesson.js", and return its path. A script includes its imports."""
+        content = _minified(Script(of_site(name))) if name.endswith(".js") else (STATIC / of_site(name)).read_bytes()
         return self.add(f"assets/{PurePosixPath(name).name}", content)
 
     def add_json(self, path: str, value: object) -> str:
@@ -97,7 +98,7 @@ class Site:
         packs = make_packs(pyodide, cache)
         lock = json.loads((pyodide / "pyodide-lock.json").read_bytes())
         return {
-            "worker": self.add("python/worker.js", _minified(Script("site/worker.js"))),
+            "worker": self.add("python/worker.js", _minified(Script(of_site("worker.js")))),
             "pyodide": core,
             "lock": {"info": lock["info"], "packages": {}},
             "packs": {name: self.add(f"python/{name}.pack", packs[name]) for name in sorted(packs)},

@@ -14,14 +14,14 @@ from website import live
 from website.reader import solve
 
 WIN_TWO_LEVELS = """async () => {
-  const { Memory } = await import("./game/memory.js");
+  const { Memory } = await import("./view/static/game/memory.js");
   const memory = new Memory({});
   memory.noteWin(0, 4);
   memory.noteWin(3, 6);
   memory.noteSeen("send");
   return { ...localStorage };
 }"""
-COPY_A_LESSON = "async (lesson) => (await import('./site/notebook/merge.js')).freshCopy(lesson)"
+COPY_A_LESSON = "async (lesson) => (await import('./website/static/notebook/merge.js')).freshCopy(lesson)"
 
 
 def work_on_lesson_07(page: Page) -> dict[str, str]:

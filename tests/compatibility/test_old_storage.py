@@ -10,7 +10,7 @@ from compatibility.scripts import page_with_scripts
 SAVED = Path(__file__).with_name("saved-d5bcf69a") / "browser"
 READ_GAME = """async (storage) => {
   Object.assign(localStorage, storage);
-  const { Memory } = await import("./game/memory.js");
+  const { Memory } = await import("./view/static/game/memory.js");
   const memory = new Memory({});
   return {
     best: [0, 1, 3].map((level) => memory.bestOf(level)),
@@ -19,13 +19,13 @@ READ_GAME = """async (storage) => {
 }"""
 READ_WORK = """async (storage) => {
   Object.assign(localStorage, storage);
-  const { readItems, ticksIn } = await import("./site/workbook/store.js");
+  const { readItems, ticksIn } = await import("./website/static/workbook/store.js");
   const kinds = ["draft", "result", "earned", "guess", "file"];
   const items = kinds.map((kind) => [kind, Object.fromEntries(readItems(kind))]);
   return { items: Object.fromEntries(items), ticks: ticksIn("07") };
 }"""
 UPDATE_COPY = """async (copy) => {
-  const { freshCopy, updated } = await import("./site/notebook/merge.js");
+  const { freshCopy, updated } = await import("./website/static/notebook/merge.js");
   const lesson = { metadata: {}, cells: copy.cells.map((cell) => ({ ...cell, source: "corrected" })) };
   return updated(copy, freshCopy(lesson), []).cells.map((cell) => cell.source);
 }"""

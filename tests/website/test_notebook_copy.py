@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from raft_lab.view.assets import bundle
+from raft_lab.website.static_files import of_site
 
 SOLVED = [{"output_type": "stream", "name": "stdout", "text": "Solved"}]
 
@@ -13,7 +14,7 @@ SOLVED = [{"output_type": "stream", "name": "stdout", "text": "Solved"}]
 def call(browser):
     """Return a function that calls one of merge.js by its name."""
     page = browser.new_page()
-    script = bundle("site/notebook/merge.js").replace("export ", "")
+    script = bundle(of_site("notebook/merge.js")).replace("export ", "")
     page.add_script_tag(content=script)
     return lambda name, *arguments: page.evaluate(f"(all) => {name}(...all)", list(arguments))
 

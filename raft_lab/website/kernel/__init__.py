@@ -6,5 +6,5 @@ worker has one of two roles, and `conversation.py` gives it only the requests of
 - On a lesson's page, it runs the source of cells (`cells.py`). It never gets anything from the page's address.
 - On all other pages, it opens links (`links.py`). It has no request that executes text.
 
-`runtime.py`, one folder up, makes the files that the worker loads, and `static/site/python.js` is the other end.
+`runtime.py`, one folder up, makes the files that the worker loads, and `static/python.js` is the other end.
 """

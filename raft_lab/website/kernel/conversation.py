@@ -1,4 +1,4 @@
-"""Carry out the page's requests. The type `PythonRequest` in `static/site/types.d.ts` describes them."""
+"""Carry out the page's requests. The type `PythonRequest` in `static/types.d.ts` describes them."""
 
 import contextlib
 import json

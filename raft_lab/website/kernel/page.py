@@ -1,4 +1,4 @@
-"""The way to the page. The type `PythonNews` in `static/site/types.d.ts` describes what it is told."""
+"""The way to the page. The type `PythonNews` in `static/types.d.ts` describes what it is told."""
 
 import contextlib
 import json

@@ -1,4 +1,4 @@
-"""The index in which static/site/manual/search.js looks for words."""
+"""The index in which static/manual/search.js looks for words."""
 
 import re
 from collections.abc import Iterator

@@ -23,9 +23,13 @@ const NARROWEST = 0.8;
  * @property {string} [className]
  */
 
-const ruler = /** @type {CanvasRenderingContext2D} */ (document.createElement("canvas").getContext("2d"));
+/** Where there is no page to measure on, as in unit tests, a letter counts as this fraction of the font's size. */
+const TYPICAL_LETTER_WIDTH = 0.6;
+
+const ruler = globalThis.document?.createElement("canvas").getContext("2d");
 
 const measure = remembered((/** @type {string} */ text, /** @type {string} */ font) => {
+  if (!ruler) return undefined;
   ruler.font = font;
   return ruler.measureText(text).width;
 });
@@ -36,7 +40,8 @@ const measure = remembered((/** @type {string} */ text, /** @type {string} */ fo
  * @param {TextStyle} [style]
  */
 export function textWidth(text, { size = SMALLEST_SIZE, weight = 400, isCode = false, room = Infinity } = {}) {
-  return Math.min(room, measure(text, `${weight} ${size}px ${isCode ? CODE_FONT : FONT}`));
+  const width = measure(text, `${weight} ${size}px ${isCode ? CODE_FONT : FONT}`);
+  return Math.min(room, width ?? text.length * size * TYPICAL_LETTER_WIDTH);
 }
 
 /**

@@ -7,7 +7,7 @@
 
 /** Return whether the reader can add a cell and run it. */
 export function hasCells() {
-  return document.body.dataset.noPython === undefined;
+  return globalThis.document?.body.dataset.noPython === undefined;
 }
 
 /**
@@ -15,7 +15,7 @@ export function hasCells() {
  * @param {string} inNotebook
  */
 export function whileWaiting(inNotebook) {
-  return document.body.dataset.waiting ?? inNotebook;
+  return globalThis.document?.body.dataset.waiting ?? inNotebook;
 }
 
 /**
@@ -23,5 +23,5 @@ export function whileWaiting(inNotebook) {
  * @param {string} inNotebook
  */
 export function withoutPython(inNotebook) {
-  return document.body.dataset.noPython ?? inNotebook;
+  return globalThis.document?.body.dataset.noPython ?? inNotebook;
 }

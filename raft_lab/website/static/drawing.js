@@ -1,6 +1,6 @@
 /** Draw one output of a cell. */
 
-import { make } from "../common/dom.js";
+import { make } from "../../view/static/common/dom.js";
 import { addressOf, SITE } from "./facts.js";
 
 /** The media type of an output that shows a widget. */

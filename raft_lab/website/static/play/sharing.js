@@ -1,8 +1,8 @@
 /** The playground's buttons "Copy link" and "Embed", and the dialog that shows a text to copy. */
 
-import { copyText } from "../../common/clipboard.js";
-import { setText } from "../../common/dom.js";
-import { addressOf, embeddingOf } from "../../lab/link.js";
+import { copyText } from "../../../view/static/common/clipboard.js";
+import { setText } from "../../../view/static/common/dom.js";
+import { addressOf, embeddingOf } from "../../../view/static/lab/link.js";
 
 const NOTICE_MS = 4000;
 const COPY_BY_HAND = "This browser does not let the page copy. The text is selected, so you can copy it yourself.";

@@ -1,7 +1,7 @@
 /** The page that other sites show in a frame: one run, and a link that opens it in the playground. */
 
-import { setText } from "../../common/dom.js";
-import { addressOf } from "../../lab/link.js";
+import { setText } from "../../../view/static/common/dom.js";
+import { addressOf } from "../../../view/static/lab/link.js";
 import { PREPARED, RunPlace } from "./run_place.js";
 
 const place = new RunPlace(/** @type {HTMLElement} */ (document.querySelector(".run-place")));

@@ -4,7 +4,7 @@
  * The field is the browser's own, so selecting, undoing, dictating and screen readers work as they do everywhere.
  */
 
-import { fill, make, markup, uniqueId } from "../../common/dom.js";
+import { fill, make, markup, uniqueId } from "../../../view/static/common/dom.js";
 import { tokensByLine } from "./syntax.js";
 import { deleteIndentation, indent, newLine, outdent, plainCharacters } from "./typing.js";
 

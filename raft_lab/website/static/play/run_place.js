@@ -5,8 +5,8 @@
  * block the page, and which is ended if it takes too long. That Python has no request that executes text.
  */
 
-import { setText } from "../../common/dom.js";
-import { linkOf } from "../../lab/link.js";
+import { setText } from "../../../view/static/common/dom.js";
+import { linkOf } from "../../../view/static/lab/link.js";
 import { fetchRecorded, Outputs } from "../outputs.js";
 import { Python } from "../python.js";
 
@@ -28,7 +28,7 @@ export class RunPlace extends EventTarget {
   opened = "";
   /**
    * The link to the run on screen.
-   * @type {import("../../lab/link.js").RunLink}
+   * @type {import("../../../view/static/lab/link.js").RunLink}
    */
   link = NO_LINK;
   /** The link to the run as it was opened. */

@@ -19,14 +19,14 @@ import {
   TINT,
   WHITE,
   WIRE,
-} from "../art/pen.js";
-import { facePart, personPart, RAISED_HAND } from "../art/people.js";
-import { awningPart, seatPart } from "../art/props.js";
-import { ARROW_TIP, CROSS, CROSS_PART, CROWN, DISK, ORIGIN, PAUSE, TICK_PART } from "../art/signs.js";
-import { slipPaperPart } from "../art/slips.js";
-import { tokenPart } from "../art/tokens.js";
-import { markup } from "../common/dom.js";
-import { hueOf } from "../common/theme.js";
+} from "../../view/static/art/pen.js";
+import { facePart, personPart, RAISED_HAND } from "../../view/static/art/people.js";
+import { awningPart, seatPart } from "../../view/static/art/props.js";
+import { ARROW_TIP, CROSS, CROSS_PART, CROWN, DISK, ORIGIN, PAUSE, TICK_PART } from "../../view/static/art/signs.js";
+import { slipPaperPart } from "../../view/static/art/slips.js";
+import { tokenPart } from "../../view/static/art/tokens.js";
+import { markup } from "../../view/static/common/dom.js";
+import { hueOf } from "../../view/static/common/theme.js";
 
 const SIZE = { width: 240, height: 136 };
 const GROUND_Y = 124;
@@ -77,7 +77,7 @@ function serverPart(term, { leads = false, shows = strokePart("M-14 3h28M-14 11h
  * Describe a person who stands on the ground.
  * @param {number} x
  * @param {string} name
- * @param {import("../art/people.js").Mood} mood
+ * @param {import("../../view/static/art/people.js").Mood} mood
  * @param {number} facing
  * @param {Value} [held]
  */

@@ -5,7 +5,7 @@
  * it continues, and a result that depends on the reader's work is updated when it comes into view.
  */
 
-import { fill, make, markup } from "../../common/dom.js";
+import { fill, make, markup } from "../../../view/static/common/dom.js";
 import { WIDGET } from "../drawing.js";
 import { Outputs } from "../outputs.js";
 import { rememberGuesses } from "./guesses.js";

@@ -5,7 +5,7 @@
  * it is connected. Runs are deterministic, so the journal also brings a new Python to the same state after a "Stop".
  */
 
-import { unpackSteps } from "../run/saved_tape.js";
+import { unpackSteps } from "../../view/static/run/saved_tape.js";
 
 /** The values that can differ between two widgets that show the same thing. */
 const INCIDENTAL = ["own_id", "still", "progress"];

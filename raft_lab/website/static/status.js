@@ -1,6 +1,6 @@
 /** The small notice on a picture that says why a click has not been answered yet, or cannot be. */
 
-import { make, setText } from "../common/dom.js";
+import { make, setText } from "../../view/static/common/dom.js";
 
 /** A shorter wait needs no notice. */
 const NOTICE_AFTER_MS = 400;

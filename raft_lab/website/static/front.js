@@ -1,7 +1,7 @@
 /** The first page: the first level of the game, and the cards of the lessons. */
 
-import { fill, setText } from "../common/dom.js";
-import { followTheme } from "../common/theme.js";
+import { fill, setText } from "../../view/static/common/dom.js";
+import { followTheme } from "../../view/static/common/theme.js";
 import { GameModel } from "./game_model.js";
 import { showGame } from "./game_place.js";
 import { lessonPicture } from "./lesson_pictures.js";

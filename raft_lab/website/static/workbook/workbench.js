@@ -1,7 +1,7 @@
 /** The editor of an exercise or an experiment, with its buttons, and with what the reader must know about the result. */
 
-import { fill, make, markup, setText, setVisible } from "../../common/dom.js";
-import { prefersReducedMotion } from "../../common/theme.js";
+import { fill, make, markup, setText, setVisible } from "../../../view/static/common/dom.js";
+import { prefersReducedMotion } from "../../../view/static/common/theme.js";
 import { Editor } from "./editor.js";
 import { NOT_SAVED, pointsInWords } from "./panel.js";
 import { recordsIn } from "./records.js";

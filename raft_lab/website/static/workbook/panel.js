@@ -1,6 +1,6 @@
 /** The list of the reader's exercises at the end of a lesson, with "Download my work". */
 
-import { fill, make, markup, setVisible } from "../../common/dom.js";
+import { fill, make, markup, setVisible } from "../../../view/static/common/dom.js";
 import { notebookWithWork } from "./notebook.js";
 import { hasUnsavedWork, onWorkChanged, readItem } from "./store.js";
 

@@ -1,6 +1,6 @@
 /** Raft's rules as switches beside the playground's lab. The best-known rules come first, and the others are folded. */
 
-import { fill, markup } from "../../common/dom.js";
+import { fill, markup } from "../../../view/static/common/dom.js";
 
 const BEST_KNOWN = [
   "one vote per term",

@@ -1,6 +1,6 @@
 /** Put the game into its place on a page; see website/templates/game_place.html. */
 
-import { make } from "../common/dom.js";
+import { make } from "../../view/static/common/dom.js";
 import { drawWidget } from "./drawing.js";
 import { SITE } from "./facts.js";
 

@@ -5,7 +5,7 @@
  * the page take over from the new ones. So nothing is drawn twice, and an early click only has to wait.
  */
 
-import { make } from "../common/dom.js";
+import { make } from "../../view/static/common/dom.js";
 import { drawOutput, drawWidget, filesOf, WIDGET } from "./drawing.js";
 import { PageModel } from "./page_model.js";
 import { Status } from "./status.js";

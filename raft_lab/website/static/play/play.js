@@ -1,6 +1,6 @@
 /** The playground: a run with its starting points, Raft's rules as switches, and buttons that share it. */
 
-import { setText } from "../../common/dom.js";
+import { setText } from "../../../view/static/common/dom.js";
 import { tieToAddress } from "./address.js";
 import { PREPARED, RunPlace } from "./run_place.js";
 import { offerSharing } from "./sharing.js";
