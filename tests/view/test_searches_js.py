@@ -27,7 +27,7 @@ def test_a_broken_invariant_is_followed_to_the_cheated_customers(blank_page: Any
 
     page.locator(".rf-bead:has(.rf-flag) button").press("Enter")
     expect(page.locator(".rl-caption")).to_contain_text("S1 voted for S1 and then for S2.")
-    expect(page.get_by_role("button", name="Log of S1")).to_contain_text("vote: S2")
+    expect(page.locator(".rl-large-logs .rl-ledger-ballot")).to_contain_text(["S2", "S2"])
     expect(page.locator(".rl-stage .rl-ticket")).to_have_count(0)
 
     page.get_by_role("button", name="Step", exact=True).click()

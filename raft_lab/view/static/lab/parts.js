@@ -21,6 +21,8 @@ export class Parts {
     this.#chosen = Array.isArray(chosen) ? chosen : DEFAULT_PARTS;
     this.showsAll = this.#chosen.includes("everything");
     this.hasLargeLogs = this.#chosen.includes("large-logs");
+    /** Only widgets that embed a lab choose this, so parts.py does not know it. */
+    this.showsVotes = this.#chosen.includes("votes");
     this.onChange = onChange;
   }
 

@@ -21,7 +21,7 @@ import { CROWN } from "../art/signs.js";
 import { BOLD, MEDIUM, textPart, textWidth } from "../art/text.js";
 import { membershipWords, roleWords } from "../run/cluster.js";
 
-/** @typedef {{width: number, height: number, hasHat: boolean}} CardSize */
+/** @typedef {{width: number, height: number, hasHat: boolean, ballotWidth: number}} CardSize */
 /**
  * @typedef {object} CardFacts
  * @property {string} name
@@ -29,6 +29,7 @@ import { membershipWords, roleWords } from "../run/cluster.js";
  * @property {string} role in words
  * @property {"leader" | "candidate" | "precandidate" | "crashed" | "plain"} look
  * @property {boolean} hasAwning
+ * @property {string} vote the candidate on its ballot, or "" if it shows none
  */
 
 /** @type {Record<string, CardFacts["look"]>} */
@@ -37,6 +38,8 @@ const OFF = "var(--rl-off)";
 const DIAMOND = "M0 -5 5 0 0 5 -5 0z";
 /** The height of the stripe at the top of a large card. A follower's has no words. */
 const STRIPE = { plain: 12, withRole: 20 };
+/** A ballot's height, and how much of its width is behind the card. */
+const BALLOT = { height: 31, hidden: 10 };
 /** A card that is narrower has no room for its role in words. */
 const NARROWEST_WITH_ROLE = 100;
 
@@ -59,6 +62,7 @@ export function cardPart(frame, id, size, onClick) {
     role: isSpecialFollower ? membership : fullRole.replace("paused follower", "paused"),
     look: crashed ? "crashed" : LOOKS[role] ?? "plain",
     hasAwning: wearsAwning(frame, id),
+    vote: size.ballotWidth && voted_for ? shortName(frame.servers, voted_for) : "",
   };
   const words = [id, fullRole, facts.term, voted_for && `voted for ${voted_for}`, membership].filter(Boolean).join(
     ", ",
@@ -82,8 +86,28 @@ export function wearsAwning({ shop, servers }, id) {
 /** @type {(facts: CardFacts, size: CardSize) => Content[]} */
 const picturePart = remembered((facts, size) => {
   const drawing = size.hasHat ? largeCardPart(facts, size) : flatCardPart(facts, size);
-  return markup`<svg class="rl-art" width=${size.width} height=${size.height} aria-hidden="true">${drawing}</svg>`;
+  return markup`
+    <svg class="rl-art" width=${size.width + size.ballotWidth} height=${size.height} aria-hidden="true">
+      ${facts.vote && ballotPart(facts.vote, size)}${drawing}
+    </svg>`;
 });
+
+/**
+ * Describe a ballot that sticks out from behind a card.
+ * @param {string} candidate
+ * @param {CardSize} size
+ */
+function ballotPart(candidate, { width, height, ballotWidth }) {
+  const top = Math.max(0, height - BALLOT.height - 3);
+  const paper = { x: width - BALLOT.hidden, y: top, width: ballotWidth + BALLOT.hidden, height: BALLOT.height };
+  const x = width + ballotWidth / 2;
+  return markup`
+    <g class="rl-ledger-ballot">
+      ${shapePart(roundedPath(paper, 5), CARD, SOFT, 1)}
+      ${textPart({ x, y: top + 13 }, "vote", { colour: SOFT, anchor: "middle" })}
+      ${textPart({ x, y: top + 26 }, candidate, { size: 13, weight: BOLD, anchor: "middle", room: ballotWidth - 4 })}
+    </g>`;
+}
 
 /**
  * Describe a card with a stripe in the colour of its term, or with the shop's awning.

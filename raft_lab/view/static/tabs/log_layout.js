@@ -13,6 +13,7 @@ import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "./log_slips.js";
  * @property {number} framed the index in the blue frame, or 0
  * @property {number} chosen the index that the user is reading, or 0
  * @property {boolean} showsProgress
+ * @property {boolean} [showsVotes]
  */
 /**
  * @typedef {object} LogLayout
@@ -36,6 +37,7 @@ import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "./log_slips.js";
 const SPACING = { compact: { gap: 4, margin: 1 }, large: { gap: 9, margin: 6 } };
 const CARD_WIDTH = { usual: 116, narrow: 68 };
 const CARD_HEIGHT = 46;
+const BALLOT_WIDTH = 38;
 /** The room for an awning with its sign. While nobody leads, the shelves share it, so that the logs keep their height. */
 const HEADROOM = 25;
 const COPY_WIDTH = { usual: 172, narrow: 104 };
@@ -72,6 +74,7 @@ export function layOutLogs(frame, scene, { width, height }, wantsLarge) {
     width: isNarrow ? CARD_WIDTH.narrow : CARD_WIDTH.usual,
     height: hasHat ? CARD_HEIGHT : slipSize(isLarge).height,
     hasHat,
+    ballotWidth: scene.showsVotes ? BALLOT_WIDTH : 0,
   };
   /** @type {import("./log_slips.js").SlipShape} */
   const copy = isNarrow
@@ -84,7 +87,7 @@ export function layOutLogs(frame, scene, { width, height }, wantsLarge) {
   const lanes = new Map();
   if (deletion) lanes.set(deletion.index, TORN_LANE);
   const wishes = {
-    left: 2 * margin + card.width + NARROW_GAP,
+    left: 2 * margin + card.width + card.ballotWidth + NARROW_GAP,
     right: width - margin - NARROW_GAP,
     gap,
     pinned: [scene.framed, scene.chosen, arrival?.index ?? 0, deletion?.index ?? 0].filter(Boolean),

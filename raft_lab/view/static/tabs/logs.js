@@ -147,6 +147,7 @@ export class Logs {
       framed: (focus ? focus.index : overwritten) ?? watchedIndex ?? 0,
       chosen: this.#reader.index,
       showsProgress: parts.has("progress"),
+      showsVotes: parts.showsVotes,
     };
   }
 
