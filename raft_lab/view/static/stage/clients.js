@@ -123,10 +123,13 @@ function ticketsToShow({ tickets }, { disaster }) {
 function customerPart({ visitor, feet, scale, facing, showsTwoTickets, hasTicketsInRow }, seats) {
   const mood = visitor.isVictim ? "shocked" : MOODS[visitor.state];
   if (!scale) {
-    const ticket = { x: feet.x + facing * 132, y: feet.y - 22, scale: SMALLEST_TICKET_SCALE };
+    const besideFace = seats.slice(0, hasTicketsInRow ? 2 : 1).map((seat, index) => {
+      const x = feet.x + facing * (132 + index * TICKET_SIZE.width);
+      return placedPart({ x, y: feet.y - 22, scale: SMALLEST_TICKET_SCALE }, ticketPart(seat, -facing));
+    });
     return markup`
       ${placedPart({ x: feet.x, y: feet.y - 19, scale: 0.62 }, facePart(visitor.name, mood, facing))}
-      ${seats.length > 0 && placedPart(ticket, ticketPart(seats[0], -facing))}`;
+      ${besideFace}`;
   }
   const ticketScale = Math.max(SMALLEST_TICKET_SCALE, SMALLEST_TICKET_SCALE / scale);
   const tickets = seats.slice(0, showsTwoTickets || hasTicketsInRow ? 2 : 1).map((seat, index) => {

@@ -13,7 +13,7 @@ export const SMALL_CARD = { width: 84, height: 50, hatHeight: HAT_HEIGHT, scale:
  * A small card that still has room for the shop's awning.
  * @type {CardSize}
  */
-const MEDIUM_CARD = { ...SMALL_CARD, width: 100, hatHeight: AWNING_HAT_HEIGHT };
+export const MEDIUM_CARD = { ...SMALL_CARD, width: 100, hatHeight: AWNING_HAT_HEIGHT };
 const MOST_FULL_CARDS = 7;
 /** The room for a line of notes below a card. */
 export const NOTES_HEIGHT = 18;
