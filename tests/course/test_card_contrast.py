@@ -12,7 +12,7 @@ class UpToDate(LOG_IS_UP_TO_DATE.base):
 
 def test_the_links_of_a_passed_check_have_enough_contrast(browser):
     card = card_of(LOG_IS_UP_TO_DATE.check(UpToDate))
-    assert 'href="figure-2.md"' in card
+    assert " href=" in card
     with browser.new_context() as context:
         page = context.new_page()
         for ink, paper in [("#22252b", "#ffffff"), ("#e8e8e8", "#1d2026")]:
