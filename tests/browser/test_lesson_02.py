@@ -84,6 +84,16 @@ def overwrite_bens_order(lesson: Lesson) -> None:
     expect(lab.root.get_by_role("button", name="Play", exact=True)).to_be_visible()
 
 
+def read_the_verdict_on_the_draft(lesson: Lesson) -> None:
+    lab = lesson.lab_in("l2-commit-answer")
+    verdict = lab.root.get_by_role("region", name="Verdict")
+    verdict.get_by_text("What should happen here?").click()
+    expect(verdict.get_by_text("A leader commits an entry only if")).to_be_visible()
+    plain_copy = lesson.cell("l2-commit-answer").locator(".raft-verdict")
+    expect(plain_copy).to_contain_text("Press Back")
+    expect(plain_copy).to_be_hidden()
+
+
 def write_the_commit_rule(lesson: Lesson) -> None:
     lab = lesson.lab_in("l2-ticket-run")
     make_moves(lab, *ATTACK, "Send Cleo to S5")
@@ -110,6 +120,7 @@ def test_a_student_cheats_ben_twice_and_then_protects_him(page: Page, jupyter: J
 
     overwrite_bens_order(lesson)
     lesson.expect_wrong_guess("l2-own-term-lab", "from a later term", "S5 cannot win")
+    read_the_verdict_on_the_draft(lesson)
     write_the_commit_rule(lesson)
 
     expect(lesson.hand_in("l2-build-answer", DRAFT, SOLUTION)).to_contain_text("✓")

@@ -30,6 +30,7 @@ _VIEW = "application/vnd.jupyter.widget-view+json"
 _SHOW = """async ([code, css, state]) => {
   document.body.style.margin = "4px 0";
   await start(await importCode(code), css, JSON.parse(state), "");
+  model.save_changes = () => {};
 }"""
 _EXCHANGE = """async (news) => {
   for (const { method, content, state } of JSON.parse(news)) {
@@ -65,7 +66,7 @@ class Shown:
     def __init__(self, page: Page, widget: Widget, *, is_dark: bool = False) -> None:
         self.page = page
         self.widget = widget
-        self.root = page.locator(".raft-lab, .raft-quiz, .raft-demo, .raft-site").first
+        self.root = page.locator(".raft-lab, .raft-demo, .raft-site").first
         self._news = []
         widget._send = lambda message, buffers=None: self._news.append(message)
         state = widget.get_state()

@@ -511,7 +511,6 @@ def test_a_quiz_takes_no_second_guess_but_explains_and_shows_every_answer(lab: L
     quiz = Quiz(Question("Will it?", (*yes_or_no().options, crash)), cluster)
     with lab.page.context.new_page() as page:
         shown = Shown(page, quiz)
-        page.evaluate("() => { model.save_changes = () => {}; }")
         page.get_by_text("No", exact=True).click()
         page.get_by_role("radio", name="Yes").click(force=True)
         assert page.locator(".rl-ask-verdict b").text_content() == "✗ Not quite."
