@@ -17,7 +17,7 @@ const BORDERS = 2;
 /** As in lab.css: above and below large logs together. */
 const LARGE_LOGS_MARGINS = 6;
 /** In a narrow lab, clients stand below large logs, and get this share of the height. */
-const CLIENTS_SHARE = 0.42;
+const CLIENTS_SHARE = 0.37;
 
 export class Layout {
   goal = make("section", { class: "rl-ask rl-goal", "aria-label": "Task" });

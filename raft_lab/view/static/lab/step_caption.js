@@ -22,7 +22,7 @@ export function captionOfStep(session, stepId, { disaster, isAnnouncing }, hasGo
   const { relative, modified } = tape.frame(stepId);
   return {
     note: disaster && !isAnnouncing ? withNames(disaster.headline) : title,
-    badges: badgesPart(relative?.name ?? "", hidesChanges ? "" : (modified ?? "")),
+    badges: badgesPart(relative?.name ?? "", hidesChanges ? "" : (modified ?? ""), session.heading),
     headline: withNames(remark?.headline || headline),
     reason: withNames(remark?.words || reason),
     isLoud: isAnnouncing,
@@ -33,11 +33,13 @@ export function captionOfStep(session, stepId, { disaster, isAnnouncing }, hasGo
 /**
  * @param {string} relative the name of the algorithm, unless it is Raft with majorities
  * @param {string} modified how the servers differ from ours, or ""
+ * @param {string} heading
  */
-function badgesPart(relative, modified) {
-  if (!relative && !modified) return undefined;
+function badgesPart(relative, modified, heading) {
+  const namesRelative = relative !== "" && relative !== heading;
+  if (!namesRelative && !modified) return undefined;
   return markup`
-    ${relative && markup`<span class="rl-relative" title=${relative}>${relative}</span>`}
+    ${namesRelative && markup`<span class="rl-relative" title=${relative}>${relative}</span>`}
     ${modified && markup`<span class="rl-modified" title=${modified}>${labelOf(modified, relative)}</span>`}`;
 }
 

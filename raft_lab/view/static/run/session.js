@@ -61,6 +61,8 @@ export class Session {
    */
   live = null;
   title = "";
+  /** What a widget around the lab has written above it, so that no badge repeats it. */
+  heading = "";
   /**
    * The names that users gave to steps, by step id.
    * @type {Record<string, string>}

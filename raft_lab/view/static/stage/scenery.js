@@ -97,7 +97,10 @@ export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
 export function sceneryOfClients(moment, width, maxHeight) {
   const { frame } = moment;
   const height = clamp(maxHeight, LOWEST_CLIENTS, HEIGHT_OF_CLIENTS);
-  const stands = standsAlone(visitorsOf(moment), width, height);
+  // A low stage has room for either a count or the stamp.
+  const hidesCounts = frame.disaster !== undefined && height < HEIGHT_OF_CLIENTS;
+  const visitors = visitorsOf(moment).map((visitor) => (hidesCounts ? { ...visitor, copies: undefined } : visitor));
+  const stands = standsAlone(visitors, width, height);
   const space = new Space({ left: 0, top: 0, right: width, bottom: height }, stands.flatMap(boxesOfStand));
   const stamp = frame.disaster && placeStamp(frame.disaster, undefined, space, maxHeight);
   const bottom = Math.max(stands.length ? height : 0, stamp ? Math.min(maxHeight, stamp.y + stamp.height) : 0);

@@ -1,6 +1,6 @@
 /** One of two runs: a heading, buttons for single steps, and a lab that plays the recording. */
 
-import { fill, make, markup, setData } from "../../common/dom.js";
+import { fill, make, markup } from "../../common/dom.js";
 import { hueOf } from "../../common/theme.js";
 import { recordedLabModel } from "../../frame/recorded_model.js";
 import { Lab } from "../../lab/lab.js";
@@ -21,6 +21,7 @@ export class Side {
     this.lab = new Lab(recordedLabModel(tape, options), this.element, { label: `The run of ${name}`, parent });
     this.lab.widgetFrame.head.append(this.#head);
     this.session = this.lab.session;
+    this.session.heading = name;
     this.session.listen((news) => {
       if (["cursor", "play", "steps"].includes(news)) onChange();
     });
@@ -45,7 +46,6 @@ export class Side {
     const { name, session } = this;
     const canGoBack = session.isReady && session.cursor > firstStep;
     const canGoOn = session.isReady && session.cursor < lastStep;
-    setData(this.element, { named: session.isReady && session.frame.relative?.name === name });
     fill(this.#head)`
       <b>${name}</b>
       ${this.#leadersPart()}
@@ -62,8 +62,7 @@ export class Side {
     const items = elected.map(({ server, term }) =>
       markup`<li class="rl-term" data-hue=${hueOf(term)} title="${server} in term ${term}">${server}</li>`
     );
-    return markup`<div class="rl-pair-leaders">Leaders so far:${
-      items.length ? markup`<ol>${items}</ol>` : " none"
-    }</div>`;
+    const list = items.length ? markup`<ol aria-label="Leaders so far">${items}</ol>` : " none";
+    return markup`<div class="rl-pair-leaders">Leaders:${list}</div>`;
   }
 }
