@@ -43,8 +43,6 @@ FRAME_MS = 1000 / 60
 RECORD = """
 import json, sys
 import raft_lab
-from raft_lab.view import assets
-from raft_lab.view.lab.session import LabSession
 
 choices = json.loads(sys.argv[1])
 has_shop = choices["shop"] and hasattr(raft_lab, "Shop")
@@ -55,9 +53,9 @@ for seat, customer in enumerate(["Ada", "Ben", "Cleo"] * 3, start=11):
     cluster.step(20)
 total = len(cluster.tape)
 cluster.goto(total // 2)
-session = LabSession(cluster, print, print, show=choices["show"], speed=choices["speed"])
-lab = {"code": assets.bundle("lab/lab.js"), "css": assets.styles(), "options": session.options}
-print(json.dumps({**lab, "tape": json.dumps(session.tape()), "cursor": cluster.now.id, "total": total}))
+state = cluster.lab(show=choices["show"], speed=choices["speed"]).get_state()
+lab = {"code": state["_esm"], "css": state.get("_css", ""), "options": state["options"]}
+print(json.dumps({**lab, "tape": json.dumps(state["tape"]), "cursor": cluster.now.id, "total": total}))
 """
 OPEN = """async ([{ code, css, tape, options, cursor, total }, theme, width]) => {
   await start(await importCode(code), css + theme, { tape: JSON.parse(tape), options }, width);

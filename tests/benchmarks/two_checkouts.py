@@ -1,7 +1,7 @@
 """Compare this checkout with another one: importing, running, clicking, searching, and the memory of a long run.
 
     git worktree add ../before COMMIT
-    python -m benchmarks.two_checkouts ../../before [--rounds 5]
+    python -m benchmarks.two_checkouts ../../before [--rounds 5] [--only clicks]
 
 The two take turns, each time in a new process, so that a busy machine slows both alike. The table has the lowest
 processor time of all rounds, in milliseconds, and the memory that the run keeps, in MB.
@@ -50,9 +50,12 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("other", type=Path)
     parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--only", default="", metavar="WORD", help="measure only the tasks whose names have this word")
     options = parser.parse_args()
     print(f"{'':30}{'other':>10}{'this':>10}")
     for name, task in TASKS.items():
+        if options.only not in name:
+            continue
         rounds = 1 if name.startswith("MB") else options.rounds
         results = [(measure(options.other.resolve(), *task), measure(HERE, *task)) for _ in range(rounds)]
         other, this = map(min, zip(*results, strict=True))
