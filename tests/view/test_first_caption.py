@@ -20,7 +20,7 @@ def led_by_s1():
 def test_before_the_first_election_it_does_not_name_the_winner():
     cluster = Cluster(5)
     cluster.wait(100)
-    assert caption(cluster) == "Five servers, and no leader yet. Nothing happens for 100 ms."
+    assert caption(cluster) == "Five servers, and no leader yet. No server is down, and no link is cut."
     assert "Time passes" not in picture.svg(cluster)
 
 

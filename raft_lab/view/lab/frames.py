@@ -39,7 +39,7 @@ from raft_lab.view.payload import Json, cut, merge_patch
 CHUNK = 256  # how many steps are compressed together
 MOST_AT_ONCE = 512  # if the browser has missed more steps than this, it gets only the latest ones
 MOST_ENTRIES = 500  # how many of the latest entries of each log the first frame shows
-LONGEST_WHOLE_RUN = 2000  # a lab opens with all steps of a run that has at most this many
+LONGEST_WHOLE_RUN = 2500  # a lab opens with all steps of a run that has at most this many
 NEARBY_STEPS = 100  # the lab of a longer run opens with this many before and after its current step
 NO_PARENT = -1  # the parent of the first step that the browser gets
 

@@ -16,6 +16,7 @@ from raft_lab.sim.wording import Sentence
 from raft_lab.view.lab.slips import is_recorded
 from raft_lab.view.lab.story.story import story_of
 
+_MOST_LEADERS = 3  # if there are more, the headline only counts them
 _LONGEST_NAMES = 24  # in characters; a longer list of servers or clients is only counted
 
 
@@ -27,8 +28,10 @@ def caption_in_lab(step: Step, sentence: Sentence) -> Caption:
         return own
     if is_recorded(world.behaviour) or situation(world, None, words_of(world.behaviour)):
         return own  # it is all that is known, or it already describes the situation
-    headline = own.headline if is_beginning else _who_leads(world)
-    return Caption(headline, " ".join(_troubles(step)) or own.reason)
+    troubles = " ".join(_troubles(step))
+    if is_beginning:
+        return Caption(own.headline, troubles or own.reason)
+    return Caption(_who_leads(world), troubles or "No server is down, and no link is cut.")
 
 
 def _who_leads(world: World) -> str:
@@ -43,7 +46,7 @@ def _who_leads(world: World) -> str:
 def _troubles(step: Step) -> Iterator[str]:
     """Yield a sentence for each way in which the cluster differs from a healthy one that has nothing to do."""
     world = step.world
-    if len(leaders := running_leaders(world)) == 2 and not has_backup(world.behaviour):
+    if 2 <= len(leaders := running_leaders(world)) <= _MOST_LEADERS and not has_backup(world.behaviour):
         yield names([f"{leader.id} leads term {leader.current_term}" for leader in leaders]) + "."
     if world.crashed:
         yield _they_are(sorted(world.crashed), "server", "down")

@@ -86,6 +86,7 @@ export class EarlierSteps {
       this.#pending = undefined;
     }
     tape.addEarlier(earlier);
+    if (earlier.length > 0 && !this.#findDestination) tape.forgetFrames(); // a search does this once, at its end
     return !this.areAvailable || tape.first <= first;
   }
 
@@ -98,6 +99,7 @@ export class EarlierSteps {
   #setDestination(find) {
     if (find === this.#findDestination) return;
     this.#findDestination = find;
+    if (!find) this.session.tape.forgetFrames();
     this.session.notify("notice");
   }
 }

@@ -92,9 +92,13 @@ export class Tape {
     const allSteps = [...steps.slice(0, junction + 1), ...this.steps.slice(this.first + 1)];
     this.first = steps[0].id;
     this.steps = new Array(this.first);
-    this.#frames = []; // they must share their objects with the earlier frames
     this.add(allSteps);
     this.branch = this.path(this.tip);
+  }
+
+  /** Forget the computed frames. After `addEarlier`, they share no objects with the frames of the added steps. */
+  forgetFrames() {
+    this.#frames = [];
   }
 
   /**
