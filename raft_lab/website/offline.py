@@ -5,9 +5,9 @@ import json
 import re
 from pathlib import Path
 
-from raft_lab.view.assets import Script
+from raft_lab.view.assets import bundle
 from raft_lab.website.pyodide import CDN
-from raft_lab.website.static_files import of_site
+from raft_lab.website.static_files import SITE_STATIC
 
 _WORKER = "service-worker.js"
 _DIGEST_LENGTH = 16  # in hexadecimal digits
@@ -34,7 +34,7 @@ def write_service_worker(site: Path) -> None:
     build = {"digests": digests, "fixed": _FIXED, "groups": _groups([*files]), "cdn": CDN}
     jupyterlite = site / "build" / _WORKER
     theirs = jupyterlite.read_text(encoding="utf-8") + _JUPYTERLITE_WITHOUT_CACHE if jupyterlite.exists() else ""
-    ours = Script(of_site(_WORKER)).module()
+    ours = bundle(SITE_STATIC / _WORKER)
     script = f"{theirs}self.raftLabBuild = {json.dumps(build)};\n(() => {{\n{ours}}})();\n"
     (site / _WORKER).write_text(script, encoding="utf-8")
 

@@ -13,6 +13,7 @@ from nbclient.exceptions import CellExecutionError, CellTimeoutError, DeadKernel
 
 from raft_lab.base.browser import PAGE_VARIABLE
 from raft_lab.course.progress.folder import THIS_LESSON
+from raft_lab.view.assets import entry_of
 from raft_lab.view.payload import Json
 from raft_lab.website.errors import CannotPublish
 from raft_lab.website.kernel.widgets import VIEW
@@ -98,10 +99,11 @@ def _for_the_page(output: Json, widgets: dict[str, Json], site: Site) -> Json:
 
 def _widget_output(state: Json, site: Site) -> Json:
     """Return a `WidgetOutput`; see static/types.d.ts."""
-    view: Json = {"kind": state["_anywidget_id"], "state": copy.deepcopy(for_scripts(state))}
+    kind = entry_of(state["_esm"]) or state["_anywidget_id"]
+    view: Json = {"kind": kind, "state": copy.deepcopy(for_scripts(state))}
     if "_tape_with_steps_ahead" in state:
         view["without_python"] = site.add_json("assets/ahead.json", {"tape": state["_tape_with_steps_ahead"]})
-    if view["kind"] not in site.widgets:
+    if kind not in site.widgets:
         view["files"] = {"script": site.add("assets/widget.js", state["_esm"].encode())}
         if state.get("_css"):
             view["files"]["styles"] = site.add("assets/widget.css", state["_css"].encode())

@@ -6,33 +6,27 @@ browsers can keep these files forever.
 
 import hashlib
 import json
-import pkgutil
-import re
 import shutil
 import tomllib
-from collections.abc import Iterator
-from importlib import import_module
 from importlib.resources import files
 from pathlib import Path, PurePosixPath
 
 import jinja2
 
-from raft_lab.view.assets import STATIC, Script
+from raft_lab.view.assets import STATIC
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Widget
 from raft_lab.website.github import address_on_github_pages
 from raft_lab.website.kernel.widgets import VIEW, kind_of
 from raft_lab.website.runtime import make_packs
-from raft_lab.website.static_files import of_site
+from raft_lab.website.static_files import SITE_STATIC, entries_that_talk, minified, widget_entries
 
 HERE = Path(__file__).parent
 TEXTS = tomllib.loads((HERE / "texts.toml").read_text(encoding="utf-8"))
 
 _TEMPLATES = jinja2.Environment(loader=jinja2.FileSystemLoader(HERE / "templates"), autoescape=True)
-_FOLDERS_WITH_WIDGETS = ("raft_lab.view", "raft_lab.course")
 _LOADED_BY_BROWSERS = ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm")
 _HASH_LENGTH = 10
-_CSS_COMMENT = re.compile(r"/\*.*?\*/", flags=re.DOTALL)
 
 
 class Site:
@@ -50,9 +44,10 @@ class Site:
 
     def __init__(self, folder: Path, pyodide: Path, repository: str = "", cache: Path | None = None) -> None:
         self.folder = folder
+        self._assets: dict[Path, str] = {}
         facts = {  # see `SiteFacts` in static/types.d.ts
             "python": self._add_python(pyodide, cache),
-            "widgets": {kind_of(widget): self._add_files_of(widget) for widget in _our_widgets()},
+            "widgets": self._add_widgets(),
             "plotly": self.add("assets/plotly.js", (files("plotly") / "package_data/plotly.min.js").read_bytes()),
         }
         self.widgets = facts["widgets"]
@@ -77,10 +72,12 @@ class Site:
         (self.folder / hashed).write_bytes(content)
         return str(hashed)
 
-    def asset(self, name: str) -> str:
-        """Write a file of `static/`, such as "lesson.js", and return its path. A script includes its imports."""
-        content = _minified(Script(of_site(name))) if name.endswith(".js") else (STATIC / of_site(name)).read_bytes()
-        return self.add(f"assets/{PurePosixPath(name).name}", content)
+    def asset(self, name: str | Path) -> str:
+        """Write a file of `static/`, such as "lesson.js", with all that it imports. Return its path."""
+        path = SITE_STATIC / name
+        if path not in self._assets:
+            self._assets[path] = self.add(f"assets/{path.name}", minified(path))
+        return self._assets[path]
 
     def add_json(self, path: str, value: object) -> str:
         """Write a value as JSON, with a hash in the file's name. Return its path."""
@@ -98,27 +95,23 @@ class Site:
         packs = make_packs(pyodide, cache)
         lock = json.loads((pyodide / "pyodide-lock.json").read_bytes())
         return {
-            "worker": self.add("python/worker.js", _minified(Script(of_site("worker.js")))),
+            "worker": self.add("python/worker.js", minified(SITE_STATIC / "worker.js")),
             "pyodide": core,
             "lock": {"info": lock["info"], "packages": {}},
             "packs": {name: self.add(f"python/{name}.pack", packs[name]) for name in sorted(packs)},
         }
 
-    def _add_files_of(self, widget: type[Widget]) -> Json:
-        """Write a widget's script and style sheet, and return their `WidgetFiles`."""
-        script: Script = widget._esm
-        name = PurePosixPath(script.entry).stem
-        found: Json = {"script": self.add(f"assets/{name}.js", _minified(script))}
-        if styles := str(getattr(widget, "_css", "")):
-            found["styles"] = self.add("assets/widget.css", styles.encode())
-        if hasattr(widget, "_receive"):
-            found["talks"] = True
-        return found
+    def _add_widgets(self) -> Json:
+        """Write the script of each kind of widget, and return its `WidgetFiles` by its entry."""
+        widgets: Json = {entry: {"script": self.asset(STATIC / entry)} for entry in widget_entries()}
+        for entry in entries_that_talk():
+            widgets[entry]["talks"] = True
+        return widgets
 
 
 def recorded(widget: Widget) -> list[Json]:
     """Return the outputs that show a widget as it is now, for `showRecorded` in outputs.js."""
-    view = {"kind": kind_of(type(widget)), "state": for_scripts(widget.get_state())}
+    view = {"kind": kind_of(widget), "state": for_scripts(widget.get_state())}
     return [{"output_type": "display_data", "data": {VIEW: view}, "metadata": {}}]
 
 
@@ -126,27 +119,6 @@ def for_scripts(state: Json) -> Json:
     """Return a widget's state without those parts that only Jupyter needs."""
     of_jupyter = ("layout", "own_id", "still", "tabbable", "tooltip")
     return {name: value for name, value in state.items() if not name.startswith("_") and name not in of_jupyter}
-
-
-def _our_widgets() -> Iterator[type[Widget]]:
-    """Yield each class of raft_lab that a reader's code may show, and that has a script."""
-    for folder in _FOLDERS_WITH_WIDGETS:
-        for module in pkgutil.walk_packages(import_module(folder).__path__, f"{folder}."):
-            for value in vars(import_module(module.name)).values():
-                is_widget = isinstance(value, type) and issubclass(value, Widget) and value.__module__ == module.name
-                if is_widget and isinstance(getattr(value, "_esm", None), Script):
-                    yield value
-
-
-def _minified(script: Script) -> bytes:
-    """Return a script's module. If minify-html is installed, remove its comments and spaces."""
-    module = Script(script.entry, _CSS_COMMENT.sub("", script.style)).module()
-    try:
-        import minify_html
-    except ModuleNotFoundError:  # it has no wheels for the newest Python
-        return module.encode()
-    start, end = "<script type=module>", "</script>"  # the minifier accepts scripts only as a part of a page
-    return minify_html.minify(start + module + end, minify_js=True).removeprefix(start).removesuffix(end).encode()
 
 
 def _hash(content: bytes) -> str:

@@ -1,6 +1,43 @@
-"""The site's own scripts and style sheets, which are in `static/`."""
+"""Find the scripts and style sheets that a site needs, and make them small."""
+
+import pkgutil
+from collections.abc import Iterator
+from importlib import import_module
+from pathlib import Path
+
+from raft_lab.view.assets import STATIC, Script, bundle
+from raft_lab.view.bundler.scripts import has_default_export
+from raft_lab.view.bundler.styles import joined_styles
+from raft_lab.view.widget import Widget
+
+SITE_STATIC = Path(__file__).parent / "static"
+
+_FOLDERS_WITH_WIDGETS = ("raft_lab.view", "raft_lab.course")
 
 
-def of_site(name: str) -> str:
-    """Return the path by which `view/assets.py` finds one of the site's files, such as "play/play.js"."""
-    return f"../../website/static/{name}"
+def minified(path: Path) -> bytes:
+    """Return a script or a style sheet with all that it imports. Without minify-html, a script keeps its spaces."""
+    if path.suffix == ".css":
+        return joined_styles(path).encode()
+    module = bundle(path)
+    try:
+        import minify_html
+    except ModuleNotFoundError:  # it has no wheels for the newest Python
+        return module.encode()
+    start, end = "<script type=module>", "</script>"  # the minifier accepts scripts only as a part of a page
+    return minify_html.minify(start + module + end, minify_js=True).removeprefix(start).removesuffix(end).encode()
+
+
+def widget_entries() -> list[str]:
+    """Return the entry of each widget that a reader's code may show, such as "lab/lab.js"."""
+    return sorted(path.relative_to(STATIC).as_posix() for path in STATIC.rglob("*.js") if has_default_export(path))
+
+
+def entries_that_talk() -> Iterator[str]:
+    """Yield the entries whose widgets always need Python. A `Picture` says in its state whether it does."""
+    for folder in _FOLDERS_WITH_WIDGETS:
+        for module in pkgutil.walk_packages(import_module(folder).__path__, f"{folder}."):
+            for value in vars(import_module(module.name)).values():
+                is_listening = isinstance(value, type) and issubclass(value, Widget) and hasattr(value, "_receive")
+                if is_listening and isinstance(getattr(value, "_esm", None), Script):
+                    yield value._esm.entry

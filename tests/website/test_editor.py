@@ -2,8 +2,8 @@
 
 import pytest
 
-from raft_lab.view.assets import STATIC, bundle
-from raft_lab.website.static_files import of_site
+from raft_lab.view.assets import bundle
+from raft_lab.website.static_files import SITE_STATIC
 
 OPEN = """
 const options = { label: "Code", verb: "checks", onInput() {}, onSubmit: () => window.submitted = true };
@@ -20,8 +20,8 @@ def page(browser):
         page.add_style_tag(
             content=":root { --code-font: monospace; --gutter-width: 30px } * { box-sizing: border-box }"
         )
-        page.add_style_tag(path=STATIC / of_site("workbook/work.css"))
-        page.add_script_tag(content=bundle(of_site("workbook/editor.js")) + OPEN, type="module")
+        page.add_style_tag(path=SITE_STATIC / "workbook/work.css")
+        page.add_script_tag(content=bundle(SITE_STATIC / "workbook/editor.js") + OPEN, type="module")
         page.wait_for_selector("textarea")
         yield page
 

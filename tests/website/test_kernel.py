@@ -71,7 +71,7 @@ def test_a_cell_cannot_flood_the_page_or_wait_for_the_keyboard(talk):
 def test_a_lab_answers_without_jupyter_and_repeats_silently(talk):
     step = {"do": "send", "message": {"do": "step", "count": 1}}
     heard = talk("cells", "from raft_lab import Cluster\nCluster(3).lab()", {**step, "is_repeated": True}, step)
-    assert outputs_of(heard, 1)[0]["data"][VIEW]["kind"] == "raft_lab.view.lab.widget.Lab"
+    assert outputs_of(heard, 1)[0]["data"][VIEW]["kind"] == "lab/lab.js"
     assert [item["message"]["cursor"] for item in heard["news"] if "message" in item] == [2]
     assert {"ipywidgets", "ipykernel", "pandas", "plotly"}.isdisjoint(heard["modules"])
 

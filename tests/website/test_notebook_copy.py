@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from raft_lab.view.assets import bundle
-from raft_lab.website.static_files import of_site
+from raft_lab.website.static_files import SITE_STATIC
 
 SOLVED = [{"output_type": "stream", "name": "stdout", "text": "Solved"}]
 
@@ -14,7 +14,7 @@ SOLVED = [{"output_type": "stream", "name": "stdout", "text": "Solved"}]
 def call(browser):
     """Return a function that calls one of merge.js by its name."""
     page = browser.new_page()
-    script = bundle(of_site("notebook/merge.js")).replace("export ", "")
+    script = bundle(SITE_STATIC / "notebook/merge.js").replace("export ", "")
     page.add_script_tag(content=script)
     return lambda name, *arguments: page.evaluate(f"(all) => {name}(...all)", list(arguments))
 

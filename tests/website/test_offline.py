@@ -9,7 +9,7 @@ import pytest
 from browser.driver import expect
 from raft_lab.view.assets import bundle
 from raft_lab.website.offline import write_service_worker
-from raft_lab.website.static_files import of_site
+from raft_lab.website.static_files import SITE_STATIC
 from website.live import serving
 from website.try_out import find_out
 
@@ -45,7 +45,7 @@ self.addEventListener("fetch", (event) => event.respondWith(caches.match(event.r
 
 
 def build(folder: Path, version: str) -> Path:
-    script = bundle(of_site("offline.js")).replace("QUIET_MS = 3000", "QUIET_MS = 100")
+    script = bundle(SITE_STATIC / "offline.js").replace("QUIET_MS = 3000", "QUIET_MS = 100")
     files = {f"{name}.html": PAGE.format(name=name, version=version) for name in ("index", "one", "two")}
     files |= {f"python/{name}-{version}.pack": f"{name} {version}" for name in ("start", "rest")}
     files[f"assets/page-{version}.js"] = script + LOAD_PYTHON.replace("VERSION", version)

@@ -12,10 +12,10 @@ from packaging.requirements import Requirement
 
 import needs
 from raft_lab import RaftLabError
-from raft_lab.view.assets import Script
-from raft_lab.website import publishing, site
+from raft_lab.view.assets import bundle
+from raft_lab.website import publishing
 from raft_lab.website.publishing import publish
-from raft_lab.website.static_files import of_site
+from raft_lab.website.static_files import SITE_STATIC, minified
 from raft_lab.website.wheel import build_wheel
 from website.live import LESSONS
 
@@ -63,8 +63,8 @@ def test_the_wheel_needs_what_any_cell_may_need(tmp_path):
 
 def test_without_the_minifier_scripts_are_published_as_they_are(monkeypatch):
     monkeypatch.setitem(sys.modules, "minify_html", None)
-    script = Script(of_site("worker.js"))
-    assert site._minified(script) == script.module().encode()
+    script = SITE_STATIC / "worker.js"
+    assert minified(script) == bundle(script).encode()
 
 
 def test_publishing_does_not_ask_for_the_minifier(monkeypatch):
@@ -77,8 +77,8 @@ def test_publishing_does_not_ask_for_the_minifier(monkeypatch):
 @pytest.mark.skipif(sys.version_info >= (3, 15), reason="minify-html has no wheel for this Python")
 def test_the_minifier_makes_scripts_smaller():
     needs.package("minify_html")
-    script = Script(of_site("worker.js"))
-    assert len(site._minified(script)) < 0.8 * len(script.module())
+    script = SITE_STATIC / "worker.js"
+    assert len(minified(script)) < 0.8 * len(bundle(script))
 
 
 def test_an_old_python_is_refused(tmp_path, monkeypatch):

@@ -67,8 +67,8 @@ LOADED_LATER = (
 )
 """The folders and files of raft_lab that are in the second pack: etcd, Kubernetes, real logs, grading, and whatever
 only these need."""
-UNUSED_FOLDERS = ("programs/", "serve/", "cli/")
-"""Those that no page needs, because a browser tab can neither start programs nor open ports."""
+UNUSED_FOLDERS = ("programs/", "serve/", "cli/", "view/bundler/")
+"""Those that no page needs. A browser tab can neither start programs nor open ports, and its scripts come bundled."""
 USED_FIRST = (
     "raft_lab.website.kernel.conversation",
     "raft_lab.website.kernel.cells",

@@ -6,6 +6,7 @@ from typing import Any
 
 import traitlets
 
+from raft_lab.view.assets import entry_of
 from raft_lab.view.payload import Json
 from raft_lab.website.kernel.page import PAGE
 
@@ -20,9 +21,12 @@ OPEN: dict[str, "AnyWidget"] = {}
 Listener = Callable[["AnyWidget", Any, list[bytes]], object]
 
 
-def kind_of(widget_class: type) -> str:
-    """Return the name under which the page knows a widget's script. It is the same as anywidget's `_anywidget_id`."""
-    return f"{widget_class.__module__}.{widget_class.__name__}"
+def kind_of(widget: object) -> str:
+    """Return the name under which the page knows the script of a widget, or of a class of widgets: its entry.
+
+    A widget that is not ours goes by the name of its class, as in anywidget's `_anywidget_id`.
+    """
+    return entry_of(getattr(widget, "_esm", "")) or f"{type(widget).__module__}.{type(widget).__name__}"
 
 
 class AnyWidget(traitlets.HasTraits):
@@ -82,7 +86,7 @@ class AnyWidget(traitlets.HasTraits):
 
     def _repr_mimebundle_(self, **_: object) -> tuple[Json, Json]:
         self._is_shown = True
-        return {VIEW: {"id": self.model_id, "kind": kind_of(type(self)), "state": self.get_state()}}, {}
+        return {VIEW: {"id": self.model_id, "kind": kind_of(self), "state": self.get_state()}}, {}
 
     def _mirrored(self) -> list[str]:
         """Return the names of the traits that a script reads. Those with an underscore are for Jupyter itself."""

@@ -155,7 +155,7 @@ export class Outputs extends EventTarget {
   #onInterest() {
     const isNew = !this.#hasInterest;
     this.#hasInterest = true;
-    const needsPython = this.#shown.some(({ output, model }) => model?.hasSpoken || filesOf(widgetIn(output))?.talks);
+    const needsPython = this.#shown.some(({ output, model }) => model?.hasSpoken || talks(widgetIn(output)));
     if (!needsPython) return;
     if (this.python.state !== "failed") this.connect();
     else if (isNew) this.#onFailure();
@@ -308,6 +308,14 @@ export class Outputs extends EventTarget {
  */
 function widgetIn(output) {
   return output.data?.[WIDGET];
+}
+
+/**
+ * Return whether a widget sends messages to Python.
+ * @param {WidgetOutput | undefined} widget
+ */
+function talks(widget) {
+  return filesOf(widget)?.talks || widget?.state.talks;
 }
 
 /**

@@ -33,6 +33,7 @@ interface Output {
 interface WidgetOutput {
   /** The widget's id in Python. A recorded widget has none. */
   id?: string;
+  /** The entry of its script, such as "lab/lab.js". A widget that is not ours has the name of its class. */
   kind: string;
   state: Record<string, any>;
   /** The file with the values with which a recorded widget plays on if Python cannot be loaded. */

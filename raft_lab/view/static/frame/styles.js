@@ -1,6 +1,7 @@
 /** Bring a widget's style sheet to the page. */
 
 import { make } from "../common/dom.js";
+import { confineOldStyles, SCOPED } from "./old_styles.js";
 
 /** `assets.py` writes the widget's rules here. They apply only inside elements with the class `scope`. */
 const STYLES = { scope: "rl-unstyled", rules: "" };
@@ -12,8 +13,10 @@ const STYLES = { scope: "rl-unstyled", rules: "" };
  */
 export function applyStyles(container) {
   const { scope, rules } = STYLES;
-  container.classList.add(scope);
+  container.classList.add(SCOPED, scope);
   const root = container.getRootNode();
   const home = root instanceof ShadowRoot ? root : document.head;
-  if (!home.querySelector(`style#${scope}`)) home.append(make("style", { id: scope }, rules));
+  if (home.querySelector(`style#${scope}`)) return;
+  home.append(make("style", { id: scope }, rules));
+  if (home === document.head) confineOldStyles();
 }
