@@ -6,7 +6,7 @@ import { recordedLabModel } from "../../frame/recorded_model.js";
 import { Lab } from "../../lab/lab.js";
 
 export class Side {
-  #head = make("header", { class: "rl-pair-head" });
+  #head = make("div", { class: "rl-pair-head" });
 
   /**
    * @param {import("../../frame/frame.js").WidgetFrame} parent
