@@ -7,13 +7,10 @@ The runs take too long to compute while a reader waits, so `timeouts.json` store
 import json
 from pathlib import Path
 
-import traitlets
-
 from raft_lab import Cluster, Shop, Timing
 from raft_lab.course.sweeps import until_led
-from raft_lab.view.assets import Script, explorable_styles
 from raft_lab.view.payload import Json
-from raft_lab.view.widget import Widget
+from raft_lab.view.widget import Picture
 
 SHORTEST_MS = 150
 LONGEST_MS = (*range(150, 157), 158, 160, 162, 165, 170, 175, 180, 200, 225, 250, 300, 400, 600, 1000, 2000)
@@ -29,7 +26,7 @@ def new_cluster(longest_ms: int, seed: int) -> Cluster:
 
 
 def record(longest_ms: int, seed: int) -> Json:
-    """Run a cluster until it has a leader, for at most two seconds. Return a `Run` of `explorables/timeout_runs.js`."""
+    """Run a cluster until it has a leader, for at most two seconds. Return a `Run` of `timeouts/timeout_runs.js`."""
     cluster = new_cluster(longest_ms, seed)
     led_ms = until_led(cluster)
     term_starts_us: dict[int, int] = {}
@@ -68,28 +65,14 @@ def _store_runs() -> None:
     _STORED_RUNS.write_text("[\n" + ",\n".join(lines) + "\n]\n", encoding="utf-8")
 
 
-class TimeoutSlider(Widget):
-    """The slider and its charts. It works without a kernel, and records nothing.
-
-    Attributes:
-        runs: the stored runs.
-        opens_at_ms: the longest timeout at the slider's first position.
-    """
-
-    _esm = Script("explorables/timeouts.js")
-    _css = explorable_styles()
-    runs: "traitlets.List[Json]" = traitlets.List().tag(sync=True)  # Colab's traitlets has no List[...]
-    opens_at_ms = traitlets.Int(_OPENS_AT_MS).tag(sync=True)
-
-    def __init__(self) -> None:
-        super().__init__(runs=stored_runs())
-
-    def _draw(self) -> dict[str, str]:
-        lines = ["How many runs elected a leader within two seconds, by range of election timeouts:"]
-        for longest_ms in (150, 155, 160, 200, 300):
-            leaders = [run["leader"] for run in self.runs if run["longest_ms"] == longest_ms]
-            lines.append(f"{SHORTEST_MS} to {longest_ms} ms: {sum(map(bool, leaders))} of {len(leaders)}")
-        return {"text/plain": "\n".join(lines)}
+def timeout_slider() -> Picture:
+    """Return the slider and its charts. It works without a kernel, and records nothing."""
+    runs = stored_runs()
+    lines = ["How many runs elected a leader within two seconds, by range of election timeouts:"]
+    for longest_ms in (150, 155, 160, 200, 300):
+        leaders = [run["leader"] for run in runs if run["longest_ms"] == longest_ms]
+        lines.append(f"{SHORTEST_MS} to {longest_ms} ms: {sum(map(bool, leaders))} of {len(leaders)}")
+    return Picture("pictures/timeouts/timeouts.js", {"runs": runs, "opens_at_ms": _OPENS_AT_MS}, "\n".join(lines))
 
 
 if __name__ == "__main__":

@@ -9,7 +9,9 @@ from raft_lab.course.questions import question
 from raft_lab.game import LEVELS
 from raft_lab.grading.register import GRADED, called
 
-LAB = re.compile(r"\.lab\(|\b(?:Lab|BoxOffice|PutRoute|LogReading|Mailer|ElectorsLab|Demo|side_by_side)\(")
+LAB = re.compile(
+    r"\.lab\(|\b(?:Lab|(?:box_office|put_route|log_reading|mailer)_picture|ElectorsLab|Demo|side_by_side)\("
+)
 WORDS_A_MINUTE = 180
 LAB_MINUTES = 1.5  # to step through a run
 PUZZLE_MINUTES = 3  # to build one
@@ -29,7 +31,7 @@ def minutes(cell):
         return total
     total += LINE_MINUTES * sum(bool(line.strip()) and "import " not in line for line in cell.source.splitlines())
     total += LAB_MINUTES * len(LAB.findall(source))
-    total += PUZZLE_MINUTES * len(re.findall(r"(?<!raft_lab)\.play\(|review\(|QuorumGrid\.", source))
+    total += PUZZLE_MINUTES * len(re.findall(r"(?<!raft_lab)\.play\(|review\(|quorum_grid\(", source))
     total += LEVEL_MINUTES * _levels_played(source)
     for asked in map(question, re.findall(r'(?:ask|question|review)\("(\d\d-[\w-]+)"', source)):
         words = [asked.text, *(option.text for option in asked.options), asked.options[0].because]

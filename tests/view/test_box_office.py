@@ -4,7 +4,7 @@ import pytest
 
 from raft_lab import RaftLabError
 from raft_lab.kv import Put, create_revision
-from raft_lab.view.rehearsals.box_office import BoxOffice
+from raft_lab.view.rehearsals.box_office import box_office_picture
 
 
 def look_then_write(store, hall, customer):
@@ -39,24 +39,24 @@ def solving_moves(office):
 
 
 def test_two_reads_before_the_writes_sell_the_seat_twice():
-    moves = solving_moves(BoxOffice(look_then_write))
+    moves = solving_moves(box_office_picture(look_then_write))
 
     assert [move["answer"] for move in moves if move["label"] == "get seat14"] == ["no such key"] * 2
 
 
 @pytest.mark.parametrize(("sell", "fault"), [(in_one_step, ""), (with_a_lock, ""), (with_a_lock, "crash")])
 def test_no_order_sells_the_seat_twice(sell, fault):
-    assert BoxOffice(sell, fault=fault).solution is None
+    assert box_office_picture(sell, fault=fault).solution is None
 
 
 def test_a_lock_fails_only_after_its_lease_has_run_out():
-    kinds = [move["kind"] for move in solving_moves(BoxOffice(with_a_lock, fault="freeze"))]
+    kinds = [move["kind"] for move in solving_moves(box_office_picture(with_a_lock, fault="freeze"))]
 
     assert [kind for kind in kinds if kind != "call"] == ["freeze", "expire", "wake"]
 
 
 def test_no_worker_waits_forever_for_a_crashed_one():
-    ends = [frame for frame in BoxOffice(with_a_lock, fault="crash").frames if not frame["moves"]]
+    ends = [frame for frame in box_office_picture(with_a_lock, fault="crash").frames if not frame["moves"]]
 
     assert {worker["state"] for end in ends for worker in end["workers"]} == {"done", "crashed"}
 
@@ -67,14 +67,14 @@ def test_a_worker_that_never_ends_is_refused_with_advice():
             store.get("seat14")
 
     with pytest.raises(RaftLabError, match=r"call store\.wait\(1\)"):
-        BoxOffice(restless)
+        box_office_picture(restless)
 
 
 def test_a_watch_is_refused_with_advice():
     with pytest.raises(RaftLabError, match="has no watches"):
-        BoxOffice(lambda store, hall, customer: store.watch("lock"))
+        box_office_picture(lambda store, hall, customer: store.watch("lock"))
 
 
 def test_an_unknown_fault_is_refused():
     with pytest.raises(ValueError, match='fault is "crash", "freeze" or ""'):
-        BoxOffice(in_one_step, fault="pause")
+        box_office_picture(in_one_step, fault="pause")

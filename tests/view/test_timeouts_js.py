@@ -5,13 +5,13 @@ from typing import Any
 import pytest
 
 from browser.driver import expect
-from raft_lab.course.timeouts import LONGEST_MS, TimeoutSlider, stored_runs
+from raft_lab.course.timeouts import LONGEST_MS, stored_runs, timeout_slider
 from view.explorables import show
 
 
 @pytest.fixture
 def picture(blank_page: Any) -> Any:
-    return show(blank_page, TimeoutSlider(), "runs", "opens_at_ms")
+    return show(blank_page, timeout_slider(), "runs", "opens_at_ms")
 
 
 def test_each_position_shows_all_its_runs_and_counts_those_without_a_leader(picture: Any) -> None:

@@ -1,4 +1,4 @@
-"""Prepare the real logs of lesson 10 for a `LogReading`: shorten each line, and add what it means."""
+"""Prepare the real logs of lesson 10 for `log_reading_picture`: shorten each line, and add what it means."""
 
 import re
 import tomllib

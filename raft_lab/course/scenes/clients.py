@@ -3,14 +3,15 @@
 from dataclasses import replace
 
 from raft_lab import Cluster, Shop, history_of, without
-from raft_lab.course.leases import LeasePicture
+from raft_lab.course.leases import lease_picture
 from raft_lab.course.questions import question
 from raft_lab.raft import Server
 from raft_lab.sim.scenarios.director import Director, led_by_s1
 from raft_lab.sim.scenarios.elections import led
-from raft_lab.view.histories.moments import Moments
+from raft_lab.view.histories.moments import moments_puzzle
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Detour, Move, Tour
+from raft_lab.view.widget import Picture
 
 _ANSWERS_FROM_MEMORY = without(Shop, "read-index round")
 _IGNORES_NUMBERS = without(Shop, "session de-duplication")
@@ -24,7 +25,7 @@ def mia_asks_first() -> Lab:
     return cluster.lab(title="Ada's shop, with the rules so far", ask=question("05-mia"), show="ring")
 
 
-def monday() -> Moments:
+def monday() -> Picture:
     """Show four overlapping requests to a healthy shop. One server could have given their replies."""
     cluster = led(3, Shop)
     cluster.ask("Noor", seat=14)
@@ -33,10 +34,10 @@ def monday() -> Moments:
     cluster.ask("Dan", seat=14, how="local")
     cluster.order("Cleo", seat=14)
     cluster.deliver_all()
-    return Moments(history_of(cluster), title="Monday")
+    return moments_puzzle(history_of(cluster), title="Monday")
 
 
-def mias_evening() -> Moments:
+def mias_evening() -> Picture:
     """Show the requests around Mia's stale read. No single server could have given their replies."""
     cluster = _with_two_leaders(_ANSWERS_FROM_MEMORY)
     director = Director(cluster)
@@ -46,7 +47,7 @@ def mias_evening() -> Moments:
     director.deliver("S4", "S3").deliver("S5", "S3")
     cluster.ask("Mia", seat=14, server="S1")
     cluster.deliver_all()
-    return Moments(history_of(cluster), title="Mia's evening")
+    return moments_puzzle(history_of(cluster), title="Mia's evening")
 
 
 def ada_adds_a_check() -> Lab:
@@ -64,9 +65,9 @@ def a_new_leader_takes_over() -> Lab:
     return _mia_comes(cluster).lab(ask=question("05-new-leader"), show="logs")
 
 
-def noor_attacks_the_lease() -> LeasePicture:
+def noor_attacks_the_lease() -> Picture:
     """Let you try three faults on a leader's lease. Only one of them makes it unsafe."""
-    return LeasePicture()
+    return lease_picture()
 
 
 def _with_two_leaders(server: type[Server]) -> Cluster:

@@ -2,7 +2,6 @@
 
 from raft_lab.check.explore import explore
 from raft_lab.course.claims import CLAIMS
-from raft_lab.course.design_pictures import CitiesPicture
 from raft_lab.course.questions import question
 from raft_lab.sim import Cluster
 from raft_lab.view.lab import Lab
@@ -13,9 +12,11 @@ _MOST_STATES = 20_000
 _HIGHEST_TERM = 3
 
 
-def rent_servers() -> CitiesPicture:
+def rent_servers() -> Picture:
     """Let you spread servers over three cities, and show what a power failure in each does to the shop."""
-    return CitiesPicture()
+    servers = {"Frankfurt": 3, "London": 2, "Dublin": 0}
+    text = f"Spread servers over {', '.join(servers)}, so that any one city can lose power."
+    return Picture("pictures/cities/cities.js", {"servers": servers}, text)
 
 
 def theo_asks_how_long_to_wait() -> Lab:

@@ -84,7 +84,7 @@ def noor_sets_the_stopwatches() -> Lab:
 
 def range_of_timeouts() -> Widget:
     """Let the reader drag the longest election timeout, and see twenty runs for each range."""
-    return timeouts.TimeoutSlider()
+    return timeouts.timeout_slider()
 
 
 def replay(longest_ms: int, seed: int) -> Lab:

@@ -6,10 +6,11 @@ from pathlib import Path
 from raft_lab.course.questions import question
 from raft_lab.kv import KV, KVServer, Put, create_revision
 from raft_lab.sim import Cluster
-from raft_lab.view.rehearsals.box_office import BoxOffice
-from raft_lab.view.rehearsals.put_route import PutRoute
+from raft_lab.view.rehearsals.box_office import box_office_picture
+from raft_lab.view.rehearsals.storyboards import put_route_picture
 from raft_lab.view.rehearsals.workers import Hall, Sell
 from raft_lab.view.site import Site
+from raft_lab.view.widget import Picture
 
 _STORYBOARDS = tomllib.loads(Path(__file__).with_name("etcd_puts.toml").read_text(encoding="utf-8"))
 
@@ -34,29 +35,29 @@ def shop_page() -> tuple[Cluster, KV, Site]:
     return cluster, store, Site(store, "app-config/background-color", member=cluster.leader)
 
 
-def follow_one_put() -> PutRoute:
+def follow_one_put() -> Picture:
     """Ask what a follower does with Ben's put, and show its way."""
-    return PutRoute(_STORYBOARDS["follower"], question=question("06-follower"))
+    return put_route_picture(_STORYBOARDS["follower"], question=question("06-follower"))
 
 
-def two_rehearsals() -> PutRoute:
+def two_rehearsals() -> Picture:
     """Show Ben's put with a crashed leader, and beside it with a slow connection."""
-    return PutRoute(_STORYBOARDS["silence"], question=question("06-silence"))
+    return put_route_picture(_STORYBOARDS["silence"], question=question("06-silence"))
 
 
-def box_office(sell: Sell, *, fault: str = "") -> BoxOffice:
+def box_office(sell: Sell, *, fault: str = "") -> Picture:
     """Let two workers run `sell`, one for Ben and one for Cleo, in the order that you choose.
 
     Args:
         sell: a function that gets a client of etcd, the hall and the customer's name.
         fault: what you can do to a worker that holds a lock: "crash", "freeze", or "" for nothing.
     """
-    return BoxOffice(sell, fault=fault)
+    return box_office_picture(sell, fault=fault)
 
 
-def the_last_rehearsal() -> BoxOffice:
+def the_last_rehearsal() -> Picture:
     """Let two workers check their lock right before they print. You can freeze the one that holds it."""
-    return BoxOffice(_sell_with_a_second_check, fault="freeze")
+    return box_office_picture(_sell_with_a_second_check, fault="freeze")
 
 
 def _sell_with_a_second_check(store: KV, hall: Hall, customer: str) -> None:

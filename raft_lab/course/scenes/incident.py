@@ -23,28 +23,28 @@ from raft_lab.sim import World
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.customers import NO_CUSTOMERS, Customers
 from raft_lab.view.lab import Lab
-from raft_lab.view.rehearsals.log_reading import LogReading
-from raft_lab.view.rehearsals.mailer import Mailer
+from raft_lab.view.rehearsals.storyboards import log_reading_picture, mailer_picture
 from raft_lab.view.tours import Move, Tour
+from raft_lab.view.widget import Picture
 
 PRE_VOTE = ("pre-vote", "leader stickiness")
 """Pre-vote as the dissertation describes it: a member that still hears from a leader says no."""
 
 
 # --- Real logs ---
-def checkout_hangs() -> LogReading:
+def checkout_hangs() -> Picture:
     """Let you search the log of 22:22 for the reason why the leader changed."""
-    return LogReading(case_of("22-22"))
+    return log_reading_picture(case_of("22-22"))
 
 
-def a_member_will_not_start() -> LogReading:
+def a_member_will_not_start() -> Picture:
     """Let you search the log of 02:23 for the first sign of trouble, and ask how to repair the member."""
-    return LogReading(case_of("02-23"), question=question("10-wiped"))
+    return log_reading_picture(case_of("02-23"), question=question("10-wiped"))
 
 
-def every_write_fails() -> LogReading:
+def every_write_fails() -> Picture:
     """Let you search the log of 04:23 for the loss of the majority, and ask what to try first."""
-    return LogReading(case_of("04-23"), question=question("10-three"))
+    return log_reading_picture(case_of("04-23"), question=question("10-three"))
 
 
 # --- A switch that half works ---
@@ -150,10 +150,10 @@ def a_restore_from_the_backup() -> Lab:
     return _restored_shop().lab(goal=Tour("Test the restore", moves, ending), title=title, show="ring")
 
 
-def the_mailer_reconnects() -> Mailer:
+def the_mailer_reconnects() -> Picture:
     """The restored store is at revision 2, and the mailer watches from revision 6. Ask what it receives."""
     storyboard = tomllib.loads(Path(__file__).with_name("incident_mailer.toml").read_text(encoding="utf-8"))
-    return Mailer(storyboard, question=question("10-watch"))
+    return mailer_picture(storyboard, question=question("10-watch"))
 
 
 def the_last_rehearsal() -> Lab:

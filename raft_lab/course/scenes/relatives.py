@@ -7,7 +7,7 @@ from raft_lab import Cluster, Counterexample, Leader, PaxosShop, Shop
 from raft_lab.check.quorum_pairs import search_pair
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.questions import question
-from raft_lab.course.quorum_grid import QuorumGrid
+from raft_lab.course.quorum_grid import quorum_grid
 from raft_lab.course.runs.lesson_11 import cleo_orders
 from raft_lab.course.scenes.alarms import judged_by_customers
 from raft_lab.sim import Step, World
@@ -15,6 +15,7 @@ from raft_lab.sim.scenarios import Director, relatives
 from raft_lab.sim.scenarios.director import led_by_s1
 from raft_lab.view.lab import Lab
 from raft_lab.view.pair import SideBySide, side_by_side
+from raft_lab.view.widget import Picture
 
 SHOPS: dict[str, type[Shop]] = {"Raft": Shop, "Paxos": PaxosShop}
 SERVERS_WITH_QUORUMS = 4
@@ -67,9 +68,9 @@ def figure_8_twice() -> SideBySide:
 
 
 # --- Quorums ---
-def mark_the_pairs() -> QuorumGrid:
+def mark_the_pairs() -> Picture:
     """Let you guess which quorum sizes are safe for four servers, and then show what a search finds."""
-    return QuorumGrid.searched(SERVERS_WITH_QUORUMS)
+    return quorum_grid(SERVERS_WITH_QUORUMS)
 
 
 def attack(algorithm: str, *, elect: int, commit: int, servers: int = SERVERS_WITH_QUORUMS) -> Lab | Verdict:

@@ -8,16 +8,13 @@ from collections.abc import Sequence
 from itertools import permutations
 from typing import NamedTuple
 
-import traitlets
-
 from raft_lab.histories.history import History
 from raft_lab.histories.models.choosing import model_for
 from raft_lab.histories.operation import Operation
 from raft_lab.histories.shop_operations import order_in, reply_words, request_words
 from raft_lab.sim.shop.orders import Order, owners
-from raft_lab.view.assets import STATIC, Script, styles
 from raft_lab.view.payload import Json
-from raft_lab.view.widget import Widget
+from raft_lab.view.widget import Picture
 
 MOST_REQUESTS = 4  # the replay of more does not fit side by side on a phone
 _MARGIN = 0.25  # between a point and the end of its bar, as a share of the distance between two events
@@ -39,29 +36,20 @@ class _Bar(NamedTuple):
         return f"{self.order.customer}'s {'question' if self.order.kind == 'ask' else 'order'}"
 
 
-class Moments(Widget):
-    """A puzzle: choose a moment for each request, so that a single server would give the same replies.
+def moments_puzzle(history: History, title: str = "") -> Picture:
+    """Return a puzzle: choose a moment for each request, so that a single server would give the same replies.
 
     Args:
         history: the history of a `Shop`, with two to four requests of customers, all answered.
         title: a quiet line above the task.
 
-    Attributes:
-        puzzle: the requests and the replay of each of their orders, as JSON for the browser.
-
     Raises:
         ValueError: if the history is not of that kind.
     """
-
-    _esm = Script("moments/moments.js", styles() + (STATIC / "moments" / "moments.css").read_text(encoding="utf-8"))
-    puzzle = traitlets.Dict().tag(sync=True)
-
-    def __init__(self, history: History, title: str = "") -> None:
-        super().__init__(puzzle={"title": title, **encode_puzzle(history)})
-
-    def _draw(self) -> dict[str, str]:
-        lines = [f"{request['words']} → {request['reply']}" for request in self.puzzle["requests"]]
-        return {"text/plain": "\n".join(["Could a single server have given these replies?", *lines])}
+    puzzle = {"title": title, **encode_puzzle(history)}
+    lines = [f"{request['words']} → {request['reply']}" for request in puzzle["requests"]]
+    text = "\n".join(["Could a single server have given these replies?", *lines])
+    return Picture("pictures/moments/moments.js", {"puzzle": puzzle}, text)
 
 
 def encode_puzzle(history: History) -> Json:

@@ -1,25 +1,20 @@
 """A picture in which the reader decides which of two workers makes its next call, and tries to sell a seat twice."""
 
 import json
-from typing import Any
-
-import traitlets
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.protocol.keys import shown
-from raft_lab.view.assets import Script
 from raft_lab.view.payload import Json
 from raft_lab.view.rehearsals.office import CRASH, FREEZE, Move, Office, Rehearsal, Worker
-from raft_lab.view.rehearsals.styles import REHEARSAL_STYLE
 from raft_lab.view.rehearsals.words import words_of
 from raft_lab.view.rehearsals.workers import Sell
-from raft_lab.view.widget import Widget
+from raft_lab.view.widget import Picture
 
 MOST_SITUATIONS = 5000
 _FAULT_WORDS = {CRASH: "crashed", FREEZE: "frozen"}
 
 
-class BoxOffice(Widget):
+def box_office_picture(sell: Sell, *, fault: str = "") -> Picture:
     """Ben and Cleo both want seat 14, and each has a worker that runs `sell`. You choose whose call comes next.
 
     The calls go to the store that the lab's etcd members use. Raft is left out: it only puts requests in an order, and
@@ -30,39 +25,29 @@ class BoxOffice(Widget):
             `is_free(seat)` and `print_ticket(seat, customer)`.
         fault: what you can do, once, to a worker that has a key with a lease: "crash", "freeze", or "" for nothing.
 
-    Attributes:
-        frames: every situation that can arise, as JSON for the browser. The last one is the beginning.
-        solution: the numbers of the moves on a shortest way to a double sale, or None if there is none.
+    Returns:
+        The picture. Its `frames` are all situations that can arise, and the last one is the beginning. Its `solution`
+        has the numbers of the moves on a shortest way to a double sale, or is None if there is none.
 
     Raises:
         ValueError: if there is no such fault.
         RaftLabError: if `sell` does not end, uses a watch, or has too many possible runs.
 
     Example:
-        >>> from raft_lab.view.rehearsals.box_office import BoxOffice
+        >>> from raft_lab.view.rehearsals.box_office import box_office_picture
         >>> def sell(store, hall, customer):
         ...     if hall.is_free(14):
         ...         hall.print_ticket(14, customer)
-        >>> len(BoxOffice(sell).solution)
+        >>> len(box_office_picture(sell).solution)
         4
     """
-
-    _esm = Script("rehearsals/box_office.js")
-    _css = REHEARSAL_STYLE
-
-    frames: Any = traitlets.List().tag(sync=True)
-    solution: Any = traitlets.List(None, allow_none=True).tag(sync=True)
-    fault = traitlets.Unicode().tag(sync=True)
-
-    def __init__(self, sell: Sell, *, fault: str = "") -> None:
-        if fault not in ("", CRASH, FREEZE):
-            raise ValueError(f'fault is "crash", "freeze" or "", not {fault!r}')
-        explored = _Frames(Rehearsal(sell, fault))
-        explored.add(Office())
-        super().__init__(frames=explored.frames, solution=_way_to_double_sale(explored.frames), fault=fault)
-
-    def _draw(self) -> dict[str, str]:
-        return {"text/plain": "Ben and Cleo both want seat 14. Can their two workers sell it twice?"}
+    if fault not in ("", CRASH, FREEZE):
+        raise ValueError(f'fault is "crash", "freeze" or "", not {fault!r}')
+    explored = _Frames(Rehearsal(sell, fault))
+    explored.add(Office())
+    data = {"frames": explored.frames, "solution": _way_to_double_sale(explored.frames), "fault": fault}
+    text = "Ben and Cleo both want seat 14. Can their two workers sell it twice?"
+    return Picture("pictures/box_office/box_office.js", data, text)
 
 
 class _Frames:

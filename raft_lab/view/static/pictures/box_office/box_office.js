@@ -1,0 +1,266 @@
+/** The box office: two workers, their customers and etcd. The reader chooses which move comes next. */
+
+import { customerPart, hallSeatPart, soldTwicePart } from "../../art/hall.js";
+import { placedPart } from "../../art/pen.js";
+import { fill, markup } from "../../common/dom.js";
+import { initialize } from "../../common/saved_widget.js";
+import { buttonPart } from "../../frame/buttons.js";
+import { WidgetFrame } from "../../frame/frame.js";
+import { Autoplay } from "../autoplay.js";
+import { rendererOf, taskPart } from "../picture.js";
+
+/** @typedef {import("../../art/people.js").Mood} Mood */
+
+/**
+ * @typedef {object} OfficeMove
+ * @property {"call" | "crash" | "freeze" | "wake" | "expire"} kind
+ * @property {string} customer whose worker it is about
+ * @property {number} to the position of the frame after it
+ * @property {string} label
+ * @property {string} answer what the worker hears, if it is a call
+ * @property {string} headline
+ * @property {string} reason
+ */
+
+/** @typedef {{customer: string, state: string, ticket: string}} OfficeWorker */
+
+/**
+ * @typedef {object} OfficeFrame
+ * @property {OfficeWorker[]} workers
+ * @property {number} revision
+ * @property {{text: string, note: string}[]} keys
+ * @property {string} sold_twice the seat, or ""
+ * @property {OfficeMove[]} moves
+ */
+
+const WANTED_SEAT = "14";
+const TASK = `Can you sell seat ${WANTED_SEAT} twice?`;
+const MOVE_MS = 1500;
+/** The distance of each customer from the seat, in pixels. */
+const CUSTOMER_X = 140;
+/**
+ * What a worker's card says in place of its next call.
+ * @type {Record<string, string>}
+ */
+const IDLE_WORDS = { done: "done", waits: "waits for a change in etcd", crashed: "✕ crashed", frozen: "❚❚ frozen" };
+/** @type {Record<string, string>} */
+const INVITATIONS = {
+  "": "Each button with ▶ sends a worker's next call. You decide who goes first.",
+  crash: "You decide whose call comes next. Once a worker has the lock, you can crash it.",
+  freeze: "You decide whose call comes next. Once a worker has the lock, you can freeze it.",
+};
+
+class BoxOffice {
+  autoplay = new Autoplay();
+  /** @type {OfficeMove[]} */
+  #moves = [];
+  /** Has the reader just been told that no sequence of calls sells the seat twice? */
+  #showsProof = false;
+
+  /**
+   * @param {HTMLElement} container
+   * @param {{frames: OfficeFrame[], solution: number[] | null, fault: string}} data
+   */
+  constructor(container, { frames, solution, fault }) {
+    this.offices = frames;
+    this.solution = solution && movesAlong(frames, solution);
+    this.invitation = INVITATIONS[fault];
+    this.frame = new WidgetFrame(container, {
+      label: "The box office",
+      onRoom: () => this.#paint(),
+      remote: { back: () => this.#goBack(), forward: () => this.#goForward() },
+    });
+  }
+
+  get #office() {
+    return this.offices[this.#moves.at(-1)?.to ?? this.offices.length - 1];
+  }
+
+  /** @param {OfficeMove[]} moves all moves from the beginning */
+  #goTo(moves) {
+    this.autoplay.stop();
+    this.#moves = moves;
+    this.#showsProof = false;
+    this.#paint();
+  }
+
+  #goBack() {
+    this.#goTo(this.#moves.slice(0, -1));
+  }
+
+  /** Follow the solution. If there is none, or the reader has left it, make the first move that is possible. */
+  #goForward() {
+    const planned = this.#office.moves.find((move) => this.solution?.includes(move));
+    const move = planned ?? this.#office.moves[0];
+    if (move) this.#goTo([...this.#moves, move]);
+  }
+
+  /** Play a shortest way to a double sale, or say that there is none. */
+  #reveal() {
+    const { solution } = this;
+    if (!solution) {
+      this.#showsProof = true;
+      return this.#paint();
+    }
+    this.#goTo([]);
+    this.autoplay.play(() => {
+      this.#goTo(solution.slice(0, this.#moves.length + 1));
+      return this.#moves.length < solution.length;
+    }, MOVE_MS);
+  }
+
+  #paint() {
+    const office = this.#office;
+    const isAtStart = this.#moves.length === 0;
+    const buttons = [
+      buttonPart("Back", () => this.#goBack(), { isOff: isAtStart }),
+      buttonPart("Start again", () => this.#goTo([]), { isOff: isAtStart }),
+      buttonPart("Show the answer", () => this.#reveal()),
+    ];
+    const { frame } = this;
+    const isSoldTwice = office.sold_twice !== "";
+    const focused = frame.picture.querySelector(":focus");
+    fill(frame.head)`${taskPart("Try it", TASK)}`;
+    fill(frame.picture)`
+      <div class="pic-office">
+        ${hallPicture(office)}
+        ${office.workers.map((worker) => this.#workerCard(worker))}
+        ${this.#storeCard()}
+      </div>`;
+    fill(frame.buttons)`${buttons}`;
+    frame.caption.show({ ...this.#caption(), isLoud: isSoldTwice });
+    frame.showDisaster(isSoldTwice);
+    if (focused && !focused.isConnected) this.#focusNextMove();
+  }
+
+  /** Keep the keyboard in the picture after the focused button, such as "Crash", has disappeared. */
+  #focusNextMove() {
+    const { root } = this.frame;
+    const next = root.querySelector(".pic-call.rl-primary") ?? root.querySelector("button");
+    if (next instanceof HTMLElement) next.focus({ preventScroll: true });
+  }
+
+  #caption() {
+    const { sold_twice, moves, workers } = this.#office;
+    if (sold_twice) return { headline: "Two tickets. One seat.", reason: this.#whySoldTwice() };
+    if (this.#showsProof) {
+      const reason = "The lab has tried every sequence of calls that these buttons allow.";
+      return { headline: "No. These workers never sell the seat twice.", reason };
+    }
+    const latest = this.#moves.at(-1);
+    if (!latest) return { headline: `Ben and Cleo both want seat ${WANTED_SEAT}.`, reason: this.invitation };
+    if (moves.length > 0) return latest;
+    const owners = workers.filter(({ ticket }) => ticket).map(({ customer }) => customer);
+    const headline = owners.length === 1 ? `One ticket, and ${owners[0]} has it.` : "No seat was sold twice.";
+    return { headline, reason: `${latest.headline} Could another sequence end differently?` };
+  }
+
+  #whySoldTwice() {
+    const expiry = this.#moves.find(({ kind }) => kind === "expire");
+    const since = expiry ? this.#moves.slice(this.#moves.indexOf(expiry)) : [];
+    const late = since.find(({ kind, customer }) => kind === "wake" && customer === expiry?.customer);
+    if (late) return `${late.customer}'s worker lost the lock while it was frozen, and carried on without knowing.`;
+    return `Ben and Cleo both have seat ${this.#office.sold_twice}, although etcd answered every request correctly.`;
+  }
+
+  /** @param {OfficeWorker} worker */
+  #workerCard({ customer, state }) {
+    const possible = this.#office.moves.filter((move) => move.customer === customer);
+    const call = possible.find(({ kind }) => kind === "call");
+    const fault = possible.find(({ kind }) => kind !== "call" && kind !== "expire");
+    const lines = this.#moves.flatMap((move, position) => move.customer === customer ? [linePart(move, position)] : []);
+    return markup`
+      <section class="pic-card pic-worker" aria-label="${customer}'s worker" data-state=${state}>
+        <strong class="pic-card-head">${customer}'s worker</strong>
+        <div class="pic-moves">
+          <button class=${["rl-button pic-call", call && "rl-primary"]} aria-disabled=${!call}
+            click=${() => call && this.#goTo([...this.#moves, call])}>
+            ${call ? `▶ ${call.label}` : IDLE_WORDS[state] ?? "stopped here"}
+          </button>
+          ${fault && this.#moveButton(fault)}
+        </div>
+        <ol>${lines}</ol>
+      </section>`;
+  }
+
+  #storeCard() {
+    const { keys, revision, moves } = this.#office;
+    const expiry = moves.find(({ kind }) => kind === "expire");
+    const rows = keys.map(({ text, note }) => markup`<li><code>${text}</code> <small>${note}</small></li>`);
+    return markup`
+      <section class="pic-card pic-store" aria-label="etcd">
+        <strong class="pic-card-head"><span>etcd</span> <small>revision ${revision}</small></strong>
+        <div class="pic-keys">
+          <ul>${rows.length ? rows : markup`<li><small>no keys</small></li>`}</ul>
+          ${expiry && this.#moveButton(expiry)}
+        </div>
+      </section>`;
+  }
+
+  /** @param {OfficeMove} move */
+  #moveButton(move) {
+    const isOnlyMove = this.#office.moves.length === 1;
+    const play = () => this.#goTo([...this.#moves, move]);
+    return buttonPart(move.label, play, { isPrimary: isOnlyMove });
+  }
+}
+
+/**
+ * Return the moves on a way from the beginning.
+ * @param {OfficeFrame[]} offices the last one is the beginning
+ * @param {number[]} way the position of each move among those that are possible then
+ */
+function movesAlong(offices, way) {
+  /** @type {OfficeMove[]} */
+  const moves = [];
+  let office = offices[offices.length - 1];
+  for (const position of way) {
+    const move = office.moves[position];
+    moves.push(move);
+    office = offices[move.to];
+  }
+  return moves;
+}
+
+/**
+ * Describe a move in the list on a worker's card.
+ * @param {OfficeMove} move
+ * @param {number} position among the moves of both workers
+ */
+function linePart({ kind, label, answer }, position) {
+  const events = { crash: "crashes", freeze: "freezes", wake: "wakes up", expire: "loses its lease, and its key" };
+  const words = kind === "call" ? markup`<code>${label}</code> <b>→ ${answer}</b>` : markup`<em>${events[kind]}</em>`;
+  return markup`<li><span class="pic-number">${position + 1}</span><span>${words}</span></li>`;
+}
+
+/** @param {OfficeFrame} frame */
+function hallPicture(frame) {
+  const { workers, sold_twice } = frame;
+  const customers = workers.map((worker, position) => {
+    const facing = position === 0 ? 1 : -1;
+    const person = customerPart(worker.customer, moodOf(worker, frame), facing, worker.ticket);
+    return placedPart({ x: -facing * CUSTOMER_X, y: 0 }, person);
+  });
+  const label = workers.map(({ customer, ticket }) => `${customer} has ${ticket ? `seat ${ticket}` : "no ticket"}.`);
+  return markup`
+    <svg class="rl-art pic-hall" width="340" height="205" viewBox="-170 -180 340 205" role="img"
+      aria-label=${label.join(" ")}>
+      <g>${hallSeatPart(sold_twice || WANTED_SEAT, sold_twice !== "")}</g>
+      <g>${customers}</g>
+      <g>${sold_twice && placedPart({ x: 0, y: -158 }, soldTwicePart())}</g>
+    </svg>`;
+}
+
+/**
+ * @param {OfficeWorker} worker
+ * @param {OfficeFrame} frame
+ * @returns {Mood}
+ */
+function moodOf({ ticket, state }, { sold_twice }) {
+  if (sold_twice) return "shocked";
+  if (ticket) return "happy";
+  if (state === "done" || state === "crashed") return "sad";
+  return state === "frozen" ? "worried" : "waiting";
+}
+
+export default { initialize, render: rendererOf(BoxOffice) };

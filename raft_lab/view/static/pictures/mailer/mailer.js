@@ -1,0 +1,126 @@
+/** The sales of an old and a restored cluster, by revision. Customers hold a ticket if the mailer has sent them one. */
+
+import { customerPicture } from "../../art/hall.js";
+import { fill, markup } from "../../common/dom.js";
+import { initialize } from "../../common/saved_widget.js";
+import { buttonPart } from "../../frame/buttons.js";
+import { WidgetFrame } from "../../frame/frame.js";
+import { SimpleQuestion } from "../../frame/simple_question.js";
+import { Autoplay } from "../autoplay.js";
+import { rendererOf } from "../picture.js";
+
+/** @typedef {{revision: number, customer: string, seat: string, is_mailed: boolean}} MailedSale */
+
+/**
+ * @typedef {object} MailerFrame
+ * @property {string} headline
+ * @property {string} reason
+ * @property {number} sales how many of the restored cluster's sales there are by now
+ * @property {string} command what the mailer has last asked for
+ * @property {string} answer what it has last received
+ */
+
+/** @typedef {{title: string, sales: MailedSale[], frames: MailerFrame[]}} Restore */
+/** @typedef {{old: MailedSale[], plain: Restore, bumped: Restore}} Storyboard */
+
+const STEP_MS = 2400;
+const CUSTOMER_SCALE = 0.58;
+
+class Mailer {
+  autoplay = new Autoplay();
+  #position = 0;
+
+  /**
+   * @param {HTMLElement} container
+   * @param {{storyboard: Storyboard, question: {text: string, answers: QuizAnswer[]}}} data
+   */
+  constructor(container, { storyboard, question }) {
+    this.storyboard = storyboard;
+    this.restore = storyboard.plain;
+    this.question = new SimpleQuestion(question, { onFindOut: () => this.#play(storyboard.plain, 1) });
+    this.frame = new WidgetFrame(container, {
+      label: "The mailer after a restore",
+      onRoom: () => this.#paint(),
+      remote: { back: () => this.#goBack(), forward: () => this.#goForward() },
+    });
+    this.frame.head.append(this.question.element);
+  }
+
+  get #isAtEnd() {
+    return this.#position === this.restore.frames.length - 1;
+  }
+
+  /**
+   * @param {Restore} restore
+   * @param {number} first the position of the frame to begin with
+   */
+  #play(restore, first) {
+    this.#position = first - 1;
+    this.autoplay.play(() => {
+      this.#goTo(restore, this.#position + 1);
+      return !this.#isAtEnd;
+    }, restore === this.storyboard.plain ? STEP_MS : 2 * STEP_MS);
+  }
+
+  /**
+   * @param {Restore} restore
+   * @param {number} position
+   */
+  #goTo(restore, position) {
+    this.autoplay.stop();
+    this.restore = restore;
+    this.#position = position;
+    if (this.#isAtEnd) this.question.mark();
+    this.#paint();
+  }
+
+  /** Take a step. The restore that bumps the revision comes after the plain one. */
+  #goForward() {
+    const { plain, bumped } = this.storyboard;
+    if (!this.#isAtEnd) this.#goTo(this.restore, this.#position + 1);
+    else if (this.restore === plain) this.#goTo(bumped, 0);
+  }
+
+  #goBack() {
+    const { plain, bumped } = this.storyboard;
+    if (this.#position > 0) this.#goTo(this.restore, this.#position - 1);
+    else if (this.restore === bumped) this.#goTo(plain, plain.frames.length - 1);
+  }
+
+  #paint() {
+    const { picture, caption, buttons } = this.frame;
+    const { old, bumped } = this.storyboard;
+    const { title, sales, frames } = this.restore;
+    const step = frames[this.#position];
+    const isPrimary = this.restore !== bumped;
+    const repair = buttonPart("Restore with --bump-revision", () => this.#play(bumped, 0), { isPrimary });
+    fill(picture)`
+      <div class="pic-mail">
+        ${clusterPart("The old cluster", old)}
+        ${clusterPart(title, sales.slice(0, step.sales))}
+        <div class="pic-terminal"><b>mailer</b><code>$ ${step.command}</code><strong>${step.answer}</strong></div>
+      </div>`;
+    fill(buttons)`${this.question.isMarked && repair}`;
+    caption.show(step);
+  }
+}
+
+/**
+ * @param {string} title
+ * @param {MailedSale[]} sales
+ */
+function clusterPart(title, sales) {
+  return markup`<div class="pic-sales"><b>${title}</b><ol>${sales.map(salePart)}</ol></div>`;
+}
+
+/** @param {MailedSale} sale */
+function salePart({ revision, customer, seat, is_mailed }) {
+  return markup`
+    <li data-customer=${customer} data-mailed=${is_mailed}>
+      ${customerPicture(customer, is_mailed ? "happy" : "sad", is_mailed ? seat : "", CUSTOMER_SCALE)}
+      ${!is_mailed && markup`<em>no email</em>`}
+      <span>${customer} · <b>revision ${revision}</b></span>
+    </li>`;
+}
+
+export default { initialize, render: rendererOf(Mailer) };

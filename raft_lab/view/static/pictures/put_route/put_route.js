@@ -1,0 +1,70 @@
+/** The way of Ben's put through three members of etcd, in one panel or in several side by side. */
+
+import { fill } from "../../common/dom.js";
+import { clamp } from "../../common/numbers.js";
+import { initialize } from "../../common/saved_widget.js";
+import { buttonPart } from "../../frame/buttons.js";
+import { WidgetFrame } from "../../frame/frame.js";
+import { SimpleQuestion } from "../../frame/simple_question.js";
+import { Autoplay } from "../autoplay.js";
+import { rendererOf } from "../picture.js";
+import { panelPart, panelSizeIn } from "./panel.js";
+
+/** @typedef {{headline: string, reason: string, panels: import("./panel.js").RoutePanel[]}} RouteFrame */
+
+const STEP_MS = 2600;
+
+class PutRoute {
+  autoplay = new Autoplay();
+  #position = 0;
+
+  /**
+   * @param {HTMLElement} container
+   * @param {{frames: RouteFrame[], question: {text: string, answers: QuizAnswer[]}}} data
+   */
+  constructor(container, { frames, question }) {
+    this.steps = frames;
+    this.question = new SimpleQuestion(question, { onFindOut: () => this.#findOut() });
+    this.frame = new WidgetFrame(container, {
+      label: "The way of a put",
+      onRoom: () => this.#paint(),
+      remote: { back: () => this.#goTo(this.#position - 1), forward: () => this.#goTo(this.#position + 1) },
+    });
+    const needsWholeWidth = frames[0].panels.length > 1;
+    const place = needsWholeWidth ? this.frame.head : this.frame.aside;
+    place.append(this.question.element);
+  }
+
+  get #isAtEnd() {
+    return this.#position === this.steps.length - 1;
+  }
+
+  /** @param {number} position */
+  #goTo(position) {
+    this.autoplay.stop();
+    this.#position = clamp(position, 0, this.steps.length - 1);
+    if (this.#isAtEnd) this.question.mark();
+    this.#paint();
+  }
+
+  #findOut() {
+    if (this.#isAtEnd) this.#position = 0;
+    this.autoplay.play(() => {
+      this.#goTo(this.#position + 1);
+      return !this.#isAtEnd;
+    }, STEP_MS);
+  }
+
+  #paint() {
+    const { picture, caption, buttons, room } = this.frame;
+    const { headline, reason, panels } = this.steps[this.#position];
+    const size = panelSizeIn(room, panels.length);
+    fill(picture)`<div class="pic-panels">${panels.map((panel) => panelPart(panel, size))}</div>`;
+    fill(buttons)`
+      ${buttonPart("Back", () => this.#goTo(this.#position - 1), { isOff: this.#position === 0 })}
+      ${buttonPart("Step", () => this.#goTo(this.#position + 1), { isOff: this.#isAtEnd })}`;
+    caption.show({ headline, reason });
+  }
+}
+
+export default { initialize, render: rendererOf(PutRoute) };
