@@ -29,12 +29,12 @@ def test_a_student_follows_noors_attacks_and_writes_the_voting_rule(page: Page, 
     picture.get_by_role("button", name="S3").focus()
     for key in ("Space", "Tab", "Space", "Tab", "Space"):
         page.keyboard.press(key)
-    expect(picture.get_by_role("status")).to_contain_text("S3 would have to vote twice.")
+    expect(picture.locator(".rl-caption")).to_contain_text("S3 would have to vote twice.")
 
     expect(lesson.predict("l1-split-lab", "Nobody, in any term")).to_contain_text("Right.")
     picture = lesson.cell("l1-random-run")
     picture.get_by_role("slider").press("Home")
-    expect(picture.get_by_role("status")).to_contain_text("20 of 20 still had no leader")
+    expect(picture.locator(".rl-caption")).to_contain_text("20 of 20 still had no leader")
 
     lesson.expect_wrong_guess("l1-away-lab", "S5 takes over", "S1 steps down")
 

@@ -16,9 +16,9 @@ SOLUTION = """\
 
 def drag(history: Locator, customer: str, share: float) -> None:
     """Drag a customer's point to a share of the bar's length. Below 0 or above 1, the mouse leaves the bar."""
-    lane = history.locator(f'.rm-lane[data-customer="{customer}"]')
+    lane = history.locator(f'.pic-lane[data-customer="{customer}"]')
     lane.get_by_role("slider").hover()
-    bar = lane.locator(".rm-bar").bounding_box()
+    bar = lane.locator(".pic-bar").bounding_box()
     assert bar is not None
     history.page.mouse.down()
     history.page.mouse.move(bar["x"] + share * bar["width"], bar["y"], steps=3)
@@ -26,7 +26,7 @@ def drag(history: Locator, customer: str, share: float) -> None:
 
 
 def solve_monday(history: Locator) -> None:
-    verdict = history.get_by_role("status")
+    verdict = history.locator(".rl-caption")
     expect(verdict).to_contain_text("2 of 4 replies fit")
     history.get_by_role("button", name="I think it is impossible").click()
     expect(verdict).to_contain_text("It is possible")
@@ -39,14 +39,14 @@ def solve_monday(history: Locator) -> None:
 
 
 def give_up_on_mias_evening(history: Locator) -> None:
-    verdict = history.get_by_role("status")
+    verdict = history.locator(".rl-caption")
     drag(history, "Ben", 1.5)
     drag(history, "Mia", -3)
     expect(verdict).to_contain_text("Cleo got “sold out”")
     history.get_by_role("button", name="I think it is impossible").click()
     expect(verdict).to_contain_text("✗ Not linearizable")
     history.get_by_role("button", name="Ben ✓ → Mia ✗ → Cleo ✓").click()
-    expect(history.locator('.rm-card[data-customer="Mia"]')).to_contain_text("2. Mia asks")
+    expect(history.locator('.pic-card[data-customer="Mia"]')).to_contain_text("2. Mia asks")
 
 
 def reproduce_the_stale_read(lab: LabOnScreen) -> None:
@@ -68,7 +68,7 @@ def reproduce_the_stale_read(lab: LabOnScreen) -> None:
 
 
 def attack_the_lease(picture: Locator) -> None:
-    verdict = picture.get_by_role("status")
+    verdict = picture.locator(".rl-caption")
     expect(verdict).to_contain_text("Safe: the lease ends before")
     picture.get_by_role("slider", name="set ahead").press("End")
     expect(verdict).to_contain_text("Still safe.")

@@ -49,7 +49,7 @@ def test_a_student_refutes_claims_by_clicks_and_signs_another(page: Page, jupyte
 
     cities = lesson.cell("l9-rent-picture")
     cities.get_by_label("Server 3 in London").click()
-    expect(cities.get_by_role("status")).to_contain_text("depends on Frankfurt and on London")
+    expect(cities.locator(".rl-caption")).to_contain_text("depends on Frankfurt and on London")
 
     lesson.expect_wrong_guess("l9-dead-lab", "After three election timeouts", "When S2 commits its no-op")
     expect(lesson.cell("l9-search-run").locator(".rf-attack")).to_contain_text(["Refuted after", "None of"])

@@ -12,9 +12,9 @@ def test_a_student_takes_five_calls_and_restores_the_cluster(page: Page, jupyter
 
     log = lesson.cell("l10-two-run")
     log.get_by_role("button", name="etcd-0 lost leader").click()
-    expect(log.get_by_role("status")).to_contain_text("Keep looking.")
+    expect(log.locator(".rl-caption")).to_contain_text("Keep looking.")
     log.get_by_role("button", name="failed to send out heartbeat").click()
-    expect(log.locator(".rh-lane", has_text="stalled")).to_be_visible()
+    expect(log.locator(".pic-lane", has_text="stalled")).to_be_visible()
     assert "933a" not in log.inner_text()
     lesson.expect_wrong_and_right("l10-full-ask", "Restart the members", "Drop old revisions")
 
@@ -46,7 +46,7 @@ def test_a_student_takes_five_calls_and_restores_the_cluster(page: Page, jupyter
     mailer = lesson.cell("l10-watch-run")
     mailer.get_by_role("radio", name="All four sales").check()
     mailer.get_by_role("button", name="Find out").click()
-    expect(mailer.locator(".rh-verdict")).to_contain_text("Not quite.", timeout=60_000)
+    expect(mailer.locator(".rl-ask-verdict")).to_contain_text("Not quite.", timeout=60_000)
 
     lesson.expect_wrong_guess("l10-last-run", "etcd-1's log", "card payments")
     expect(lesson.cell("l10-last-run").locator('[data-client="Eva"]')).to_contain_text("sold out")

@@ -18,7 +18,7 @@ def test_a_student_meets_paxos_and_marks_quorums_with_the_keyboard(page: Page, j
     for key in ("ArrowUp", "Space", "ArrowLeft", "Enter"):
         page.keyboard.press(key)
     expect(grid.get_by_role("button", name="2 votes, 2 copies", pressed=True)).to_be_focused()
-    expect(grid.locator(".rx-result")).to_have_count(0)
+    expect(grid.locator(".pic-result")).to_have_count(0)
 
     page.keyboard.press("Tab")
     page.keyboard.press("Enter")

@@ -1,4 +1,4 @@
-"""One widget of each class. This module needs no package but raft_lab, so any kernel can run it."""
+"""One widget of each class and of each picture. This module needs only raft_lab, so any kernel can run it."""
 
 from __future__ import annotations
 
@@ -7,19 +7,19 @@ from importlib import import_module
 
 from raft_lab import Cluster, explore, play
 from raft_lab.course import FIGURE_8_RUN, ask, quiz_puzzle
-from raft_lab.course.design_pictures import CitiesPicture
-from raft_lab.course.leases import LeasePicture
+from raft_lab.course.leases import lease_picture
 from raft_lab.course.majorities import two_majorities_picture
-from raft_lab.course.quorum_grid import QuorumGrid
+from raft_lab.course.quorum_grid import quorum_grid
 from raft_lab.course.scenes import clients, design, etcd, incident, kubernetes
 from raft_lab.course.scenes.breaking import pictures
 from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
 from raft_lab.course.scenes.breaking.search_chart import chart
-from raft_lab.course.timeouts import TimeoutSlider
+from raft_lab.course.timeouts import timeout_slider
 from raft_lab.game.personal.puzzle import PersonalPuzzle
 from raft_lab.grading.quiz.secret import Secret
+from raft_lab.view.assets import STATIC
 from raft_lab.view.pair import side_by_side
-from raft_lab.view.widget import Widget
+from raft_lab.view.widget import Picture, Widget
 
 
 def widget_classes() -> set[type[Widget]]:
@@ -29,6 +29,12 @@ def widget_classes() -> set[type[Widget]]:
         for module in pkgutil.walk_packages(import_module(folder).__path__, f"{folder}."):
             found |= {value for value in vars(import_module(module.name)).values() if isinstance(value, type)}
     return {kind for kind in found if issubclass(kind, Widget) and hasattr(kind, "_esm")}
+
+
+def picture_scripts() -> set[str]:
+    """Return the scripts that a `Picture` can have."""
+    scripts = (path for path in STATIC.glob("pictures/**/*.js") if b"\nexport default" in path.read_bytes())
+    return {path.relative_to(STATIC).as_posix() for path in scripts}
 
 
 def every_widget() -> list[Widget]:
@@ -41,13 +47,13 @@ def every_widget() -> list[Widget]:
         play(1),
         quiz_puzzle(code=str(quiz_code)),
         ask("06-follower"),
-        CitiesPicture(),
+        design.rent_servers(),
         FuzzChart(),
-        LeasePicture(),
-        QuorumGrid(size=3),
+        lease_picture(),
+        quorum_grid(1),
         chart(explore(Cluster(1), term=1)),
         design.search_for_attacks(),
-        TimeoutSlider(),
+        timeout_slider(),
         two_majorities_picture(),
         clients.monday(),
         shop_page,
@@ -62,5 +68,6 @@ def every_widget() -> list[Widget]:
     ]
     # anywidget gives each widget a subclass of its own, with the same name.
     missing = {kind.__name__ for kind in widget_classes()} - {type(widget).__name__ for widget in widgets}
-    assert not missing, f"add a widget of these classes: {sorted(missing)}"
+    missing |= picture_scripts() - {widget.script for widget in widgets if isinstance(widget, Picture)}
+    assert not missing, f"add a widget of these classes and scripts: {sorted(missing)}"
     return widgets

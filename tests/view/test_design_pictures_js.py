@@ -7,9 +7,8 @@ from typing import Any
 import pytest
 
 from browser.driver import Axe, expect
-from raft_lab.course.design_pictures import CitiesPicture
 from raft_lab.course.scenes import design
-from view.explorables import show
+from view.picture_page import show
 
 CITIES = ("Frankfurt", "London", "Dublin")
 
@@ -28,19 +27,21 @@ CITIES = ("Frankfurt", "London", "Dublin")
 def test_the_shop_closes_without_a_city_that_has_half_of_the_servers(
     blank_page: Any, counts: tuple[int, ...], critical: list[str], words: str
 ) -> None:
-    page = show(blank_page, CitiesPicture(servers=dict(zip(CITIES, counts, strict=True))), "servers")
+    cities = design.rent_servers()
+    cities.data = {"servers": dict(zip(CITIES, counts, strict=True))}
+    page = show(blank_page, cities)
 
-    expect(page.get_by_role("status")).to_contain_text(words)
-    expect(page.locator(".rx-city:has([data-closed]) b")).to_have_text(critical)
+    expect(page.locator(".rl-caption")).to_contain_text(words)
+    expect(page.locator(".pic-city:has([data-closed]) b")).to_have_text(critical)
     expect(page.locator(".rl-ticket")).to_have_count(len(CITIES) - len(critical))
 
 
 def test_the_keyboard_moves_a_server_to_another_city(blank_page: Any) -> None:
-    page = show(blank_page, design.rent_servers(), "servers")
+    page = show(blank_page, design.rent_servers())
 
     page.get_by_label("Server 3 in Frankfurt").press("Enter")
     page.get_by_label("Server 1 in Dublin").press("Space")
 
-    expect(page.get_by_role("status")).to_contain_text("Any one city can fail")
+    expect(page.locator(".rl-caption")).to_contain_text("Any one city can fail")
     expect(page.get_by_label("Server 1 in Dublin")).to_be_focused()
-    assert Axe().run(page, ".rx-frame").violations_count == 0
+    assert Axe().run(page, ".raft-lab").violations_count == 0

@@ -10,14 +10,14 @@ import pytest
 
 from browser.driver import expect
 from raft_lab.course import two_majorities_picture
-from view.explorables import show
+from view.picture_page import show
 
 SERVERS = ["S1", "S2", "S3", "S4", "S5"]
 
 
 @pytest.fixture
 def picture(blank_page: Any) -> Any:
-    return show(blank_page, two_majorities_picture(), "servers")
+    return show(blank_page, two_majorities_picture())
 
 
 def button(picture: Any, name: str) -> Any:
@@ -25,7 +25,7 @@ def button(picture: Any, name: str) -> Any:
 
 
 def test_every_second_majority_shares_servers_with_the_first_and_they_are_named(picture: Any) -> None:
-    status = picture.get_by_role("status")
+    status = picture.locator(".rl-caption")
     expect(status).to_contain_text("Group B needs 3 more votes.")
 
     for chosen in combinations(SERVERS, 3):
@@ -34,14 +34,14 @@ def test_every_second_majority_shares_servers_with_the_first_and_they_are_named(
             button(picture, server).click()
         both = [server for server in chosen if server in SERVERS[:3]]
         names = ["{}", "{} and {}", "{}, {}, and {}"][len(both) - 1].format(*both)
-        expect(status.locator("strong")).to_have_text(f"{names} would have to vote twice.")
+        expect(status.locator(".rl-headline")).to_have_text(f"{names} would have to vote twice.")
         expect(picture.locator("[data-in-both]")).to_contain_text(both)
         expect(picture.get_by_role("button", name="in group A and group B")).to_have_count(len(both))
         expect(picture.locator(".rl-ticket")).to_have_count(0)
 
 
 def test_groups_of_two_can_avoid_each_other_and_the_keyboard_is_enough(picture: Any) -> None:
-    status = picture.get_by_role("status")
+    status = picture.locator(".rl-caption")
     button(picture, "2 of 5").press("Enter")
     button(picture, "S4").focus()
     for key in ("Space", "Tab", "Enter"):
@@ -56,14 +56,14 @@ def test_groups_of_two_can_avoid_each_other_and_the_keyboard_is_enough(picture: 
 
 
 def test_an_outline_encloses_the_cards_of_its_group_and_no_others(picture: Any) -> None:
-    enclosed = """(outline) => [...document.querySelectorAll(".rx-server")].map((card) => {
+    enclosed = """(outline) => [...document.querySelectorAll(".pic-server")].map((card) => {
       const { e, f } = card.parentNode.transform.baseVal[0].matrix;
       return outline.isPointInFill(new DOMPoint(e, f));
     })"""
     for server in ("S1", "S3", "S4"):
         button(picture, server).click()
 
-    assert picture.locator(".rx-outline[data-group=B]").evaluate(enclosed) == [True, False, True, True, False]
+    assert picture.locator(".pic-outline[data-group=B]").evaluate(enclosed) == [True, False, True, True, False]
 
 
 def test_a_place_without_widgets_shows_the_task() -> None:

@@ -7,31 +7,21 @@ import pytest
 from browser.driver import expect
 from raft_lab.course.scenes import etcd, incident, kubernetes
 from raft_lab.view.elections.widget import ElectorsLab
-from raft_lab.view.rehearsals.box_office import BoxOffice
-from raft_lab.view.rehearsals.log_reading import LogReading
-from raft_lab.view.rehearsals.mailer import Mailer
-from raft_lab.view.rehearsals.put_route import PutRoute
+from raft_lab.view.widget import Picture
 from view.lab_page import DARK, LIGHT, LabPage
 from view.test_electors_access_js import problems
 
 pytestmark = pytest.mark.usefixtures("fast_animations")
 
 
-SCRIPTS = {
-    BoxOffice: "rehearsals/box_office.js",
-    PutRoute: "rehearsals/put_route.js",
-    LogReading: "rehearsals/log_reading.js",
-    Mailer: "rehearsals/mailer.js",
-    ElectorsLab: "elections/electors.js",
-}
 MOST_TABS = 30
 in_both_themes = pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
 
 
-def show(lab: LabPage, widget: BoxOffice | PutRoute | LogReading | Mailer | ElectorsLab, css: str = LIGHT) -> None:
+def show(lab: LabPage, widget: Picture | ElectorsLab, css: str = LIGHT) -> None:
     state = {name: value for name, value in widget.get_state().items() if not name.startswith("_")}
-    [script] = (script for kind, script in SCRIPTS.items() if isinstance(widget, kind))
-    lab.show_widget(script, state, widget._css + css)
+    script = widget.script if isinstance(widget, Picture) else "elections/electors.js"
+    lab.show_widget(script, state, css)
 
 
 def press_with_the_keyboard(lab: LabPage, *labels: str) -> None:
@@ -50,30 +40,30 @@ def press_with_the_keyboard(lab: LabPage, *labels: str) -> None:
 @in_both_themes
 def test_the_keyboard_beats_the_lock_and_axe_finds_nothing_on_the_way(lab: LabPage, css: str) -> None:
     show(lab, etcd.the_last_rehearsal(), css)
-    assert problems(lab, ".raft-rehearsal") == []
+    assert problems(lab, ".raft-lab") == []
 
     press_with_the_keyboard(lab, "grant", "put lock", "free?", "get lock", "Freeze")
-    assert problems(lab, ".raft-rehearsal") == []
+    assert problems(lab, ".raft-lab") == []
 
     press_with_the_keyboard(lab, "Let 5 s pass")
     expect(lab.page.get_by_role("button", name="grant")).to_be_focused()  # the pressed button is gone
     press_with_the_keyboard(lab, "grant", "put lock", "free?", "get lock", "print Cleo")
     press_with_the_keyboard(lab, "Wake up", "print Ben")
-    expect(lab.page.get_by_role("status")).to_contain_text("Ben's worker lost the lock while it was frozen")
-    assert problems(lab, ".raft-rehearsal") == []
+    expect(lab.page.locator(".rl-caption")).to_contain_text("Ben's worker lost the lock while it was frozen")
+    assert problems(lab, ".raft-lab") == []
 
 
 @in_both_themes
 def test_the_keyboard_follows_a_put_and_axe_finds_nothing_on_the_way(lab: LabPage, css: str) -> None:
     rehearsals = etcd.two_rehearsals()
     show(lab, rehearsals, css)
-    assert problems(lab, ".raft-rehearsal") == []
+    assert problems(lab, ".raft-lab") == []
 
     lab.page.keyboard.press("Tab")
     lab.page.keyboard.press("Space")
     press_with_the_keyboard(lab, *["Step"] * (len(rehearsals.frames) - 1))
-    expect(lab.page.locator(".rh-verdict")).to_contain_text("Not quite.")
-    assert problems(lab, ".raft-rehearsal") == []
+    expect(lab.page.locator(".rl-ask-verdict")).to_contain_text("Not quite.")
+    assert problems(lab, ".raft-lab") == []
 
 
 @in_both_themes
@@ -93,16 +83,16 @@ def test_axe_finds_nothing_before_and_after_a_question_about_the_printer(lab: La
 @in_both_themes
 def test_a_log_hides_its_fault_and_its_question_until_the_keyboard_finds_the_clue(lab: LabPage, css: str) -> None:
     show(lab, incident.every_write_fails(), css)
-    revealed = lab.page.locator("[data-fault], .raft-quiz")
+    revealed = lab.page.locator("[data-fault], .rl-question")
 
     press_with_the_keyboard(lab, "peer etcd-2 became inactive")
     expect(revealed).to_have_count(0)
-    assert problems(lab, ".raft-rehearsal") == []
+    assert problems(lab, ".raft-lab") == []
 
     press_with_the_keyboard(lab, "Show me")
-    expect(lab.page.locator(".rh-lane", has_text="silent")).to_have_count(2)
+    expect(lab.page.locator(".pic-lane", has_text="silent")).to_have_count(2)
     expect(lab.page.get_by_role("radio")).to_have_count(3)
-    assert problems(lab, ".raft-rehearsal") == []
+    assert problems(lab, ".raft-lab") == []
 
 
 @in_both_themes
@@ -111,7 +101,7 @@ def test_the_mailer_misses_three_sales_until_the_keyboard_bumps_the_revision(lab
     press_with_the_keyboard(lab, "Find out")
     expect(lab.button("Watch again")).to_be_visible(timeout=60_000)
     expect(lab.page.get_by_text("no email")).to_have_count(3)
-    assert problems(lab, ".raft-rehearsal") == []
+    assert problems(lab, ".raft-lab") == []
 
     press_with_the_keyboard(lab, "--bump-revision")
     expect(lab.page.get_by_text("revision 1006")).to_be_visible(timeout=60_000)

@@ -6,12 +6,12 @@ import pytest
 
 from browser.driver import expect
 from raft_lab.course.timeouts import LONGEST_MS, stored_runs, timeout_slider
-from view.explorables import show
+from view.picture_page import show
 
 
 @pytest.fixture
 def picture(blank_page: Any) -> Any:
-    return show(blank_page, timeout_slider(), "runs", "opens_at_ms")
+    return show(blank_page, timeout_slider())
 
 
 def test_each_position_shows_all_its_runs_and_counts_those_without_a_leader(picture: Any) -> None:
@@ -24,7 +24,7 @@ def test_each_position_shows_all_its_runs_and_counts_those_without_a_leader(pict
         expect(slider).to_have_attribute("aria-valuetext", in_words)
         expect(picture.get_by_role("radio")).to_have_count(20)
         expect(picture.get_by_role("radio", name="no leader")).to_have_count(failures)
-        expect(picture.get_by_role("status")).to_contain_text(f"{failures} of 20 still" if failures else "all within")
+        expect(picture.locator(".rl-caption")).to_contain_text(f"{failures} of 20 still" if failures else "all within")
         slider.press("ArrowRight")
 
 

@@ -1,0 +1,89 @@
+"""What the simple pictures get from their class, their frame and their question card."""
+
+from collections.abc import Iterator
+
+import pytest
+
+from browser.driver import Page, expect
+from raft_lab.course.scenes import clients, etcd, incident
+from raft_lab.view.widget import Picture
+from view.fit import fit_problems
+from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
+
+
+@pytest.fixture
+def laptop(blank_page: Page) -> Iterator[Page]:
+    blank_page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
+    yield blank_page
+    blank_page.evaluate("document.fullscreenElement && document.exitFullscreen()")
+
+
+def in_full_screen(page: Page, picture: Picture) -> Shown:
+    shown = Shown(page, picture)
+    shown.click(page.get_by_role("button", name="Full screen"))
+    expect(shown.root).to_have_attribute("data-full-screen", "true")
+    return shown
+
+
+def test_a_picture_keeps_its_attributes_in_python_and_numbers_its_answers() -> None:
+    picture = Picture("pictures/lease/lease.js", {"lease_ms": 1}, "", answer=lambda request: request, report="fine")
+    sent = []
+    picture.send = sent.append
+
+    picture._handle_custom_msg({"do": "echo", "n": 4}, [])
+
+    assert sent == [{"do": "echo", "heard": 4}]
+    assert (picture.lease_ms, picture.report) == (1, "fine")
+    assert "report" not in picture.get_state()
+    assert not hasattr(picture, "solution")
+
+
+def test_a_wrong_guess_cannot_be_turned_into_a_right_one(laptop: Page) -> None:
+    rehearsals = etcd.two_rehearsals()
+    root = Shown(laptop, rehearsals).root
+    root.get_by_role("radio", name="In neither").check()
+    for _ in rehearsals.frames[1:]:
+        root.get_by_role("button", name="Step").click()
+
+    root.get_by_role("radio", name="Only in B").click(force=True)
+
+    expect(root.locator(".rl-ask-verdict")).to_contain_text("Not quite.")
+    expect(root.get_by_role("radio", name="In neither")).to_be_checked()
+
+
+def test_the_longest_log_fits_a_laptop_together_with_its_marked_question(laptop: Page) -> None:
+    root = Shown(laptop, incident.every_write_fails()).root
+
+    root.get_by_role("button", name="Show me").click()
+    root.get_by_role("radio").first.check()
+
+    assert fit_problems(root) == []
+
+
+@pytest.mark.parametrize(
+    ("scene", "ending"),
+    [
+        (etcd.the_last_rehearsal, "Two tickets. One seat."),
+        (etcd.follow_one_put, "and answers Ben."),
+        (incident.the_mailer_reconnects, "All four new customers"),
+    ],
+)
+def test_a_remote_steps_to_the_end_and_back(laptop: Page, scene, ending: str) -> None:
+    root = in_full_screen(laptop, scene()).root
+
+    for _ in range(20):
+        laptop.keyboard.press("PageDown")
+    expect(root.locator(".rl-headline")).to_contain_text(ending)
+    assert fit_problems(root) == []
+
+    laptop.keyboard.press("PageUp")
+    expect(root.locator(".rl-headline")).not_to_contain_text(ending)
+
+
+def test_a_point_follows_the_mouse_on_a_projector(laptop: Page) -> None:
+    laptop.set_viewport_size({"width": 1920, "height": 1080})
+    lane = in_full_screen(laptop, clients.monday()).root.locator(".pic-lane[data-customer=Ben]")
+
+    lane.get_by_role("slider").drag_to(lane.locator(".pic-bar"))
+
+    expect(lane.get_by_role("slider")).to_have_attribute("aria-valuenow", "50")
