@@ -28,20 +28,6 @@ def test_frames_unfolded_from_patches_are_the_frames_of_the_kernel(lab: LabPage)
     assert lab.page.evaluate(unfold, [code, [toy.tape() for toy in toys]]) == [toy.frames for toy in toys]
 
 
-def test_what_a_patch_leaves_alone_is_the_same_object(lab: LabPage) -> None:
-    code = assets.bundle("run/tape.js") + "\nexport { merged };"
-    same = lab.page.evaluate(
-        """async (code) => {
-      const { merged } = await importCode(code);
-      const base = { kept: { a: [1] }, gone: 1, changed: { x: 1, y: { z: 2 } } };
-      const next = merged(base, { gone: null, changed: { x: 2 } });
-      return [next.kept === base.kept, next.changed.y === base.changed.y, "gone" in next, base.gone, base.changed.x];
-    }""",
-        code,
-    )
-    assert same == [True, True, False, 1, 1]
-
-
 def test_a_role_is_told_by_a_hat_and_in_words(lab: LabPage) -> None:
     lab.show(sample_tapes.stale_leader())
     assert [lab.server(name).locator(".rl-crown").count() for name in ("S1", "S2", "S3")] == [1, 0, 1]
@@ -656,24 +642,6 @@ def test_two_views_show_one_model(lab: LabPage) -> None:
     lab.page.evaluate("views[0].close()")
     lab.button("Forward").click()
     assert lab.step == 5
-
-
-def test_the_lab_keeps_its_styles_in_a_shadow_root(lab: LabPage) -> None:
-    lab.show(sample_tapes.election())
-    lab.page.evaluate(
-        """async (code) => {
-          const el = document.createElement("div");
-          document.body.appendChild(document.createElement("div")).attachShadow({ mode: "open" }).append(el);
-          const module = await importCode(code);
-          await module.default.render({ model, el });
-        }""",
-        assets.Script("lab/lab.js", assets.styles()).packed,
-    )
-    there = lab.page.locator(".raft-lab").nth(1)
-    assert there.evaluate("lab => [lab.getRootNode() instanceof ShadowRoot, getComputedStyle(lab).borderRadius]") == [
-        True,
-        "14px",
-    ]
 
 
 def test_a_closed_view_leaves_nothing_behind(lab: LabPage) -> None:

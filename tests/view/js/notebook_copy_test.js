@@ -1,0 +1,61 @@
+import assert from "node:assert/strict";
+import { countOwnCells, freshCopy, updated } from "../../../raft_lab/website/static/notebook/merge.js";
+
+const SOLVED = [{ output_type: "stream", name: "stdout", text: "Solved" }];
+
+function notebook(sources) {
+  return { cells: Object.entries(sources).map(([id, source]) => ({ id, source, outputs: [] })), metadata: {} };
+}
+
+const texts = ({ cells }) => cells.map(({ id, source }) => [id, source]);
+/** Update a clone, so that a comparison with the original means something. */
+const merge = (copy, fresh, answered = []) => updated(structuredClone(copy), structuredClone(fresh), answered);
+
+Deno.test("corrections reach only the cells that the reader has left alone", () => {
+  const copy = freshCopy(notebook({ intro: "tpyo", task: "draft", dropped: "old", unwanted: "x", gone: "draft" }));
+  copy.cells = notebook({ intro: ["tp", "yo"], task: "mine", added: "1 + 1", dropped: "old", gone: "mine too" }).cells;
+  const fresh = freshCopy(notebook({ title: "new", intro: "typo", hint: "new", task: "better draft", unwanted: "y" }));
+  const merged = merge(copy, fresh);
+  const expected = { title: "new", intro: "typo", hint: "new", task: "mine", added: "1 + 1", gone: "mine too" };
+  assert.deepEqual(texts(merged), Object.entries(expected));
+  assert.deepEqual(countOwnCells(merged), 3);
+  assert.deepEqual(merge(merged, fresh), merged);
+});
+
+Deno.test("a correction keeps a solved puzzle, but a new answer drops the old verdict", () => {
+  const copy = freshCopy(notebook({ puzzle: "PUZZLE", task: "first answer" }));
+  for (const cell of copy.cells) cell.outputs = SOLVED;
+  const fresh = freshCopy(notebook({ puzzle: "PUZZLE  # corrected", task: "second answer" }), ["task"]);
+  const merged = merge(copy, fresh, ["task"]);
+  assert.deepEqual(texts(merged), texts(fresh));
+  assert.deepEqual(merged.cells.map(({ outputs }) => outputs), [SOLVED, []]);
+});
+
+Deno.test("a puzzle that is solved on the page reaches a cell that has run in the notebook", () => {
+  const record = { output_type: "display_data", data: { "text/html": '<span hidden data-raft-lab-record-1="Abc=">' } };
+  const unsolved = { output_type: "stream", name: "stdout", text: "Not solved yet" };
+  const copy = freshCopy(notebook({ puzzle: "PUZZLE" }));
+  const fresh = structuredClone(copy);
+  copy.cells[0].outputs = [unsolved];
+  fresh.cells[0].outputs = [record];
+  const merged = merge(copy, fresh);
+  assert.deepEqual(merged.cells[0].outputs, [unsolved, record]);
+  assert.deepEqual(merge(merged, fresh), merged);
+});
+
+Deno.test("a reset on the page leaves the answer in the notebook", () => {
+  const copy = freshCopy(notebook({ task: "answer" }), ["task"]);
+  copy.cells[0].outputs = SOLVED;
+  const fresh = freshCopy(notebook({ task: "draft" }));
+  const merged = merge(copy, fresh);
+  assert.deepEqual(merged.cells, copy.cells);
+  assert.deepEqual(merge(merged, fresh).cells, copy.cells);
+});
+
+Deno.test("a copy that does not remember its beginning stays as it is", () => {
+  const fresh = freshCopy(notebook({ intro: "typo", task: "draft" }));
+  const copy = notebook({ intro: "tpyo", task: "mine" });
+  assert.deepEqual(merge(copy, fresh), copy);
+  assert.deepEqual(countOwnCells(copy), null);
+  assert.deepEqual(countOwnCells(merge(notebook({ intro: "typo", task: "draft" }), fresh)), 0);
+});
