@@ -7,12 +7,14 @@ pages: text inherits its colour, and tints are translucent.
 
 from html import escape
 
+from raft_lab.view.paper import paper_for
+
 FONT = "font-family:Inter,system-ui,sans-serif;font-size:13px;line-height:1.35"
 LINE = "rgba(128,128,128,0.4)"
 EDGE = "#6b7280"
 PEN = "#22252b"
 HUES = ("#6fc0ed", "#eeab26", "#22b389", "#d78db5")  # those of the lab's terms
-PAPER = "background-color:rgba(128,128,128,0.04);background-color:var(--jp-layout-color1,Canvas)"
+PAPER = paper_for("background-color")
 QUIET = "font-size:12px;opacity:0.8"
 FRAME = f"{FONT};max-width:1040px;box-sizing:border-box;border:1px solid {LINE};border-radius:14px;text-align:left"
 

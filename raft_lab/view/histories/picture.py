@@ -22,9 +22,14 @@ from raft_lab.view.histories.lanes import (
     arrange,
     label,
 )
+from raft_lab.view.paper import paper_for
 from raft_lab.view.picture import escaped
 
-_STYLE = Path(__file__).with_name("history.css").read_text(encoding="utf-8")
+# With `div`, these rules win over those of an old saved history in the same notebook.
+_PAPER = f"""div.raft-history {{ {paper_for("background-color")} }}
+div.raft-history .rh-bar :is(rect, path) {{ {paper_for("fill")} }}
+"""
+_STYLE = _PAPER + Path(__file__).with_name("history.css").read_text(encoding="utf-8")
 _LEGEND = tomllib.loads(Path(__file__).with_name("legend.toml").read_text(encoding="utf-8"))
 _MEANINGS: dict[str, str] = _LEGEND["meanings"]
 _SIGNS: dict[str, str] = _LEGEND["signs"]
