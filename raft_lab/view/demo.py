@@ -12,11 +12,13 @@ from raft_lab.kube.api.objects import kind_of
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.pod import RUNNING, Pod, PodView, view
 from raft_lab.kube.pods.timeline import PAUSED
-from raft_lab.view.assets import STATIC, Script
+from raft_lab.sim import Cluster
+from raft_lab.view.assets import Script
 from raft_lab.view.elections.record import explained_fields, stored_record
 from raft_lab.view.elections.requests import perform
 from raft_lab.view.loopback import PageWidget
 from raft_lab.view.payload import Json
+from raft_lab.view.request_numbers import RequestNumbers
 
 SHOWN = 24  # how many of the latest answers the page lists
 BETWEEN_S = 1.0  # how much of the cluster's time passes before the page is loaded again
@@ -83,9 +85,8 @@ class Demo(PageWidget):
     """
 
     page_title = "Who leads?"
-    script = "demo/demo"
-    _esm = Script("demo/demo.js")
-    _css = STATIC / "demo" / "demo.css"
+    script = "pictures/demo/demo"
+    _esm = Script("pictures/demo/demo.js")
 
     def __init__(self, electors: Electors) -> None:
         if not isinstance(electors, Electors):
@@ -94,6 +95,7 @@ class Demo(PageWidget):
         self.answers: list[PageLoad] = []
         self._next_turn = 0  # the position of the pod that gets the next request
         self._refusal = ""  # why the latest click failed
+        self._numbers = RequestNumbers()
         super().__init__(seen=self._content())
         self.on_msg(self._receive)
         self._stop_listening = electors.on_change(self._refresh)
@@ -152,7 +154,6 @@ class Demo(PageWidget):
     def _content(self) -> Json:
         """Return what the page shows at the cluster's current step, which may lie in the past."""
         electors = self.electors
-        crashed = electors.cluster.world.crashed
         on_this_branch = {step.id for step in electors.cluster.history}
         loads = [load for load in self.answers if load.step in on_this_branch]
         return {
@@ -162,15 +163,13 @@ class Demo(PageWidget):
             "kind": kind_of(electors.settings.resource).name,
             "name": f"{electors.namespace}/{electors.election}",
             "record": [[name, value] for name, value, _ in explained_fields(stored_record(electors))],
-            "servers": [
-                {"name": name, "leads": name == electors.cluster.leader, "down": name in crashed}
-                for name in electors.cluster.servers
-            ],
+            "servers": [_encode_server(electors.cluster, name) for name in electors.cluster.servers],
             "said": self._refusal,
         }
 
     def _receive(self, _widget: object, request: object, _buffers: object) -> None:
         with self.electors.cluster.lock:
+            request = self._numbers.read(request)
             self._refusal = ""
             try:
                 if request == {"do": "reload"}:
@@ -180,7 +179,7 @@ class Demo(PageWidget):
             except RaftLabError as error:
                 self._refusal = str(error)
             self._refresh()
-            self.send({"type": "done"})
+            self.send(self._numbers.stamped({"type": "done"}))
 
     def _draw(self) -> dict[str, str]:
         lines = [str(self.answers[-1])] if self.answers else []
@@ -191,6 +190,11 @@ class Demo(PageWidget):
 def _encode_pod(pod: PodView) -> Json:
     leads = pod.state in (RUNNING, PAUSED) and pod.leader == pod.identity
     return {"name": pod.name, "state": pod.state, "answer": pod.answer or "", "leads": leads, "cut": pod.cut}
+
+
+def _encode_server(cluster: Cluster, name: str) -> Json:
+    term = cluster.world.servers[name].current_term
+    return {"name": name, "leads": name == cluster.leader, "down": name in cluster.world.crashed, "term": term}
 
 
 def _encode_load(load: PageLoad) -> Json:

@@ -11,7 +11,7 @@ from typing import Any
 import traitlets
 
 from raft_lab.base.browser import refuse_in_browser
-from raft_lab.view.assets import STATIC, bundle
+from raft_lab.view.assets import bundle
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Widget
 
@@ -25,7 +25,7 @@ class PageWidget(Widget):
 
     Attributes:
         page_title: the title of that tab.
-        script: the path of the widget's script and its style sheet in `static/`, without an ending.
+        script: the path of the widget's script in `static/`, without an ending.
         seen: what the page shows, as JSON.
     """
 
@@ -98,14 +98,13 @@ class _Handler(BaseHTTPRequestHandler):
             self.send_error(404, "This page does not exist; start at /")
 
     def _page(self) -> str:
-        """Return a page with the widget's script, whose function `followServer` fills it, and its style sheet."""
-        styles = (STATIC / f"{self.widget.script}.css").read_text(encoding="utf-8")
+        """Return a page with the widget's script, whose function `followServer` fills it."""
         script = bundle(f"{self.widget.script}.js").replace("export default { initialize, render };", "")
         return (
             f'<!doctype html><html lang="en"><meta charset="utf-8"><title>{escape(self.widget.page_title)}</title>'
             '<meta name="viewport" content="width=device-width"><link rel="icon" href="data:,">'
-            f"<style>{styles}\nhtml, body {{ margin: 0; height: 100%; }}</style>"
-            f'<body class="site-alone"><script type="module">{script}\nfollowServer(document.body);</script></body>'
+            "<style>:root { color-scheme: light dark; } body { margin: 4px; }</style>"
+            f'<body data-served><script type="module">{script}\nfollowServer(document.body);</script></body>'
             "</html>"
         )
 

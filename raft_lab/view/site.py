@@ -1,7 +1,7 @@
 """A demo of configuration in etcd: a small web page whose background colour follows a key of the store."""
 
 from raft_lab.kv import KV, Event
-from raft_lab.view.assets import STATIC, Script
+from raft_lab.view.assets import Script
 from raft_lab.view.loopback import PageWidget
 from raft_lab.view.payload import Json
 
@@ -36,9 +36,8 @@ class Site(PageWidget):
     """
 
     page_title = "A page that follows a key"
-    script = "demo/site"
-    _esm = Script("demo/site.js")
-    _css = STATIC / "demo" / "site.css"
+    script = "pictures/demo/site"
+    _esm = Script("pictures/demo/site.js")
 
     def __init__(self, store: KV, key: str = "app-config/background-color", *, member: str | None = None) -> None:
         super().__init__()

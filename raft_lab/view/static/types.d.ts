@@ -831,7 +831,7 @@ type Travel = { leg: Leg; fraction: number };
 
 // Each of these is declared in the script that it comes from.
 
-type CardControls = import("./elections/cards.js").CardControls;
+type CardControls = import("./elections/stations.js").CardControls;
 type ClusterControls = import("./lab/cluster_controls.js").ClusterControls;
 type ElectionHistory = import("./elections/history.js").ElectionHistory;
 type ElectionSession = import("./elections/election_session.js").ElectionSession;

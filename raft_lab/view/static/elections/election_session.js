@@ -6,8 +6,8 @@
  */
 
 import { clamp, US_PER_MS, US_PER_SECOND } from "../common/numbers.js";
-import { whileWaiting } from "../common/notices.js";
 import { prefersReducedMotion } from "../common/theme.js";
+import { KernelLink } from "../frame/kernel_link.js";
 import { Film } from "./film.js";
 import { ElectionHistory, REQUEST_US } from "./history.js";
 import { routeOf } from "./routes.js";
@@ -23,10 +23,6 @@ const FILM = { baseMs: 350, clusterUsPerMs: 6000, longestMs: 1800 };
 const AFTER_TAKEOVER_US = 2 * US_PER_SECOND;
 /** "Find out" shows this much of the cluster's time in a millisecond. */
 const FIND_OUT_US_PER_MS = 4000;
-const ANSWER_WITHIN_MS = 4000;
-const UNANSWERED = whileWaiting(
-  "The kernel has not answered yet. Either a cell is still running, or the connection to Jupyter is lost.",
-);
 
 /** How much time the timeline can show, by the label of the button that chooses it. */
 export const WINDOWS_US = { "20 s": 20e6, "1 min": 60e6, "3 min": 180e6 };
@@ -38,11 +34,8 @@ export class ElectionSession {
   followsNow = true;
   /** How much time the timeline shows at most. */
   windowUs = WINDOWS_US["1 min"];
-  /** Is the kernel's answer to a request still missing? */
-  isWaiting = false;
-  hasNoKernel = false;
-  /** What to show instead of the latest event: the followed request, a result, or why something was refused. */
-  notice = { text: "", isRefusal: false };
+  /** What the followed request is doing, or the result of a run, or "". */
+  remark = "";
   /** The run as a line of text, if the user has asked for it since the run changed. */
   shareLine = "";
   /**
@@ -60,7 +53,6 @@ export class ElectionSession {
   #isPlaying = false;
   /** Should we follow the first request in the kernel's next answer? */
   #wantsNextRequest = false;
-  #answerTimer = 0;
   #animationFrame = 0;
 
   /**
@@ -73,6 +65,22 @@ export class ElectionSession {
     this.history = new ElectionHistory(model.get("picture"));
     this.shownUs = this.history.nowUs;
     this.#announce(this.history.picture.result || this.#firstDoubleWork());
+    this.link = new KernelLink({
+      onMessage: (content, isAnswer) => this.#receive(content, isAnswer),
+      onChange: (news) => this.#onLinkChange(news),
+      catchUp: () => this.#catchUp(),
+      stillPossible: "You can still play what is recorded.",
+      isRecording: model.get("options")?.recording,
+    });
+  }
+
+  get hasNoKernel() {
+    return this.link.whyGone !== "";
+  }
+
+  /** Do we expect the answer to a request? An overdue one may be lost, so it does not count. */
+  get isWaiting() {
+    return this.link.isWaiting && this.link.state !== "silent";
   }
 
   /** Is time passing now, in a live cluster or because we keep asking the kernel to run? */
@@ -86,9 +94,15 @@ export class ElectionSession {
     return !this.followsNow && this.shownUs < this.history.nowUs;
   }
 
+  /** Begin to talk to the kernel. The view must be ready to paint. */
+  connect() {
+    const showOtherRun = () => this.#showNews({ ...this.model.get("picture"), replaces: true }, false);
+    this.link.attach(this.model, this.view.isDisconnected, { "change:picture": showOtherRun });
+  }
+
   close() {
     cancelAnimationFrame(this.#animationFrame);
-    clearTimeout(this.#answerTimer);
+    this.link.detach(this.model);
     this.#isPlaying = false;
   }
 
@@ -99,10 +113,22 @@ export class ElectionSession {
    * @param {number} timeUs
    */
   lookAt(timeUs) {
-    this.#setNotice("");
+    this.remark = "";
+    if (this.link.notice.kind === "refused") this.link.clearNotice();
     this.shownUs = clamp(timeUs, 0, this.history.nowUs);
     this.followsNow = this.shownUs >= this.history.nowUs;
     this.#stop();
+  }
+
+  /** Go back to the previous turning point of the run. */
+  stepBack() {
+    this.lookAt(this.history.turningPoints().findLast((timeUs) => timeUs < this.shownUs) ?? 0);
+  }
+
+  /** Go on to the next turning point. At the end of the run, let a second pass. */
+  stepForward() {
+    if (!this.showsPast) return this.runFor(1);
+    this.lookAt(this.history.turningPoints().find((timeUs) => timeUs > this.shownUs) ?? this.history.nowUs);
   }
 
   playOrPause() {
@@ -174,56 +200,42 @@ export class ElectionSession {
   }
 
   /**
-   * Send a request to the kernel. Unless it is `quiet`, it ends the notice on screen.
+   * Send a request to the kernel. Unless it is `quiet`, it ends the remark on screen.
    * @param {ElectionRequest} request
    */
   send(request) {
     if (this.isWaiting && request.do === "run") return; // clicks on "Run" must not pile up
-    // "hello" and "all" only ask for the picture. No click of the user waits for their answers.
-    const expectsAnswer = request.do !== "hello" && request.do !== "all";
-    if (expectsAnswer && !request.quiet) this.#setNotice("");
-    try {
-      this.model.send(request);
-      this.hasNoKernel = this.view.isDisconnected();
-      if (expectsAnswer) this.#waitForAnswer();
-    } catch {
-      this.hasNoKernel = true;
-      this.#isPlaying = false;
-    }
+    if (!request.quiet) this.remark = "";
+    this.link.request(request);
+  }
+
+  /** Ask for the news. If messages may have been lost, ask for the whole run. */
+  #catchUp() {
+    if (this.link.state === "silent") this.link.ask({ do: "all" });
+    else this.link.send({ do: "hello" });
+  }
+
+  /** @param {import("../frame/kernel_link.js").LinkNews} news */
+  #onLinkChange(news) {
+    if (news === "state" && this.hasNoKernel) this.#isPlaying = false;
     this.view.repaint();
   }
 
   /**
    * Handle a message from the kernel.
    * @param {{type?: string, text?: string, news?: Picture}} content
+   * @param {boolean} isAnswer whether it answers our latest request
    */
-  receive({ type, text = "", news }) {
-    const followsRequest = this.#wantsNextRequest;
-    this.#wantsNextRequest = false;
-    this.isWaiting = false;
-    clearTimeout(this.#answerTimer);
-    if (this.notice.text === UNANSWERED) this.#setNotice("");
+  #receive({ type, text = "", news }, isAnswer) {
+    const followsRequest = isAnswer && this.#wantsNextRequest;
+    if (isAnswer) this.#wantsNextRequest = false;
 
     if (type === "share") this.shareLine = text;
     if (type === "refused") {
       this.#isPlaying = false;
-      this.notice = { text, isRefusal: true };
+      this.link.showNotice("refused", text);
     }
     if (news) this.#showNews(news, followsRequest);
-    else this.view.repaint();
-  }
-
-  /**
-   * Wait for an answer. If none comes, it may be lost: then let the buttons work again, and ask for the whole picture.
-   */
-  #waitForAnswer() {
-    this.isWaiting = true;
-    clearTimeout(this.#answerTimer);
-    this.#answerTimer = setTimeout(() => {
-      this.isWaiting = false;
-      this.#setNotice(UNANSWERED);
-      this.send({ do: "all" });
-    }, ANSWER_WITHIN_MS);
   }
 
   /**
@@ -259,12 +271,7 @@ export class ElectionSession {
     if (news.replaces) this.#announce(picture.result);
   }
 
-  // Notices
-
-  /** @param {string} text */
-  #setNotice(text) {
-    this.notice = { text, isRefusal: false };
-  }
+  // Remarks
 
   /**
    * Show the result of a run, if there is one, and widen the timeline to the whole run.
@@ -272,7 +279,7 @@ export class ElectionSession {
    */
   #announce(result) {
     if (!result) return;
-    this.#setNotice(result);
+    this.remark = result;
     this.windowUs = Object.values(WINDOWS_US).find((windowUs) => windowUs >= this.history.nowUs) ?? this.windowUs;
   }
 
@@ -332,7 +339,7 @@ export class ElectionSession {
   #showStretch(fromUs, toUs, followed) {
     this.#endFilm();
     const timePasses = toUs > fromUs;
-    if (timePasses && !this.notice.isRefusal) this.#setNotice("");
+    if (timePasses) this.remark = "";
     if (document.hidden) return this.#jumpTo(toUs);
 
     // The user has asked to see this request, so it moves even if they prefer reduced motion.
@@ -376,7 +383,7 @@ export class ElectionSession {
       const { timeUs, travel, isOver } = film.momentAt(nowMs - startMs);
       this.shownUs = timeUs;
       this.travel = travel;
-      if (explainsLegs) this.#setNotice(travel?.leg.words ?? this.notice.text);
+      if (explainsLegs) this.remark = travel?.leg.words ?? this.remark;
       if (isOver) this.film = undefined;
       this.view.repaint();
       if (isOver) this.#playNextSlice();

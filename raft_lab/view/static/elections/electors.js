@@ -3,17 +3,15 @@
  * headline and the controls, and a timeline of what happened.
  */
 
-import { create, fill, make, markup, setData } from "../common/dom.js";
-import { handleShortcuts } from "../common/keyboard.js";
-import { isDisconnected, listenTo } from "../common/model.js";
-import { withoutPython } from "../common/notices.js";
+import { fill, markup, setData } from "../common/dom.js";
+import { isDisconnected } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
-import { bringIntoView } from "../common/scrolling.js";
-import { followTheme } from "../common/theme.js";
+import { WidgetFrame } from "../frame/frame.js";
 import { Drawer } from "../lab/drawer.js";
-import { podCard, serversCard } from "./cards.js";
 import { ElectionSession } from "./election_session.js";
 import { challengePart, Parts } from "./focus.js";
+import { stationHue } from "./hues.js";
+import { arrange } from "./layout.js";
 import { fullRecordPart, recordCard } from "./lease.js";
 import { marksLegend } from "./marks.js";
 import { printerPart } from "./printer.js";
@@ -21,25 +19,18 @@ import { ElectionQuestion } from "./question.js";
 import { resourcePart } from "./resource.js";
 import { sharePart } from "./share.js";
 import { describeSituation } from "./situation.js";
+import { podCard, serversCard } from "./stations.js";
 import { TimeBar } from "./time_bar.js";
 import { Timeline } from "./timeline.js";
 import { createTrialForm } from "./trial.js";
-import { Wires } from "./wires.js";
-
-const KERNEL_IS_GONE = withoutPython("The kernel is gone. Run this cell again, or play what is recorded.");
+import { Wires, wiresAt } from "./wires.js";
 
 class ElectorsView {
-  #body = make("div", { class: "el-body" });
-  /** @type {HTMLElement} */
-  root = create`
-    <div class="raft-lab raft-electors" tabindex="-1" role="region" aria-label="Leader election in Kubernetes">
-      ${this.#body}
-    </div>`;
   /**
-   * What to call when the picture is closed.
-   * @type {(() => void)[]}
+   * The room of the whole frame, without its notice.
+   * @type {Room}
    */
-  #cleanUps;
+  #room = { width: 0, height: 0 };
 
   /**
    * @param {Model} model
@@ -47,7 +38,7 @@ class ElectorsView {
    */
   constructor(model, container) {
     const repaint = () => this.#paint();
-    const session = new ElectionSession(model, { repaint, isDisconnected: () => isDisconnected(this.root) });
+    const session = new ElectionSession(model, { repaint, isDisconnected: () => isDisconnected(container) });
     this.session = session;
     this.timeBar = new TimeBar(session, repaint);
     this.wires = new Wires(repaint);
@@ -60,67 +51,95 @@ class ElectorsView {
     const asked = model.get("question");
     this.question = asked?.text ? new ElectionQuestion(asked, session) : undefined;
 
-    handleShortcuts(this.root, ({ key }) => this.timeBar.runShortcut(key));
-    container.append(this.root);
-    bringIntoView(this.root);
-    this.#cleanUps = [
-      followTheme(this.root),
-      listenTo(model, {
-        "msg:custom": (content) => session.receive(content),
-        "change:picture": () => session.receive({ news: { ...model.get("picture"), replaces: true } }),
-      }),
-      this.timeline.close,
-      this.wires.close,
-    ];
+    this.frame = new WidgetFrame(container, {
+      label: "Leader election in Kubernetes",
+      kind: "raft-electors",
+      onRoom: () => this.#fit(),
+      onKey: ({ key }) => this.timeBar.runShortcut(key),
+      remote: { back: () => session.stepBack(), forward: () => session.stepForward() },
+    });
     if (this.question) session.lookAt(asked.at_us);
-    session.send({ do: "hello" });
+    session.connect();
+    this.#paint();
+    this.frame.measure();
   }
 
   close() {
-    this.session.close();
-    for (const cleanUp of this.#cleanUps) cleanUp();
-    this.root.remove();
+    for (const part of [this.session, this.timeline, this.wires, this.frame]) part.close();
+  }
+
+  #fit() {
+    const { root, height, notice } = this.frame;
+    this.#room = { width: root.clientWidth, height: height - notice.offsetHeight };
+    this.#paint();
   }
 
   #paint() {
-    const { session, question } = this;
+    const { session, question, frame, timeBar } = this;
     question?.update();
-    const { history, shownUs, notice } = session;
-    const { title, code } = history.picture;
-    const { headline, reason, isDisaster = false } = describeSituation(history, shownUs);
+    const { history, shownUs } = session;
+    const { showsMore } = timeBar;
     const isAsking = question?.isOpen ?? false;
-    const parts = new Parts(history.picture, { showsMore: this.timeBar.showsMore, isAsking });
-    const drawers = this.drawers.filter((drawer) => parts.shows(String(drawer.describeTitle())));
-    setData(this.root, {
-      brief: parts.isBrief,
+    const parts = new Parts(history.picture, { showsMore, isAsking });
+    const { isBrief, measures } = parts;
+    const { hasAside, isLow } = arrange(this.#room, { isBrief, showsMore, hasQuestion: question !== undefined });
+    setData(frame.root, {
+      brief: isBrief,
+      low: isLow,
+      more: showsMore,
+      shop: history.picture.sells_tickets ?? false,
       shown: Math.round(shownUs),
       now: history.nowUs,
-      dead: session.hasNoKernel,
-      waits: session.isWaiting,
-      more: this.timeBar.showsMore,
-      alarm: isDisaster,
-      shop: history.picture.sells_tickets ?? false,
+      playing: session.film !== undefined,
     });
-    fill(this.#body)`
-      <strong class="el-title" hidden=${!title}>${title}</strong>
-      ${question && !question.isGone && question.strip.element}
-      ${challengePart(history, shownUs)}
-      ${this.#scenePart(parts)}
-      <div class="el-band">
-        <p class="el-sentence" role="status" aria-live=${session.film ? "off" : "polite"}>
-          <strong class="el-headline">${headline}</strong> <span class="el-reason">${reason}</span>
-        </p>
-        ${this.timeBar.describe(isAsking, parts)}
-      </div>
-      <div class="el-said" data-needed=${notice.text !== "" || session.hasNoKernel}>
-        <p class="el-lately" data-told=${notice.text !== ""} data-refused=${notice.isRefusal}>${this.#statusText()}</p>
-        <code class="el-code">${code}</code>
-      </div>
-      ${this.timeline.element}
-      <div class="el-foot">${drawers.map(({ element }) => element)}</div>`;
-    this.wires.update(history, shownUs, session.travel, this.timeBar.showsMore);
-    this.timeline.update(history, shownUs, session.windowUs, parts);
+    this.#fillPlaces(parts, hasAside);
+    this.#paintCaption(parts);
+    fill(frame.buttons)`${timeBar.describe(isAsking, parts)}`;
+    frame.showNotice(session.link.notice);
+    this.timeline.update(history, shownUs, session.windowUs, { isBrief, isLow, measures });
     for (const drawer of this.drawers) drawer.update();
+    this.#paintWires([showsMore, isAsking, isLow, hasAside]);
+  }
+
+  /**
+   * Put the parts into the frame. A question in the aside needs the height of both the scene and the timeline.
+   * @param {Parts} parts
+   * @param {boolean} hasAside
+   */
+  #fillPlaces(parts, hasAside) {
+    const { session, question, frame, timeBar } = this;
+    const card = question && !question.isGone && question.card.element;
+    const timeline = this.timeline.element;
+    const drawers = this.drawers.filter((drawer) => parts.shows(String(drawer.describeTitle())));
+    const branches = !parts.isBrief && timeBar.describeBranches();
+    const foot = markup`<div class="el-foot">${drawers.map(({ element }) => element)}${branches}</div>`;
+    const details = !parts.isBrief && [timeBar.describeSettings(), this.#statusPart()];
+    fill(frame.head)`${challengePart(session.history, session.shownUs)}${!hasAside && card}`;
+    fill(frame.aside)`${hasAside && [markup`<div>${card}</div>`, foot]}`;
+    fill(frame.picture)`${this.#scenePart(parts)}${hasAside && timeline}`;
+    fill(frame.below)`${!hasAside && [details, timeline, foot]}`;
+  }
+
+  /** @param {Parts} parts a brief picture has no status line, so its caption shows the session's remark */
+  #paintCaption({ isBrief }) {
+    const { history, shownUs, remark, film, isRunning } = this.session;
+    const { headline, reason, isDisaster = false } = describeSituation(history, shownUs);
+    this.frame.showDisaster(isDisaster);
+    this.frame.caption.show({
+      headline,
+      reason: isBrief && remark ? remark : reason,
+      note: history.picture.title,
+      isLoud: isDisaster,
+      isFleeting: film !== undefined || isRunning,
+    });
+  }
+
+  /** @param {boolean[]} look all that decides how the cards look */
+  #paintWires(look) {
+    const { history, shownUs, travel } = this.session;
+    const causes = [look, history.podsWith("paused", shownUs), history.picture.clocks, history.version(shownUs)?.fields.length];
+    const hueOf = (/** @type {string} */ station) => stationHue(station, history, shownUs);
+    this.wires.update(wiresAt(history, shownUs), causes, travel && { ...travel, hueOf });
   }
 
   /**
@@ -164,17 +183,21 @@ class ElectorsView {
     return history.hasStarted(firstPod, shownUs); // without pods there is no election
   }
 
-  /** Return the line above the timeline: a notice or the latest event, and perhaps a hint. */
-  #statusText() {
-    const { history, shownUs, notice } = this.session;
-    const news = notice.text || history.latestEventText(shownUs);
-    return [news, this.#hint()].filter(Boolean).join(" · ") || "Run 1 s, or press Play, and watch.";
+  /** Describe the line above the timeline: a remark or the latest event, a hint, and the latest line of Python. */
+  #statusPart() {
+    const { history, shownUs, remark } = this.session;
+    const news = remark || history.latestEventText(shownUs);
+    const text = [news, this.#hint()].filter(Boolean).join(" · ") || "Run 1 s, or press Play, and watch.";
+    return markup`
+      <div class="el-said" data-told=${remark !== ""}>
+        <p class="el-lately">${text}</p>
+        <code class="el-code">${history.picture.code}</code>
+      </div>`;
   }
 
   #hint() {
     const { history, hasNoKernel, showsPast, film } = this.session;
-    if (hasNoKernel) return isDisconnected(this.root) ? KERNEL_IS_GONE : "";
-    if (!showsPast || film || this.question?.isOpen) return "";
+    if (hasNoKernel || !showsPast || film || this.question?.isOpen) return "";
     if (history.picture.live) return "You are looking at the past. Press Now to go on.";
     return "A change here begins a new branch.";
   }

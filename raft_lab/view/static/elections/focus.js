@@ -36,7 +36,7 @@ export function challengePart(history, timeUs) {
   const count = `${workers} of ${wanted}${workers >= wanted ? ". Now press Run 1 s." : ""}`;
   return markup`
     <p class="el-challenge" data-done=${isDone}>
-      <span class="rh-tag">Your challenge</span> <strong>Make ${wanted} pods work at the same time.</strong>
+      <span class="rl-ask-tag">Your challenge</span> <strong>Make ${wanted} pods work at the same time.</strong>
       <span class="el-progress" role="status">${isDone ? "✓ You did it!" : count}</span>
     </p>`;
 }

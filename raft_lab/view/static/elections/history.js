@@ -12,6 +12,8 @@ import { secondsText } from "../common/words.js";
 export const REQUEST_US = 15_000;
 /** The marks that are too frequent to mention. */
 const ROUTINE_MARKS = new Set(["get", "update", "accepted", "revision", "saw"]);
+/** Changes that follow each other this closely are one turning point, such as taking the lease and starting to work. */
+const SAME_MOMENT_US = 100_000;
 
 export class ElectionHistory {
   /** @param {Picture} picture */
@@ -223,6 +225,21 @@ export class ElectionHistory {
    */
   nextMarkUs(timeUs) {
     return this.picture.marks.find(({ at }) => at > timeUs)?.at ?? this.nowUs;
+  }
+
+  /**
+   * Return the times at which the story goes on, in order: a pod changes its state, etcd changes its leader, the first
+   * write is refused, or the first seat is sold twice.
+   */
+  turningPoints() {
+    const spans = this.spans.filter(({ lane, what }) => this.picture.pods.includes(lane) || what === "leads");
+    const firstRefusal = this.picture.marks.find(({ what }) => what === "rejected");
+    const firstDoubleSale = this.doubleSales(this.nowUs).at(0);
+    const times = [...spans.flatMap(({ from, to }) => [from, to]), firstRefusal?.at, firstDoubleSale?.at]
+      .filter((timeUs) => typeof timeUs === "number")
+      .filter((timeUs) => timeUs <= this.nowUs)
+      .sort((a, b) => a - b);
+    return times.filter((timeUs, index) => (times[index + 1] ?? Infinity) - timeUs > SAME_MOMENT_US);
   }
 
   /**

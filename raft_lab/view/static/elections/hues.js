@@ -11,7 +11,14 @@ const TERM_OF_FIRST_POD = 3;
  * @param {ElectionHistory} history
  */
 export function podHue(name, history) {
-  const position = history.picture.pods.indexOf(name);
+  return hueOfPodAt(history.picture.pods.indexOf(name));
+}
+
+/**
+ * Return the hue of the pod at a position in the list of all pods, or grey for -1.
+ * @param {number} position
+ */
+export function hueOfPodAt(position) {
   return hueOf(position < 0 ? 0 : TERM_OF_FIRST_POD + position);
 }
 

@@ -1,29 +1,50 @@
 /**
- * The layout of the timeline: a row per pod and, below them, one for the API server and one for the servers of etcd.
- * All lengths are in pixels.
+ * The layout of an election: where its parts go, and the rows of its timeline. That has a row per pod and, below them,
+ * one for the API server and one for the servers of etcd. All lengths are in pixels.
  */
 
+/** A narrower frame has no room for a question beside the picture, nor for the wide cards of a low picture. */
+const WIDE_FRAME = 960;
+/** How high the frame is with three pods, unless the picture is low. */
+const USUAL_HEIGHTS = { brief: 518, whole: 690 };
+
 const AXIS_AND_FLAGS_HEIGHT = 37;
-const POD_ROW_HEIGHT = 59;
-/** A brief picture has no line for "believes", so the lines below it move up. */
-const BELIEVES_HEIGHT = 10;
 /** The room above a row that has measures. */
 export const MEASURES_HEIGHT = 28;
-/** The row of a pod that has nothing to show only has room for its name. */
-const IDLE_ROW_HEIGHT = 26;
 /** The rows below those of the pods. */
-const OTHER_ROW_HEIGHTS = { api: 45, raft: 23 };
+const OTHER_ROW_HEIGHTS = { api: 43, raft: 21 };
 /** The empty strip at the bottom of each row. */
 export const ROW_GAP = 3;
+
 /**
- * The place of each kind of span in its row. Any other kind covers the whole row.
- * @type {Record<string, Row>}
+ * The lines in a pod's row.
+ * @typedef {object} PodRow
+ * @property {number} height
+ * @property {Record<string, Row>} bars the place of each kind of span. Any other kind covers the whole row.
+ * @property {number} writesY the middle of the marks for writes
  */
-const BAR_PLACES = {
-  may: { y: 4, height: 8 },
-  believes: { y: 16, height: 8 },
-  works: { y: 27.5, height: 15 },
-  leads: { y: 1, height: 18 },
+
+/**
+ * A brief picture has no line for "believes". A low one has no room to name the lines in each row.
+ * @type {Record<"brief" | "whole", Record<"usual" | "low", PodRow>>}
+ */
+const POD_ROWS = {
+  brief: {
+    usual: { height: 44, bars: { may: { y: 3, height: 7 }, works: { y: 13, height: 15 } }, writesY: 34.5 },
+    low: { height: 33, bars: { may: { y: 1, height: 4 }, works: { y: 7, height: 14 } }, writesY: 25.5 },
+  },
+  whole: {
+    usual: {
+      height: 59,
+      bars: { may: { y: 4, height: 8 }, believes: { y: 16, height: 8 }, works: { y: 27.5, height: 15 } },
+      writesY: 49.5,
+    },
+    low: {
+      height: 39,
+      bars: { may: { y: 1, height: 4 }, believes: { y: 7.5, height: 4 }, works: { y: 13.5, height: 14 } },
+      writesY: 32,
+    },
+  },
 };
 /** A bar that began earlier starts just outside of the picture, so that its round corners are not seen. */
 const LEFTMOST_X = -3;
@@ -31,6 +52,26 @@ const NARROWEST_BAR = 1.5;
 
 /** About how wide a letter in a bar or a flag is. */
 export const BAR_LETTER_WIDTH = 7.3;
+
+/**
+ * Decide how to use a frame. With "More", the picture takes all the height that it needs.
+ * @param {Room} room of the whole frame, without its notice
+ * @param {{isBrief: boolean, showsMore: boolean, hasQuestion: boolean}} content
+ * @returns {{hasAside: boolean, isLow: boolean}} whether the question is beside the scene and the timeline, and whether
+ *   these two must save height
+ */
+export function arrange({ width, height }, { isBrief, showsMore, hasQuestion }) {
+  if (showsMore || width < WIDE_FRAME) return { hasAside: false, isLow: false };
+  const usualHeight = isBrief ? USUAL_HEIGHTS.brief : USUAL_HEIGHTS.whole;
+  return { hasAside: hasQuestion && isBrief, isLow: height < usualHeight };
+}
+
+/**
+ * @typedef {object} TimelineLook
+ * @property {boolean} isBrief whether only the pods have rows
+ * @property {boolean} isLow
+ * @property {Measure[]} measures
+ */
 
 /** Converts times and lanes to pixels. */
 export class Scale {
@@ -47,18 +88,17 @@ export class Scale {
    * @param {number} fromUs the first visible time
    * @param {number} windowUs how much time is visible
    * @param {number} width
-   * @param {string[]} idlePods the pods that get a low row
-   * @param {{isBrief: boolean, measures: Measure[]}} parts a brief timeline has rows only for the pods
+   * @param {TimelineLook} look
    */
-  constructor(pods, fromUs, windowUs, width, idlePods, { isBrief, measures }) {
+  constructor(pods, fromUs, windowUs, width, { isBrief, isLow, measures }) {
     this.fromUs = fromUs;
     this.windowUs = windowUs;
     this.width = width;
-    /** How far the lines "works" and "writes" move up in their row. */
-    this.lift = isBrief ? BELIEVES_HEIGHT : 0;
+    const podRows = isBrief ? POD_ROWS.brief : POD_ROWS.whole;
+    this.podRow = isLow ? podRows.low : podRows.usual;
     for (const pod of pods) {
       if (measures.some((measure) => measure.pod === pod)) this.height += MEASURES_HEIGHT;
-      this.#addRow(pod, idlePods.includes(pod) ? IDLE_ROW_HEIGHT : POD_ROW_HEIGHT - this.lift);
+      this.#addRow(pod, this.podRow.height);
     }
     if (isBrief) return;
     for (const [lane, height] of Object.entries(OTHER_ROW_HEIGHTS)) this.#addRow(lane, height);
@@ -100,9 +140,9 @@ export class Scale {
    */
   bar(span) {
     const row = this.row(rowNameOf(span));
-    const place = BAR_PLACES[span.what] ?? { y: 0, height: row.height - ROW_GAP };
+    const place = this.podRow.bars[span.what] ?? { y: 0, height: row.height - ROW_GAP };
     const { left, right } = this.extent(span.from, span.to);
-    const y = row.y + place.y - (span.what === "works" ? this.lift : 0);
+    const y = row.y + place.y;
     return { left, right, width: Math.max(NARROWEST_BAR, right - left), y, height: place.height };
   }
 

@@ -4,6 +4,7 @@
 
 import { markup } from "../common/dom.js";
 import { counted, secondsText } from "../common/words.js";
+import { apiServerPart } from "./cards.js";
 import { podHue } from "./hues.js";
 
 /** The main fields. In the records of 2016, the number of transitions has another name. */
@@ -16,38 +17,24 @@ const MAIN_FIELDS = ["holderIdentity", "renewTime", "leaseDurationSeconds", "lea
  */
 export function recordCard(history, timeUs) {
   const version = history.version(timeUs);
-  const fields = (version?.fields ?? []).filter(([name]) => MAIN_FIELDS.includes(name));
-  const rows = fields.map(([name, value, meaning]) =>
-    markup`
-      <tr title=${meaning} data-field=${name}>
-        <th scope="row">${name}</th>
-        <td><span class="el-field-text">${readableValue(name, value, history, timeUs)}</span></td>
-      </tr>`
-  );
-  const revisionRow = version && history.picture.sells_tickets && markup`
-    <tr title="etcd's revision at the last write of this record" data-field="resourceVersion">
-      <th scope="row">resourceVersion</th>
-      <td><span class="el-field-text">${version.revision}</span></td>
-    </tr>`;
+  const fields = (version?.fields ?? [])
+    .filter(([name]) => MAIN_FIELDS.includes(name))
+    .map(([name, value, meaning]) => ({ name, value: readableValue(name, value, history, timeUs), meaning }));
+  if (version && fields.length && history.picture.sells_tickets) {
+    const meaning = "etcd's revision at the last write of this record";
+    fields.push({ name: "resourceVersion", value: String(version.revision), meaning });
+  }
   const leftUs = history.leaseLeftUs(timeUs);
   const fractionLeft = version && leftUs ? leftUs / (version.until - version.at) : 0;
   // Each revision has another key and thus a new element, whose animation starts again.
   const flash = markup`<span class="el-flash" key=${version?.revision ?? 0} />`;
-  return markup`
-    <section class="el-card el-record" data-at="api" data-hue="none" aria-label="API server">
-      <div class="el-card-head"><strong>API server</strong></div>
-      <div class="el-lease" data-hue=${podHue(version?.holder ?? "", history)} data-valid=${leftUs > 0}>
-        <strong>${history.picture.focus ? "Lease" : history.picture.object}</strong>
-        <table class="el-facts" aria-label="The record" hidden=${!fields.length}>
-          <tbody>${rows}${revisionRow}</tbody>
-        </table>
-        <p class="rl-quiet" hidden=${fields.length > 0}>There is no record yet.</p>
-        <div class="el-left" title="How much of the lease is left" style="--left:${(100 * fractionLeft).toFixed(1)}%">
-          <span />
-        </div>
-        <div>${flash}</div>
-      </div>
-    </section>`;
+  const footer = markup`
+    <div class="el-left" title="How much of the lease is left" style="--left:${(100 * fractionLeft).toFixed(1)}%">
+      <span />
+    </div>
+    <div>${flash}</div>`;
+  const title = history.picture.focus ? "Lease" : history.picture.object;
+  return apiServerPart({ title, fields, hue: podHue(version?.holder ?? "", history), isHeld: leftUs > 0 }, footer);
 }
 
 /**

@@ -33,10 +33,8 @@ const SHAPES = {
 const WITHOUT_EFFECT = ["get", "refused", "lost"];
 
 // Lengths in pixels
-/** From the top of a pod's row: where it wrote. */
-const WRITES_Y = 49.5;
 /** From the top of the API server's row: the names of the writers, the changes, and the other requests. */
-const API_LINE_Y = { names: 13, changes: 24, withoutEffect: 36 };
+const API_LINE_Y = { names: 12, changes: 23, withoutEffect: 35 };
 const LETTER_WIDTH = 7.4;
 const GAP_BETWEEN_NAMES = 5;
 const GAP_TO_REFUSALS = 10;
@@ -102,7 +100,7 @@ export class Marks {
   describe(history, untilUs, scale) {
     const { picture } = history;
     const pixelsPerUs = scale.width / scale.windowUs;
-    const rowPlaces = [...scale.rows.values()].map(({ y }) => y).join();
+    const rowPlaces = [...scale.rows.values()].map(({ y, height }) => y + height).join();
     if (pixelsPerUs !== this.#pixelsPerUs || rowPlaces !== this.#rowPlaces) this.#described.clear();
     this.#rowPlaces = rowPlaces;
     this.#pixelsPerUs = pixelsPerUs;
@@ -157,7 +155,7 @@ function markY({ lane, what }, scale) {
   const { y, height } = scale.row(lane);
   if (lane === "raft") return y + (height - ROW_GAP) / 2;
   if (lane === "api") return y + (WITHOUT_EFFECT.includes(what) ? API_LINE_Y.withoutEffect : API_LINE_Y.changes);
-  return y + WRITES_Y - scale.lift;
+  return y + scale.podRow.writesY;
 }
 
 /**
@@ -217,26 +215,25 @@ function refusalLabel(marks, scale) {
  */
 export function marksLegend(history) {
   const hue = podHue(history.picture.pods[0] ?? "", history);
-  const bars = Object.entries(BAR_MEANINGS).map(([what, meaning]) => {
-    const picture =
-      markup`<g class="el-bar" data-what=${what}><rect x="-10" y="-5" width="20" height="10" rx="4" /></g>`;
-    return legendItem(picture, meaning);
-  });
-  const marks = Object.entries(MARK_MEANINGS).map(([what, { name, meaning }]) => {
-    const picture = markup`<g class="el-mark" data-what=${what}><path d=${SHAPES[what]} /></g>`;
-    return legendItem(picture, markup`<b>${name}</b>: ${meaning}`);
-  });
+  const bars = Object.entries(BAR_MEANINGS).map(([what, meaning]) => legendItem(what, meaning));
+  const marks = Object.entries(MARK_MEANINGS).map(([what, { name, meaning }]) =>
+    legendItem(what, markup`<b>${name}</b>: ${meaning}`)
+  );
   return markup`<ul class="el-legend" aria-label="What the marks mean" data-hue=${hue}>${bars}${marks}</ul>`;
 }
 
 /**
- * @param {Content[]} picture
+ * Describe a sample of a bar or a mark, with words beside it.
+ * @param {string} what its kind
  * @param {string | Content[]} words
  */
-function legendItem(picture, words) {
+export function legendItem(what, words) {
+  const sample = what in BAR_MEANINGS
+    ? markup`<g class="el-bar" data-what=${what}><rect x="-10" y="-5" width="20" height="10" rx="4" /></g>`
+    : markup`<g class="el-mark" data-what=${what}><path d=${SHAPES[what]} /></g>`;
   return markup`
     <li>
-      <svg viewBox="-12 -10 24 20" width="24" height="20" class="el-legend-mark" aria-hidden="true">${picture}</svg>
+      <svg viewBox="-12 -10 24 20" width="24" height="20" class="el-legend-mark" aria-hidden="true">${sample}</svg>
       <span>${words}</span>
     </li>`;
 }

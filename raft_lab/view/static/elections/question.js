@@ -1,6 +1,6 @@
-/** The question of a lesson above an election. The picture opens in the past, and the rest of the run answers it. */
+/** The question of a lesson about an election. The picture opens in the past, and the rest of the run answers it. */
 
-import { PredictionStrip } from "../rehearsals/prediction_strip.js";
+import { SimpleQuestion } from "../frame/simple_question.js";
 
 export class ElectionQuestion {
   /** Is the kernel on its way back to the question's branch? */
@@ -13,13 +13,13 @@ export class ElectionQuestion {
   constructor(asked, session) {
     this.asked = asked;
     this.session = session;
-    this.strip = new PredictionStrip(asked, () => this.#findOut());
+    this.card = new SimpleQuestion(asked, { onFindOut: () => this.#findOut() });
     /** Have other lease settings replaced the pods that the question is about? */
     this.isGone = false;
   }
 
   get isOpen() {
-    return !this.isGone && !this.strip.isMarked;
+    return !this.isGone && !this.card.isMarked;
   }
 
   /** Mark the guess once the picture shows the answer. Call this before each painting. */
@@ -30,7 +30,7 @@ export class ElectionQuestion {
       this.#awaitsBranch = false;
       setTimeout(() => this.#findOut());
     } else if (this.#isOnItsBranch() && shownUs >= this.asked.decided_us) {
-      this.strip.mark();
+      this.card.mark();
     }
   }
 

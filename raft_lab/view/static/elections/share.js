@@ -1,4 +1,5 @@
 import { markup } from "../common/dom.js";
+import { buttonPart } from "../frame/buttons.js";
 import { copyButton } from "../lab/drawer.js";
 import { linkPart, playgroundAddress } from "../lab/link.js";
 
@@ -11,18 +12,16 @@ export function sharePart(session) {
   const { script, link = "", noLink = "" } = session.history.picture;
   if (playgroundAddress()) return linkPart({ text: link, whyNot: noLink }, [], "the run up to now");
   const line = session.shareLine;
-  const requestButton = markup`
-    <button class="rl-button" disabled=${session.hasNoKernel} click=${() => session.stopAndSend({ do: "share" })}>
-      Show as one line
-    </button>`;
+  const askForLine = () => session.stopAndSend({ do: "share" });
+  const requestButton = buttonPart("Show as one line", askForLine, { isOff: session.hasNoKernel });
   return markup`
     <p class="rl-quiet" hidden=${!script}>These lines of Python do the same as your clicks:</p>
     <pre class="el-script">${script}</pre>
     <p class="rl-quiet" hidden=${!line}>This line recreates the run up to now: Electors.from_share("…")</p>
-    <code class="el-share-line" tabindex="0" hidden=${!line}>${line}</code>
-    <div class="el-copy">
+    <code class="rl-share-text" tabindex="0" hidden=${!line}>${line}</code>
+    <div class="rl-code-bar">
       ${script && copyButton("Copy code", script, ".el-script")}
-      ${line ? copyButton("Copy line", line, ".el-share-line") : requestButton}
+      ${line ? copyButton("Copy line", line, ".rl-share-text") : requestButton}
       <span role="status" class="rl-quiet" />
     </div>
     <p class="rl-quiet">

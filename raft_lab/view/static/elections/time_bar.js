@@ -3,9 +3,11 @@
 import { markup } from "../common/dom.js";
 import { iconPart } from "../common/icons.js";
 import { secondsText } from "../common/words.js";
+import { buttonPart } from "../frame/buttons.js";
 import { WINDOWS_US } from "./election_session.js";
 
 const USUAL_PAUSE_SECONDS = 20;
+const PLAY_HINT = "Run in real time (Space)";
 /** The lines of Python that only move in time. Undo skips them. */
 const MOVES_IN_TIME = /^electors\.(run|goto)\(/;
 
@@ -56,41 +58,65 @@ export class TimeBar {
   }
 
   /**
+   * Describe the controls in the band.
    * @param {boolean} hidesEnd whether the length of the run would give an answer away
    * @param {import("./focus.js").Parts} parts
    */
   describe(hidesEnd, parts) {
     const { session } = this;
-    const { history, shownUs, isRunning, hasNoKernel } = session;
+    const { history, shownUs } = session;
     const { nowUs } = history;
-    const runButtons = this.#runButtons.filter(({ label }) => parts.shows(label)).map(({ label, key, run }) =>
-      markup`<button class="rl-button" title="${label} (${key})" disabled=${hasNoKernel} click=${run}>${label}</button>`
-    );
-    const hasPlay = parts.shows("Play") || isRunning || hasNoKernel;
-    const playButton = markup`
-      <button class="rl-button el-play" title="Run in real time (Space)" click=${() => session.playOrPause()}>
-        ${iconPart(isRunning ? "pause" : "play")}${isRunning ? "Pause" : "Play"}
-      </button>`;
     const toggleMore = () => {
       this.showsMore = !this.showsMore;
       this.repaint();
     };
     return markup`
       <div class="el-controls" role="group" aria-label="Time">
-        <div class="el-control-row">
+        <div class="el-acts">
           <span class="el-when">
             <strong>${secondsText(shownUs)}</strong>${shownUs < nowUs && !hidesEnd && ` of ${secondsText(nowUs)}`}
           </span>
-          <button class="el-small" hidden=${session.followsNow || hidesEnd} click=${() => session.lookAt(nowUs)}>
-            Now
-          </button>
-          ${this.#undoButton()}
-          <button class="el-small el-open" aria-expanded="${this.showsMore}" click=${toggleMore}>More</button>
+          <span hidden=${session.followsNow || hidesEnd}>${buttonPart("Now", () => session.lookAt(nowUs))}</span>
+          ${this.#undoButton(parts)}
+          <button class="rl-button el-open" aria-expanded="${this.showsMore}" click=${toggleMore}>More</button>
         </div>
-        <div class="el-control-row">${hasPlay && playButton}${runButtons}</div>
-      </div>
-      ${this.#runChooser()}
-      <div class="el-rare el-more">${this.#pauseField()}${this.#windowChooser()}</div>`;
+        ${this.#runButtonsPart(parts)}
+      </div>`;
+  }
+
+  /** Describe the settings that come with "More". */
+  describeSettings() {
+    return markup`<div class="el-rare el-more">${this.#pauseField()}${this.#windowChooser()}</div>`;
+  }
+
+  /** Describe a button for each run. They are hidden while there is no other run to go to. */
+  describeBranches() {
+    const { session } = this;
+    const { runs, run: currentTip } = session.history.picture;
+    const buttons = runs.map(({ tip, title }, index) =>
+      markup`
+        <button class="rl-button" title=${title} aria-pressed="${tip === currentTip}"
+          click=${() => session.stopAndSend({ do: "visit", step: tip })}>Branch ${index + 1}</button>`
+    );
+    const hasChoice = !session.hasNoKernel && runs.some(({ tip }) => tip !== currentTip);
+    return markup`
+      <span class="el-acts el-runs" role="group" aria-label="Branches" hidden=${!hasChoice}>${buttons}</span>`;
+  }
+
+  /** @param {import("./focus.js").Parts} parts */
+  #runButtonsPart(parts) {
+    const { session } = this;
+    const { isRunning, hasNoKernel } = session;
+    const hasPlay = parts.shows("Play") || isRunning || hasNoKernel;
+    const shown = this.#runButtons.filter(({ label }) => parts.shows(label));
+    const buttons = shown.map(({ label, key, run }) => {
+      const isPrimary = !hasPlay && (shown.length === 1 || label === "Next leader");
+      return buttonPart(label, run, { isOff: hasNoKernel, isPrimary, hint: `${label} (${key})` });
+    });
+    const playLabel = markup`
+      <span class="el-play">${iconPart(isRunning ? "pause" : "play")}${isRunning ? "Pause" : "Play"}</span>`;
+    const play = buttonPart(playLabel, () => session.playOrPause(), { isPrimary: true, hint: PLAY_HINT });
+    return markup`<div class="el-run-buttons">${hasPlay && play}${buttons}</div>`;
   }
 
   /**
@@ -103,28 +129,14 @@ export class TimeBar {
     return action?.startsWith("electors.start(") ? undefined : action;
   }
 
-  #undoButton() {
+  /** @param {import("./focus.js").Parts} parts */
+  #undoButton({ isBrief }) {
     const { session } = this;
     const action = this.#undoableAction();
-    const isLive = Boolean(session.history.picture.live);
-    return markup`
-      <button class="el-small el-undo" title=${action && `Take back ${action} (u)`} hidden=${isLive}
-        aria-disabled=${!action} disabled=${session.hasNoKernel} click=${() => session.stopAndSend({ do: "undo" })}>
-        Undo
-      </button>`;
-  }
-
-  /** Describe a button for each run. They are hidden while there is no other run to go to. */
-  #runChooser() {
-    const { session } = this;
-    const { runs, run: currentTip } = session.history.picture;
-    const buttons = runs.map(({ tip, title }, index) =>
-      markup`
-        <button class="el-small" title=${title} aria-pressed="${tip === currentTip}"
-          click=${() => session.stopAndSend({ do: "visit", step: tip })}>Branch ${index + 1}</button>`
-    );
-    const hasChoice = !session.hasNoKernel && runs.some(({ tip }) => tip !== currentTip);
-    return markup`<span class="el-runs" role="group" aria-label="Branches" hidden=${!hasChoice}>${buttons}</span>`;
+    const isHidden = Boolean(session.history.picture.live) || (isBrief && !action);
+    const look = { isOff: !action || session.hasNoKernel, hint: action && `Take back ${action} (u)` };
+    const button = buttonPart("Undo", () => session.stopAndSend({ do: "undo" }), look);
+    return markup`<span class="el-undo" hidden=${isHidden}>${button}</span>`;
   }
 
   #pauseField() {
@@ -135,7 +147,7 @@ export class TimeBar {
     };
     return markup`
       <label>
-        a pause lasts <input type="number" min="1" max="600" class="el-number"
+        a pause lasts <input type="number" min="1" max="600" class="rl-input"
           aria-label="How long a pause lasts, in seconds" value=${this.#pauseText} input=${onInput} /> s
       </label>`;
   }
@@ -148,7 +160,7 @@ export class TimeBar {
         this.repaint();
       };
       const isChosen = windowUs === session.windowUs;
-      return markup`<button class="el-small" aria-pressed="${isChosen}" click=${choose}>${label}</button>`;
+      return markup`<button class="rl-button" aria-pressed="${isChosen}" click=${choose}>${label}</button>`;
     });
     return markup`
       <span>the timeline shows:</span>

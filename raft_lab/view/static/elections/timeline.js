@@ -4,12 +4,15 @@ import { create, fill, followWidth, make, markup, setAttribute } from "../common
 import { clamp, integersBetween, US_PER_SECOND } from "../common/numbers.js";
 import { hueOf } from "../common/theme.js";
 import { secondsText } from "../common/words.js";
+import { pointerXIn } from "../frame/zoom.js";
 import { podHue } from "./hues.js";
 import { centredBaseline, MEASURES_HEIGHT, ROW_GAP, rowNameOf, Scale, textThatFits } from "./layout.js";
-import { Marks } from "./marks.js";
+import { legendItem, Marks } from "./marks.js";
 import { measurePart } from "./measures.js";
 import { overlapBars, overlapFlags, overlapFrame } from "./overlaps.js";
 import { describeSituation } from "./situation.js";
+
+/** @typedef {import("./layout.js").TimelineLook} TimelineLook */
 
 const SHORTEST_WINDOW_US = 20 * US_PER_SECOND;
 /** The fraction of the width that shows the past. The rest stays free. */
@@ -21,10 +24,11 @@ const BAR_ORDER = ["paused", "down", "may", "believes", "works", "leads", "cut"]
  * @type {Record<string, string>}
  */
 const ROW_NAMES = { api: "API server", raft: "Raft" };
-/** The names of the lines in a pod's row. */
-const POD_LINE_NAMES = ["lease valid", "believes", "works", "writes"].map((name) => markup`<span>${name}</span>`);
-const BRIEF_LINE_NAMES = ["lease valid", "works", "tickets"].map((name) => markup`<span>${name}</span>`);
-const IDLE_LINE_NAME = markup`<span>waits</span>`;
+/** The names of the lines in a pod's row, by the kind of their bars or marks. */
+const LINE_NAMES = {
+  brief: { may: "lease valid", works: "works", accepted: "tickets" },
+  whole: { may: "lease valid", believes: "believes", works: "works", accepted: "writes" },
+};
 /** The grid uses the first of these distances that leaves enough room for its labels. */
 const GRID_SECONDS = [1, 2, 5, 10, 20];
 const WIDEST_GRID_SECONDS = 60;
@@ -56,20 +60,14 @@ export class Timeline {
    * @param {ElectionHistory} history
    * @param {number} shownUs the time up to which to draw
    * @param {number} longestWindowUs how much time is visible at most
-   * @param {import("./focus.js").Parts} parts
+   * @param {TimelineLook} look
    */
-  update(history, shownUs, longestWindowUs, parts) {
+  update(history, shownUs, longestWindowUs, look) {
     const windowUs = clamp(history.nowUs / PAST_FRACTION, SHORTEST_WINDOW_US, longestWindowUs);
     const fromUs = Math.max(0, Math.min(shownUs, history.nowUs) - windowUs * PAST_FRACTION);
-    const idle = idlePods(history, shownUs);
-    const scale = new Scale(history.picture.pods, fromUs, windowUs, this.#width, idle, parts);
-    const lineNames = parts.isBrief ? BRIEF_LINE_NAMES : POD_LINE_NAMES;
-    const headings = [...scale.rows].map(([lane, row]) => {
-      const roomAbove = parts.measures.some(({ pod }) => pod === lane) ? MEASURES_HEIGHT : 0;
-      return rowHeading(lane, row, roomAbove, podHue(lane, history), idle.includes(lane) ? IDLE_LINE_NAME : lineNames);
-    });
-    fill(this.element)`<div class="el-heads">${headings}</div>${this.#chart}`;
-    this.#paintChart(history, shownUs, scale, parts);
+    const scale = new Scale(history.picture.pods, fromUs, windowUs, this.#width, look);
+    fill(this.element)`${headingsPart(history, shownUs, scale, look)}${this.#chart}`;
+    this.#paintChart(history, shownUs, scale, look);
 
     setAttribute(this.#chart, "aria-valuemax", Math.round(history.nowUs / US_PER_SECOND));
     setAttribute(this.#chart, "aria-valuenow", Math.round(shownUs / US_PER_SECOND));
@@ -81,7 +79,7 @@ export class Timeline {
    * @param {ElectionHistory} history
    * @param {number} shownUs
    * @param {Scale} scale
-   * @param {import("./focus.js").Parts} parts
+   * @param {TimelineLook} look
    */
   #paintChart(history, shownUs, scale, { isBrief, measures }) {
     /** @param {{what: string}} item */
@@ -119,13 +117,12 @@ export class Timeline {
   #seek(event, scale) {
     const chart = /** @type {Element} */ (event.currentTarget);
     if (event.type === "pointerdown") chart.setPointerCapture(event.pointerId); // so that dragging works outside, too
-    if (event.buttons) this.onSeek(scale.timeAt(event.clientX - chart.getBoundingClientRect().x));
+    if (event.buttons) this.onSeek(scale.timeAt(pointerXIn(chart, event)));
   }
 }
 
 /**
- * Return the pods of a shop that have only waited so far. Their rows stay low, so that the rows of two leaders fit
- * into the window together with the printer.
+ * Return the pods of a shop that have only waited so far.
  * @param {ElectionHistory} history
  * @param {number} shownUs
  */
@@ -150,7 +147,7 @@ function barPart(span, doubleWork, scale, history) {
   return markup`
     <g class="el-bar" data-what=${what} data-hue=${what === "leads" ? hueOf(term) : podHue(lane, history)}>
       <rect rx="4" x=${bar.left} y=${bar.y} width=${bar.width} height=${bar.height} />
-      <text class="el-bar-text" x=${free.left + 5} y=${baselineOf(what, bar)}>
+      <text class="el-bar-text" x=${free.left + 5} y=${baselineOf(what, bar, scale)}>
         ${textThatFits(text, free.left, free.right)}
       </text>
     </g>`;
@@ -183,19 +180,28 @@ function visibleSpans(history, shownUs, scale) {
 }
 
 /**
- * @param {string} lane
- * @param {Row} row
- * @param {number} roomAbove in pixels
- * @param {string} hue
- * @param {Content[] | Content[][]} lineNames shown only for a pod
+ * Describe the names of the rows and of their lines. A low timeline names the lines only once, above the rows.
+ * @param {ElectionHistory} history
+ * @param {number} shownUs
+ * @param {Scale} scale
+ * @param {TimelineLook} look
  */
-function rowHeading(lane, { height }, roomAbove, hue, lineNames) {
-  const isPod = !(lane in ROW_NAMES);
-  return markup`
-    <div class="el-head" style="height:${height - ROW_GAP}px; margin-block:${roomAbove}px ${ROW_GAP}px">
-      <strong class="el-name" data-hue=${isPod && hue}>${isPod ? lane : ROW_NAMES[lane]}</strong>
-      <span class="el-lines">${isPod && lineNames}</span>
-    </div>`;
+function headingsPart(history, shownUs, scale, { isBrief, isLow, measures }) {
+  const lineNames = isBrief ? LINE_NAMES.brief : LINE_NAMES.whole;
+  const idle = idlePods(history, shownUs);
+  const headings = [...scale.rows].map(([lane, { height }]) => {
+    const isPod = !(lane in ROW_NAMES);
+    const roomAbove = measures.some(({ pod }) => pod === lane) ? MEASURES_HEIGHT : 0;
+    const names = idle.includes(lane) ? ["waits"] : Object.values(lineNames);
+    return markup`
+      <div class="el-head" style="height:${height - ROW_GAP}px; margin-block:${roomAbove}px ${ROW_GAP}px">
+        <strong class="el-name" data-hue=${isPod && podHue(lane, history)}>${isPod ? lane : ROW_NAMES[lane]}</strong>
+        <span class="el-lines">${isPod && !isLow && names.map((name) => markup`<span>${name}</span>`)}</span>
+      </div>`;
+  });
+  const samples = isLow && Object.entries(lineNames).map(([what, name]) => legendItem(what, name));
+  const hue = podHue(history.picture.pods[0] ?? "", history);
+  return markup`<div class="el-heads"><ul class="el-line-key" data-hue=${hue}>${samples}</ul>${headings}</div>`;
 }
 
 /**
@@ -217,14 +223,15 @@ function gridPart(scale) {
 }
 
 /**
- * Return the y of the text in a bar. A bar that covers a whole row has it at the top or the bottom, away from the other
- * bars.
+ * Return the y of the text in a bar. A bar that covers a whole row has it at the top, or in the line "works" if the pod
+ * cannot work.
  * @param {string} what
  * @param {Row} bar
+ * @param {Scale} scale
  */
-function baselineOf(what, bar) {
-  if (what === "cut") return bar.y + 12;
-  if (what === "paused" || what === "down") return bar.y + bar.height - 17;
+function baselineOf(what, bar, { podRow }) {
+  if (what === "cut") return bar.y + 11;
+  if (what === "paused" || what === "down") return bar.y + centredBaseline(podRow.bars.works);
   return centredBaseline(bar);
 }
 

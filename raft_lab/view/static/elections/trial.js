@@ -20,8 +20,9 @@ export function createTrialForm(send) {
   const fields = SETTINGS.map(({ name, label, unit, usual }) =>
     markup`
       <label>
-        ${label} <input type="number" min="0" max="3600" step="any" required="" name=${name} value=${usual}
-          class="el-number" /> ${unit}
+        <span>${label}</span>
+        <input type="number" min="0" max="3600" step="any" required="" name=${name} value=${usual} class="rl-input" />
+        <span>${unit}</span>
       </label>`
   );
   /** @param {any} event */

@@ -7,9 +7,10 @@ import { placedPart, SOFT, strokePart } from "../art/pen.js";
 import { ARROW_TIP, CROSS } from "../art/signs.js";
 import { tailPart, tokenPart } from "../art/tokens.js";
 import { fill, followWidth, makeSvg, markup } from "../common/dom.js";
-import { clamp, translation } from "../common/numbers.js";
+import { translation } from "../common/numbers.js";
 import { prefersReducedMotion } from "../common/theme.js";
-import { stationHue } from "./hues.js";
+import { unzoomedBoxOf } from "../frame/zoom.js";
+import { arrowBetween, curveBetween } from "./wire_shapes.js";
 
 /** Marks a wire that is cut, and the end of a lost message. */
 const CROSS_PART = placedPart({ x: 0, y: 0, scale: 1.6 }, strokePart(CROSS, SOFT, 1.5));
@@ -20,10 +21,6 @@ const CROSS_PART = placedPart({ x: 0, y: 0, scale: 1.6 }, strokePart(CROSS, SOFT
 const ANSWERS = { stored: true, done: true, no: false };
 /** The middle of a wire, and of the time that a message needs for it. */
 const HALFWAY = 0.5;
-/** A wire ends at least this many pixels from the corners of a station. */
-const CORNER_DISTANCE = 18;
-/** An arrow stops this many pixels before its station. */
-const ARROW_GAP = 5;
 
 /**
  * A connection between two stations. `to` is to the right of `from`, or below it.
@@ -50,25 +47,19 @@ export class Wires {
 
   /**
    * Connect the stations, and show a request on its way, if there is one.
-   * @param {ElectionHistory} history
-   * @param {number} timeUs
-   * @param {Travel | undefined} travel
-   * @param {boolean} showsMore whether the cards have all their controls, which makes them larger
+   * @param {Wire[]} wires
+   * @param {unknown[]} causes all else that can move a station without changing the size of the scene
+   * @param {Travel & {hueOf: (station: string) => string}} [travel]
    */
-  update(history, timeUs, travel, showsMore) {
-    const wires = [
-      ...resourceWires(history, timeUs),
-      ...clientWires(history, timeUs),
-      ...serverWires(history, timeUs),
-    ];
-    const layout = JSON.stringify([wires, showsMore, history.picture.clocks, history.version(timeUs)?.fields.length]);
+  update(wires, causes, travel) {
+    const layout = JSON.stringify([wires, causes]);
     if (layout !== this.#measuredLayout) this.#measure(wires);
     this.#measuredLayout = layout;
 
     const moves = travel?.leg.moves ?? [];
     const wireParts = wires.map((wire) => this.#wirePart(wire, moves.some((move) => usesWire(move, wire))));
     const packets = travel && moves.map((move, index) => {
-      const hue = stationHue(move.from, history, timeUs);
+      const hue = travel.hueOf(move.from);
       return this.#packetPart(move, travel, { hue, hasLabel: index === 0 });
     });
     fill(this.element)`<g>${wireParts}</g><g>${packets}</g>`;
@@ -109,8 +100,8 @@ export class Wires {
   #boxOf(station) {
     const element = this.element.parentElement?.querySelector(`[data-at="${CSS.escape(station)}"]`);
     if (!element) return undefined;
-    const origin = this.element.getBoundingClientRect();
-    const { x, y, width, height } = element.getBoundingClientRect();
+    const origin = unzoomedBoxOf(this.element);
+    const { x, y, width, height } = unzoomedBoxOf(element);
     return new DOMRect(x - origin.x, y - origin.y, width, height);
   }
 
@@ -169,6 +160,15 @@ function arrowTipPart(path) {
 }
 
 /**
+ * Return all wires of an election at a time.
+ * @param {ElectionHistory} history
+ * @param {number} timeUs
+ */
+export function wiresAt(history, timeUs) {
+  return [...resourceWires(history, timeUs), ...clientWires(history, timeUs), ...serverWires(history.servers(timeUs))];
+}
+
+/**
  * Return the wires between the resource and the pods that work.
  * @param {ElectionHistory} history
  * @param {number} timeUs
@@ -196,12 +196,10 @@ function clientWires(history, timeUs) {
 
 /**
  * Return the wires from the API server to the leader of etcd, and from there to its followers.
- * @param {ElectionHistory} history
- * @param {number} timeUs
+ * @param {EtcdServer[]} servers
  * @returns {Wire[]}
  */
-function serverWires(history, timeUs) {
-  const servers = history.servers(timeUs);
+export function serverWires(servers) {
   const leader = servers.find(({ what }) => what === "leads");
   if (!leader) return [];
   /** @type {Wire[]} */
@@ -231,67 +229,3 @@ function progressOf({ leg, fraction }) {
   return leg.isLost ? HALFWAY : 1 - 2 * (1 - fraction) ** 2;
 }
 
-/**
- * Return the ends of a wire between two stations. It runs downwards or to the right.
- * @param {DOMRect} first
- * @param {DOMRect} second
- */
-function endsBetween(first, second) {
-  const isDownward = second.left < first.right;
-  if (isDownward) {
-    const [startX, endX] = facingPlaces([first.left, first.right], [second.left, second.right]);
-    return { start: { x: startX, y: first.bottom }, end: { x: endX, y: second.top }, isDownward };
-  }
-  const [startY, endY] = facingPlaces([first.top, first.bottom], [second.top, second.bottom]);
-  return { start: { x: first.right, y: startY }, end: { x: second.left, y: endY }, isDownward };
-}
-
-/**
- * Return the SVG path of a curve between two stations.
- * @param {DOMRect} first
- * @param {DOMRect} second
- */
-function curveBetween(first, second) {
-  const { start, end, isDownward } = endsBetween(first, second);
-  const middle = { x: (start.x + end.x) / 2, y: (start.y + end.y) / 2 };
-  const bends = isDownward
-    ? `${start.x} ${middle.y} ${end.x} ${middle.y}`
-    : `${middle.x} ${start.y} ${middle.x} ${end.y}`;
-  return `M${start.x} ${start.y}C${bends} ${end.x} ${end.y}`;
-}
-
-/**
- * Return the SVG path of a straight line between two stations, with room for an arrow's tip at the first.
- * @param {DOMRect} first
- * @param {DOMRect} second
- */
-function arrowBetween(first, second) {
-  const { start, end, isDownward } = endsBetween(first, second);
-  const tip = isDownward ? `${start.x} ${start.y + ARROW_GAP}` : `${start.x + ARROW_GAP} ${start.y}`;
-  return `M${tip}L${end.x} ${end.y}`;
-}
-
-/**
- * Return where a wire meets two edges that face each other: the middle of the shorter one, and the nearest place on
- * the other.
- * @param {[start: number, end: number]} first
- * @param {[start: number, end: number]} second
- */
-function facingPlaces([firstStart, firstEnd], [secondStart, secondEnd]) {
-  const firstMiddle = (firstStart + firstEnd) / 2;
-  const secondMiddle = (secondStart + secondEnd) / 2;
-  const isFirstLonger = firstEnd - firstStart > secondEnd - secondStart;
-  if (isFirstLonger) return [nearestOnEdge(secondMiddle, firstStart, firstEnd), secondMiddle];
-  return [firstMiddle, nearestOnEdge(firstMiddle, secondStart, secondEnd)];
-}
-
-/**
- * Return the place on an edge that is nearest to a wanted one, but not too close to the corners.
- * @param {number} wanted
- * @param {number} start
- * @param {number} end
- */
-function nearestOnEdge(wanted, start, end) {
-  const isTooShort = end - start < 2 * CORNER_DISTANCE;
-  return isTooShort ? (start + end) / 2 : clamp(wanted, start + CORNER_DISTANCE, end - CORNER_DISTANCE);
-}

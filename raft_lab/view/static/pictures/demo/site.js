@@ -1,8 +1,9 @@
 /** The configuration demo, in a notebook or as a web page: its background colour is the value of a key. */
 
-import { fill, make, markup } from "../common/dom.js";
-import { listenTo } from "../common/model.js";
-import { initialize } from "../common/saved_widget.js";
+import { fill, markup, setData } from "../../common/dom.js";
+import { listenTo } from "../../common/model.js";
+import { initialize } from "../../common/saved_widget.js";
+import { WidgetFrame } from "../../frame/frame.js";
 
 /**
  * @typedef {object} SiteState
@@ -15,27 +16,24 @@ import { initialize } from "../common/saved_widget.js";
 /** @typedef {{revision: number, type: string, value: string, before: string | null}} KeyChange */
 
 /** @param {HTMLElement} container */
-function createSite(container) {
-  const site = make("section", { class: "raft-site", "aria-label": "A web page that follows a key" });
-  container.append(site);
-  return site;
+function createFrame(container) {
+  return new WidgetFrame(container, { label: "A web page that follows a key", kind: "raft-site" });
 }
 
 /**
- * @param {HTMLElement} site
+ * @param {WidgetFrame} frame
  * @param {SiteState} state
  */
-function paintSite(site, { key, colour, changes, member }) {
-  if (colour === "" || isColour(colour)) site.style.backgroundColor = colour;
-  site.dataset.colour = colour;
+function paintSite({ root, picture, caption }, { key, colour, changes, member }) {
+  if (colour === "" || isColour(colour)) picture.style.backgroundColor = colour;
+  setData(root, { colour });
   const watching = member
     ? `I am watching ${key} on ${member}.`
     : `I am watching ${key}, but no member that has a leader answers. I will try again.`;
-  fill(site)`
+  caption.show({ headline: backgroundSentence(colour), reason: watching });
+  fill(picture)`
     <div class="site-card">
       <strong class="site-title">Hello! I am a web page.</strong>
-      <div class="site-says" role="status">${backgroundSentence(colour)}</div>
-      <div class="site-where">${watching}</div>
       <ol class="site-changes">${changes.toReversed().map(changeItem)}</ol>
     </div>`;
 }
@@ -49,7 +47,7 @@ function isColour(value) {
 function backgroundSentence(colour) {
   if (!colour) return "I have not been given a colour yet.";
   if (!isColour(colour)) return `“${colour}” is not a colour, so I will stay as I am.`;
-  return markup`My background is ${valuePart(colour)}`;
+  return `My background is ${colour}.`;
 }
 
 /** @param {KeyChange} change */
@@ -76,10 +74,14 @@ function valuePart(value) {
  * @param {{model: Model, el: HTMLElement}} context
  */
 function render({ model, el }) {
-  const site = createSite(el);
-  const update = () => paintSite(site, model.get("seen"));
+  const frame = createFrame(el);
+  const update = () => paintSite(frame, model.get("seen"));
   update();
-  return listenTo(model, { "change:seen": update });
+  const stopListening = listenTo(model, { "change:seen": update });
+  return () => {
+    stopListening();
+    frame.close();
+  };
 }
 
 /**
@@ -87,8 +89,8 @@ function render({ model, el }) {
  * @param {HTMLElement} container
  */
 export function followServer(container) {
-  const site = createSite(container);
-  new EventSource("/events").onmessage = (event) => paintSite(site, JSON.parse(event.data));
+  const frame = createFrame(container);
+  new EventSource("/events").onmessage = (event) => paintSite(frame, JSON.parse(event.data));
 }
 
 export default { initialize, render };
