@@ -6,7 +6,7 @@ from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
 
-WINDOW_HEIGHT = 680  # how much of a notebook a laptop shows, in pixels
+WINDOW_HEIGHT = 529  # how much of a notebook a laptop shows, in pixels
 DRAFT = "    return now > record.renew_time_us + record.lease_duration_seconds * 1_000_000\n"
 SOLUTION = """\
     unchanged_us = now - observed_at
@@ -15,7 +15,7 @@ SOLUTION = """\
 
 
 def buttons(lab: Locator) -> list[str]:
-    return lab.locator("button:visible").all_inner_texts()
+    return lab.locator("button:visible:not(.rl-full-screen)").all_inner_texts()
 
 
 def height(lab: Locator) -> float:
@@ -30,8 +30,8 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     lesson.expect_wrong_and_right("l7-way-ask", "The API server", "etcd: it refuses")
     lesson.expect_wrong_and_right("l7-token-ask", "renewTime", "The resourceVersion")
 
-    picture = lesson.cell("l7-first-lab").locator(".raft-electors")
-    sentence = picture.locator(".el-sentence")
+    picture = lesson.cell("l7-first-lab").locator(".rl-electors")
+    sentence = picture.locator(".rl-caption [aria-live]")
     expect(sentence).to_contain_text("leads, and works.")
     before = str(sentence.text_content()).split()[0]
     picture.get_by_role("group", name=before, exact=True).get_by_role("button", name="Crash").click()
@@ -42,7 +42,7 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     assert not str(sentence.text_content()).startswith(before)
     expect(sentence).to_contain_text("The printer stood still for ")
     picture.get_by_role("button", name="More").click()
-    expect(picture.locator(".el-code")).to_contain_text("electors.run(")
+    expect(picture.locator(".re-code")).to_contain_text("electors.run(")
 
     picture.press("u")  # takes back the crash
     expect(picture.get_by_role("group", name=before, exact=True)).to_contain_text("works")
@@ -50,72 +50,74 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     picture.get_by_role("button", name="Branch 1", exact=True).click()
     expect(picture.get_by_role("group", name=before, exact=True)).not_to_contain_text("works")
 
-    doubled = lesson.cell("l7-build-lab").locator(".raft-electors")
-    expect(doubled.locator(".el-measure")).to_contain_text("pod-b's clock is an hour ahead for 10 s")
+    doubled = lesson.cell("l7-build-lab").locator(".rl-electors")
+    expect(doubled.locator(".re-measure")).to_contain_text("pod-b's clock is an hour ahead for 10 s")
     expect(doubled).to_contain_text("SOLD TWICE")  # with the draft, and a clock that is ahead
 
-    demo = lesson.cell("l7-demo-page").locator(".raft-demo")
-    answers = demo.locator(".demo-strip li")
+    demo = lesson.cell("l7-demo-page").locator(".rl-demo")
+    answers = demo.locator(".rd-strip li")
     count = answers.count()
     demo.get_by_role("button", name="Reload").click()
     expect(answers).to_have_count(count + 1)
-    expect(demo.locator(".demo-says")).to_contain_text("Hello from pod-")
+    expect(demo.locator(".rd-says")).to_contain_text("Hello from pod-")
 
-    paused = lesson.cell("l7-one-lab").locator(".raft-electors")
-    expect(paused.locator(".el-sentence")).to_contain_text("pod-a is paused.")
-    expect(paused.locator(".el-lanes")).not_to_contain_text("2 pods work")
+    paused = lesson.cell("l7-one-lab").locator(".rl-electors")
+    expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("pod-a is paused.")
+    expect(paused.locator(".re-lanes")).not_to_contain_text("2 pods work")
     assert buttons(paused) == ["Find out", "More"]
     paused.get_by_role("button", name="More").click()
     paused.get_by_role("button", name="Resume").click()  # a detour, from which "Find out" must come back
     paused.get_by_role("button", name="Run 10 s").click()
     paused.get_by_role("button", name="More").click()
-    expect(paused.locator(".el-sentence")).to_contain_text("pod-a leads, and works.")
+    expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("pod-a leads, and works.")
     paused.get_by_role("radio", name="A few milliseconds").check()
-    expect(paused.locator(".rh-verdict")).to_be_empty()
+    expect(paused.locator(".rl-ask-verdict")).to_be_empty()
     paused.get_by_role("button", name="Find out").click()
-    expect(paused.locator(".rh-verdict")).to_contain_text("Not quite.", timeout=30_000)
-    expect(paused.locator(".el-sentence")).to_contain_text("worked at the same time for 10.0 s.")
+    expect(paused.locator(".rl-ask-verdict")).to_contain_text("Not quite.", timeout=30_000)
+    expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("worked at the same time for 10.0 s.")
     expect(paused.get_by_role("img", name="Ben and Cleo both have seat 14.")).to_be_visible()
     expect(paused.get_by_role("group", name="pod-a", exact=True)).to_contain_text("✕ exited")
-    expect(paused.locator(".el-head", has_text="pod-b").locator(".el-lines")).to_have_text("waits")
+    expect(paused.locator(".re-head", has_text="pod-b").locator(".re-lines")).to_have_text("waits")
     assert height(paused) < WINDOW_HEIGHT
-    paused.locator(".el-lanes").click(position={"x": 250, "y": 60})  # back into the pause
+    paused.locator(".re-lanes").click(position={"x": 190, "y": 60})  # back into the pause
     paused.get_by_role("button", name="Resume").click()
-    expect(paused.locator(".el-sentence")).to_contain_text("pod-a leads, and works.")
+    expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("pod-a leads, and works.")
 
-    slow = lesson.cell("l7-slow-lab").locator(".raft-electors")
+    slow = lesson.cell("l7-slow-lab").locator(".rl-electors")
     slow.get_by_role("radio", name="Yes, for a second").check()
     slow.get_by_role("button", name="Find out").click()
-    expect(slow.locator(".rh-verdict")).to_contain_text("Not quite.", timeout=30_000)
+    expect(slow.locator(".rl-ask-verdict")).to_contain_text("Not quite.", timeout=30_000)
     assert height(slow) < WINDOW_HEIGHT
 
-    fenced = lesson.cell("l7-fence-lab").locator(".raft-electors")
-    expect(fenced.locator(".el-headline")).to_have_text("10 seats are sold twice.")  # with the draft
+    fenced = lesson.cell("l7-fence-lab").locator(".rl-electors")
+    expect(fenced.locator(".rl-headline")).to_have_text("10 seats are sold twice.")  # with the draft
     lesson.hand_in("l7-fence-answer", "    allowed = True\n", "    allowed = seen is None or token >= seen\n")
     lesson.run_cell("l7-fence-lab")
-    expect(fenced.locator(".el-sentence")).to_contain_text("The printer refuses the tickets of pod-a.", timeout=30_000)
-    expect(fenced.locator(".el-headline")).to_have_text("No seat is sold twice.")
+    expect(fenced.locator(".rl-caption [aria-live]")).to_contain_text(
+        "The printer refuses the tickets of pod-a.", timeout=30_000
+    )
+    expect(fenced.locator(".rl-headline")).to_have_text("No seat is sold twice.")
     expect(fenced).not_to_contain_text("SOLD TWICE")
 
     found = lesson.cell("l7-own-search")
-    expect(found.locator(".el-headline")).to_contain_text("is sold twice.")
-    expect(found.locator(".el-measure text").first).to_have_text("late reply: 4 s")
+    expect(found.locator(".rl-headline")).to_contain_text("is sold twice.")
+    expect(found.locator(".re-measure text").first).to_have_text("late reply: 4 s")
 
     lesson.run_cell("l7-friday-lab")
-    friday = lesson.cell("l7-friday-lab").locator(".raft-electors")
-    expect(friday.locator(".el-title")).to_contain_text("your own fence")
-    expect(friday.locator(".el-headline")).to_have_text("pod-a leads, and works.")
+    friday = lesson.cell("l7-friday-lab").locator(".rl-electors")
+    expect(friday.locator(".rl-title")).to_contain_text("your own fence")
+    expect(friday.locator(".rl-headline")).to_have_text("pod-a leads, and works.")
     for paused_pods in (1, 2):
-        friday.locator(".el-pod[data-state=works]").get_by_role("button", name="Pause").click()
+        friday.locator(".re-pod[data-state=works]").get_by_role("button", name="Pause").click()
         expect(friday.get_by_role("button", name="Resume")).to_have_count(paused_pods)
         friday.get_by_role("button", name="Next leader").click()
-        expect(friday.locator(".el-progress")).to_have_text("1 of 3")
+        expect(friday.locator(".re-progress")).to_have_text("1 of 3")
     for workers in (2, 3):
         friday.get_by_role("button", name="Resume").first.click()
-        expect(friday.locator(".el-progress")).to_contain_text(f"{workers} of 3")
+        expect(friday.locator(".re-progress")).to_contain_text(f"{workers} of 3")
     friday.get_by_role("button", name="Run 1 s").click()
-    expect(friday.locator(".el-progress")).to_have_text("✓ You did it!")
-    expect(friday.locator(".el-headline")).to_have_text("No seat is sold twice.")
+    expect(friday.locator(".re-progress")).to_have_text("✓ You did it!")
+    expect(friday.locator(".rl-headline")).to_have_text("No seat is sold twice.")
 
     first = lesson.cell("l7-build-answer").locator(".jp-OutputArea-output").first
     expect(first).to_contain_text("and its clock is 3,600 s behind yours")
@@ -132,12 +134,12 @@ def test_the_demo_is_also_served_on_this_machine_alone(page: Page) -> None:
     demo = Demo(scenarios.demo_of_2019())
     try:
         page.goto(demo.serve())
-        root = page.locator(".raft-demo")
+        root = page.locator(".rl-demo")
         expect(root).to_contain_text("Press Reload, and one of the pods will answer.")
         root.get_by_role("button", name="Reload").click()
-        expect(root.locator(".demo-says")).to_have_text("★ Hello from pod-a, the leader.")
+        expect(root.locator(".rd-says")).to_have_text("★ Hello from pod-a, the leader.")
         assert root.get_by_role("button", name="Kill pod-a").is_hidden()
         demo.electors.crash("pod-a")
-        expect(root.get_by_role("region", name="pod-a")).to_contain_text("✗ down")
+        expect(root.get_by_role("group", name="pod-a")).to_contain_text("✕ down")
     finally:
         demo.close()

@@ -14,7 +14,6 @@ from raft_lab import Cluster
 from raft_lab.kube import scenarios
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.sim.errors import UnknownName
-from raft_lab.view.assets import STATIC
 from raft_lab.view.demo import Demo
 from view.lab_page import LIGHT, LabPage
 
@@ -119,13 +118,13 @@ def test_it_is_served_on_this_machine_too(demo: Demo) -> None:
 def test_what_a_click_asks_for_is_done_or_said(demo: Demo) -> None:
     told: list[Any] = []
     demo.send = lambda content, buffers=None: told.append(content)
-    demo._receive(None, {"do": "reload"}, None)
+    demo._receive(None, {"do": "reload", "n": 1}, None)
     assert demo.state["answers"][-1]["text"] == "pod-a, the leader"
     demo._receive(None, {"do": "crash", "pod": "pod-a"}, None)
     assert demo.state["pods"][0]["state"] == "crashed"
     demo._receive(None, {"do": "crash", "pod": "pod-a"}, None)
     assert demo.state["said"].startswith("pod-a is not running")
-    assert told == [{"type": "done"}] * 3
+    assert told == [{"type": "done", "heard": number} for number in (1, 0, 0)]
 
 
 def test_the_page_goes_back_with_its_cluster_and_goes_on_from_there(demo: Demo) -> None:
@@ -167,26 +166,26 @@ def test_it_shows_electors_only() -> None:
 
 
 def shown(lab: LabPage, demo: Demo, theme: str = LIGHT) -> None:
-    css = (STATIC / "demo" / "demo.css").read_text(encoding="utf-8") + theme
-    lab.show_widget("demo/demo.js", {"seen": demo.state}, css, 860)
+    lab.show_widget("pictures/demo/demo.js", {"seen": demo.state}, theme, 860)
 
 
 def test_the_page_says_who_answered(lab: LabPage, demo: Demo) -> None:
     shown(lab, demo)
-    assert lab.text(".demo-says") == "Press Reload, and one of the pods will answer."
+    assert lab.text(".rl-headline") == "Press Reload, and one of the pods will answer."
     for _ in range(2):
         demo.get()
         lab.page.evaluate("state => { model.set('seen', state); }", demo.state)
 
-    assert lab.text(".demo-says") == "Hello from pod-b, not the leader (that is pod-a)."
-    assert lab.text(".demo-how") == 'pod-b asked its sidecar for the leader. The answer was {"name":"pod-a"}.'
-    assert lab.page.locator(".demo-strip li").all_text_contents() == ["a★", "b"]
-    assert lab.page.locator(".demo-pod").first.locator(".demo-hat").inner_text() == "leads"
+    assert lab.text(".rd-says") == "Hello from pod-b, not the leader (that is pod-a)."
+    assert lab.text(".rl-headline") == "pod-b asked its sidecar for the leader."
+    assert lab.text(".rl-caption-reason") == 'The answer was {"name":"pod-a"}.'
+    assert lab.page.locator(".rd-strip li").all_text_contents() == ["a★", "b"]
+    assert lab.page.locator(".re-pod").first.locator(".re-hat").text_content() == "leads"
 
 
 def test_its_buttons_are_wishes(lab: LabPage, demo: Demo) -> None:
     shown(lab, demo)
-    pod = lab.page.get_by_role("region", name="pod-a")
+    pod = lab.page.get_by_role("group", name="pod-a")
     lab.button("Reload").click()
     lab.button("Reload").click()  # one at a time
     assert lab.sent() == [{"do": "reload"}]

@@ -21,18 +21,18 @@ def problems(lab: LabPage, context: str) -> list[tuple[str, str, str]]:
 @pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
 def test_axe_finds_nothing_in_the_picture(lab: LabPage, css: str) -> None:
     Picture(lab, much_at_once(), css)
-    assert problems(lab, ".raft-electors") == []
+    assert problems(lab, ".rl-electors") == []
     lab.button("More").click()
-    for summary in lab.page.locator(".el-foot summary").all():
+    for summary in lab.page.locator(".re-foot summary").all():
         summary.click()
-    assert problems(lab, ".raft-electors") == []
+    assert problems(lab, ".rl-electors") == []
 
 
 @pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
 def test_axe_finds_nothing_while_two_pods_work(lab: LabPage, css: str) -> None:
     Picture(lab, paused()[0], css)
     lab.button("More").click()
-    assert problems(lab, ".raft-electors") == []
+    assert problems(lab, ".rl-electors") == []
 
 
 @pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
@@ -42,6 +42,6 @@ def test_axe_finds_nothing_in_the_demo(lab: LabPage, css: str) -> None:
         demo.get()
         demo.electors.crash("pod-b")
         shown(lab, demo, css)
-        assert problems(lab, ".raft-demo") == []
+        assert problems(lab, ".rl-demo") == []
     finally:
         demo.close()

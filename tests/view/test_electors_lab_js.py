@@ -7,10 +7,9 @@ import re
 from typing import Any
 
 from browser.driver import expect
-from raft_lab.kube.api.requests import Delete, Get, Patch, Update
+from raft_lab.kube.api.requests import Delete, Patch
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.serve.live import Live
-from raft_lab.view.elections import ElectorsLab
 from raft_lab.view.elections.frames import ElectionRecording
 from raft_lab.view.elections.requests import perform
 from view.lab_page import LIGHT, LabPage
@@ -27,33 +26,33 @@ class Picture:
         self.page = lab.page
         self.electors = electors
         self.recording = ElectionRecording(electors)
-        lab.show_widget("elections/electors.js", {"picture": self.recording.whole()}, ElectorsLab._css + css, width)
+        lab.show_widget("elections/electors.js", {"picture": self.recording.whole()}, css, width)
 
     def told(self) -> None:
         """Let the kernel send its news."""
         self.lab.kernel_says(type="news", news=self.recording.news())
-        self.page.wait_for_function("now => { const { dataset } = document.querySelector('.raft-electors'); "
+        self.page.wait_for_function("now => { const { dataset } = document.querySelector('.rl-electors'); "
                                     "return dataset.now === now && dataset.shown === now; }",
                                     arg=str(self.electors.now_us))  # fmt: skip
 
     def look(self, seconds: float) -> None:
         """Click into the timeline, in a run of less than a minute."""
-        chart = self.page.locator(".el-lanes")
+        chart = self.page.locator(".re-lanes")
         window = max(20, self.electors.now_us / SECOND / 0.94)
         chart.click(position={"x": seconds / window * chart.bounding_box()["width"], "y": 5})
 
     @property
     def sentence(self) -> str:
-        return " ".join(self.lab.text(".el-sentence").split())
+        return " ".join(self.lab.text(".rl-caption [aria-live]").split())
 
     def pod(self, name: str) -> Any:
         return self.page.get_by_role("group", name=name, exact=True)
 
     def hat(self, pod: str) -> str:
-        return str(self.pod(pod).locator(".el-hat").text_content())
+        return str(self.pod(pod).locator(".re-hat").text_content())
 
     def bars(self, what: str) -> int:
-        return int(self.page.locator(f".el-bar[data-what={what}]").count())
+        return int(self.page.locator(f".re-bar[data-what={what}]").count())
 
 
 def paused(fencing: str = "resourceVersion") -> tuple[Electors, float]:
@@ -72,13 +71,13 @@ def test_two_workers_at_once_are_said_drawn_and_named(lab: LabPage) -> None:
     old, new = sorted(pod.turn.version for pod in electors.pods.values() if pod.turn)
     refuses = f"The resource refuses the writes of {electors.guarded.rejected[-1].who}."
     assert picture.sentence == f"{first} and {second} work at the same time. {refuses}"
-    clash = lab.page.locator('.el-clash[data-what="works"]')
+    clash = lab.page.locator('.re-clash[data-what="works"]')
     assert str(clash.locator("text").text_content()).startswith("2 pods work for ")
     assert " worked at the same time, from " in str(clash.locator("title").text_content())
-    assert lab.page.locator('.el-lanes .el-mark[data-what="rejected"]').count() == len(electors.guarded.rejected) > 0
-    refused = lab.page.locator('.el-mark-text[data-what="rejected"]')
+    assert lab.page.locator('.re-lanes .re-mark[data-what="rejected"]').count() == len(electors.guarded.rejected) > 0
+    refused = lab.page.locator('.re-mark-text[data-what="rejected"]')
     assert refused.text_content() == f"refused: token {old} is older than {new}"
-    assert lab.page.locator('.el-hot[data-what="works"]').count() == 2
+    assert lab.page.locator('.re-hot[data-what="works"]').count() == 2
 
     picture.look(woke - 1)
     assert "work at the same time" not in picture.sentence
@@ -88,7 +87,7 @@ def test_two_workers_at_once_are_said_drawn_and_named(lab: LabPage) -> None:
 def test_the_picture_is_loud_only_while_two_pods_work(lab: LabPage) -> None:
     electors, woke = paused()
     picture = Picture(lab, electors)
-    loud = lab.page.locator(".raft-electors[data-alarm], .el-stamp")
+    loud = lab.page.locator(".rl-electors[data-disaster], .re-stamp")
     assert loud.count() == 2
     assert [picture.hat(pod) for pod in sorted(electors.workers)] == ["works", "works"]
 
@@ -100,10 +99,10 @@ def test_the_picture_is_loud_only_while_two_pods_work(lab: LabPage) -> None:
 def test_the_resource_lists_the_latest_writes(lab: LabPage) -> None:
     electors, _ = paused()
     picture = Picture(lab, electors)
-    refused = lab.page.locator('.el-resource [data-what="rejected"] .el-writer')
+    refused = lab.page.locator('.re-resource [data-what="rejected"] .re-writer')
     assert set(refused.all_inner_texts()) == {electors.guarded.rejected[-1].who}
     picture.look(0.5)
-    assert lab.text(".el-resource ol") == "no writes yet"
+    assert lab.text(".re-resource ol") == "no writes yet"
 
 
 def test_each_server_of_etcd_shows_its_own_term(lab: LabPage) -> None:
@@ -114,22 +113,17 @@ def test_each_server_of_etcd_shows_its_own_term(lab: LabPage) -> None:
     Picture(lab, electors)
     for name, server in electors.cluster.world.servers.items():
         words = "✕ crashed" if name == old_leader else f"term {server.current_term}"
-        assert lab.text(f'[data-at="{name}"] .el-server-term') == words
+        assert lab.text(f'[data-at="{name}"] .re-server-term') == words
 
 
 def test_a_jump_to_another_run_ends_the_request_on_screen(lab: LabPage) -> None:
     other_run = ElectionRecording(paused()[0]).whole()
     Picture(lab, elected())
-    lab.page.locator('.el-lanes .el-mark[data-what="update"]').last.dispatch_event("pointerdown")
-    lab.page.wait_for_selector(".el-packet")
+    lab.page.locator('.re-lanes .re-mark[data-what="update"]').last.dispatch_event("pointerdown")
+    lab.page.wait_for_selector(".re-packet")
     lab.page.evaluate("picture => model.set('picture', picture)", other_run)
-    assert lab.page.locator(".el-packet").count() == 0
-    assert lab.page.locator(".el-sentence").get_attribute("aria-live") == "polite"
-
-
-def test_without_a_fence_it_says_that_both_are_taken(lab: LabPage) -> None:
-    electors, _ = paused("none")
-    assert Picture(lab, electors).sentence.endswith("The resource accepts the writes of both.")
+    assert lab.page.locator(".re-packet").count() == 0
+    assert lab.page.locator(".rl-caption [aria-live]").get_attribute("aria-live") == "polite"
 
 
 def test_a_fence_that_refuses_nothing_is_not_said_to_refuse(lab: LabPage) -> None:
@@ -141,27 +135,6 @@ def test_a_fence_that_refuses_nothing_is_not_said_to_refuse(lab: LabPage) -> Non
     assert Picture(lab, electors).sentence.endswith("The resource accepts the writes of both.")
     working = [span["text"] for span in ElectionRecording(electors).whole()["open"] if span["what"] == "works"]
     assert working == ["token 0", "token 0"]
-
-
-def test_one_who_is_cut_off_writes_on_and_it_says_why(lab: LabPage) -> None:
-    electors = elected()
-    leader = str(electors.leader)
-    electors.cut(leader)
-    electors.run(8)
-    picture = Picture(lab, electors)
-    why = "It is cut off from the API server, but can still reach the resource."
-    assert picture.sentence.startswith(f"{leader} leads, and works. {why} Its lease is valid for another ")
-
-
-def test_one_whose_lease_was_taken_away_works_on_and_it_says_so(lab: LabPage) -> None:
-    electors = elected()
-    leader = str(electors.leader)
-    place = ("leases", electors.namespace, electors.election)
-    lease = electors.ask(Get(*place))
-    electors.ask(Update(*place, {**lease, "spec": {**lease["spec"], "holderIdentity": "intruder"}}))
-    electors.run(5)  # it has tried to renew, and has seen whose it is
-    sentence = Picture(lab, electors).sentence
-    assert sentence == f"{leader} still works. It no longer believes that it leads. The record names intruder."
 
 
 def test_without_a_majority_of_servers_it_says_that_no_pod_can_take_the_lease(lab: LabPage) -> None:
@@ -184,7 +157,7 @@ def test_a_new_speed_of_a_clock_does_not_change_the_past(lab: LabPage) -> None:
     electors.run(10)
     picture = Picture(lab, electors)
     picture.look(10)
-    words = picture.pod(name).locator(".el-note")
+    words = picture.pod(name).locator(".re-note")
     expect(words).to_have_text(re.compile(r"1[0-5]\.. s left"))
 
     electors.set_clock(name, speed=0.5)
@@ -198,9 +171,9 @@ def test_a_new_speed_of_a_clock_does_not_change_the_past(lab: LabPage) -> None:
 
 def test_before_its_start_a_pod_has_no_buttons(lab: LabPage) -> None:
     picture = Picture(lab, elected())
-    lab.page.locator(".raft-electors").press("Home")
+    lab.page.locator(".rl-electors").press("Home")
     pod = picture.pod("pod-a")
-    assert pod.locator(".el-note").inner_text() == "not started"
+    assert pod.locator(".re-note").inner_text() == "not started"
     assert all(button.is_disabled() for button in [*pod.get_by_role("button").all(), lab.button("Crash leader")])
 
 
@@ -210,7 +183,7 @@ def test_it_opens_with_the_time_at_which_two_pods_worked(lab: LabPage) -> None:
     (overlap,) = electors.overlaps()
     Picture(lab, electors)
     times = f"from {woke:.1f} s to {overlap.end_us / SECOND:.1f} s"
-    assert lab.text(".el-lately") == f"{overlap.first} and {overlap.second} worked at the same time, {times}"
+    assert lab.text(".re-lately") == f"{overlap.first} and {overlap.second} worked at the same time, {times}"
 
 
 def test_a_write_of_another_client_is_drawn_and_named(lab: LabPage) -> None:
@@ -219,25 +192,25 @@ def test_a_write_of_another_client_is_drawn_and_named(lab: LabPage) -> None:
     electors.ask(Patch(*place, {"spec": {"holderIdentity": "intruder"}}, "merge"))
     electors.run(0.5)  # the servers hear of a commit with the next heartbeat
     picture = Picture(lab, electors)
-    titles = lab.page.locator('.el-lanes .el-mark[data-what="other"] title')
+    titles = lab.page.locator('.re-lanes .re-mark[data-what="other"] title')
     revision = electors.leases[-1].revision
     assert [text[7:] for text in titles.all_text_contents()] == [
         f"kubectl writes intruder into the record (resourceVersion {revision})"
     ]
-    assert lab.page.locator('.el-mark-text[data-what="other"]').text_content() == "kubectl"
-    assert lab.text(".el-client") == "kubectl"
+    assert lab.page.locator('.re-mark-text[data-what="other"]').text_content() == "kubectl"
+    assert lab.text(".re-client") == "kubectl"
 
     electors.ask(Delete(*place))
     electors.run(0.5)  # the servers hear of a commit with the next heartbeat
     picture.told()
     assert "kubectl deletes the record" in titles.all_text_contents()[1]
-    assert lab.text(".el-record").endswith("There is no record yet.")
+    assert lab.text(".re-record").endswith("There is no record yet.")
 
 
 def test_the_button_says_pause_while_time_passes_by_itself(lab: LabPage) -> None:
     electors = elected()
     picture = Picture(lab, electors)
-    play = lab.page.locator(".el-play")
+    play = lab.page.locator(".re-play")
     expect(play).to_have_text("Play")
 
     with Live(electors.cluster) as live:
@@ -258,7 +231,7 @@ def test_a_live_cluster_cannot_be_changed_in_its_past(lab: LabPage) -> None:
         picture = Picture(lab, electors)
         assert lab.button("Undo").count() == 0
         picture.look(3)
-        assert str(lab.text(".el-lately")).endswith("You are looking at the past. Press Now to go on.")
+        assert str(lab.text(".re-lately")).endswith("You are looking at the past. Press Now to go on.")
         assert picture.pod("pod-b").get_by_role("button", name="Crash").is_disabled()
 
 
@@ -268,16 +241,16 @@ def test_the_record_is_that_of_the_time_one_looks_at(lab: LabPage) -> None:
     assert old
     assert new
     picture = Picture(lab, electors)
-    holder = lab.page.locator('.el-record tr:has-text("holderIdentity") .el-field-text')
+    holder = lab.page.locator('.re-record tr:has-text("holderIdentity") .re-field-text')
 
     assert holder.text_content() == new.holder_identity
     lab.page.get_by_text("All fields of the record").click()
-    assert lab.text(".el-key") == "/registry/leases/default/demo"
-    assert json.loads(lab.text(".el-value"))["spec"]["leaseTransitions"] == 1
+    assert lab.text(".re-key") == "/registry/leases/default/demo"
+    assert json.loads(lab.text(".re-value"))["spec"]["leaseTransitions"] == 1
 
     picture.look(5)
     assert holder.text_content() == old.holder_identity
-    assert "5.0 s of" in lab.text(".el-when")
+    assert "5.0 s of" in lab.text(".re-when")
 
     lab.button("Now").click()
     assert holder.text_content() == new.holder_identity
@@ -290,7 +263,7 @@ def test_whoever_looks_back_is_left_there_until_time_goes_on(lab: LabPage) -> No
     picture = Picture(lab, electors)
     picture.look(5)
     past = picture.sentence
-    assert str(lab.text(".el-lately")).endswith("A change here begins a new branch.")
+    assert str(lab.text(".re-lately")).endswith("A change here begins a new branch.")
 
     lab.kernel_says(type="news", news=picture.recording.news())  # the answer to its greeting, late
     picture.page.evaluate("() => new Promise((next) => setTimeout(next, 400))")
@@ -298,7 +271,7 @@ def test_whoever_looks_back_is_left_there_until_time_goes_on(lab: LabPage) -> No
     electors.run(1)
     picture.told()
     assert picture.sentence != past
-    assert "begins a new branch" not in str(lab.text(".el-lately"))
+    assert "begins a new branch" not in str(lab.text(".re-lately"))
 
 
 def test_every_button_is_a_wish(lab: LabPage) -> None:
@@ -349,9 +322,19 @@ def test_a_lost_answer_is_asked_for_again(lab_apart: LabPage) -> None:
     lab_apart.button("Run 10 s").click()
     lab_apart.page.clock.fast_forward(4500)
     assert lab_apart.sent()[-1] == {"do": "all"}
-    assert lab_apart.text(".el-lately").startswith("The kernel has not answered yet.")
+    assert lab_apart.text(".rl-silent").startswith("The kernel has not answered yet.")
     lab_apart.button("Run 1 s").click()
     assert lab_apart.sent()[-1] == {"do": "run", "seconds": 1}
+
+
+def test_a_patient_host_gets_no_complaint_and_no_second_request(lab_apart: LabPage) -> None:
+    lab_apart.page.clock.install()
+    Picture(lab_apart, elected())
+    lab_apart.page.evaluate("model.is_patient = true")
+    lab_apart.button("Run 10 s").click()
+    lab_apart.page.clock.fast_forward(60_000)
+    assert lab_apart.sent()[-1] == {"do": "run", "seconds": 10}
+    assert lab_apart.text(".rl-notice") == ""
 
 
 def test_what_is_new_runs_in(lab: LabPage) -> None:
@@ -361,7 +344,7 @@ def test_what_is_new_runs_in(lab: LabPage) -> None:
     lab.button("Run 10 s").click()
     electors.run(10)
     picture.told()
-    shown = lab.page.locator(".raft-electors")
+    shown = lab.page.locator(".rl-electors")
     assert int(shown.get_attribute("data-shown")) == electors.now_us > before
 
 
@@ -377,7 +360,7 @@ def test_play_asks_for_one_piece_after_another_until_it_is_stopped(lab: LabPage)
         electors.run(0.5)
         picture.told()
         lab.page.wait_for_function("n => model.sent.filter(m => m.do === 'run').length > n", arg=asked)
-    lab.page.locator(".el-play").click()
+    lab.page.locator(".re-play").click()
     asked = len(lab.sent("run"))
     electors.run(0.5)
     picture.told()
@@ -390,26 +373,18 @@ def test_keys_work_only_inside_and_fields_keep_theirs(lab: LabPage) -> None:
     Picture(lab, electors)
     lab.page.keyboard.press(".")
     assert lab.sent("run") == []
-    lab.page.locator(".raft-electors").focus()
+    lab.page.locator(".rl-electors").focus()
     lab.page.keyboard.press(".")
     assert lab.sent()[-1] == {"do": "run", "seconds": 1}
     lab.page.keyboard.press("Home")
-    assert lab.page.locator(".raft-electors").get_attribute("data-shown") == "0"
+    assert lab.page.locator(".rl-electors").get_attribute("data-shown") == "0"
     lab.page.keyboard.press("ArrowRight")
-    assert int(lab.page.locator(".raft-electors").get_attribute("data-shown")) > 0
+    assert int(lab.page.locator(".rl-electors").get_attribute("data-shown")) > 0
     asked = len(lab.sent())
     lab.button("More").click()
     lab.page.get_by_role("spinbutton").focus()
     lab.page.keyboard.press("t")
     assert len(lab.sent()) == asked
-
-
-def test_a_refusal_is_said_in_the_picture(lab: LabPage) -> None:
-    electors = elected()
-    Picture(lab, electors)
-    lab.button("Run 1 s").click()
-    lab.kernel_says(type="refused", text="pod-a is not running: it is crashed")
-    assert lab.text(".el-lately") == "pod-a is not running: it is crashed"
 
 
 def test_a_refusal_stays_until_something_else_is_asked_for(lab: LabPage) -> None:
@@ -418,9 +393,9 @@ def test_a_refusal_stays_until_something_else_is_asked_for(lab: LabPage) -> None
     lab.button("Next leader").click()
     lab.kernel_says(type="refused", text="pod-a leads and renews its lease")
     picture.told()
-    assert lab.text(".el-lately[data-refused]") == "pod-a leads and renews its lease"
+    assert lab.text(".rl-alert") == "pod-a leads and renews its lease"
     lab.button("Run 1 s").click()
-    assert lab.page.locator(".el-lately[data-refused]").count() == 0
+    assert lab.text(".rl-alert") == ""
 
 
 def test_without_a_kernel_one_can_look_and_nothing_else(lab: LabPage) -> None:
@@ -433,8 +408,8 @@ def test_without_a_kernel_one_can_look_and_nothing_else(lab: LabPage) -> None:
     picture.look(5)
     assert "leads, and works" in picture.sentence
     lab.button("Play").click()  # plays what was recorded
-    lab.page.wait_for_function("Number(document.querySelector('.raft-electors').dataset.shown) > 5.4e6")
-    lab.page.locator(".el-play").click()
+    lab.page.wait_for_function("Number(document.querySelector('.rl-electors').dataset.shown) > 5.4e6")
+    lab.page.locator(".re-play").click()
 
 
 def test_other_pods_are_another_picture(lab: LabPage) -> None:
@@ -444,7 +419,7 @@ def test_other_pods_are_another_picture(lab: LabPage) -> None:
     whole = ElectionRecording(electors).whole()
     lab.page.evaluate("picture => { model.state.picture = picture; model.emit('change:picture'); }", whole)
     assert picture.pod("pod-d").count() == 1
-    assert lab.page.locator(".raft-electors").count() == 1
+    assert lab.page.locator(".rl-electors").count() == 1
 
 
 def test_one_who_wants_stillness_sees_the_end_at_once(lab_apart: LabPage) -> None:
@@ -453,7 +428,7 @@ def test_one_who_wants_stillness_sees_the_end_at_once(lab_apart: LabPage) -> Non
     picture = Picture(lab_apart, electors)
     electors.run(10)
     lab_apart.kernel_says(type="news", news=picture.recording.news())
-    assert int(lab_apart.page.locator(".raft-electors").get_attribute("data-shown")) == electors.now_us
+    assert int(lab_apart.page.locator(".rl-electors").get_attribute("data-shown")) == electors.now_us
 
 
 def test_the_chart_says_what_it_shows(lab: LabPage) -> None:
@@ -468,7 +443,7 @@ def test_what_a_standby_sees_is_not_drawn_as_its_valid_lease(lab: LabPage) -> No
     electors.run(10)
     Picture(lab, electors)
 
-    api_row = lab.page.locator(".el-head", has_text="API server").bounding_box()
-    sightings = [mark.bounding_box() for mark in lab.page.locator(".el-lanes .el-mark[data-what=saw]").all()]
+    api_row = lab.page.locator(".re-head", has_text="API server").bounding_box()
+    sightings = [mark.bounding_box() for mark in lab.page.locator(".re-lanes .re-mark[data-what=saw]").all()]
     assert sightings
     assert all(api_row["y"] <= box["y"] <= api_row["y"] + api_row["height"] for box in sightings)

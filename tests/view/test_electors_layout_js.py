@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import pytest
 
+from browser.driver import expect
 from browser.moments import THEMES
+from raft_lab.course.scenes import kubernetes
 from raft_lab.kube.api.requests import Patch
 from raft_lab.kube.pods.electors import Electors
-from raft_lab.view.assets import styles
 from repetitions import pairs
-from view.lab_page import LIGHT, LabPage
-from view.test_electors_lab_js import Picture, paused
+from view.fit import fit_problems
+from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
+from view.lab_page import LabPage
+from view.test_electors_lab_js import SECOND, Picture, paused
 
 TEXTS = """root => { // every visible piece of text with its box, and whether it is cut off
   const found = [];
@@ -20,7 +23,7 @@ TEXTS = """root => { // every visible piece of text with its box, and whether it
     if (!data.trim() || parent.closest("title, option") || !parent.checkVisibility()) continue;
     const range = document.createRange();
     range.selectNodeContents(walker.currentNode);
-    const outer = (parent.closest(".el-card, svg") ?? root).getBoundingClientRect();
+    const outer = (parent.closest(".re-card, svg") ?? root).getBoundingClientRect();
     const inner = (parent.closest("button") ?? range).getBoundingClientRect();
     const hidden = getComputedStyle(parent).overflow === "hidden" && parent.scrollWidth > parent.clientWidth + 1;
     const isCut = hidden || inner.left < outer.left - 1 || inner.right > outer.right + 1
@@ -37,7 +40,7 @@ TEXTS = """root => { // every visible piece of text with its box, and whether it
 
 def collisions(lab: LabPage) -> list[str]:
     """Return the texts that are cut off, are too small, or overlap."""
-    texts = lab.page.locator(".raft-electors").evaluate(TEXTS)
+    texts = lab.page.locator(".rl-electors").evaluate(TEXTS)
     bad = [f"cut off: {one['text']}" for one in texts if one["isCut"]]
     bad += [f"too small: {one['text']}" for one in texts if one["size"] < 12]
     for number, one in enumerate(texts):
@@ -64,36 +67,56 @@ def much_at_once() -> Electors:
 def test_nothing_overlaps_or_is_cut_off_and_it_knows_its_theme(lab: LabPage, width: int, theme: str) -> None:
     lab.page.set_viewport_size({"width": width + 60, "height": 1200})
     Picture(lab, much_at_once(), THEMES[theme], width)
-    root = lab.page.locator(".raft-electors")
+    root = lab.page.locator(".rl-electors")
     assert root.get_attribute("data-theme") == theme
 
     assert collisions(lab) == []
     lab.button("More").click()
-    for summary in lab.page.locator(".el-foot summary").all():
+    for summary in lab.page.locator(".re-foot summary").all():
         summary.click()
     assert collisions(lab) == []
-    ends = root.evaluate("e => [...e.querySelectorAll('.el-head')].map((h, i) => h.getBoundingClientRect().bottom)")
-    rules = root.evaluate("e => [...e.querySelectorAll('.el-row')].map(r => r.getBoundingClientRect().bottom)")
+    ends = root.evaluate("e => [...e.querySelectorAll('.re-head')].map((h, i) => h.getBoundingClientRect().bottom)")
+    rules = root.evaluate("e => [...e.querySelectorAll('.re-row')].map(r => r.getBoundingClientRect().bottom)")
     assert [round(end) for end in ends] == pytest.approx([round(rule) for rule in rules], abs=1.5)
 
 
-LOOKS = """root => [...root.querySelectorAll("*")].map((e) => {
-  const { font, color, padding, margin, border, background, display, minWidth, whiteSpace } = getComputedStyle(e);
-  return [e.outerHTML.slice(0, 80), font, color, padding, margin, border, background, display, minWidth, whiteSpace];
-})"""
+def test_the_whole_picture_is_seen_at_once_on_a_laptop(lab: LabPage) -> None:
+    lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
+    shown = Shown(lab.page, much_at_once().lab())
+    assert fit_problems(shown.root) + collisions(lab) == []
 
 
-def test_it_looks_the_same_below_a_lab_of_servers(lab: LabPage) -> None:
-    Picture(lab, much_at_once())
-    root = lab.page.locator(".raft-electors")
-    before = root.evaluate(LOOKS)
-    lab.page.add_style_tag(content=styles())
-    assert [pair for pair in zip(before, root.evaluate(LOOKS), strict=True) if pair[0] != pair[1]] == []
+def test_a_narrow_picture_is_seen_at_once_in_a_higher_window(lab: LabPage) -> None:
+    """JupyterLab leaves 680 of 800 pixels for a notebook."""
+    Picture(lab, paused()[0], width=850)
+    assert lab.page.locator(".rl-electors").bounding_box()["height"] < 680
 
 
-@pytest.mark.parametrize("width", [850, 1180])
-def test_the_whole_picture_is_seen_at_once(lab: LabPage, width: int) -> None:
-    """JupyterLab leaves 680 of 800 pixels for a notebook, and 1180 of 1280 if the file browser is closed."""
-    electors, _ = paused()
-    Picture(lab, electors, LIGHT, width)
-    assert lab.page.locator(".raft-electors").bounding_box()["height"] < 680
+def test_a_refusal_below_the_challenge_fits_a_laptop_and_moves_no_button(lab: LabPage) -> None:
+    lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
+    shown = Shown(lab.page, kubernetes.friday())
+    place = lab.button("Next leader").bounding_box()
+    shown.click(lab.button("Next leader"))
+    assert "pod-a still leads" in lab.text(".rl-alert")
+    assert fit_problems(shown.root) == []
+    assert lab.button("Next leader").bounding_box() == place
+
+
+def test_wires_clicks_and_the_remote_work_in_full_screen(lab_apart: LabPage) -> None:
+    page = lab_apart.page
+    page.set_viewport_size({"width": 1600, "height": 900})
+    picture = Picture(lab_apart, paused()[0])
+    root = page.locator(".rl-electors")
+    lab_apart.button("Full screen").click()
+    expect(root).not_to_have_css("zoom", "1")
+    assert fit_problems(root) == []
+
+    wire_end = page.locator(".re-wire:not([data-state])").first.evaluate("wire => wire.getBoundingClientRect().right")
+    assert wire_end == pytest.approx(page.locator(".re-record").bounding_box()["x"], abs=2)
+    picture.look(4)
+    assert int(root.get_attribute("data-shown")) / SECOND == pytest.approx(4, abs=0.1)
+
+    page.keyboard.press("PageDown")
+    assert "is paused." in picture.sentence
+    page.keyboard.press("PageUp")
+    assert "leads, and works." in picture.sentence

@@ -18,12 +18,12 @@ def test_a_saved_election_plays_offline(browser: Any, tmp_path: Path) -> None:
         page.on("pageerror", lambda error: troubles.append(str(error)))
         page.on("console", lambda line: troubles.append(line.text))
         page.goto(file.as_uri())
-        assert page.locator(".el-title").text_content() == "<i>Two</i> at once"
-        assert "work at the same time" in page.locator(".el-sentence").inner_text()
-        page.locator(".raft-electors").press("Home")
-        assert page.locator(".raft-electors").get_attribute("data-shown") == "0"
+        assert page.locator(".rl-title").text_content() == "<i>Two</i> at once"
+        assert "work at the same time" in page.locator(".rl-caption [aria-live]").inner_text()
+        page.locator(".rl-electors").press("Home")
+        assert page.locator(".rl-electors").get_attribute("data-shown") == "0"
         page.get_by_role("button", name="Play").click()
-        page.wait_for_function("document.querySelector('.raft-electors').dataset.shown > 0")
+        page.wait_for_function("document.querySelector('.rl-electors').dataset.shown > 0")
         assert page.get_by_role("button", name="Run 1 s").is_disabled()
     assert troubles == []
 
@@ -54,4 +54,4 @@ def test_the_result_of_a_trial_is_said_in_words(lab: LabPage) -> None:
     picture = Picture(lab, electors, LIGHT, 1180)
     whole = {**picture.recording.whole(), "result": "Two pods worked at the same time for 4.0 s."}
     lab.page.evaluate("(now) => model.set('picture', now)", whole)
-    assert lab.text(".el-lately") == "Two pods worked at the same time for 4.0 s."
+    assert lab.text(".re-lately") == "Two pods worked at the same time for 4.0 s."

@@ -27,14 +27,14 @@ class Connected(Picture):
     def _answer(self) -> dict[str, Any]:
         (*_, wish) = self.lab.sent()
         known = len(self.kernel.said)
-        self.kernel.asks(**wish)
+        self.kernel.asks(**wish, n=self.page.evaluate("model.sent.at(-1).n"))
         for message in self.kernel.said[known:]:
             self.lab.kernel_says(**message)
         return wish
 
     @property
     def now(self) -> float:
-        return int(self.page.locator(".raft-electors").get_attribute("data-now")) / SECOND
+        return int(self.page.locator(".rl-electors").get_attribute("data-now")) / SECOND
 
 
 def ran(seconds: float) -> Electors:
@@ -69,16 +69,16 @@ def test_undo_works_with_the_keyboard_and_keeps_the_focus(lab: LabPage) -> None:
     picture = Connected(lab, electors)
     leader = str(electors.leader)
     picture.press(picture.pod(leader).get_by_role("button", name="Crash"))
-    lab.page.locator(".raft-electors").press("u")
+    lab.page.locator(".rl-electors").press("u")
     picture._answer()
     assert picture.hat(leader) == "works"
-    assert lab.page.evaluate("document.activeElement.closest('.raft-electors') !== null")
+    assert lab.page.evaluate("document.activeElement.closest('.rl-electors') !== null")
 
 
 def test_time_goes_on_from_the_time_on_screen(lab: LabPage) -> None:
     electors = ran(20)
     picture = Connected(lab, electors)
-    root = lab.page.locator(".raft-electors")
+    root = lab.page.locator(".rl-electors")
     asked = len(lab.sent())
     picture.look(12)
     began = int(root.get_attribute("data-shown"))
@@ -95,9 +95,9 @@ def test_time_goes_on_from_the_time_on_screen(lab: LabPage) -> None:
 def test_a_refusal_leaves_the_user_at_the_time_on_screen(lab: LabPage) -> None:
     picture = Connected(lab, ran(20))
     picture.look(12)
-    before = lab.page.locator(".raft-electors").get_attribute("data-shown")
+    before = lab.page.locator(".rl-electors").get_attribute("data-shown")
     lab.button("More").click()
     lab.page.get_by_role("spinbutton").first.fill("900")
     picture.press(picture.pod("pod-a").get_by_role("button", name="Pause"))
-    assert lab.text(".el-lately").startswith("a pause cannot last 900 s")
-    assert lab.page.locator(".raft-electors").get_attribute("data-shown") == before
+    assert lab.text(".rl-alert").startswith("a pause cannot last 900 s")
+    assert lab.page.locator(".rl-electors").get_attribute("data-shown") == before

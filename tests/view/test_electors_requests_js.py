@@ -18,9 +18,9 @@ WATCH = """() => { // let the picture move at once, 50 ms a frame, and note what
     call(now += 50);
     const all = (selector) => [...document.querySelectorAll(selector)];
     const moment = {
-      words: all(".el-lately")[0].textContent,
-      isNew: all(".el-record tr").some((row) => row.textContent === "renewTime0.0 s ago"),
-      packets: all(".el-packet").length,
+      words: all(".re-lately")[0].textContent,
+      isNew: all(".re-record tr").some((row) => row.textContent === "renewTime0.0 s ago"),
+      packets: all(".re-packet").length,
       lost: all("[data-label=lost]").length,
     };
     if (JSON.stringify(moment) !== JSON.stringify(window.seen.at(-1))) window.seen.push(moment);
@@ -80,7 +80,7 @@ def test_a_click_on_a_mark_shows_its_request_once_more(lab_apart: LabPage) -> No
     electors.run(1)
     Picture(lab_apart, electors)
     lab_apart.page.evaluate(WATCH)
-    lab_apart.page.locator('.el-lanes .el-mark[data-what="other"]').click()
+    lab_apart.page.locator('.re-lanes .re-mark[data-what="other"]').click()
     lab_apart.page.wait_for_function("window.seen.at(-1)?.packets === 0")
     words = [moment["words"] for moment in lab_apart.page.evaluate("window.seen")]
     assert words[0] == "kubectl asks the API server to change the record, unless someone else has written since."
@@ -94,8 +94,8 @@ def test_who_wants_stillness_reads_the_way_and_nothing_moves(lab_apart: LabPage)
       window.places = new Set();
       const note = (packet) => places.add(packet.getAttribute("transform"));
       const changes = { subtree: true, childList: true, attributeFilter: ["transform"] };
-      new MutationObserver(() => document.querySelectorAll(".el-packet").forEach(note))
-        .observe(document.querySelector(".el-wires"), changes);
+      new MutationObserver(() => document.querySelectorAll(".re-packet").forEach(note))
+        .observe(document.querySelector(".re-wires"), changes);
     }""")
     moving = [moment for moment in follow(lab_apart, picture) if moment["packets"]]
     assert len({moment["words"] for moment in moving}) == 6

@@ -35,7 +35,7 @@ electors = three_pods()
 session = ElectionSession(electors, sent.append, title="No notebook")
 opening = session.whole()
 session.receive({"do": "crash", "pod": "pod-b"})
-session.receive({"do": "fly"})
+session.receive({"do": "fly", "n": 2})
 session.stop_listening()
 electors.run(1)
 result = {"opening": opening, "sent": sent}
@@ -69,4 +69,4 @@ def test_an_election_session_needs_no_library_for_widgets_tables_or_charts() -> 
     assert result["opening"]["pods"] == ["pod-a", "pod-b", "pod-c"]
     assert "crash" in crashed["news"]["code"]
     assert "down" in [span["text"] for span in crashed["news"]["open"] if span["lane"] == "pod-b"]
-    assert refused == {"type": "refused", "text": "this picture cannot do that: {'do': 'fly'}"}
+    assert refused == {"type": "refused", "text": "this picture cannot do that: {'do': 'fly'}", "heard": 2}

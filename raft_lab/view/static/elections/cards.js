@@ -23,10 +23,10 @@ const HAT = { width: 104, height: 23 };
  */
 export function podPart({ name, state, note, hue, waitLeft }, content) {
   return markup`
-    <div class="el-pod" role="group" aria-label=${name} data-state=${state}>
+    <div class="re-pod" role="group" aria-label=${name} data-state=${state}>
       ${hatPicture(podHat(state, waitLeft !== undefined), waitLeft)}
-      <div class="el-card" data-at=${name} data-hue=${hue}>
-        <div class="el-card-head"><strong>${name}</strong><span class="el-note">${note}</span></div>
+      <div class="re-card" data-at=${name} data-hue=${hue}>
+        <div class="re-card-head"><strong>${name}</strong><span class="re-note">${note}</span></div>
         ${content}
       </div>
     </div>`;
@@ -64,15 +64,15 @@ export function apiServerPart({ title, fields, hue, isHeld }, footer) {
     markup`
       <tr title=${meaning} data-field=${name}>
         <th scope="row">${name}</th>
-        <td><span class="el-field-text">${value}</span></td>
+        <td><span class="re-field-text">${value}</span></td>
       </tr>`
   );
   return markup`
-    <section class="el-card el-record" data-at="api" data-hue="none" aria-label="API server">
-      <div class="el-card-head"><strong>API server</strong></div>
-      <div class="el-lease" data-hue=${hue} data-valid=${isHeld}>
+    <section class="re-card re-record" data-at="api" data-hue="none" aria-label="API server">
+      <div class="re-card-head"><strong>API server</strong></div>
+      <div class="re-lease" data-hue=${hue} data-valid=${isHeld}>
         <strong>${title}</strong>
-        <table class="el-facts" aria-label="The record" hidden=${!fields.length}><tbody>${rows}</tbody></table>
+        <table class="re-facts" aria-label="The record" hidden=${!fields.length}><tbody>${rows}</tbody></table>
         <p class="rl-quiet" hidden=${fields.length > 0}>There is no record yet.</p>
         ${footer}
       </div>
@@ -87,10 +87,10 @@ export function apiServerPart({ title, fields, hue, isHeld }, footer) {
 export function etcdPart(servers, buttons) {
   const hasLeader = servers.some(({ what }) => what === "leads");
   return markup`
-    <section class="el-etcd" aria-label="The servers of etcd" style="--followers:${Math.max(1, servers.length - 1)}">
-      <p class="el-etcd-name"><strong>etcd</strong> on Raft${!hasLeader && ": no leader"}</p>
-      <div class="el-servers" data-led=${hasLeader}>${servers.map(serverCard)}</div>
-      <div class="el-acts">${buttons}</div>
+    <section class="re-etcd" aria-label="The servers of etcd" style="--followers:${Math.max(1, servers.length - 1)}">
+      <p class="re-etcd-name"><strong>etcd</strong> on Raft${!hasLeader && ": no leader"}</p>
+      <div class="re-servers" data-led=${hasLeader}>${servers.map(serverCard)}</div>
+      <div class="re-acts">${buttons}</div>
     </section>`;
 }
 
@@ -98,11 +98,11 @@ export function etcdPart(servers, buttons) {
 function serverCard({ id, what, term }) {
   const termWords = term > 0 && `term ${term}`;
   return markup`
-    <div class="el-server" data-state=${what}>
+    <div class="re-server" data-state=${what}>
       ${hatPicture(serverHat(what))}
-      <div class="el-card" data-at=${id} data-hue=${hueOf(term)}>
-        <div class="el-card-head"><strong>${id}</strong></div>
-        <div class="el-server-term">${what === "crashed" ? "✕ crashed" : termWords}</div>
+      <div class="re-card" data-at=${id} data-hue=${hueOf(term)}>
+        <div class="re-card-head"><strong>${id}</strong></div>
+        <div class="re-server-term">${what === "crashed" ? "✕ crashed" : termWords}</div>
       </div>
     </div>`;
 }
@@ -123,7 +123,6 @@ function serverHat(what) {
 function hatPicture(hat, timeLeft = 0) {
   const { width, height } = HAT;
   return markup`
-    <svg class="rl-art el-hat" width=${width} height=${height} viewBox="${-width / 2} ${1 - height} ${width} ${height}"
+    <svg class="rl-art re-hat" width=${width} height=${height} viewBox="${-width / 2} ${1 - height} ${width} ${height}"
       style="--percent-spent:${Math.round(100 - 100 * timeLeft)}px">${hat}</svg>`;
 }
-

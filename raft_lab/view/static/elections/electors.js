@@ -53,7 +53,7 @@ class ElectorsView {
 
     this.frame = new WidgetFrame(container, {
       label: "Leader election in Kubernetes",
-      kind: "raft-electors",
+      kind: "rl-electors",
       onRoom: () => this.#fit(),
       onKey: ({ key }) => this.timeBar.runShortcut(key),
       remote: { back: () => session.stepBack(), forward: () => session.stepForward() },
@@ -112,7 +112,7 @@ class ElectorsView {
     const timeline = this.timeline.element;
     const drawers = this.drawers.filter((drawer) => parts.shows(String(drawer.describeTitle())));
     const branches = !parts.isBrief && timeBar.describeBranches();
-    const foot = markup`<div class="el-foot">${drawers.map(({ element }) => element)}${branches}</div>`;
+    const foot = markup`<div class="re-foot">${drawers.map(({ element }) => element)}${branches}</div>`;
     const details = !parts.isBrief && [timeBar.describeSettings(), this.#statusPart()];
     fill(frame.head)`${challengePart(session.history, session.shownUs)}${!hasAside && card}`;
     fill(frame.aside)`${hasAside && [markup`<div>${card}</div>`, foot]}`;
@@ -137,7 +137,12 @@ class ElectorsView {
   /** @param {boolean[]} look all that decides how the cards look */
   #paintWires(look) {
     const { history, shownUs, travel } = this.session;
-    const causes = [look, history.podsWith("paused", shownUs), history.picture.clocks, history.version(shownUs)?.fields.length];
+    const causes = [
+      look,
+      history.podsWith("paused", shownUs),
+      history.picture.clocks,
+      history.version(shownUs)?.fields.length,
+    ];
     const hueOf = (/** @type {string} */ station) => stationHue(station, history, shownUs);
     this.wires.update(wiresAt(history, shownUs), causes, travel && { ...travel, hueOf });
   }
@@ -159,12 +164,12 @@ class ElectorsView {
     };
     const client = history.otherClient(shownUs);
     return markup`
-      <div class="el-scene">
+      <div class="re-scene">
         ${history.picture.sells_tickets ? printerPart(history, shownUs) : resourcePart(history, shownUs)}
-        <div class="el-floor">
-          <div class="el-pods">
+        <div class="re-floor">
+          <div class="re-pods">
             ${history.picture.pods.map((pod) => podCard(pod, history, shownUs, controls))}
-            <div class="el-client" data-at="client" hidden=${!client}>${client}</div>
+            <div class="re-client" data-at="client" hidden=${!client}>${client}</div>
           </div>
           ${recordCard(history, shownUs)}
           ${parts.showsEtcd && serversCard(history, shownUs, controls)}
@@ -189,9 +194,9 @@ class ElectorsView {
     const news = remark || history.latestEventText(shownUs);
     const text = [news, this.#hint()].filter(Boolean).join(" · ") || "Run 1 s, or press Play, and watch.";
     return markup`
-      <div class="el-said" data-told=${remark !== ""}>
-        <p class="el-lately">${text}</p>
-        <code class="el-code">${history.picture.code}</code>
+      <div class="re-said" data-told=${remark !== ""}>
+        <p class="re-lately">${text}</p>
+        <code class="re-code">${history.picture.code}</code>
       </div>`;
   }
 

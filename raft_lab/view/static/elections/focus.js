@@ -35,8 +35,8 @@ export function challengePart(history, timeUs) {
   );
   const count = `${workers} of ${wanted}${workers >= wanted ? ". Now press Run 1 s." : ""}`;
   return markup`
-    <p class="el-challenge" data-done=${isDone}>
+    <p class="re-challenge" data-done=${isDone}>
       <span class="rl-ask-tag">Your challenge</span> <strong>Make ${wanted} pods work at the same time.</strong>
-      <span class="el-progress" role="status">${isDone ? "✓ You did it!" : count}</span>
+      <span class="re-progress" role="status">${isDone ? "✓ You did it!" : count}</span>
     </p>`;
 }

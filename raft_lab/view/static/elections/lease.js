@@ -27,9 +27,9 @@ export function recordCard(history, timeUs) {
   const leftUs = history.leaseLeftUs(timeUs);
   const fractionLeft = version && leftUs ? leftUs / (version.until - version.at) : 0;
   // Each revision has another key and thus a new element, whose animation starts again.
-  const flash = markup`<span class="el-flash" key=${version?.revision ?? 0} />`;
+  const flash = markup`<span class="re-flash" key=${version?.revision ?? 0} />`;
   const footer = markup`
-    <div class="el-left" title="How much of the lease is left" style="--left:${(100 * fractionLeft).toFixed(1)}%">
+    <div class="re-left" title="How much of the lease is left" style="--left:${(100 * fractionLeft).toFixed(1)}%">
       <span />
     </div>
     <div>${flash}</div>`;
@@ -52,7 +52,7 @@ export function fullRecordPart(history, timeUs) {
       <tr>
         <th scope="row">${name}</th>
         <td data-changed=${oldValues.get(name) !== value}>
-          <span class="el-field-text">${value}</span><small>${meaning}</small>
+          <span class="re-field-text">${value}</span><small>${meaning}</small>
         </td>
       </tr>`
   );
@@ -60,16 +60,16 @@ export function fullRecordPart(history, timeUs) {
     ? `mod_revision ${version.revision} · written ${counted(versions.length, "time")} · last written by ${version.by}`
     : "There is no such key yet.";
   return markup`
-    <div class="el-full">
+    <div class="re-full">
       <section data-card="record">
         <h4>${object}${version && `, resourceVersion ${version.revision}`}</h4>
-        <table class="el-fields" aria-label="The record, field by field"><tbody>${rows}</tbody></table>
+        <table class="re-fields" aria-label="The record, field by field"><tbody>${rows}</tbody></table>
       </section>
       <section>
         <h4>The same record in etcd</h4>
-        <code class="el-key">${key}</code>
+        <code class="re-key">${key}</code>
         <p class="rl-quiet">${facts}</p>
-        <pre class="el-value" tabindex="0" aria-label="The value in etcd">${version && indented(version.stored)}</pre>
+        <pre class="re-value" tabindex="0" aria-label="The value in etcd">${version && indented(version.stored)}</pre>
       </section>
     </div>`;
 }

@@ -138,7 +138,7 @@ export class Marks {
       this.onRequestClicked(mark);
     };
     return markup`
-      <g class="el-mark" key=${key} data-what=${what} data-pod=${pod} data-hue=${hue} data-way=${isAttempt}
+      <g class="re-mark" key=${key} data-what=${what} data-pod=${pod} data-hue=${hue} data-way=${isAttempt}
         transform="translate(${at * this.#pixelsPerUs} ${markY(mark, scale)}) scale(${size})"
         pointerdown=${isAttempt && follow}>
         <title>${secondsText(at)}: ${text}</title><path d=${SHAPES[what] ?? SHAPES.update} />
@@ -164,7 +164,7 @@ function markY({ lane, what }, scale) {
  * @param {"start" | "middle" | "end"} anchor
  */
 function labelPart({ what, short }, { x, y }, anchor) {
-  return markup`<text class="el-mark-text" x=${x} y=${y} text-anchor=${anchor} data-what=${what}>${short}</text>`;
+  return markup`<text class="re-mark-text" x=${x} y=${y} text-anchor=${anchor} data-what=${what}>${short}</text>`;
 }
 
 /**
@@ -219,7 +219,7 @@ export function marksLegend(history) {
   const marks = Object.entries(MARK_MEANINGS).map(([what, { name, meaning }]) =>
     legendItem(what, markup`<b>${name}</b>: ${meaning}`)
   );
-  return markup`<ul class="el-legend" aria-label="What the marks mean" data-hue=${hue}>${bars}${marks}</ul>`;
+  return markup`<ul class="re-legend" aria-label="What the marks mean" data-hue=${hue}>${bars}${marks}</ul>`;
 }
 
 /**
@@ -229,11 +229,11 @@ export function marksLegend(history) {
  */
 export function legendItem(what, words) {
   const sample = what in BAR_MEANINGS
-    ? markup`<g class="el-bar" data-what=${what}><rect x="-10" y="-5" width="20" height="10" rx="4" /></g>`
-    : markup`<g class="el-mark" data-what=${what}><path d=${SHAPES[what]} /></g>`;
+    ? markup`<g class="re-bar" data-what=${what}><rect x="-10" y="-5" width="20" height="10" rx="4" /></g>`
+    : markup`<g class="re-mark" data-what=${what}><path d=${SHAPES[what]} /></g>`;
   return markup`
     <li>
-      <svg viewBox="-12 -10 24 20" width="24" height="20" class="el-legend-mark" aria-hidden="true">${sample}</svg>
+      <svg viewBox="-12 -10 24 20" width="24" height="20" class="re-legend-mark" aria-hidden="true">${sample}</svg>
       <span>${words}</span>
     </li>`;
 }

@@ -24,7 +24,7 @@ export function measurePart({ pod, from_us, to_us, text }, measures, scale) {
   const label = textThatFits(words, isFirst ? 0 : left, right) || length;
   const labelX = Math.min((left + right) / 2, right - (label.length * BAR_LETTER_WIDTH) / 2);
   return markup`
-    <g class="el-measure">
+    <g class="re-measure">
       <title>${words}</title>
       <path d="M${left} ${arrowY - 3}V${y}M${left} ${arrowY}H${right - 2}m-6 -4 6 4 -6 4" />
       <text x=${labelX} y=${arrowY - TEXT_ABOVE_ARROW}>${label}</text>

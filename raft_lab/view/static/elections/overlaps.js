@@ -30,7 +30,7 @@ export function overlapFrame({ lanes, what, from, to }, scale) {
   const { left, right } = scale.extent(from, to);
   const edges = [left, right].map((x) => markup`<line x1=${x} x2=${x} y1=${FLAG.y + FLAG.height} y2=${bottom} />`);
   return markup`
-    <g class="el-overlap" data-what=${what}>
+    <g class="re-overlap" data-what=${what}>
       <rect x=${left} width=${Math.max(2, right - left)} y=${top} height=${bottom - top} />${edges}
     </g>`;
 }
@@ -47,7 +47,7 @@ export function overlapBars({ lanes, what, from, to }, scale, history) {
     const text = history.span(lane, what, from)?.text ?? "";
     const visibleLeft = Math.max(0, bar.left);
     return markup`
-      <g class="el-hot" data-what=${what}>
+      <g class="re-hot" data-what=${what}>
         <rect rx="4" x=${bar.left} y=${bar.y} width=${bar.width} height=${bar.height} />
         <text x=${visibleLeft + 5} y=${centredBaseline(bar)}>${textThatFits(text, visibleLeft, bar.right)}</text>
       </g>`;
@@ -117,7 +117,7 @@ function areApart(flag, other) {
  */
 function flagPart(overlap, { text, left, width }) {
   return markup`
-    <g class="el-clash" data-what=${overlap.what}>
+    <g class="re-clash" data-what=${overlap.what}>
       <title>${overlapWords(overlap)}</title>
       <rect rx="6" x=${left} y=${FLAG.y} width=${width} height=${FLAG.height} />
       <text x=${left + width / 2} y=${FLAG.y + 13.2} text-anchor="middle">${text}</text>

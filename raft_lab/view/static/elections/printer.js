@@ -24,8 +24,8 @@ export function printerPart(history, timeUs) {
   const [doubleSale] = history.doubleSales(timeUs);
   const latest = writes.findLast(({ what }) => what === "accepted");
   return markup`
-    <div class="el-shop">
-      <section class="el-resource" data-at="resource" aria-label="The printer">
+    <div class="re-shop">
+      <section class="re-resource" data-at="resource" aria-label="The printer">
         <strong>printer</strong>
         <ol>${items.length ? items : markup`<li>no tickets yet</li>`}</ol>
       </section>
@@ -41,7 +41,7 @@ function ticketItem({ pod, what, text, ticket }, history) {
   const outcome = what === "accepted" ? ticket?.customer : "✕ refused";
   return markup`
     <li title=${text} data-what=${what} data-twice=${Boolean(ticket?.owner)}>
-      <span class="el-writer" data-hue=${podHue(pod, history)}>${pod}</span>
+      <span class="re-writer" data-hue=${podHue(pod, history)}>${pod}</span>
       <span>seat ${ticket?.seat}</span>
       <b>${outcome}${ticket?.owner && " 2×"}</b>
     </li>`;

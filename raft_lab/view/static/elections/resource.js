@@ -17,8 +17,8 @@ export function resourcePart(history, timeUs) {
   const writes = history.writesUpTo(timeUs).slice(-WRITES_SHOWN);
   const workers = history.podsWith("works", timeUs);
   return markup`
-    <div class="el-outside">
-      <section class="el-resource" data-at="resource" aria-label="The resource">
+    <div class="re-outside">
+      <section class="re-resource" data-at="resource" aria-label="The resource">
         <strong>resource</strong>
         <ol>${writes.length ? writes.map((write) => writeItem(write, history)) : markup`<li>no writes yet</li>`}</ol>
       </section>
@@ -35,8 +35,8 @@ function writeItem({ at, pod, what, text }, history) {
   const sign = placedPart({ x: 7, y: 7, scale: 1.25 }, strokePart(isAccepted ? TICK : CROSS, "currentColor", 1.7));
   return markup`
     <li title=${text} data-what=${what}>
-      <span class="el-write-time">${secondsText(at)}</span>
-      <span class="el-writer" data-hue=${podHue(pod, history)}>${pod}</span>
+      <span class="re-write-time">${secondsText(at)}</span>
+      <span class="re-writer" data-hue=${podHue(pod, history)}>${pod}</span>
       <svg class="rl-art" width="14" height="14" role="img" aria-label=${isAccepted ? "accepted" : "refused"}>
         ${sign}
       </svg>
@@ -46,5 +46,5 @@ function writeItem({ at, pod, what, text }, history) {
 /** @param {number} workerCount */
 function stampPart(workerCount) {
   const count = `${workerCount} PODS`;
-  return markup`<div class="el-stamp"><span>${count}</span> <span>AT WORK</span></div>`;
+  return markup`<div class="re-stamp"><span>${count}</span> <span>AT WORK</span></div>`;
 }

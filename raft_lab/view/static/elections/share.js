@@ -16,11 +16,11 @@ export function sharePart(session) {
   const requestButton = buttonPart("Show as one line", askForLine, { isOff: session.hasNoKernel });
   return markup`
     <p class="rl-quiet" hidden=${!script}>These lines of Python do the same as your clicks:</p>
-    <pre class="el-script">${script}</pre>
+    <pre class="re-script">${script}</pre>
     <p class="rl-quiet" hidden=${!line}>This line recreates the run up to now: Electors.from_share("…")</p>
     <code class="rl-share-text" tabindex="0" hidden=${!line}>${line}</code>
     <div class="rl-code-bar">
-      ${script && copyButton("Copy code", script, ".el-script")}
+      ${script && copyButton("Copy code", script, ".re-script")}
       ${line ? copyButton("Copy line", line, ".rl-share-text") : requestButton}
       <span role="status" class="rl-quiet" />
     </div>

@@ -64,7 +64,7 @@ export function podCard(pod, history, timeUs, { send, disabled, pauseSeconds, sh
   const clockSpeed = history.picture.clocks[pod] ?? USUAL_CLOCK_SPEED;
   const claimsLead = history.has(pod, "works", timeUs) || history.has(pod, "believes", timeUs);
   const hue = claimsLead ? podHue(pod, history) : "none";
-  const controls = markup`<div class="el-acts">${buttons}${clockMenu(pod, clockSpeed, isFrozen, send)}</div>`;
+  const controls = markup`<div class="re-acts">${buttons}${clockMenu(pod, clockSpeed, isFrozen, send)}</div>`;
   return podPart({ name: pod, state, note, hue, waitLeft }, controls);
 }
 
@@ -114,7 +114,7 @@ function clockMenu(pod, speed, disabled, send) {
   const speeds = new Set([...CLOCK_SPEEDS, speed]);
   const options = [...speeds].map((value) => markup`<option value=${value}>clock ${value}×</option>`);
   return markup`
-    <select class="rl-speed el-more" aria-label=${label} data-odd=${speed !== USUAL_CLOCK_SPEED}
+    <select class="rl-speed re-more" aria-label=${label} data-odd=${speed !== USUAL_CLOCK_SPEED}
       disabled=${disabled} value=${isChoosing ? null : speed}
       change=${(event) => send({ do: "clock", pod, speed: Number(event.target.value) })}>${options}</select>`;
 }

@@ -71,14 +71,14 @@ export class TimeBar {
       this.repaint();
     };
     return markup`
-      <div class="el-controls" role="group" aria-label="Time">
-        <div class="el-acts">
-          <span class="el-when">
+      <div class="re-controls" role="group" aria-label="Time">
+        <div class="re-acts">
+          <span class="re-when">
             <strong>${secondsText(shownUs)}</strong>${shownUs < nowUs && !hidesEnd && ` of ${secondsText(nowUs)}`}
           </span>
           <span hidden=${session.followsNow || hidesEnd}>${buttonPart("Now", () => session.lookAt(nowUs))}</span>
           ${this.#undoButton(parts)}
-          <button class="rl-button el-open" aria-expanded="${this.showsMore}" click=${toggleMore}>More</button>
+          <button class="rl-button re-open" aria-expanded="${this.showsMore}" click=${toggleMore}>More</button>
         </div>
         ${this.#runButtonsPart(parts)}
       </div>`;
@@ -86,7 +86,7 @@ export class TimeBar {
 
   /** Describe the settings that come with "More". */
   describeSettings() {
-    return markup`<div class="el-rare el-more">${this.#pauseField()}${this.#windowChooser()}</div>`;
+    return markup`<div class="re-rare re-more">${this.#pauseField()}${this.#windowChooser()}</div>`;
   }
 
   /** Describe a button for each run. They are hidden while there is no other run to go to. */
@@ -100,7 +100,7 @@ export class TimeBar {
     );
     const hasChoice = !session.hasNoKernel && runs.some(({ tip }) => tip !== currentTip);
     return markup`
-      <span class="el-acts el-runs" role="group" aria-label="Branches" hidden=${!hasChoice}>${buttons}</span>`;
+      <span class="re-acts re-runs" role="group" aria-label="Branches" hidden=${!hasChoice}>${buttons}</span>`;
   }
 
   /** @param {import("./focus.js").Parts} parts */
@@ -114,9 +114,9 @@ export class TimeBar {
       return buttonPart(label, run, { isOff: hasNoKernel, isPrimary, hint: `${label} (${key})` });
     });
     const playLabel = markup`
-      <span class="el-play">${iconPart(isRunning ? "pause" : "play")}${isRunning ? "Pause" : "Play"}</span>`;
+      <span class="re-play">${iconPart(isRunning ? "pause" : "play")}${isRunning ? "Pause" : "Play"}</span>`;
     const play = buttonPart(playLabel, () => session.playOrPause(), { isPrimary: true, hint: PLAY_HINT });
-    return markup`<div class="el-run-buttons">${hasPlay && play}${buttons}</div>`;
+    return markup`<div class="re-run-buttons">${hasPlay && play}${buttons}</div>`;
   }
 
   /**
@@ -136,7 +136,7 @@ export class TimeBar {
     const isHidden = Boolean(session.history.picture.live) || (isBrief && !action);
     const look = { isOff: !action || session.hasNoKernel, hint: action && `Take back ${action} (u)` };
     const button = buttonPart("Undo", () => session.stopAndSend({ do: "undo" }), look);
-    return markup`<span class="el-undo" hidden=${isHidden}>${button}</span>`;
+    return markup`<span class="re-undo" hidden=${isHidden}>${button}</span>`;
   }
 
   #pauseField() {
@@ -164,6 +164,6 @@ export class TimeBar {
     });
     return markup`
       <span>the timeline shows:</span>
-      <div class="el-acts" role="group" aria-label="How much time the timeline shows">${buttons}</div>`;
+      <div class="re-acts" role="group" aria-label="How much time the timeline shows">${buttons}</div>`;
   }
 }

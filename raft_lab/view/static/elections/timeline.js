@@ -38,9 +38,9 @@ const TIME_LABELS_Y = 12;
 const ROOM_FOR_TIME_LABEL = 52;
 
 export class Timeline {
-  element = make("div", { class: "el-timeline" });
+  element = make("div", { class: "re-timeline" });
   /** @type {HTMLElement} */
-  #chart = create`<div class="el-chart" role="slider" tabindex="0" aria-label="Look back" aria-valuemin="0" />`;
+  #chart = create`<div class="re-chart" role="slider" tabindex="0" aria-label="Look back" aria-valuemin="0" />`;
   #width = 600;
 
   /**
@@ -89,20 +89,20 @@ export class Timeline {
     const pastMeasures = measures.filter(({ to_us }) => scale.fromUs < to_us && to_us <= shownUs);
     const doubleWork = overlaps.filter(({ what }) => what === "works");
     const floors = [...scale.rows.values()].map(({ y, height }) =>
-      markup`<rect class="el-row" x="-10" y=${y} width=${scale.width + 10} height=${height - ROW_GAP} rx="10" />`
+      markup`<rect class="re-row" x="-10" y=${y} width=${scale.width + 10} height=${height - ROW_GAP} rx="10" />`
     );
     /** @param {PointerEvent} event */
     const seek = (event) => this.#seek(event, scale);
     const chartHeight = scale.height + 2;
     fill(this.#chart)`
-      <svg class="el-lanes" aria-hidden="true" viewBox="0 0 ${scale.width} ${chartHeight}" height=${chartHeight}
+      <svg class="re-lanes" aria-hidden="true" viewBox="0 0 ${scale.width} ${chartHeight}" height=${chartHeight}
         pointerdown=${seek} pointermove=${seek}>
         <g>${floors}</g>
         <g>${gridPart(scale)}</g>
         <g>${overlaps.map((overlap) => overlapFrame(overlap, scale))}</g>
         <g>${spans.map((span) => barPart(span, doubleWork, scale, history))}</g>
         <g>${doubleWork.map((overlap) => overlapBars(overlap, scale, history))}</g>
-        <path class="el-now" d="M${scale.x(shownUs)} ${TIME_LABELS_Y + 8}V${scale.height - 2}" />
+        <path class="re-now" d="M${scale.x(shownUs)} ${TIME_LABELS_Y + 8}V${scale.height - 2}" />
         ${this.marks.describe(history, shownUs, scale)}
         <g>${pastMeasures.map((measure) => measurePart(measure, pastMeasures, scale))}</g>
         <g>${overlapFlags(overlaps, scale)}</g>
@@ -145,9 +145,9 @@ function barPart(span, doubleWork, scale, history) {
   const covering = doubleWork.filter((overlap) => overlap.what === what && overlap.lanes.includes(lane));
   const free = firstUncoveredPart(bar, covering, scale);
   return markup`
-    <g class="el-bar" data-what=${what} data-hue=${what === "leads" ? hueOf(term) : podHue(lane, history)}>
+    <g class="re-bar" data-what=${what} data-hue=${what === "leads" ? hueOf(term) : podHue(lane, history)}>
       <rect rx="4" x=${bar.left} y=${bar.y} width=${bar.width} height=${bar.height} />
-      <text class="el-bar-text" x=${free.left + 5} y=${baselineOf(what, bar, scale)}>
+      <text class="re-bar-text" x=${free.left + 5} y=${baselineOf(what, bar, scale)}>
         ${textThatFits(text, free.left, free.right)}
       </text>
     </g>`;
@@ -194,14 +194,14 @@ function headingsPart(history, shownUs, scale, { isBrief, isLow, measures }) {
     const roomAbove = measures.some(({ pod }) => pod === lane) ? MEASURES_HEIGHT : 0;
     const names = idle.includes(lane) ? ["waits"] : Object.values(lineNames);
     return markup`
-      <div class="el-head" style="height:${height - ROW_GAP}px; margin-block:${roomAbove}px ${ROW_GAP}px">
-        <strong class="el-name" data-hue=${isPod && podHue(lane, history)}>${isPod ? lane : ROW_NAMES[lane]}</strong>
-        <span class="el-lines">${isPod && !isLow && names.map((name) => markup`<span>${name}</span>`)}</span>
+      <div class="re-head" style="height:${height - ROW_GAP}px; margin-block:${roomAbove}px ${ROW_GAP}px">
+        <strong class="re-name" data-hue=${isPod && podHue(lane, history)}>${isPod ? lane : ROW_NAMES[lane]}</strong>
+        <span class="re-lines">${isPod && !isLow && names.map((name) => markup`<span>${name}</span>`)}</span>
       </div>`;
   });
   const samples = isLow && Object.entries(lineNames).map(([what, name]) => legendItem(what, name));
   const hue = podHue(history.picture.pods[0] ?? "", history);
-  return markup`<div class="el-heads"><ul class="el-line-key" data-hue=${hue}>${samples}</ul>${headings}</div>`;
+  return markup`<div class="re-heads"><ul class="re-line-key" data-hue=${hue}>${samples}</ul>${headings}</div>`;
 }
 
 /**
@@ -217,8 +217,8 @@ function gridPart(scale) {
   return integersBetween(firstLine, lastLine).map((line) => {
     const x = scale.x(line * gapUs);
     return markup`
-      <line class="el-grid" x1=${x} x2=${x} y1=${TIME_LABELS_Y + 4} y2=${scale.height} />
-      <text class="el-time" x=${clamp(x, 11, scale.width - 18)} y=${TIME_LABELS_Y}>${line * gapSeconds} s</text>`;
+      <line class="re-grid" x1=${x} x2=${x} y1=${TIME_LABELS_Y + 4} y2=${scale.height} />
+      <text class="re-time" x=${clamp(x, 11, scale.width - 18)} y=${TIME_LABELS_Y}>${line * gapSeconds} s</text>`;
   });
 }
 

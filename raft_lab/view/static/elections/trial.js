@@ -32,5 +32,5 @@ export function createTrialForm(send) {
     send({ do: "try", ...Object.fromEntries(settings) });
   };
   return create`
-    <form class="el-trial" submit=${submit}>${fields}<button type="submit" class="rl-button">Try</button></form>`;
+    <form class="re-trial" submit=${submit}>${fields}<button type="submit" class="rl-button">Try</button></form>`;
 }

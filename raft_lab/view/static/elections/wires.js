@@ -28,7 +28,7 @@ const HALFWAY = 0.5;
  */
 
 export class Wires {
-  element = makeSvg("svg", { class: "rl-art el-wires", "aria-hidden": "true" });
+  element = makeSvg("svg", { class: "rl-art re-wires", "aria-hidden": "true" });
   /**
    * The shape of each wire, by the key of its ends. We keep the shapes, because measuring the stations is slow.
    * @type {Map<string, SVGPathElement>}
@@ -85,7 +85,7 @@ export class Wires {
     const path = this.#paths.get(wireKey(from, to));
     if (!path) return null;
     return markup`
-      <g class="el-wire" data-state=${state} data-busy=${isBusy}>
+      <g class="re-wire" data-state=${state} data-busy=${isBusy}>
         <path d=${path.getAttribute("d")} />
         ${state === "cut" && placedPart(placeOn(path, HALFWAY), CROSS_PART)}
         ${state === "writes" && arrowTipPart(path)}
@@ -123,7 +123,7 @@ export class Wires {
     const look = { kind: "AppendEntries", reply: label in ANSWERS, ok: ANSWERS[label] ?? true, heartbeat: false };
     const token = markup`<g style="rotate:${heading.toFixed(0)}deg">${tailPart(look)}</g>${tokenPart(look)}`;
     return markup`
-      <g class="el-packet" data-label=${isGone ? "lost" : label} data-hue=${hue} transform=${translation(place)}>
+      <g class="re-packet" data-label=${isGone ? "lost" : label} data-hue=${hue} transform=${translation(place)}>
         ${isGone ? CROSS_PART : token}<text y="-19">${hasLabel && label}</text>
       </g>`;
   }
@@ -228,4 +228,3 @@ function progressOf({ leg, fraction }) {
   if (fraction < HALFWAY) return 2 * fraction * fraction;
   return leg.isLost ? HALFWAY : 1 - 2 * (1 - fraction) ** 2;
 }
-

@@ -66,7 +66,7 @@ class Demo {
     this.reload = reload;
     this.send = send;
     const remote = { back: () => this.stopReloading(), forward: reload };
-    this.frame = new WidgetFrame(container, { label: "Ask the pods who leads", kind: "raft-demo", remote });
+    this.frame = new WidgetFrame(container, { label: "Ask the pods who leads", kind: "rl-demo", remote });
     this.#autoReload.addEventListener("change", () => {
       if (this.#autoReload.checked) this.#startReloading();
       else this.stopReloading();
@@ -79,9 +79,9 @@ class Demo {
     const servers = state.servers.map(asEtcdServer);
     fill(frame.head)`${browserPart(state)}`;
     fill(frame.picture)`
-      <div class="el-scene">
-        <div class="el-floor">
-          <div class="el-pods">${state.pods.map((pod) => podCard(pod, hueOfPod(pod.name, state), send))}</div>
+      <div class="re-scene">
+        <div class="re-floor">
+          <div class="re-pods">${state.pods.map((pod) => podCard(pod, hueOfPod(pod.name, state), send))}</div>
           ${recordCard(state)}
           ${etcdPart(servers, send && serversButton(state.servers, send))}
         </div>
@@ -89,9 +89,9 @@ class Demo {
       </div>`;
     frame.caption.show({ ...captionOf(state.answers.at(-1)), isFleeting: this.#autoReload.checked });
     fill(frame.buttons)`
-      <span class="demo-clock">${secondsText(state.time_us)}</span>
+      <span class="rd-clock">${secondsText(state.time_us)}</span>
       ${buttonPart("Reload", this.reload, { isPrimary: true })}
-      <label class="demo-repeat">${this.#autoReload}every second</label>`;
+      <label class="rd-repeat">${this.#autoReload}every second</label>`;
     this.#connections = [...state.pods.map(wireOfPod), ...serverWires(servers)];
     this.#connectCards();
   }
@@ -136,11 +136,11 @@ function browserPart(state) {
   const latest = state.answers.at(-1);
   const items = state.answers.map((answer) => stripItem(answer, hueOfPod(answer.pod, state)));
   return markup`
-    <div class="demo-bar">
-      <code class="demo-address">http://demo/</code>
-      <ol class="demo-strip" aria-label="Earlier answers, oldest first">${items}</ol>
+    <div class="rd-bar">
+      <code class="rd-address">http://demo/</code>
+      <ol class="rd-strip" aria-label="Earlier answers, oldest first">${items}</ol>
     </div>
-    <p class="demo-says" role="status" data-who=${latest ? kindOf(latest) : "none"}
+    <p class="rd-says" role="status" data-who=${latest ? kindOf(latest) : "none"}
       data-hue=${hueOfPod(latest?.pod ?? "", state)}>${pageText(latest)}</p>`;
 }
 
@@ -193,7 +193,7 @@ function hueOfPod(name, { pods }) {
 function podCard(pod, hue, send) {
   const placeholder = isUp(pod) ? "(nothing)" : "–";
   const content = markup`
-    <p class="demo-answer"><span class="rl-quiet">its sidecar says</span> <code>${pod.answer || placeholder}</code></p>
+    <p class="rd-answer"><span class="rl-quiet">its sidecar says</span> <code>${pod.answer || placeholder}</code></p>
     ${send && podButtons(pod, send)}`;
   return podPart({ name: pod.name, hue: pod.leads ? hue : "none", ...statusOf(pod) }, content);
 }
@@ -237,7 +237,7 @@ function podButtons(pod, send) {
   const cutOrMend = pod.cut
     ? buttonPart("Mend", sending({ do: "mend" }), { hint: ABOUT_CUTS })
     : buttonPart("Cut off", sending({ do: "cut" }), { hint: ABOUT_CUTS });
-  return markup`<div class="el-acts">${killOrRestart}${pauseOrResume}${cutOrMend}</div>`;
+  return markup`<div class="re-acts">${killOrRestart}${pauseOrResume}${cutOrMend}</div>`;
 }
 
 // The record and the servers that store it

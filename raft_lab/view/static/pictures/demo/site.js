@@ -17,7 +17,7 @@ import { WidgetFrame } from "../../frame/frame.js";
 
 /** @param {HTMLElement} container */
 function createFrame(container) {
-  return new WidgetFrame(container, { label: "A web page that follows a key", kind: "raft-site" });
+  return new WidgetFrame(container, { label: "A web page that follows a key", kind: "rl-key-page" });
 }
 
 /**
@@ -32,9 +32,9 @@ function paintSite({ root, picture, caption }, { key, colour, changes, member })
     : `I am watching ${key}, but no member that has a leader answers. I will try again.`;
   caption.show({ headline: backgroundSentence(colour), reason: watching });
   fill(picture)`
-    <div class="site-card">
-      <strong class="site-title">Hello! I am a web page.</strong>
-      <ol class="site-changes">${changes.toReversed().map(changeItem)}</ol>
+    <div class="rk-card">
+      <strong class="rk-title">Hello! I am a web page.</strong>
+      <ol class="rk-changes">${changes.toReversed().map(changeItem)}</ol>
     </div>`;
 }
 
@@ -55,7 +55,7 @@ function changeItem({ revision, type, before, value }) {
   const after = type === "DELETE" ? null : value;
   return markup`
     <li>
-      <span class="site-revision">revision ${revision}</span><b>${type}</b>${valuePart(before)} → ${valuePart(after)}
+      <span class="rk-revision">revision ${revision}</span><b>${type}</b>${valuePart(before)} → ${valuePart(after)}
     </li>`;
 }
 
@@ -64,9 +64,9 @@ function changeItem({ revision, type, before, value }) {
  * @param {string | null} value null if the key does not exist
  */
 function valuePart(value) {
-  if (value === null) return markup`<span class="site-patch"><code>nothing</code></span>`;
-  const dot = isColour(value) && markup`<span class="site-dot" style="background: ${value}" />`;
-  return markup`<span class="site-patch">${dot}<code>${value || "''"}</code></span>`;
+  if (value === null) return markup`<span class="rk-patch"><code>nothing</code></span>`;
+  const dot = isColour(value) && markup`<span class="rk-dot" style="background: ${value}" />`;
+  return markup`<span class="rk-patch">${dot}<code>${value || "''"}</code></span>`;
 }
 
 /**
