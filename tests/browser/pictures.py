@@ -138,7 +138,7 @@ def kubernetes(studio: Studio) -> Image.Image:
         "    !kubectl --kubeconfig {k8s.kubeconfig} get lease demo -o yaml | grep holder\n"
         "pods.lab()",
     )
-    studio.page.locator(".raft-electors").wait_for()
+    studio.page.locator(".rl-electors").wait_for()
     return studio.shoot(cells.nth(1))
 
 

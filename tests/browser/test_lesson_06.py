@@ -33,8 +33,8 @@ def press(office: Locator, customer: str, *labels: str) -> None:
 def test_a_student_follows_a_put_and_sells_a_seat_twice_despite_a_lock(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "06-etcd")
 
-    expect(lesson.cell("l6-first-page").locator(".raft-site")).to_have_attribute("data-colour", "lightgreen")
-    after_the_crash = lesson.cell("l6-kill-run").locator(".raft-site")
+    expect(lesson.cell("l6-first-page").locator(".rl-key-page")).to_have_attribute("data-colour", "lightgreen")
+    after_the_crash = lesson.cell("l6-kill-run").locator(".rl-key-page")
     expect(after_the_crash).to_have_attribute("data-colour", "plum")
     expect(after_the_crash).to_contain_text("on S2.")
 
@@ -74,11 +74,11 @@ def test_a_student_follows_a_put_and_sells_a_seat_twice_despite_a_lock(page: Pag
     expect(pause).to_contain_text("Ben's worker lost the lock while it was frozen")
 
     lesson.kernel("store = KV(cluster)")
-    site = lesson.cell("l6-door-open").locator(".raft-site")
+    site = lesson.cell("l6-door-open").locator(".rl-key-page")
     lesson.kernel("store.put('app-config/background-color', '#e69f00'); store.wait(0.1)")
-    expect(site).to_have_css("background-color", "rgb(230, 159, 0)")
+    expect(site.locator(".rl-picture")).to_have_css("background-color", "rgb(230, 159, 0)")
     lesson.kernel("cluster.crash(cluster.leader); store.put('app-config/background-color', '#fff'); store.wait(0.1)")
-    expect(site).to_have_css("background-color", "rgb(255, 255, 255)")
+    expect(site.locator(".rl-picture")).to_have_css("background-color", "rgb(255, 255, 255)")
     expect(site.locator("li").first).to_contain_text("#e69f00")  # the colour before
 
     first = lesson.cell("l6-build-answer").locator(".jp-OutputArea-output").first
@@ -97,15 +97,15 @@ def test_the_page_is_also_served_on_this_machine_alone(page: Page) -> None:
     site = Site(store)
     try:
         page.goto(site.serve())
-        root = page.locator(".raft-site")
+        root = page.locator(".rl-key-page")
         expect(root).to_contain_text("I have not been given a colour yet.")
         store.put(site.key, "#56b4e9")
         store.wait(0.1)
-        expect(root).to_have_css("background-color", "rgb(86, 180, 233)")
+        expect(root.locator(".rl-picture")).to_have_css("background-color", "rgb(86, 180, 233)")
         store.put(site.key, "no colour at all")
         store.wait(0.1)
         expect(root).to_contain_text("“no colour at all” is not a colour, so I will stay as I am.")
-        expect(root).to_have_css("background-color", "rgb(86, 180, 233)")
+        expect(root.locator(".rl-picture")).to_have_css("background-color", "rgb(86, 180, 233)")
 
         foreign = urllib.request.Request(site.serve(), headers={"Host": "elsewhere.example"})
         with pytest.raises(urllib.error.HTTPError, match="403"):

@@ -66,7 +66,7 @@ class Shown:
     def __init__(self, page: Page, widget: Widget, *, is_dark: bool = False) -> None:
         self.page = page
         self.widget = widget
-        self.root = page.locator(".raft-lab, .raft-demo, .raft-site").first
+        self.root = page.locator(".raft-lab").first
         self._news = []
         widget._send = lambda message, buffers=None: self._news.append(message)
         state = widget.get_state()

@@ -70,14 +70,14 @@ def test_the_keyboard_follows_a_put_and_axe_finds_nothing_on_the_way(lab: LabPag
 @pytest.mark.parametrize("scene", [kubernetes.the_leader_freezes, kubernetes.the_same_pause_with_a_fence])
 def test_axe_finds_nothing_before_and_after_a_question_about_the_printer(lab: LabPage, scene, css: str) -> None:
     show(lab, scene(), css)
-    assert problems(lab, ".raft-electors") == []
+    assert problems(lab, ".rl-electors") == []
 
     lab.page.keyboard.press("Tab")
     lab.page.keyboard.press("Space")
     press_with_the_keyboard(lab, "Find out")
     expect(lab.button("Watch again")).to_be_visible(timeout=60_000)
-    expect(lab.page.locator(".el-headline")).to_contain_text("sold twice.")
-    assert problems(lab, ".raft-electors") == []
+    expect(lab.page.locator(".rl-headline")).to_contain_text("sold twice.")
+    assert problems(lab, ".rl-electors") == []
 
 
 @in_both_themes
