@@ -19,9 +19,9 @@ from raft_lab.view import assets
 from view import sample_tapes
 from view.lab_page import LabPage
 
-LOAD = """async ([code, css, tape]) => {
+LOAD = """async ([code, tape]) => {
   const before = performance.now();
-  await start(await importCode(code), css, { tape: JSON.parse(tape), options: { show: ["everything"] } }, 1200);
+  await start(await importCode(code), "", { tape: JSON.parse(tape), options: { show: ["everything"] } }, 1200);
   document.body.offsetWidth; return performance.now() - before; }"""
 STEPS = """(selector) => { const button = document.querySelector(selector), times = [];
   for (let n = 0; n < 200; n += 1) {
@@ -77,7 +77,7 @@ def long_run(steps: int = 2000) -> Cluster:
 def opened(browser: Browser, tape: dict[str, Any]) -> tuple[LabPage, float]:
     """A lab that shows this tape, and how many milliseconds that took."""
     lab = LabPage(browser.new_page(viewport={"width": 1240, "height": 900}))
-    return lab, lab.page.evaluate(LOAD, [assets.bundle("lab/lab.js"), assets.styles(), json.dumps(tape)])
+    return lab, lab.page.evaluate(LOAD, [assets.bundle("lab/lab.js"), json.dumps(tape)])
 
 
 def evenness(count: int, gaps: list[float]) -> str:

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import json
+from functools import cache
 from pathlib import Path
 from typing import Any
 
 from browser.moments import tape_of
 from raft_lab import Cluster
 from raft_lab.view import assets
+from raft_lab.view.bundler.styles import joined_styles
 from view import sample_tapes
 
 DARK = ":root{--jp-layout-color1:#212121;--jp-ui-font-color1:rgba(255,255,255,.87)} body{background:#111}"
@@ -16,6 +18,12 @@ LIGHT = ":root{--jp-layout-color1:white;--jp-ui-font-color1:rgba(0,0,0,.87)}"
 
 _SCRIPT = Path(__file__).with_suffix(".js").read_text(encoding="utf-8")
 PAGE = f'<!doctype html><meta charset="utf-8"><body style="margin:20px"><script>{_SCRIPT}</script>'
+
+
+@cache
+def lab_styles() -> str:
+    """Return the lab's rules without their scope, for a page that shows a part of the lab without its frame."""
+    return joined_styles(assets.STATIC / "lab/lab.css")
 
 
 def load_script(page: Any, script: str) -> None:

@@ -5,8 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from raft_lab.view import assets
-from view.lab_page import load_script
+from view.lab_page import lab_styles, load_script
 
 _MOUNT = """({ css, steps, width, isLarge, theme, parts }) => {
   const [{ Logs }, { Tape }] = [modules["tabs/logs.js"], modules["run/tape.js"]];
@@ -101,7 +100,7 @@ class LogsPage:
         self.page = page
         load_script(page, "tabs/logs.js")
         load_script(page, "run/tape.js")
-        look = {"css": assets.styles(), "width": width, "isLarge": large, "theme": theme, "parts": parts}
+        look = {"css": lab_styles(), "width": width, "isLarge": large, "theme": theme, "parts": parts}
         page.evaluate(_MOUNT, {**look, "steps": json.dumps(tape["steps"])})
         self.go_to(tape["cursor"])
 

@@ -9,7 +9,7 @@ from typing import Any
 from raft_lab import Cluster
 from raft_lab.view import assets
 from raft_lab.view.lab import frames
-from view.lab_page import LIGHT
+from view.lab_page import LIGHT, lab_styles
 
 READERS = Path(__file__).with_name("stage_readers.js").read_text(encoding="utf-8")
 
@@ -21,7 +21,7 @@ class StagePage:
         self.page = page
         self._encoded: dict[object, str] = {}  # by the present step, because tests show a run at many widths
         page.goto("about:blank")
-        page.set_content(f"<!doctype html><style>{assets.styles()}{LIGHT}</style><script>{READERS}</script>")
+        page.set_content(f"<!doctype html><style>{lab_styles()}{LIGHT}</style><script>{READERS}</script>")
         page.evaluate("load", [assets.bundle("stage/stage.js"), assets.bundle("run/tape.js")])
 
     def read(self, reader: str, cluster: Cluster, width: int = 1100, every: int = 1) -> dict[int, Any]:
