@@ -36,7 +36,8 @@
     const words = texts.currentNode.data.trim().slice(0, 30);
     if (!words || !isShown(element)) continue;
     range.selectNode(texts.currentNode);
-    const box = range.getBoundingClientRect();
+    // For condensed text in a drawing, a range reports the width that it would have otherwise.
+    const box = (element.hasAttribute("textLength") ? element : range).getBoundingClientRect();
     const clippers = clippersOf(element);
     const isOnlySpoken = clippers.some((clipper) => clipper.clientWidth === 1);
     if (!box.width || isOnlySpoken) continue;

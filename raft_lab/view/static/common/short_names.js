@@ -6,26 +6,29 @@ const ETCD_MEMBER_ID = /^[0-9a-f]{12,16}$/;
 const ETCD_PREFIX_LENGTH = 4;
 
 /**
- * The names that people gave to servers whose ids are hard to read, by id.
- * @type {Map<string, string>}
+ * The names that people gave to servers whose ids are hard to read, by id. The key is the `servers` of a frame, because
+ * two labs on a page may have different names for the same id.
+ * @type {WeakMap<object, Map<string, string>>}
  */
-const givenNames = new Map();
+const givenNames = new WeakMap();
 
 /**
- * Call servers by these names from now on.
- * @param {Record<string, string>} names by id
+ * Call the servers of a frame by these names.
+ * @param {Record<string, unknown>} servers
+ * @param {Map<string, string>} names by id
  */
-export function nameServers(names) {
-  for (const [id, name] of Object.entries(names)) givenNames.set(id, name);
+export function nameServers(servers, names) {
+  if (names.size > 0) givenNames.set(servers, names);
 }
 
 /**
  * Replace the ids in a text by the given names.
+ * @param {Record<string, unknown>} servers
  * @param {string} text
  */
-export function withNames(text) {
+export function withNames(servers, text) {
   let result = text;
-  for (const [id, name] of givenNames) result = result.replaceAll(id, name);
+  for (const [id, name] of givenNames.get(servers) ?? []) result = result.replaceAll(id, name);
   return result;
 }
 
@@ -36,8 +39,8 @@ export function withNames(text) {
  * @param {string} id
  */
 export function shortName(servers, id) {
-  const name = fullName(id);
-  const allNames = Object.keys(servers).map(fullName);
+  const name = fullName(servers, id);
+  const allNames = Object.keys(servers).map((other) => fullName(servers, other));
   if (name.length <= MAX_LENGTH || !allNames.includes(name)) return name;
 
   const prefixes = new Set(allNames.map((other) => other.slice(0, ETCD_PREFIX_LENGTH)));
@@ -52,9 +55,12 @@ export function shortName(servers, id) {
   return abbreviated(name, start, end);
 }
 
-/** @param {string} id */
-function fullName(id) {
-  return givenNames.get(id) ?? id;
+/**
+ * @param {Record<string, unknown>} servers
+ * @param {string} id
+ */
+function fullName(servers, id) {
+  return givenNames.get(servers)?.get(id) ?? id;
 }
 
 /**

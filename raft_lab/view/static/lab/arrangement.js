@@ -9,7 +9,7 @@
  * The stage and large logs then plan for the height that is left.
  */
 
-import { compactLogsHeight } from "../tabs/log_rows.js";
+import { compactLogsHeight, largestRowsFor } from "../tabs/log_rows.js";
 
 /** What the stage takes if it has all the room that it wants, and what it needs for a ring of full cards. */
 const STAGE_HEIGHT = { usual: 366, lowestRing: 290 };
@@ -20,6 +20,11 @@ const LITTLE_TO_SPARE = 32;
 const DESK_PADDING = 9;
 /** In a narrower lab, the frame puts the aside above the picture. */
 export const NARROWEST_WITH_COLUMNS = 900;
+const NARROWEST_WITH_THREE_COLUMNS = 1400;
+/** The share of the height that clients get below large logs. */
+const CLIENTS_SHARE = 0.37;
+/** What large logs need besides their rows. */
+const AWNINGS_HEIGHT = 56;
 /** As in desk.css. */
 const NARROWEST_WIDE_DESK = 980;
 
@@ -28,7 +33,6 @@ const NARROWEST_WIDE_DESK = 980;
  * @property {number} logCount how many logs are on the desk
  * @property {boolean} hasControls
  * @property {boolean} hasAside whether there is a question, a goal or a verdict
- * @property {boolean} hasQuestion its card grows when it is marked
  */
 /**
  * @typedef {object} LabArrangement
@@ -43,12 +47,12 @@ const NARROWEST_WIDE_DESK = 980;
  * @param {LabContent} content
  * @returns {LabArrangement}
  */
-export function arrangementFor({ width, height }, { logCount, hasControls, hasAside, hasQuestion }) {
+export function arrangementFor({ width, height }, { logCount, hasControls, hasAside }) {
   const deskHeight = deskHeightOf(logCount, hasControls);
   const aboveBand = height - deskHeight;
   const isInTheWay = hasAside ? aboveBand < ASIDE_HEIGHT : logCount > 0 && aboveBand < STAGE_HEIGHT.usual;
   if (deskHeight === 0 || !isInTheWay) {
-    const wantedHeight = hasQuestion ? ASIDE_HEIGHT : STAGE_HEIGHT.usual;
+    const wantedHeight = hasAside ? ASIDE_HEIGHT : STAGE_HEIGHT.usual;
     return { desk: "below-band", fillsRoom: aboveBand < wantedHeight + LITTLE_TO_SPARE };
   }
   if (hasAside || width < NARROWEST_WIDE_DESK) {
@@ -56,6 +60,24 @@ export function arrangementFor({ width, height }, { logCount, hasControls, hasAs
   }
   if (aboveBand < STAGE_HEIGHT.lowestRing) return { desk: "beside-stage", fillsRoom: true };
   return { desk: "below-stage", shape: "wide", fillsRoom: true };
+}
+
+/**
+ * Decide where the clients stand while the logs are large, and how high each of the two may be.
+ * @param {Room} room the lab's width, and the height for both
+ * @param {{logCount: number, hasAside: boolean}} content
+ * @returns {{clients: "beside" | "below" | "none", logsHeight: number, clientsHeight: number}}
+ */
+export function largeLogsArrangementFor({ width, height }, { logCount, hasAside }) {
+  const unshared = { logsHeight: height, clientsHeight: height };
+  const isNarrow = width < NARROWEST_WITH_COLUMNS;
+  if (!isNarrow && (!hasAside || width >= NARROWEST_WITH_THREE_COLUMNS)) return { clients: "beside", ...unshared };
+  if (height === Infinity) return { clients: "below", ...unshared };
+  const sharedHeight = Math.min(height, ASIDE_HEIGHT + LITTLE_TO_SPARE);
+  const clientsHeight = Math.floor(sharedHeight * CLIENTS_SHARE);
+  const logsHeight = sharedHeight - clientsHeight;
+  const logsStayLarge = largestRowsFor(logsHeight - AWNINGS_HEIGHT, logCount, false).isLarge;
+  return isNarrow || logsStayLarge ? { clients: "below", logsHeight, clientsHeight } : { clients: "none", ...unshared };
 }
 
 /**

@@ -4,7 +4,6 @@ import { setData } from "../common/dom.js";
 import { isDisconnected, listenTo } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
 import { SETTLE_MS } from "../common/scrolling.js";
-import { nameServers } from "../common/short_names.js";
 import { WidgetFrame } from "../frame/frame.js";
 import { Transport } from "../playback/transport.js";
 import { changedFieldsOf, changesBetween } from "../run/changes.js";
@@ -69,7 +68,6 @@ export class Lab {
    */
   constructor(model, container, frameOptions = {}) {
     const options = model.get("options") ?? {};
-    nameServers(options.names ?? {});
     const session = sessionOf(model);
     const parts = new Parts(options.show, () => this.#arrangeParts());
     this.model = model;

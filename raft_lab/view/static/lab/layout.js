@@ -5,7 +5,7 @@
 
 import { make, setData, setVisible } from "../common/dom.js";
 import { TAB_NAMES } from "../tabs/tabs.js";
-import { arrangementFor, NARROWEST_WITH_COLUMNS } from "./arrangement.js";
+import { arrangementFor, largeLogsArrangementFor, NARROWEST_WITH_COLUMNS } from "./arrangement.js";
 
 /** @typedef {import("./lab.js").Lab} Lab */
 /** @typedef {import("./arrangement.js").LabArrangement} LabArrangement */
@@ -16,8 +16,6 @@ const LONG_PARTS = ["space-time", "fields", "store", "events", "explanation", "i
 const BORDERS = 2;
 /** As in lab.css: above and below large logs together. */
 const LARGE_LOGS_MARGINS = 6;
-/** In a narrow lab, clients stand below large logs, and get this share of the height. */
-const CLIENTS_SHARE = 0.37;
 
 export class Layout {
   goal = make("section", { class: "rl-ask rl-goal", "aria-label": "Task" });
@@ -72,13 +70,16 @@ export class Layout {
   update({ shop, servers, clients = {} }) {
     const hasClients = shop !== undefined || Object.keys(clients).length > 0;
     this.#serverCount = Math.max(this.#serverCount, Object.keys(servers).length);
-    setVisible(this.lab.stage.element, hasClients || !this.lab.parts.hasLargeLogs);
+    const { stage, parts } = this.lab;
+    const needsStage = hasClients || !parts.hasLargeLogs;
+    if (needsStage === stage.element.hidden) requestAnimationFrame(() => this.fit());
+    setVisible(stage.element, needsStage);
     this.#placeControls();
   }
 
   /** Fit the lab into the frame's room. */
   fit() {
-    const { root, parts, widgetFrame } = this.lab;
+    const { root, parts, stage, widgetFrame } = this.lab;
     const { picture, below, options } = widgetFrame;
     if (!picture.offsetWidth) return;
     const width = root.clientWidth;
@@ -94,10 +95,12 @@ export class Layout {
     }
     const deskBelowBand = below.contains(this.#desk) ? this.#desk.offsetHeight : 0;
     const room = { width, height: this.#pictureHeight() + deskBelowBand };
-    const { desk, shape, fillsRoom } = arrangementFor(room, this.#content());
+    const content = this.#content();
+    const { desk, shape, fillsRoom } = arrangementFor(room, content);
     this.#placeDesk({ desk, shape });
     const height = this.#pictureHeight();
-    picture.style.minHeight = fillsRoom ? `${height}px` : "";
+    const hasOnlyLogs = stage.element.hidden && !content.hasAside; // then nothing grows
+    picture.style.minHeight = fillsRoom && !hasOnlyLogs ? `${height}px` : "";
     this.#limitDrawings({ width, height: desk === "below-stage" ? height - this.#desk.offsetHeight : height });
   }
 
@@ -109,12 +112,11 @@ export class Layout {
 
   /** @returns {import("./arrangement.js").LabContent} */
   #content() {
-    const { parts, prediction, widgetFrame } = this.lab;
+    const { parts, widgetFrame } = this.lab;
     return {
       logCount: parts.has("logs") && !parts.hasLargeLogs ? this.#serverCount : 0,
       hasControls: parts.has(...CONTROLS) || (parts.has("logs") && parts.hasLargeLogs),
-      hasAside: widgetFrame.aside.offsetWidth > 0,
-      hasQuestion: !prediction.element.hidden,
+      hasAside: widgetFrame.picture.offsetWidth < widgetFrame.sheet.offsetWidth,
     };
   }
 
@@ -132,11 +134,13 @@ export class Layout {
   }
 
   /** @param {Room} room the lab's width, and the height for the stage and the large logs */
-  #limitDrawings({ width, height }) {
+  #limitDrawings(room) {
     const { stage, tabs, parts } = this.lab;
-    const areStacked = width < NARROWEST_WITH_COLUMNS && parts.hasLargeLogs && !stage.element.hidden;
-    tabs.limitLargeLogs((areStacked ? height * (1 - CLIENTS_SHARE) : height) - LARGE_LOGS_MARGINS);
-    stage.limitHeight(areStacked ? Math.floor(height * CLIENTS_SHARE) : height);
+    const content = { logCount: this.#serverCount, hasAside: this.#content().hasAside };
+    const shared = parts.hasLargeLogs && !stage.element.hidden ? largeLogsArrangementFor(room, content) : undefined;
+    setData(this.#drawings, { clients: shared?.clients ?? false });
+    tabs.limitLargeLogs((shared?.logsHeight ?? room.height) - LARGE_LOGS_MARGINS);
+    stage.limitHeight(shared?.clientsHeight ?? room.height);
   }
 
   /** Put the controls below a task that changes the members. Their form is too high for the desk. */

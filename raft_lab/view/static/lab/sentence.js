@@ -35,9 +35,10 @@ export class Sentence {
     setVisible(this.element, isInFull);
     fill(this.footnote)`${!isInFull && ruleAndCode}`;
     if (!isInFull) return fill(this.element)``;
+    const { servers } = this.controls.session.frame;
     fill(this.element)`
       <div>
-        <p class="rl-sentence">${withNames(step.sentence) || "This is how the cluster starts."}</p>
+        <p class="rl-sentence">${withNames(servers, step.sentence) || "This is how the cluster starts."}</p>
         <p class="rl-changes">${changes && changesLine(changes)}</p>
       </div>
       <div>${ruleAndCode}</div>`;

@@ -19,12 +19,13 @@ export function captionOfStep(session, stepId, { disaster, isAnnouncing }, hasGo
   const remark = guide.remark?.step === stepId && takesRemarks ? guide.remark : undefined;
   // The name of a missing rule could give the answer away, so a title takes its place until the reader has guessed.
   const hidesChanges = Boolean(title) && guide.isOpen && !hasGoal;
-  const { relative, modified } = tape.frame(stepId);
+  const { relative, modified, servers } = tape.frame(stepId);
+  const isLineFull = disaster && !isAnnouncing && relative; // with the disaster and the algorithm's name
   return {
-    note: disaster && !isAnnouncing ? withNames(disaster.headline) : title,
-    badges: badgesPart(relative?.name ?? "", hidesChanges ? "" : (modified ?? ""), session.heading),
-    headline: withNames(remark?.headline || headline),
-    reason: withNames(remark?.words || reason),
+    note: disaster && !isAnnouncing ? withNames(servers, disaster.headline) : title,
+    badges: badgesPart(relative?.name ?? "", hidesChanges || isLineFull ? "" : (modified ?? ""), session.heading),
+    headline: withNames(servers, remark?.headline || headline),
+    reason: withNames(servers, remark?.words || reason),
     isLoud: isAnnouncing,
     isFleeting: live ? !live.paused : playing && speed > 1,
   };

@@ -19,7 +19,7 @@ export function miniaturePart(tape, stepId) {
   return markup`
     <div class="rl-miniature">
       <strong>${facts.join(" · ")}</strong>
-      <p>${withNames(tape.step(stepId).sentence)}</p>
+      <p>${withNames(tape.frame(stepId).servers, tape.step(stepId).sentence)}</p>
       <div class="rl-mini">${Object.keys(frame.servers).map((id) => cardPart(frame, id))}</div>
     </div>`;
 }

@@ -137,7 +137,10 @@ export class Scrubber {
     const { tape, cursor } = this.session;
     const x = pointerXIn(this.element, event);
     const depth = Math.max(0, Math.round(this.#span * (x - MARGIN) / (this.width - 2 * MARGIN)));
-    setText(this.#tooltip, depth <= tape.depth(cursor) ? stepSummary(tape.step(tape.branch[depth])) : "");
+    setText(
+      this.#tooltip,
+      depth <= tape.depth(cursor) ? stepSummary(tape.step(tape.branch[depth]), this.session.frame) : "",
+    );
     const width = this.#tooltip.offsetWidth;
     this.#tooltip.style.left = `${clamp(x - width / 2, 0, this.width - width)}px`;
   }
@@ -171,9 +174,12 @@ function termLabelPart(term, x, width) {
   return textPart({ x: x + indent, y: BAND.baseline }, label, TERM_STYLE);
 }
 
-/** @param {Step} step */
-function stepSummary({ id, headline, sentence }) {
-  return `Step ${id}: ${withNames(headline || sentence) || "the start"}`;
+/**
+ * @param {Step} step
+ * @param {Frame} frame any of the run, for the names of the servers
+ */
+function stepSummary({ id, headline, sentence }, { servers }) {
+  return `Step ${id}: ${withNames(servers, headline || sentence) || "the start"}`;
 }
 
 /** Return a picture of each mark on the timeline, and what it means. */

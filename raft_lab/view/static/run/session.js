@@ -102,9 +102,11 @@ export class Session {
 
   /**
    * @param {TapeState} state
-   * @param {{speed?: unknown, rules?: Rule[], recording?: boolean, reads?: string, entry?: number}} options
+   * @param {{speed?: unknown, rules?: Rule[], recording?: boolean, reads?: string, entry?: number,
+   *   names?: Record<string, string>}} options
    */
-  constructor(state, { speed, rules, recording, reads, entry }) {
+  constructor(state, { speed, rules, recording, reads, entry, names }) {
+    this.serverNames = names;
     /** The index that the logs keep in a frame, if any. */
     this.watchedIndex = entry;
     if (typeof speed === "number" && speed > 0) this.speed = clamp(speed, SLOWEST_SPEED, FASTEST_SPEED);
@@ -260,7 +262,7 @@ export class Session {
    */
   #load(steps, { cursor = 0, title = "", names = {}, total = 0 }) {
     this.totalAtOpening = total;
-    this.tape = new Tape(steps);
+    this.tape = new Tape(steps, this.serverNames);
     this.title = title;
     this.names = names;
     this.confirmedSize = this.tape.size;
@@ -561,7 +563,7 @@ export class Session {
     if (first <= this.tape.first) return;
     const keptSteps = this.tape.stepsFrom(first);
     // If all of our steps are too old, the first new one becomes the root.
-    this.tape = new Tape(keptSteps.length ? keptSteps : newSteps.slice(0, 1));
+    this.tape = new Tape(keptSteps.length ? keptSteps : newSteps.slice(0, 1), this.serverNames);
     this.cursor = clamp(this.cursor, first, this.tape.size - 1);
     this.tape.chooseBranch(this.cursor);
   }

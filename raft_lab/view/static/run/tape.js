@@ -6,6 +6,8 @@
  * that "the same object" means "nothing to repaint".
  */
 
+import { nameServers } from "../common/short_names.js";
+
 /** The parent of the first step, and the result of a search that finds no step. */
 export const NO_STEP = -1;
 
@@ -33,8 +35,12 @@ export class Tape {
    */
   #setAside = new Set();
 
-  /** @param {Step[]} steps in order; in a long run, the oldest ones may be missing */
-  constructor(steps) {
+  /**
+   * @param {Step[]} steps in order; in a long run, the oldest ones may be missing
+   * @param {Record<string, string>} [serverNames] what to call the servers, by id
+   */
+  constructor(steps, serverNames = {}) {
+    this.serverNames = new Map(Object.entries(serverNames));
     /** The id of the oldest step that we have. */
     this.first = steps[0]?.id ?? 0;
     /**
@@ -168,6 +174,7 @@ export class Tape {
     for (const ancestor of this.#stepsWithoutFrame(id)) {
       const { frame, parent, patch } = this.step(ancestor);
       this.#frames[ancestor] = frame ?? /** @type {Frame} */ (merged(this.#frames[parent], patch));
+      nameServers(this.#frames[ancestor].servers, this.serverNames);
     }
     return this.#frames[id];
   }

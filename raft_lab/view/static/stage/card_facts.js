@@ -89,7 +89,7 @@ export function spokenCard(frame, id, { term, window, notes, region }) {
   const tally = "votes" in window ? window.votes : tallyOf(frame, id);
   const membership = membershipWords(frame, id);
   const phrases = [
-    withNames(id),
+    withNames(frame.servers, id),
     roleWords(frame, id),
     term > 0 && `term ${term}`,
     membership,

@@ -38,7 +38,7 @@ export function clientPart(stand, frame, cardBoxes) {
   const words = namesServer ? wordsWithServer(visitor, frame) : visitor.words;
   const label = [
     `${name} ${visitor.words}.`,
-    server && `Request to ${withNames(server)}: ${visitor.request}.`,
+    server && `Request to ${withNames(frame.servers, server)}: ${visitor.request}.`,
     visitor.answer && `Answer: ${visitor.answer}.`,
     ...visitor.tickets.map((seat) => `Ticket for seat ${seat}.`),
     copies && !isVictim && spokenCounts(copies),
@@ -74,7 +74,8 @@ function wordsWithServer({ words, state, tickets, answer, server: id }, { server
  * @param {Stand} stand
  * @returns {Box[]}
  */
-export function boxesOfStand({ box, bubble }) {
+export function boxesOfStand({ box, bubble, visitor, showsTwoTickets }) {
+  if (showsTwoTickets && visitor.tickets.length > 1) return [{ ...box, top: box.top - TICKET_SIZE.height }];
   if (!bubble) return [box];
   const { x, y, copies, width, isLarge } = bubble;
   return [box, { left: x, top: y, right: x + width, bottom: y + bubbleHeight(copies, width, isLarge) }];

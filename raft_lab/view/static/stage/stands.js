@@ -29,6 +29,7 @@ const TAIL_LENGTH = 12;
 const FIGURE_WIDTH = 160;
 /** On a stage without servers: the height of a name, and of a small count with its reason. */
 const ROOM_AROUND_PERSON = 166;
+const LOWEST_WITH_COUNT = 210;
 
 /**
  * The ways to draw a client in a wing, from large to small. A scale of 0 leaves only the face.
@@ -152,10 +153,11 @@ export function standsAlone(visitors, width, height) {
   const countable = visitors.filter((one) => shown.includes(one) && countOf(one));
   const [counted] = countable.toSorted((a, b) => copiesOf(b) - copiesOf(a));
   const centres = spread(width / shown.length / 2, width - width / shown.length / 2, shown.length);
-  const fullScale = clamp((height - ROOM_AROUND_PERSON) / PERSON_HEIGHT, 0.62, 1.08);
+  const roomForPerson = height < LOWEST_WITH_COUNT ? height - NAME_HEIGHT - 2 * GAP : height - ROOM_AROUND_PERSON;
+  const fullScale = clamp(roomForPerson / PERSON_HEIGHT, 0.62, 1.08);
   return shown.map((visitor, index) => {
     const x = centres[index];
-    const room = width / shown.length - 8;
+    const room = Math.min(BUBBLE_WIDTH, width / shown.length - 8);
     const scaleWithTicket = shown.length > 1 ? 0.8 : 0.9;
     const scale = visitor.tickets.length ? Math.min(scaleWithTicket, fullScale) : fullScale;
     const feet = { x: visitor.tickets.length ? x + 34 : x, y: height - NAME_HEIGHT - 6 };
@@ -297,7 +299,7 @@ function standInWing(visitor, pose, { x, y }, facing) {
     isStacked: true,
   };
   if (isLarge) {
-    feet = { x: visitor.tickets.length ? x - facing * 46 : x, y: bottom - NAME_HEIGHT - 2 };
+    feet = { x: visitor.tickets.length ? x - facing * 42 : x, y: bottom - NAME_HEIGHT - 2 };
     nameAt = { x, y: bottom - 5, room: BUBBLE_WIDTH + 10, anchor: "middle" };
   }
   if (!copies) return { visitor, box, feet, scale, facing, nameAt, showsTwoTickets: isLarge };
