@@ -145,3 +145,19 @@ def test_a_tour_that_cannot_be_played_is_refused_when_the_lab_is_made():
         scenarios.led(3).lab(goal=idle)
     with pytest.raises(ValueError, match="a tour or for a question"):
         scenarios.cable_start().lab(goal=Tour("Take over", MOVES, "The end."), ask="which server wins?")
+
+
+def test_in_full_screen_a_remote_goes_from_move_to_move_and_a_menu_opens_beside_its_server(lab):
+    tour = Touring(lab)
+    lab.button("Full screen").click()
+    lab.button("Leave full screen").wait_for()
+
+    for key, words in [("PageDown", "Wait for"), ("PageDown", "Send Ben."), ("PageUp", "Wait for")]:
+        lab.page.keyboard.press(key)
+        tour.until_it_says(words)
+
+    lab.server("S1").click()
+    card = lab.server("S1").locator(".rl-halo").bounding_box()
+    menu = lab.page.locator(".rl-menu").bounding_box()
+    lab.page.evaluate("document.exitFullscreen()")
+    assert 0 <= menu["x"] - (card["x"] + card["width"]) <= 20

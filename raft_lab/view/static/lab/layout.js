@@ -23,8 +23,6 @@ export class Layout {
   #drawings = make("div", { class: "rl-drawings" });
   #desk = make("div", { class: "rl-desk" });
   #side = make("div", { class: "rl-desk-side" });
-  /** Holds the controls while they are below the task. */
-  #taskControls = make("div", { class: "rl-task-controls", hidden: "" });
   #foot = make("footer", { class: "rl-foot" });
   /** The most servers so far. The arrangement does not change back when the reader goes back. */
   #serverCount = 0;
@@ -41,7 +39,7 @@ export class Layout {
     this.#side.append(sentence.footnote, controls.element);
     this.#desk.append(this.#side, controls.formElement, tabs.element);
     this.#foot.append(invariants.element, ...drawers.map(({ element }) => element));
-    aside.append(this.goal, prediction.element, this.#taskControls);
+    aside.append(this.goal, prediction.element);
     head.append(lab.tour.element);
     buttons.append(transport.element);
     below.append(transport.toolbar.element, sentence.element, this.#desk, events.element, this.#foot);
@@ -60,7 +58,6 @@ export class Layout {
     tabs.setLarge(parts.hasLargeLogs);
     stage.showOnlyClients(parts.hasLargeLogs);
     stage.setNetworkClickable(parts.has("network"));
-    this.#placeControls();
   }
 
   /**
@@ -74,7 +71,6 @@ export class Layout {
     const needsStage = hasClients || !parts.hasLargeLogs;
     if (needsStage === stage.element.hidden) requestAnimationFrame(() => this.fit());
     setVisible(stage.element, needsStage);
-    this.#placeControls();
   }
 
   /** Fit the lab into the frame's room. */
@@ -141,19 +137,5 @@ export class Layout {
     setData(this.#drawings, { clients: shared?.clients ?? false });
     tabs.limitLargeLogs((shared?.logsHeight ?? room.height) - LARGE_LOGS_MARGINS);
     stage.limitHeight(shared?.clientsHeight ?? room.height);
-  }
-
-  /** Put the controls below a task that changes the members. Their form is too high for the desk. */
-  #placeControls() {
-    const { parts, controls } = this.lab;
-    const belongToTask = !this.goal.hidden && parts.has("members") && !parts.showsAll && !parts.hasLargeLogs;
-    if (belongToTask === this.#taskControls.contains(controls.element)) return;
-    setVisible(this.#taskControls, belongToTask);
-    if (belongToTask) {
-      this.#taskControls.append(controls.element, controls.formElement);
-    } else {
-      this.#side.append(controls.element);
-      this.#side.after(controls.formElement);
-    }
   }
 }

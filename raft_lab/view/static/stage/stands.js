@@ -160,7 +160,7 @@ export function standsAlone(visitors, width, height) {
     const room = Math.min(BUBBLE_WIDTH, width / shown.length - 8);
     const scaleWithTicket = shown.length > 1 ? 0.8 : 0.9;
     const scale = visitor.tickets.length ? Math.min(scaleWithTicket, fullScale) : fullScale;
-    const feet = { x: visitor.tickets.length ? x + 34 : x, y: height - NAME_HEIGHT - 6 };
+    const feet = { x: visitor.tickets.length ? x + 38 : x, y: height - NAME_HEIGHT - 6 };
     const box = { left: x - room / 2, right: x + room / 2, top: feet.y - PERSON_HEIGHT * fullScale, bottom: height };
     /** @type {Stand} */
     const stand = { visitor, box, feet, scale, facing: -1, nameAt: { x, y: height - 9, room, anchor: "middle" } };

@@ -62,9 +62,7 @@ export function layOutLogs(frame, scene, { width, height }, wantsLarge) {
   const servers = Object.values(frame.servers);
   const { arrival, deletion } = scene;
   const isNarrow = width < NARROW_BELOW;
-  // A shop keeps room for a second leader's awning, so that its rows keep their size when one is elected.
-  const reserved = frame.shop === undefined || isNarrow ? NOTE_HEIGHT : 2 * HEADROOM;
-  const size = wantsLarge ? largestRowsFor(height - reserved, ids.length, scene.showsProgress) : COMPACT_ROWS;
+  const size = wantsLarge ? largeRowsOf(frame, scene, height, isNarrow) : COMPACT_ROWS;
   const { isLarge } = size;
   const spacing = isLarge ? SPACING.large : SPACING.compact;
   const gap = isNarrow ? NARROW_GAP : spacing.gap;
@@ -124,6 +122,23 @@ export function layOutLogs(frame, scene, { width, height }, wantsLarge) {
     height: bottom + BOTTOM_MARGIN,
     middleOf: (id) => middles[ids.indexOf(id)],
   };
+}
+
+/**
+ * Return the rows of large logs. If it can, a shop keeps room for a second leader's awning, so that its rows keep their
+ * size when one is elected.
+ * @param {Frame} frame
+ * @param {LogScene} scene
+ * @param {number} height
+ * @param {boolean} isNarrow then there are no awnings
+ */
+function largeRowsOf(frame, { showsProgress }, height, isNarrow) {
+  const ids = Object.keys(frame.servers);
+  const rowsLeaving = (/** @type {number} */ free) => largestRowsFor(height - free, ids.length, showsProgress);
+  if (frame.shop === undefined || isNarrow) return rowsLeaving(NOTE_HEIGHT);
+  const awningCount = ids.filter((id) => wearsAwning(frame, id)).length;
+  const steady = rowsLeaving(Math.max(2, awningCount) * HEADROOM);
+  return steady.isLarge ? steady : rowsLeaving(Math.max(1, awningCount) * HEADROOM);
 }
 
 /**
