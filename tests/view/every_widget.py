@@ -50,7 +50,7 @@ def every_widget() -> list[Widget]:
         design.rent_servers(),
         FuzzChart(),
         lease_picture(),
-        quorum_grid(1),
+        quorum_grid(2),
         chart(explore(Cluster(1), term=1)),
         design.search_for_attacks(),
         timeout_slider(),

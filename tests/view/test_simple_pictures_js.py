@@ -81,6 +81,7 @@ def test_a_remote_steps_to_the_end_and_back(laptop: Page, scene, ending: str) ->
 
 
 def test_a_point_follows_the_mouse_on_a_projector(laptop: Page) -> None:
+    laptop.reload()  # Chromium captures no pointer if `set_content` has replaced a page on which the mouse was used
     laptop.set_viewport_size({"width": 1920, "height": 1080})
     lane = in_full_screen(laptop, clients.monday()).root.locator(".pic-lane[data-customer=Ben]")
 
