@@ -26,9 +26,10 @@ QUESTIONS_TOO_LARGE = """(questions) => questions.flatMap((question) => {
   let worst = 0;
   const measure = () => worst = Math.max(worst, excess());
   for (const number of question.answers.keys()) {
-    const asked = new SimpleQuestion(question, { onFindOut() {}, onRun() {}, hasButton: false });
+    const asked = new SimpleQuestion(question, { onFindOut() {}, onRun() {} });
     aside.replaceChildren(asked.element);
     if (!aside.hasAttribute("data-tightest")) fit(0); // it is enough that the last resort fits
+    aside.querySelector(".rl-question-action").style.display = "none"; // a lab has this button in its band
     for (const hint of aside.querySelectorAll("details")) hint.open = true;
     asked.choose(number);
     measure();

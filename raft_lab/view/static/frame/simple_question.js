@@ -7,7 +7,6 @@ import { SimpleGuess } from "./question_state.js";
  * @typedef {object} SimpleQuestionOptions
  * @property {() => void} [onFindOut] plays what shows the answer; call `mark` at its end. Without it, a guess is marked
  *   at once.
- * @property {boolean} [hasButton] false if the widget has its own button, which calls `findOut`
  * @property {(number: number) => void} [onChoose] is told the position of the answer that the reader has chosen
  * @property {(number: number) => void} [onRun] handles "See it happen"
  */
@@ -32,15 +31,11 @@ export class SimpleQuestion {
         this.choose(Number(key));
         onChoose?.(Number(key));
       },
-      onSubmit: onFindOut && (() => this.findOut()),
+      onSubmit: onFindOut && (() => this.#findOut()),
       onRun: onRun && ((key) => onRun(Number(key))),
     });
     this.element = this.#card.element;
     this.#paint();
-  }
-
-  get hasGuessed() {
-    return this.#guess.keys.length > 0;
   }
 
   get isMarked() {
@@ -53,12 +48,12 @@ export class SimpleQuestion {
    */
   choose(number) {
     this.#guess.choose(String(number));
-    if (this.hasGuessed && !this.#options.onFindOut) this.#guess.decide({ wasShown: false });
+    if (this.#guess.keys.length && !this.#options.onFindOut) this.#guess.decide({ wasShown: false });
     this.#paint();
   }
 
   /** Lock the guess, and let the widget show the answer. */
-  findOut() {
+  #findOut() {
     this.#guess.commit();
     this.#paint();
     this.#options.onFindOut?.();
@@ -78,8 +73,7 @@ export class SimpleQuestion {
   }
 
   #action() {
-    const { onFindOut, hasButton = true } = this.#options;
-    if (!onFindOut || !hasButton) return undefined;
-    return { label: this.isMarked ? "Watch again" : "Find out", run: () => this.findOut() };
+    if (!this.#options.onFindOut) return undefined;
+    return { label: this.isMarked ? "Watch again" : "Find out", run: () => this.#findOut() };
   }
 }
