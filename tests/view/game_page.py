@@ -6,8 +6,9 @@ import json
 from typing import Any
 
 from raft_lab.game import Level
-from raft_lab.view import assets
+from raft_lab.game.moves import Move, names_in
 from raft_lab.view.game.session import GameSession
+from raft_lab.view.game.widget import Game
 from view.lab_page import DARK, LIGHT
 
 _ADDRESS = "http://localhost/game"  # only a page with an address has a storage. No request leaves the browser
@@ -19,11 +20,11 @@ async function start(code, shown) {{
   window.waiting = 0;
   window.model = {{
     get: (name) => ({{ shown }})[name],
-    on: (_, listener) => listeners.push(listener),
+    on: (event, listener) => event === "change:shown" && listeners.push(listener),
     off() {{}},
-    async send(request) {{
+    async send({{ n, ...request }}) {{
       waiting += 1;
-      shown = JSON.parse(await answer(request));
+      shown = {{ ...JSON.parse(await answer(request)), heard: n }};
       for (const listener of listeners) listener();
       waiting -= 1;
     }},
@@ -42,7 +43,7 @@ class GamePage:
         self.has_touch = has_touch
         self.troubles: list[str] = []
         self.session = GameSession()
-        html = _PAGE.format(style=assets.styles("game") + (DARK if is_dark else LIGHT))
+        html = _PAGE.format(style=DARK if is_dark else LIGHT)
         page.on("pageerror", lambda error: self.troubles.append(str(error)))
         page.route(_ADDRESS, lambda route: route.fulfill(content_type="text/html", body=html))
         page.expose_function("answer", lambda request: json.dumps(self.session.answer(request)))
@@ -62,7 +63,7 @@ class GamePage:
         self._show()
 
     def _show(self) -> None:
-        arguments = [assets.bundle("game/game.js"), json.dumps(self.session.state())]
+        arguments = [str(Game._esm), json.dumps(self.session.state())]
         self.page.evaluate("([code, shown]) => start(code, JSON.parse(shown))", arguments)
 
     def settle(self) -> None:
@@ -91,13 +92,23 @@ class GamePage:
                 self.tap(f"[data-customer={first}]")
                 self.tap(f"[data-place={last}]")
             else:
-                if self.page.locator(f"[data-move='{text}']").count() == 0:  # its button offers a choice
-                    server = first if choice.move.kind == "dismiss" else text.split()[1]
-                    self.tap(f"[data-key='{choice.move.kind} {server}']")
+                self._bring_up(choice.move)
                 self.tap(f"[data-move='{text}']")
             if choice.pause is not None:
                 self.page.select_option(".rl-game-pauses select", str(choice.pause))
                 self.settle()
+
+    def _bring_up(self, move: Move) -> None:
+        """Unfold a server's buttons and open a choice, as far as that is needed to see the button of a move."""
+        button = self.page.locator(f"[data-move='{move}']")
+        if button.count():
+            return
+        server = names_in(move)[0]
+        opener = f"[data-key='{move.kind} {server}']"
+        if not self.page.locator(opener).count():
+            self.tap(f"[data-place={server}]")
+        if not button.count():
+            self.tap(opener)
 
     def centre(self, selector: str) -> tuple[float, float]:
         """Return the middle of an element in the window."""
@@ -127,4 +138,4 @@ class GamePage:
     @property
     def caption(self) -> str:
         """The words below the picture."""
-        return str(self.page.locator(".rl-game-caption").inner_text())
+        return str(self.page.locator(".rl-caption").inner_text())

@@ -8,8 +8,9 @@ import traitlets
 from raft_lab.game.level import Level
 from raft_lab.game.play import Play
 from raft_lab.view import picture
-from raft_lab.view.assets import Script, styles
+from raft_lab.view.assets import Script
 from raft_lab.view.game.session import GameSession
+from raft_lab.view.request_numbers import RequestNumbers
 from raft_lab.view.widget import Widget
 
 
@@ -21,13 +22,14 @@ class Game(Widget):
         shown: all that the browser shows, as JSON.
     """
 
-    _esm = Script("game/game.js", styles("game"))
+    _esm = Script("game/game.js")
 
     note = traitlets.Unicode().tag(sync=True)
     shown: Any = traitlets.Dict().tag(sync=True)
 
     def __init__(self, level: int | Level | None = None, line: str = "") -> None:
         self._session = GameSession(level, line)
+        self._numbers = RequestNumbers()
         super().__init__(shown=self._session.state())
         self.on_msg(self._receive)
 
@@ -45,7 +47,8 @@ class Game(Widget):
         self.shown = self._session.state()
 
     def _receive(self, _widget: object, request: object, _buffers: object) -> None:
-        self.shown = self._session.answer(request)
+        answer = self._session.answer(self._numbers.read(request))
+        self.shown = self._numbers.stamped(answer)
 
     def _draw(self) -> dict[str, str]:
         level, cluster = self.play.level, self.play.cluster

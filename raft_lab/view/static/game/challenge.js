@@ -1,6 +1,5 @@
 /** Challenges between friends: a won level has a link, and that link leads to the level with a score to beat. */
 
-import { markup } from "../common/dom.js";
 import { counted } from "../common/words.js";
 
 /**
@@ -13,21 +12,13 @@ export function challengeAddress({ link }) {
 }
 
 /**
- * Describe the score to beat, with a button that shows the friend's moves.
- * @param {import("./panels.js").Panel} panel
+ * Return the score to beat, or "" if there is no challenge.
+ * @param {GameState} state
  */
-export function challengePart({ state: { moves_to_beat, level, phase }, request }) {
-  if (moves_to_beat === null) return null;
+export function challengeWords({ moves_to_beat, level }) {
+  if (moves_to_beat === null) return "";
   const question = moves_to_beat === level.par ? "Can you match that?" : "Can you beat that?";
-  const watch = markup`<button class="rl-button" aria-label="Watch their moves" click=${() =>
-    request({ do: "watch challenger" })}>Watch</button>`;
-  return markup`
-    <p class="rl-game-challenge">
-      <span>
-        <b>Your friend won this level in ${counted(moves_to_beat, "move")}.</b> ${phase === "playing" && question}
-      </span>
-      ${phase !== "watching" && watch}
-    </p>`;
+  return `Your friend won this level in ${counted(moves_to_beat, "move")}. ${question}`;
 }
 
 /**
@@ -41,11 +32,11 @@ export function comparisonWords({ moves_to_beat, line }) {
 }
 
 /**
- * Describe what became of a click on "Challenge a friend". If the link could not be copied, it can be selected.
- * @param {Sharing | undefined} sharing
+ * Say what became of a click on "Challenge a friend". If the link could not be copied, it can be selected.
+ * @param {Sharing} sharing
+ * @returns {import("../frame/caption.js").Remark[]}
  */
-export function sharingPart(sharing) {
-  if (!sharing) return null;
-  if (sharing.isCopied) return markup`<p class="rl-game-result">✓ The link is copied. Send it to a friend.</p>`;
-  return markup`<p class="rl-game-shared"><b>Copy this link for your friend:</b> <code>${sharing.address}</code></p>`;
+export function sharingRemarks({ isCopied, address }) {
+  if (isCopied) return [{ kind: "result", text: "✓ The link is copied. Send it to a friend." }];
+  return [{ kind: "result", text: "Copy this link for your friend:" }, { kind: "address", text: address }];
 }

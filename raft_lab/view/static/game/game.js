@@ -2,48 +2,43 @@
 
 import { copyText } from "../common/clipboard.js";
 import { fill, make, markup, setData, setVisible } from "../common/dom.js";
-import { keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
-import { isDisconnected, listenTo } from "../common/model.js";
-import { hasCells, withoutPython } from "../common/notices.js";
+import { isDisconnected } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
-import { bringIntoView } from "../common/scrolling.js";
-import { copyStylesIntoShadowRoot, followTheme, prefersReducedMotion } from "../common/theme.js";
-import { copyButton, Drawer } from "../lab/drawer.js";
-import { challengeAddress, challengePart } from "./challenge.js";
+import { prefersReducedMotion } from "../common/theme.js";
+import { buttonPart } from "../frame/buttons.js";
+import { leastCaptionHeight } from "../frame/caption.js";
+import { WidgetFrame } from "../frame/frame.js";
+import { KernelLink, NO_MESSAGE } from "../frame/kernel_link.js";
+import { Drawer } from "../lab/drawer.js";
+import { buttonsPart } from "./buttons.js";
+import { challengeAddress } from "./challenge.js";
 import { mapPart } from "./map.js";
 import { Memory } from "./memory.js";
-import {
-  buttonsPart,
-  captionPart,
-  endingPart,
-  isRematch,
-  linePart,
-  pausesPart,
-  taskPart,
-  winningMovePart,
-} from "./panels.js";
+import { detailsPart, endingPart, headPart, isReplay, scorePart, showsFlawOnTop, winningMovePart } from "./panels.js";
+import { Remote } from "./remote.js";
+import { storyOf } from "./story.js";
 import { Table } from "./table.js";
 
-const ANSWER_WITHIN_MS = 4000;
-const NO_ANSWER = "Python has not answered yet. If no other cell is running, run this cell again.";
-const NO_KERNEL = "The game needs Python. To play, run this cell.";
+/** Up to this width, the game is arranged for a phone, as in game.css. */
+const WIDEST_PHONE = 679;
+/** The usual height of the caption. On a phone, it also has the level's flaw. Longer texts borrow from the picture. */
+const CAPTION_HEIGHT = { plain: 95, withFlaw: 140 };
+/** What game.css adds to the caption's padding. */
+const MORE_PADDING = 6;
 
 class Game {
-  root = make("div", {
-    class: "raft-lab rl-game",
-    tabindex: "-1",
-    role: "region",
-    "aria-label": "The game Sell seat 14 twice",
+  #link = new KernelLink({
+    onMessage: (state) => this.#receive(state),
+    onChange: () => this.frame.showNotice(this.#link.notice),
   });
-  #drawer = new Drawer(
-    "rl-game-code",
-    () => this.#isOurs ? "Open in the lab" : "Your moves as text",
-    () => this.#codePart(),
-  );
+  #remote = new Remote();
+  #score = new Drawer("rl-game-score", () => scorePart(this.state), () => detailsPart(this.#panel()));
+  #winningMove = make("div");
+  /** Until the next state, the caption only grows. Otherwise, a tip could move between it and the picture for ever. */
+  #captionSize = { width: 0, height: 0 };
   /** A sentence for the player that is not part of the state. */
   #remark = "";
   #showsMap = false;
-  #answerTimer = 0;
   /** @type {Sharing | undefined} */
   #sharing;
   /** Whether the player has asked this view for a level or a rematch, whose beginning must come into sight. */
@@ -64,30 +59,52 @@ class Game {
     this.memory = new Memory(options);
     this.table = new Table(this);
     this.#showsMap = this.state.may_open_map && (options.opens_map || !this.memory.isNewcomer);
-    this.#drawer.element.open = !this.#isOurs;
-    this.#drawer.element.addEventListener("toggle", () => {
-      if (this.#isOurs) this.#drawer.element.scrollIntoView({ block: "nearest" });
+    this.#remote.follow(this.state);
+    this.frame = new WidgetFrame(container, {
+      label: "The game Sell seat 14 twice",
+      kind: "rl-game",
+      onRoom: () => this.repaint(),
+      remote: { back: () => this.#onRemote("back"), forward: () => this.#onRemote("forward") },
     });
-    container.append(this.root);
-    leaveWithShiftEnter(this.root);
-    this.root.addEventListener("keydown", keepFromNotebook);
-    this.stops = [
-      followTheme(this.root),
-      listenTo(model, { "change:shown": () => this.#receive(model.get("shown")), "change:note": () => this.repaint() }),
-    ];
+    this.root = this.frame.root;
+    this.#closeScoreWhenLeft();
     this.repaint();
     this.table.projector.show(this.state.scene);
-    bringIntoView(this.root);
+    this.#link.attach(model, () => isDisconnected(this.root), {
+      "change:shown": () => this.#link.receive(model.get("shown")),
+      "change:note": () => this.repaint(),
+    });
   }
 
   close() {
-    clearTimeout(this.#answerTimer);
+    this.#link.detach(this.model);
     this.table.close();
-    for (const stop of this.stops) stop();
+    this.frame.close();
   }
 
-  get #isOurs() {
-    return this.state.level.number !== null;
+  /** The score's drawer lies over the picture, so it must not stay open. */
+  #closeScoreWhenLeft() {
+    const drawer = this.#score.element;
+    for (const name of ["pointerdown", "focusin"]) {
+      for (const place of [this.frame.picture, this.frame.band]) {
+        place.addEventListener(name, () => drawer.open = false);
+      }
+    }
+    drawer.addEventListener("keydown", (event) => {
+      if (event.key !== "Escape" || !drawer.open) return;
+      event.stopPropagation();
+      drawer.open = false;
+      drawer.querySelector("summary")?.focus();
+    });
+  }
+
+  /** @param {"back" | "forward"} direction */
+  #onRemote(direction) {
+    const { projector } = this.table;
+    if (this.#showsMap || this.#link.isWaiting) return;
+    if (direction === "forward" && projector.isPlaying) return projector.finish();
+    const request = this.#remote[direction](this.state);
+    if (request) this.request(request);
   }
 
   /**
@@ -96,11 +113,12 @@ class Game {
    * @returns {boolean} whether it was sent
    */
   request(request) {
-    clearTimeout(this.#answerTimer);
     this.#awaitsNewStart = ["open", "rematch", "watch challenger"].includes(request.do);
-    const wasSent = this.#send(request);
-    if (!wasSent) this.#complain(withoutPython(NO_KERNEL));
-    else if (!this.model.is_patient) this.#answerTimer = setTimeout(() => this.#complain(NO_ANSWER), ANSWER_WITHIN_MS);
+    const wasSent = this.#link.request(request) !== NO_MESSAGE;
+    if (!wasSent) {
+      this.table.projector.finish();
+      this.say("The game needs Python."); // the frame's notice says what to do
+    }
     return wasSent;
   }
 
@@ -110,38 +128,21 @@ class Game {
     this.repaint();
   }
 
-  /** @param {GameRequest} request */
-  #send(request) {
-    if (this.model.comm_live === false || isDisconnected(this.root)) return false;
-    try {
-      this.model.send(request);
-      return true;
-    } catch {
-      return false; // the connection is closed
-    }
-  }
-
   /** @param {string} words */
   say(words) {
     this.#remark = words;
     this.repaint();
   }
 
-  /** @param {string} words */
-  #complain(words) {
-    this.#showsMap = false;
-    this.table.projector.finish();
-    this.say(words);
-  }
-
   /** @param {GameState} state */
   #receive(state) {
-    clearTimeout(this.#answerTimer);
     const isOtherLevel = state.level.number !== this.state.level.number;
     const { number } = state.level;
     const isOver = state.phase === "won" || state.phase === "ending";
     if (number !== null && isOver) this.memory.noteWin(number, state.line.length);
     this.state = state;
+    this.#remote.follow(state);
+    this.#captionSize.height = 0;
     this.#remark = state.refusal;
     this.#sharing = undefined;
     this.#showsMap = state.link_problem !== "";
@@ -158,75 +159,93 @@ class Game {
       this.table.projector.finish();
       this.repaint();
     }
-    if (state.phase === "playing") this.#showLatestMoves();
     const showsResult = state.phase !== "playing" && !this.table.projector.isPlaying;
     if (this.#awaitsNewStart && !showsResult) this.#scrollToTop();
     this.#awaitsNewStart = false;
   }
 
-  #showLatestMoves() {
-    const moves = this.root.querySelector(".rl-game-line");
-    moves?.scrollTo({ top: moves.scrollHeight });
-  }
-
   /** Show the whole game or, if the window is too low for it, its beginning. */
   #scrollToTop() {
-    for (const part of [".rl-game-foot", ".rl-game-top"]) {
-      this.root.querySelector(`.rl-game-level ${part}`)?.scrollIntoView({ block: "nearest" });
-    }
+    for (const part of [this.frame.band, this.frame.head]) part.scrollIntoView({ block: "nearest" });
+  }
+
+  /** @returns {import("./panels.js").Panel} */
+  #panel() {
+    const { projector, tipWithoutRoom } = this.table;
+    const width = this.root.clientWidth;
+    return {
+      state: this.state,
+      scene: projector.scene,
+      isSettled: !projector.isPlaying,
+      width,
+      isNarrow: width <= WIDEST_PHONE,
+      remark: this.#remark,
+      tip: tipWithoutRoom,
+      note: this.model.get("note") ?? "",
+      sharing: this.#sharing,
+      request: (request) => this.request(request),
+      share: () => void this.#share(),
+      openMap: () => this.#showMap(true),
+      skip: () => projector.finish(),
+    };
   }
 
   repaint() {
-    const { state, table, root } = this;
+    const { state, table, frame, root } = this;
     const hadFocus = root.matches(":focus-within");
-    const { scene, isPlaying } = table.projector;
-    const isSettled = !isPlaying;
     table.paint();
-    const panel = {
-      state,
-      scene,
-      isSettled,
-      remark: this.#remark,
-      tip: table.tipWithoutRoom,
-      note: this.model.get("note") ?? "",
-      request: (/** @type {GameRequest} */ request) => this.request(request),
-      sharing: this.#sharing,
-      share: () => void this.#share(),
-      openMap: () => this.#showMap(true),
-      skip: () => table.projector.finish(),
-    };
+    const panel = this.#panel();
+    const { isSettled } = panel;
     const isWon = state.phase === "won" && isSettled && !this.#showsMap;
     const isWatched = state.phase === "watching" && isSettled && !this.#showsMap;
+    frame.showDisaster((isWon || isWatched) && state.scene.frame.disaster !== undefined);
     setData(root, {
       phase: isSettled ? state.phase : "moving",
       won: isWon,
-      disaster: (isWon || isWatched) && state.scene.frame.disaster !== undefined,
-      rematch: isRematch(state) || state.phase === "watching",
+      rematch: isReplay(state),
       number: state.level.number ?? false,
-      own: !this.#isOurs,
       plain: state.level.is_for_visitors,
       disks: Object.keys(state.scene.disks).length > 0,
     });
-    fill(root)`
+    for (const place of [frame.head, frame.band]) setVisible(place, !this.#showsMap);
+    this.#score.update();
+    fill(frame.head)`${headPart(panel, this.#score.element)}`;
+    fill(this.#winningMove)`${winningMovePart(panel)}`;
+    fill(frame.picture)`
       <div class="rl-game-map" hidden=${!this.#showsMap}>${this.#showsMap && this.#mapPart()}</div>
-      <div class="rl-game-level" hidden=${this.#showsMap}>
-        ${challengePart(panel)}${taskPart(panel)}
+      <div hidden=${this.#showsMap}>
         <div class="rl-game-scene">${table.element}${endingPart(panel)}</div>
-        ${winningMovePart(panel)}
-        <div class="rl-game-band">
-          <div class="rl-game-caption" role="status" aria-busy=${!isSettled}>${captionPart(panel)}</div>
-          <div class="rl-game-buttons">${buttonsPart(panel)}</div>
-        </div>
-        <div class="rl-game-foot">${linePart(panel)}<div>${pausesPart(panel)}</div>${this.#drawer.element}</div>
+        ${this.#winningMove}
       </div>`;
-    this.#drawer.update();
-    setVisible(this.#drawer.element, !this.#isOurs || state.line.length > 0 && hasCells());
+    fill(frame.buttons)`${buttonsPart(panel)}`;
+    frame.caption.show(isSettled ? storyOf(panel) : { headline: panel.scene?.words ?? "", isFleeting: true });
+    this.#shareRoom(panel);
     if (hadFocus) this.#keepFocus(isSettled);
     if (isSettled && this.#awaitsResult) {
       this.#awaitsResult = false;
       const behavior = prefersReducedMotion() ? "instant" : "smooth";
-      root.querySelector(".rl-game-band")?.scrollIntoView({ block: "nearest", behavior });
+      frame.band.scrollIntoView({ block: "nearest", behavior });
     }
+  }
+
+  /**
+   * Give the caption the height that it needs after the film, and the picture the rest.
+   * @param {import("./panels.js").Panel} panel
+   */
+  #shareRoom(panel) {
+    const { frame } = this;
+    const width = frame.caption.element.clientWidth;
+    if (!width) return;
+    const usual = showsFlawOnTop(panel) ? CAPTION_HEIGHT.plain : CAPTION_HEIGHT.withFlaw;
+    const winningMoveHeight = this.#winningMove.offsetHeight;
+    const least = this.state.phase === "won" ? CAPTION_HEIGHT.plain : usual;
+    const needed = leastCaptionHeight(storyOf(panel), width) + MORE_PADDING;
+    const soFar = width === this.#captionSize.width ? this.#captionSize.height : 0;
+    this.#captionSize = { width, height: Math.max(least, soFar, needed) };
+    this.root.style.setProperty("--rl-caption-height", `${this.#captionSize.height}px`);
+    frame.measure();
+    const borrowed = this.#captionSize.height - usual + frame.notice.offsetHeight;
+    this.table.fit(frame.room.height - winningMoveHeight, frame.room.height + borrowed);
   }
 
   /**
@@ -236,7 +255,7 @@ class Game {
   #keepFocus(isSettled) {
     const focused = this.root.querySelector(":focus");
     if (focused?.checkVisibility()) return;
-    const main = this.#showsMap ? ".rl-game-tile" : ".rl-game-buttons .rl-primary";
+    const main = this.#showsMap ? ".rl-game-tile" : ".rl-band-buttons .rl-primary";
     /** @type {HTMLElement | null} */
     const button = this.root.querySelector("[data-next]") ?? this.root.querySelector(main);
     if (isSettled && button) button.focus({ preventScroll: true });
@@ -253,24 +272,11 @@ class Game {
 
   #mapPart() {
     const { levels, level, may_open_map, link_problem } = this.state;
-    const back = markup`<button class="rl-button" click=${() =>
-      this.#showMap(false)}>Back to level ${level.number}</button>`;
+    const back = buttonPart(`Back to level ${level.number}`, () => this.#showMap(false));
     return markup`
       <div class="rl-game-top"><p class="rl-game-title">Sell seat 14 twice</p>${!may_open_map && back}</div>
-      ${link_problem && markup`<p class="rl-game-challenge" role="alert">${link_problem}</p>`}
+      ${link_problem && markup`<p class="rl-game-link-problem" role="alert">${link_problem}</p>`}
       ${mapPart(levels, this.memory, (number) => this.request({ do: "open", level: number }))}`;
-  }
-
-  #codePart() {
-    const line = this.state.line.map(({ text }) => text).join(", ");
-    const code =
-      `from raft_lab.game import LEVELS, Play\nPlay(LEVELS[${this.state.level.number}], "${line}").cluster.lab()`;
-    const text = this.#isOurs ? code : line;
-    return markup`
-      <p class="rl-quiet">${this.#isOurs && "Run this in a cell to see each single message of your moves."}</p>
-      <div><code>${text || "Your moves appear here."}</code>${
-      copyButton("Copy", text, "code")
-    }<span role="status" class="rl-quiet" /></div>`;
   }
 }
 
@@ -278,7 +284,6 @@ export default {
   initialize,
   /** @param {{model: Model, el: HTMLElement}} context */
   render({ model, el }) {
-    copyStylesIntoShadowRoot(el);
     const game = new Game(model, el);
     return () => game.close();
   },

@@ -7,8 +7,9 @@ import { between, boxAround, centreOf, distance, grown, spread, unionOf } from "
 import { cardAndHat, pointOn } from "../stage/routes.js";
 import { footprintOf } from "../stage/seating.js";
 import { Space } from "../stage/space.js";
-import { BUTTON_HEIGHT, kindsAtServer } from "./plan.js";
+import { kindsAtServer } from "./plan.js";
 import { spokenCustomer, spokenServer } from "./spoken.js";
+import { BUTTON_HEIGHT } from "./stations.js";
 
 /** @type {Record<string, string>} */
 const WORDS = { timer: "timer", tear: "cut off", restart: "restart", dismiss: "dismiss", "move house": "move" };
@@ -19,15 +20,12 @@ const BESIDE_CABLE = 12;
 const CUT_MARK_ROOM = 48;
 /** The room for the ring around a handle that a tip points at. */
 const RING_WIDTH = 4;
-/** The room below a card in the hall for what its server thinks. */
-const THOUGHT_HEIGHT = 64;
 
 /**
  * What the handles depend on.
  * @typedef {object} Setting
  * @property {GameState} state
  * @property {Arrangement} arrangement
- * @property {import("./plan.js").Planner} planner
  * @property {(id: string) => Point | undefined} positionOf returns where a message is
  */
 
@@ -62,7 +60,7 @@ export function handlesOf(setting) {
   const space = new Space(layout.floor, [
     ...taken,
     ...layout.covered ?? [],
-    ...[...atServers, ...letters].map(({ box }) => box),
+    ...[...atServers, ...letters].filter(({ foldedInto }) => !foldedInto).map(({ box }) => box),
   ]);
   const cables = cableHandles(setting, space); // they stay on their cables, and the plan keeps messages away
   const messages = Object.keys(state.scene.frame.messages).flatMap((id) => setting.positionOf(id) ?? []);
@@ -120,10 +118,10 @@ function cardHandle(state, { seats, card }, id) {
  * @param {string} id
  * @returns {Handle[]}
  */
-function buttonsOfServer({ state, arrangement: { layout }, planner }, id) {
+function buttonsOfServer({ state, arrangement: { layout } }, id) {
   const isHall = layout.kind === "hall";
   const kinds = kindsAtServer(state.level).filter((kind) => !isHall || kind !== "tear");
-  const boxes = isHall ? buttonsInHall(layout, id, kinds.length) : planner.buttonsOf(layout, id);
+  const boxes = layout.buttons?.get(id) ?? [];
   const leads = state.scene.frame.servers[id].role === "leader";
   return kinds.flatMap((kind, index) => {
     const isOnlyForLeaders = kind === "dismiss" || kind === "move house";
@@ -140,6 +138,7 @@ function buttonsOfServer({ state, arrangement: { layout }, planner }, id) {
       word: WORDS[kind],
       label: labelOf(kind, id, moves.length > 1),
       box: boxes[index],
+      foldedInto: layout.foldsButtons ? id : undefined,
       moves,
     }];
   });
@@ -156,20 +155,6 @@ function labelOf(kind, id, isChoice) {
   if (kind === "tear") return `Cut off ${id}`;
   if (kind === "restart") return `Let ${id} crash and restart`;
   return kind === "dismiss" ? `Let ${id} dismiss a server` : `Let ${id} move house`;
-}
-
-/**
- * @param {Layout} layout
- * @param {string} id
- * @param {number} count
- */
-function buttonsInHall({ seats, card }, id, count) {
-  const seat = /** @type {Point} */ (seats.get(id));
-  const y = seat.y + card.height / 2 * card.scale + 34 + THOUGHT_HEIGHT;
-  const reach = (count - 1) * (WIDE_BUTTON.width + 3) / 2;
-  return spread(seat.x - reach, seat.x + reach, count).map((x) =>
-    boxAround({ x, y }, WIDE_BUTTON.width, BUTTON_HEIGHT)
-  );
 }
 
 /**

@@ -8,12 +8,13 @@ import { markup } from "../common/dom.js";
 import { clamp } from "../common/numbers.js";
 import { hueOf } from "../common/theme.js";
 import { knownCommitIndex, parseConfiguration } from "../run/cluster.js";
-import { FULL_CARD } from "../stage/seating.js";
-import { logBoxAt } from "./plan.js";
+import { logBoxAt } from "./stations.js";
 
 const SLIP_HEIGHT = 22;
 const WIDTHS = { plain: 15, withSign: 31, count: 30, twoDigits: 21, most: 178 };
 const GAP = 1;
+/** The room between a log and the next station. */
+const MARGIN = 5;
 const DISK = {
   body: "M-9 -5.5a9 3 0 0 1 18 0v11a9 3 0 0 1 -18 0z",
   rims: "M-9 -5.5a9 3 0 0 0 18 0M-9 0a9 3 0 0 0 18 0",
@@ -23,19 +24,21 @@ const DISK = {
  * Describe the end of a log, as far as it has room. Each slip shows its term, and an order also shows its customer.
  * @param {Server} server
  * @param {Point} seat
- * @param {number} stageWidth
+ * @param {Layout} layout
  */
-export function logPart(server, seat, stageWidth) {
-  const { top } = logBoxAt(seat);
+export function logPart(server, seat, layout) {
+  const { top } = logBoxAt(seat, layout.card);
+  const room = roomForLog(seat, layout);
+  const mostWidth = clamp(room.right - room.left, layout.card.width, WIDTHS.most);
   const entries = Object.entries(server.log).map(([index, entry]) => ({ index: Number(index), entry }));
   const widthOfAll = (/** @type {typeof entries} */ some) =>
     some.reduce((sum, { entry }) => sum + widthOf(entry) + GAP, 0);
   let hidden = 0;
-  while (widthOfAll(entries.slice(hidden)) + (hidden ? WIDTHS.count : 0) > WIDTHS.most) hidden += 1;
+  while (widthOfAll(entries.slice(hidden)) + (hidden ? WIDTHS.count : 0) > mostWidth) hidden += 1;
   const y = top + 1 + SLIP_HEIGHT / 2;
   const shown = entries.slice(hidden);
-  const width = Math.max(FULL_CARD.width - 4, widthOfAll(shown) - GAP + (hidden ? WIDTHS.count : 0));
-  const left = clamp(seat.x - width / 2, 4, stageWidth - width - 4);
+  const width = Math.max(layout.card.width - 4, widthOfAll(shown) - GAP + (hidden ? WIDTHS.count : 0));
+  const left = clamp(seat.x - width / 2, room.left, room.right - width);
   const start = left + (hidden ? WIDTHS.count : 0);
   const tray = placedPart(
     { x: left + width / 2, y },
@@ -49,12 +52,29 @@ export function logPart(server, seat, stageWidth) {
 }
 
 /**
+ * Return how far a log may reach: to the edges of the stage, and halfway to the servers beside it.
+ * @param {Point} seat
+ * @param {Layout} layout
+ */
+function roomForLog(seat, { seats, card, width }) {
+  const { top, bottom } = logBoxAt(seat, card);
+  const neighbours = [...seats.values()].filter((other) => {
+    return other.y - card.height / 2 < bottom && logBoxAt(other, card).bottom > top;
+  });
+  const borders = neighbours.map(({ x }) => (x + seat.x) / 2);
+  return {
+    left: Math.max(0, ...borders.filter((x) => x < seat.x)) + MARGIN,
+    right: Math.min(width, ...borders.filter((x) => x > seat.x)) - MARGIN,
+  };
+}
+
+/**
  * Describe a server's disk, in the place of its card's notes.
  * @param {string[]} customers whose orders are on it
  * @param {Point} seat
+ * @param {CardSize} card
  */
-export function diskPart(customers, seat) {
-  const { width, height } = FULL_CARD;
+export function diskPart(customers, seat, { width, height }) {
   const words = `disk: ${customers.join(", ") || "empty"}`;
   const style = { weight: customers.length > 0 ? BOLD : undefined, room: width - 34 };
   return placedPart({ x: seat.x, y: seat.y + height / 2 + 10.5 }, [

@@ -10,7 +10,7 @@ import { boxAround, centreOf, grown, headingOf, intersect, nearestIn, pathThroug
 import { groundsOf } from "../stage/layout.js";
 import { Space } from "../stage/space.js";
 import { Tear } from "../stage/tear.js";
-import { BUTTON_HEIGHT } from "./plan.js";
+import { BUTTON_HEIGHT } from "./stations.js";
 
 const TIP = { widths: [240, 200, 160], longestLine: 36, padding: 11, fontSize: 13.5, lineHeight: 18, reach: 216 };
 const CHOICE_WIDTH = 176;

@@ -1,14 +1,14 @@
-/** The words and buttons around the picture: the task above it, and the caption and the moves below it. */
+/** The words around the picture, apart from the caption: the title, the task, the moves and the ending. */
 
+import { BOLD, textWidth } from "../art/text.js";
 import { markup } from "../common/dom.js";
-import { iconPart } from "../common/icons.js";
+import { hasCells } from "../common/notices.js";
 import { counted } from "../common/words.js";
-import { challengeAddress, comparisonWords, sharingPart } from "./challenge.js";
-import { isSecondClick } from "./dragging.js";
+import { copyButton } from "../lab/drawer.js";
 import { signPart } from "./signs.js";
 
-/** @type {Record<string, string>} */
-const SIGNS = { "Undo": "undo", "Challenge a friend": "link" };
+/** What the title's row needs besides the title and the moves, and what a move needs besides its words. */
+const WIDTHS = { restOfRow: 400, restOfMove: 38 };
 
 /**
  * What the panels show, and what their buttons do.
@@ -16,6 +16,8 @@ const SIGNS = { "Undo": "undo", "Challenge a friend": "link" };
  * @property {GameState} state
  * @property {Scene | undefined} scene the one on the stage
  * @property {boolean} isSettled whether the film has ended
+ * @property {number} width of the game
+ * @property {boolean} isNarrow whether the game is arranged for a phone
  * @property {string} remark
  * @property {string} tip one for which the picture has no room, or ""
  * @property {string} note a sentence from the widget's owner
@@ -32,12 +34,12 @@ export function isRematch({ phase }) {
 }
 
 /** @param {GameState} state */
-function isReplay(state) {
+export function isReplay(state) {
   return isRematch(state) || state.phase === "watching";
 }
 
 /** @param {GameLevel} level */
-function rematchName({ rule }) {
+export function rematchName({ rule }) {
   return rule ? "with the rule" : "with Raft";
 }
 
@@ -54,30 +56,76 @@ function rematchWords({ rule }) {
 }
 
 /**
- * Describe the title, the score, the goal and the missing rule.
+ * Describe the title, the latest moves, the score, the goal and the missing rule.
  * @param {Panel} panel
+ * @param {Element} score the drawer that `scorePart` and `detailsPart` describe
  */
-export function taskPart({ state, openMap, tip }) {
-  const { level, line } = state;
-  const { number, title, par, rule } = level;
+export function headPart(panel, score) {
+  const { state, openMap, tip } = panel;
+  const { level } = state;
+  const { number, title } = level;
   const mapButton = markup`<button class="rl-button" click=${openMap}>${signPart("map")}Levels</button>`;
-  const ruleWords = rule && markup`
-    ${isRematch(state) ? "Rule is on" : "Missing rule"}: ${rule.name} <span>(${sourceOf(rule.section)})</span>`;
   const about = isRematch(state) ? rematchWords(level) : level.flaw;
   const tipOnTop = showsTipsOnTop(level) ? tip : "";
   return markup`
     <div class="rl-game-top">
       ${number !== null && mapButton}
       <p class="rl-game-title">${number !== null && markup`<span>Level ${number}</span>`} ${title}</p>
-      <p class="rl-game-score">
-        <b>${counted(line.length, "move")}</b>
-        ${par !== null && markup`<span title="Par is the fewest moves that win.">par ${par}</span>`}
-      </p>
+      ${linePart(panel)}${score}
     </div>
     <div class="rl-game-task">
       <p class="rl-game-goal">${goalWords(state)}</p>
-      <p class="rl-game-flaw" data-tip=${tipOnTop !== ""} role="status">${tipOnTop || about}</p>
-      <p class="rl-game-rule">${state.tricks.length ? tricksPart(state) : ruleWords}</p>
+      <p class="rl-game-flaw" hidden=${!showsFlawOnTop(panel)} data-tip=${tipOnTop !== ""} role="status">
+        ${tipOnTop || about}
+      </p>
+      <p class="rl-game-rule">${state.tricks.length ? tricksPart(panel) : ruleWords(state)}</p>
+    </div>`;
+}
+
+/**
+ * Return whether the level's flaw is above the picture. On a phone, it is in the caption and in the score's drawer.
+ * @param {Panel} panel
+ */
+export function showsFlawOnTop({ isNarrow, state }) {
+  return !isNarrow || (showsTipsOnTop(state.level) && state.phase !== "won");
+}
+
+/** @param {GameState} state */
+function ruleWords(state) {
+  const { rule } = state.level;
+  if (!rule) return "";
+  return `${isRematch(state) ? "Rule is on" : "Missing rule"}: ${rule.name} (${sourceOf(rule.section)})`;
+}
+
+/** @param {GameState} state */
+export function scorePart({ line, level: { par } }) {
+  return markup`
+    <b>${counted(line.length, "move")}</b>
+    <span title="Par is the fewest moves that win.">${par !== null && `par ${par}`}</span>`;
+}
+
+/**
+ * Describe what opens below the score: all moves, and a text to copy. For our levels, that text opens them in a lab.
+ * @param {Panel} panel
+ */
+export function detailsPart(panel) {
+  const { state, isNarrow } = panel;
+  const { number, flaw } = state.level;
+  const line = state.line.map(({ text }) => text).join(", ");
+  const code = `from raft_lab.game import LEVELS, Play\nPlay(LEVELS[${number}], "${line}").cluster.lab()`;
+  const [title, text] = number === null
+    ? ["Your moves as text", line]
+    : ["Open in the lab: run this in a cell to see each single message.", code];
+  const hasText = line !== "" && (number === null || hasCells());
+  return markup`
+    <div class="rl-game-details">
+      <div hidden=${!isNarrow}><p>${flaw}</p><p class="rl-quiet">${ruleWords(state)}</p></div>
+      <ol class="rl-game-moves" hidden=${!line}>${moveParts(panel, () => true)}</ol>
+      <p class="rl-quiet" hidden=${line !== ""}>Your moves appear here.</p>
+      <div class="rl-game-code" hidden=${!hasText}>
+        <p class="rl-quiet">${title}</p>
+        <code>${text}</code>${copyButton("Copy", text, "code")}<span role="status" class="rl-quiet" />
+      </div>
     </div>`;
 }
 
@@ -85,7 +133,7 @@ export function taskPart({ state, openMap, tip }) {
  * Return whether a tip without room in the picture goes above it. On a phone, a newcomer would not see it below.
  * @param {GameLevel} level
  */
-function showsTipsOnTop({ number }) {
+export function showsTipsOnTop({ number }) {
   return number === 0;
 }
 
@@ -95,33 +143,13 @@ function goalWords(state) {
   return isRematch(state) ? `Your moves again, ${rematchName(state.level)}` : `Goal: ${state.level.goal}`;
 }
 
-/** @param {GameState} state */
-function tricksPart({ tricks }) {
+/** @param {Panel} panel */
+function tricksPart({ state: { tricks }, isNarrow }) {
   const boxes = tricks.map(({ level, is_stopped }) => {
     return markup`<span class="rl-game-trick" data-stopped=${is_stopped}>${is_stopped && "✓ "}level ${level}</span>`;
   });
-  return markup`Tricks that Raft has stopped: <span class="rl-game-tricks">${boxes}</span>`;
-}
-
-/**
- * Describe what has happened.
- * @param {Panel} panel
- */
-export function captionPart({ state, scene, isSettled, remark, tip, note, sharing }) {
-  if (!isSettled) return markup`<p class="rl-headline">${scene?.words}</p>`;
-  const { phase, headline, text, obstacle, advice } = state;
-  const isPlaying = phase === "playing";
-  const deadEnd = isPlaying && obstacle && `Dead end: ${obstacle} Undo, or start again.`;
-  const hint = isPlaying && state.hint && (advice || !deadEnd) && `Hint: ${state.hint}`;
-  const result = phase === "won" ? `${resultWords(state)} ${comparisonWords(state)}` : resultWords(state);
-  const story = markup`<p class="rl-headline">${headline}</p><p>${text}</p>`;
-  return markup`
-    <div>${remark ? markup`<p class="rl-headline rl-game-remark">${remark}</p>` : story}</div>
-    <p class="rl-game-result">${!sharing && result}</p>
-    ${sharingPart(sharing)}
-    <p class="rl-game-remark">${!advice && deadEnd}</p>
-    <p class="rl-game-note">${note}</p>
-    <p class="rl-game-hint">${!state.stopped && (hint || !showsTipsOnTop(state.level) && tip)}</p>`;
+  const title = isNarrow ? "Stopped:" : "Tricks that Raft has stopped:";
+  return markup`${title} <span class="rl-game-tricks">${boxes}</span>`;
 }
 
 /**
@@ -129,9 +157,9 @@ export function captionPart({ state, scene, isSettled, remark, tip, note, sharin
  * @param {Panel} panel
  */
 export function winningMovePart({ state: { winning_move, level }, isSettled }) {
-  const words = isSettled ? winning_move : "";
-  const isShown = words !== "" && !level.is_for_visitors;
-  return markup`<p class=${isShown ? "rl-game-winning-move" : "rl-game-unseen"} role="status">${words}</p>`;
+  const isShown = winning_move !== "" && !level.is_for_visitors;
+  const look = isShown ? "rl-game-winning-move" : "rl-game-unseen";
+  return markup`<p class=${look} role="status" aria-busy=${String(!isSettled)}>${winning_move}</p>`;
 }
 
 /**
@@ -152,116 +180,44 @@ export function endingPart({ state: { phase, levels, tricks }, isSettled }) {
     </div>`;
 }
 
-/** @param {GameState} state */
-function resultWords({ phase, is_harmless, stopped, line, level: { par, number } }) {
-  if (phase === "playing" && stopped) return `✓ ${stopped}`;
-  if (phase === "rematch over" && is_harmless) {
-    return number === 0
-      ? "✓ Nobody is cheated. But two Raft servers cannot sell without their cable. Next, you get three."
-      : "✓ The same moves, and no customer is cheated.";
-  }
-  if (phase !== "won") return "";
-  const moves = counted(line.length, "move");
-  if (par === null) return `You won in ${moves}.`;
-  if (line.length < par) return `★ You won in ${moves}. That is better than par.`;
-  return line.length === par
-    ? `★ You won in ${moves}. No win is shorter.`
-    : `You needed ${moves}. It can be done in ${par}.`;
+/**
+ * Describe the moves beside the title: the present or latest one, and as many others as fit. Screen readers get all.
+ * @param {Panel} panel
+ */
+function linePart(panel) {
+  const { state: { line, level, phase }, width, isNarrow } = panel;
+  const widths = line.map(({ words }) => textWidth(words) + WIDTHS.restOfMove);
+  const room = isNarrow ? 0 : width - WIDTHS.restOfRow - textWidth(level.title, { size: 15, weight: BOLD });
+  /** @type {(first: number, last: number) => boolean} */
+  const fit = (first, last) => widths.slice(first, last + 1).reduce((sum, one) => sum + one, 0) <= room;
+  const present = presentMove(panel) ?? line.length - 1;
+  const first = line.findIndex((_, number) => fit(number, present));
+  const isShown = (/** @type {number} */ number) => first >= 0 && number >= first && fit(first, number);
+  const label = phase === "watching" ? "Your friend’s moves" : "Your moves";
+  return markup`<ol class="rl-game-line rl-game-moves" aria-label=${label}>${moveParts(panel, isShown)}</ol>`;
 }
 
 /**
- * Describe the buttons beside the caption.
+ * Return the number of the move that a replay has reached, from 0.
  * @param {Panel} panel
  */
-export function buttonsPart(panel) {
-  const { state, isSettled, request, openMap, skip, share } = panel;
-  const { level, levels, line, phase, obstacle, advice, tricks } = state;
-  /** @type {(words: string, act: GameRequest | (() => void), look?: {isMain?: boolean, isOff?: boolean}) => Content[]} */
-  const button = (words, act, { isMain = false, isOff = false } = {}) => {
-    const click = (/** @type {MouseEvent} */ event) => {
-      if (isSecondClick(event) && words !== "Undo") return; // by now, another button may be under the pointer
-      return typeof act === "function" ? act() : request(act);
-    };
-    return markup`
-      <button key=${words} class=${["rl-button", isMain && "rl-primary"]} aria-disabled=${isOff} click=${click}>
-        ${words in SIGNS && signPart(SIGNS[words])}${words}
-      </button>`;
-  };
-  const isOurs = level.number !== null;
-  const next = levels[levels.findIndex(({ number }) => number === level.number) + 1];
-  const onwards = (/** @type {boolean} */ isMain) => {
-    return next
-      ? button("Next level", { do: "open", level: next.number }, { isMain })
-      : button("All levels", openMap, { isMain });
-  };
-  const again = button("Start again", { do: "start again" }, { isOff: line.length === 0 && phase !== "ending" });
-  const challenge = challengeAddress(state) !== "" && button("Challenge a friend", share);
-  if (isReplay(state) && !isSettled) return [button("Skip", skip)];
-  if (phase === "watching") {
-    return [
-      button("Back to your game", { do: "stop watching" }, { isMain: true }),
-      button("Watch again", { do: "watch challenger" }),
-    ];
-  }
-  if (phase === "turning point") return [button("Go on", { do: "finish rematch" }, { isMain: true }), onwards(false)];
-  if (phase === "rematch over") return [onwards(true), challenge, button("Watch again", { do: "rematch" }), again];
-  if (phase === "ending") {
-    return [button("All levels", openMap, { isMain: true }), line.length > 0 && button("Undo", { do: "undo" }), again];
-  }
-  if (phase === "won" && isSettled && isOurs) {
-    return [button(`Now ${rematchName(level)}`, { do: "rematch" }, { isMain: true }), challenge, onwards(false), again];
-  }
-  const hasTriedAll = tricks.every(({ is_stopped }) => is_stopped);
-  const mustUndo = isSettled && Boolean(obstacle || advice?.undo);
-  return [
-    button("Undo", { do: "undo" }, { isMain: mustUndo, isOff: line.length === 0 }),
-    again,
-    isOurs && button("Hint", { do: "hint" }),
-    tricks.length > 0 && button(hasTriedAll ? "Finish" : "Give up", { do: "give up" }, { isMain: hasTriedAll }),
-  ];
-}
-
-/**
- * Describe the places at which the last move can pause.
- * @param {Panel} panel
- */
-export function pausesPart({ state, request }) {
-  const { level, phase, pauses: { left, stops, chosen }, advice, moves, line } = state;
-  if (!level.pauses || phase !== "playing") return null;
-  if (level.is_for_visitors && stops.length === 0) return null; // a tip explains pauses when one is possible
-  const isAdvised = advice !== null && advice.pause !== null && line.at(-1)?.text === advice.move;
-  const options = stops.map(({ hops, name }) => markup`<option value=${hops}>after hop ${hops}: ${name}</option>`);
-  const choose = (/** @type {string} */ value) => request({ do: "pause", hops: value === "" ? null : Number(value) });
-  const menu = markup`
-    <label>${iconPart("pause")}Pause
-      <select class="rl-speed" value=${chosen ?? ""} data-pointed=${isAdvised} change=${(event) =>
-    choose(event.target.value)}>
-        <option value="">no pause in this move</option>${options}
-      </select>
-    </label>`;
-  const isPaused = moves.some(({ kind, refusal }) => kind === "go on" && !refusal);
-  const canGoOn = isPaused && (stops.length === 0 || advice?.move === "go on"); // otherwise, "no pause" does it for free
-  const goOn = markup`<button class="rl-button" data-move="go on" click=${() =>
-    request({ do: "move", move: "go on" })}>Go on</button>`;
-  const count = markup`<span>You have ${counted(left, "pause")} left.</span>`;
-  return markup`<div class="rl-game-pauses">${stops.length ? menu : count}${canGoOn && goOn}</div>`;
+function presentMove({ state, scene, isSettled }) {
+  return isReplay(state) && (!isSettled || state.phase === "turning point") ? scene?.move : undefined;
 }
 
 /**
  * Describe the player's moves. In a rematch, the present one is marked, and impossible ones are struck out.
  * @param {Panel} panel
+ * @param {(number: number) => boolean} isShown
  */
-export function linePart({ state, scene, isSettled }) {
-  const present = isReplay(state) && (!isSettled || state.phase === "turning point") ? scene?.move : undefined;
-  const items = state.line.map(({ words, refusal }, number) => {
-    const isStruck = refusal !== "" && number <= (present ?? Infinity);
+function moveParts(panel, isShown) {
+  const present = presentMove(panel) ?? Infinity;
+  return panel.state.line.map(({ words, refusal }, number) => {
+    const isStruck = refusal !== "" && number <= present;
     return markup`
-      <li aria-current=${number === present && "step"} data-ahead=${number > (present ?? Infinity)} title=${
-      isStruck && refusal
-    }>
-        ${isStruck ? markup`<s>${words}</s> not possible` : words}
+      <li class=${!isShown(number) && "rl-game-unseen"} aria-current=${number === present && "step"}
+        data-ahead=${number > present} title=${isStruck && refusal}>
+        ${isStruck ? markup`<s>${words}</s><span class="rl-game-unseen"> not possible</span>` : words}
       </li>`;
   });
-  const label = state.phase === "watching" ? "Your friend’s moves" : "Your moves";
-  return markup`<ol class="rl-game-line" aria-label=${label}>${items}</ol>`;
 }

@@ -5,8 +5,9 @@ import { facePart } from "../art/people.js";
 import { fill, make, markup, uniqueId } from "../common/dom.js";
 import { consume, horizontalDirection, verticalDirection } from "../common/keyboard.js";
 import { wrappingAt } from "../common/numbers.js";
-import { centreOf, contains, grown, pathThrough } from "../stage/geometry.js";
+import { centreOf, contains, distance, grown, intersect, pathThrough, unionOf } from "../stage/geometry.js";
 import { Stage } from "../stage/stage.js";
+import { smallTicketsPart } from "./customers.js";
 import { followDrag, isSecondClick } from "./dragging.js";
 import { choiceWords, handlesOf, sidesOf } from "./handles.js";
 import { diskPart, logPart } from "./logs.js";
@@ -20,7 +21,7 @@ import {
   tipPart,
   withoutButtons,
 } from "./marks.js";
-import { Planner, showsLogs } from "./plan.js";
+import { planOf, showsLogs } from "./plan.js";
 import { Projector } from "./projector.js";
 import { signPart } from "./signs.js";
 import { spokenMessages } from "./spoken.js";
@@ -29,6 +30,8 @@ import { noteMove, tipFor } from "./tips.js";
 
 /** How far beside a card a customer can be dropped. */
 const DROP_MARGIN = 24;
+/** The rim of the tray on which a server's buttons unfold. */
+const TRAY_RIM = 5;
 
 /**
  * What the table needs from the game around it.
@@ -55,6 +58,9 @@ export class Table {
   tipWithoutRoom = "";
   /** The key of the customer who is about to be sent, or of the button whose moves are on offer. */
   #chosen = "";
+  /** The server whose buttons the player has unfolded, or "". */
+  #unfolded = "";
+  #usualHeight = Infinity;
   /**
    * The drag in progress: of a customer, or across the floor.
    * @type {{path: Point[], customer?: Handle} | undefined}
@@ -69,9 +75,9 @@ export class Table {
   /** @param {Host} host */
   constructor(host) {
     this.host = host;
-    this.planner = new Planner(host.state.level);
+    const { level } = host.state;
     this.stage = new Stage(() => {}, {
-      planOf: (situation) => this.planner.plan(situation),
+      planOf: (situation) => planOf(level, situation, this.#usualHeight),
       onShown: () => host.repaint(),
     });
     this.stage.element.inert = true; // the handles speak for it
@@ -85,6 +91,15 @@ export class Table {
     this.stage.close();
   }
 
+  /**
+   * @param {number} height the room that the picture has now
+   * @param {number} usualHeight its room without a long caption
+   */
+  fit(height, usualHeight) {
+    this.#usualHeight = usualHeight;
+    this.stage.limitHeight(height);
+  }
+
   /** Give the focus to the first handle. Return whether there is one. */
   focus() {
     const first = this.#overlay.querySelector("button");
@@ -95,6 +110,7 @@ export class Table {
   /** Forget a customer or a button that the player has chosen. */
   letGo() {
     this.#chosen = "";
+    this.#unfolded = "";
     this.#previewed = undefined;
   }
 
@@ -108,7 +124,7 @@ export class Table {
     const { layout, height } = arrangement;
     const isOpen = state.phase === "playing";
     const positionOf = (/** @type {string} */ id) => this.stage.positionOf(id);
-    const all = handlesOf({ state, arrangement, planner: this.planner, positionOf });
+    const all = handlesOf({ state, arrangement, positionOf });
     this.#handles = isOpen ? all : [];
     this.#tip = isPlaying ? undefined : tipFor(state, this.#handles, memory);
     const { saying } = scene;
@@ -116,12 +132,15 @@ export class Table {
     const spoken = this.#tip ?? speech;
     const room = isOpen ? arrangement : withoutButtons(arrangement);
     const scale = (this.#overlay.clientWidth || layout.width) / layout.width;
-    const bubble = spoken && tipPart(spoken, isOpen ? all : all.filter(({ isBare }) => isBare), room, scale);
+    const obstacles = all.filter(({ isBare, foldedInto }) => isOpen ? !foldedInto : isBare);
+    const bubble = spoken && tipPart(spoken, obstacles, room, scale);
     const isSafe = state.phase === "rematch over" && state.is_harmless && !isPlaying && !bubble;
     this.tipWithoutRoom = bubble ? "" : this.#tip?.text ?? "";
     const chosen = this.#handles.find(({ key }) => key === this.#chosen);
     const hasLogs = showsLogs(state.level) && layout.kind !== "hall";
-    const disks = [...layout.seats].map(([id, seat]) => scene.disks[id] && diskPart(scene.disks[id], seat));
+    const disks = [...layout.seats].map(([id, seat]) =>
+      scene.disks[id] && diskPart(scene.disks[id], seat, layout.card)
+    );
     const { left, top, right, bottom } = layout.floor;
     const unseen = [
       ...isOpen ? [] : all.filter(({ isBare }) => isBare).map(({ label }) => label),
@@ -138,15 +157,40 @@ export class Table {
       bottom - top
     } rx="40" /></clipPath>
         <g clip-path="url(#${this.#clipId})">${isOpen && seamsPart(state, layout, this.#previewedSides())}</g>
-        <g>${hasLogs && [...layout.seats].map(([id, seat]) => logPart(scene.frame.servers[id], seat, layout.width))}</g>
-        <g class="rl-game-disks">${disks}</g>
+        <g>${hasLogs && [...layout.seats].map(([id, seat]) => logPart(scene.frame.servers[id], seat, layout))}</g>
+        <g class="rl-game-disks">${disks}</g><g>${arrangement.stands.map(smallTicketsPart)}</g>
         <g>${this.#advicePart()}</g><g>${isSafe && safeStampPart(room)}</g>
       </svg>
-      <div class="rl-game-handles">${this.#handles.map((handle) => this.#handlePart(handle, arrangement, chosen))}</div>
+      ${this.#handlesPart(arrangement, chosen)}
       <div>${chosen && chosen.kind !== "customer" && this.#choicePart(chosen, arrangement)}</div>
-      <div role="status">${!chosen && !this.#drag && bubble}</div>
+      <div role="status">${!chosen && !this.#unfolded && !this.#drag && bubble}</div>
       <svg class="rl-art rl-game-marks" viewBox="0 0 ${layout.width} ${height}" aria-hidden="true">${this.#dragPart()}</svg>
       <ul class="rl-game-unseen">${unseen.map((words) => markup`<li>${words}</li>`)}</ul>`;
+  }
+
+  /**
+   * Describe the handles. Unfolded buttons lie on a tray, which hides the other buttons in its place.
+   * @param {Arrangement} arrangement
+   * @param {Handle | undefined} chosen
+   */
+  #handlesPart(arrangement, chosen) {
+    const unfolded = this.#foldedInto(this.#unfolded);
+    const tray = unfolded.length > 0 && grown(unionOf(unfolded.map(({ box }) => box)), TRAY_RIM);
+    const shown = this.#handles.filter(({ foldedInto, isBare, box }) => {
+      if (foldedInto) return foldedInto === this.#unfolded;
+      return isBare || !tray || !intersect(box, tray);
+    });
+    return markup`
+      <div class="rl-game-tray" hidden=${!tray} style=${tray && boxStyle(tray, arrangement)} />
+      <div class="rl-game-handles">${shown.map((handle) => this.#handlePart(handle, arrangement, chosen))}</div>`;
+  }
+
+  /**
+   * Return the buttons that a tap on a server's card unfolds.
+   * @param {string} id
+   */
+  #foldedInto(id) {
+    return this.#handles.filter(({ foldedInto }) => foldedInto === id);
   }
 
   /**
@@ -159,19 +203,24 @@ export class Table {
     const customer = this.#drag?.customer ?? (chosen?.kind === "customer" ? chosen : undefined);
     const send = kind === "server" ? customer?.moves.find(({ names }) => names[1] === key) : undefined;
     const isChoice = kind !== "customer" && moves.length > 1;
+    const folded = customer ? [] : this.#foldedInto(key);
+    const isExpanded = handle === chosen || key === this.#unfolded;
+    const standsFor = isExpanded ? [handle] : [handle, ...folded];
+    const isPointedAt = !customer && standsFor.some((one) => this.#isPointedAt(one));
     const preview = (/** @type {boolean} */ isOn) => () => this.#preview(isOn && !isChoice ? moves[0] : undefined);
     return markup`
       <button key=${key} class=${["rl-game-handle", isBare && "rl-bare"]} style=${boxStyle(handle.box, arrangement)}
         aria-label=${send ? `Send ${customer?.key} to ${handle.label}` : handle.label}
-        aria-pressed=${kind === "customer" && String(handle === chosen)} aria-expanded=${
-      isChoice && String(handle === chosen)
+        aria-pressed=${kind === "customer" && String(handle === chosen)}
+        aria-expanded=${(isChoice || folded.length > 0) && String(isExpanded)} data-on-tray=${
+      Boolean(handle.foldedInto)
     }
         title=${!isBare && !word && handle.label} data-key=${key} data-kind=${kind} data-move=${
       kind !== "customer" && moves.length === 1 && moves[0].text
     }
         data-customer=${kind === "customer" && key} data-place=${kind === "server" && key}
         data-idle=${moves.length > 0 && moves.every(({ refusal }) => refusal)} data-inviting=${send?.refusal === ""}
-        data-pointed=${!customer && this.#isPointedAt(handle)} click=${(event) => this.#tap(handle, event)}
+        data-pointed=${isPointedAt} click=${(event) => this.#tap(handle, event)}
         pointerdown=${(event) => kind === "customer" && this.#pressCustomer(handle, event)}
         pointerenter=${(event) => event.pointerType === "mouse" && preview(true)()} pointerleave=${preview(false)}>
         ${!isBare && kind !== "late" && signPart(kind)}${word}
@@ -247,7 +296,8 @@ export class Table {
 
   /** @param {GameMove} move */
   #make(move) {
-    const opener = this.#overlay.querySelector(".rl-game-choice:focus-within") ? this.#chosen : "";
+    const losesFocus = this.#overlay.querySelector(".rl-game-choice:focus-within, [data-on-tray]:focus") !== null;
+    const opener = losesFocus && (this.#unfolded || this.#chosen);
     this.letGo();
     const tip = this.#tip;
     this.projector.finish();
@@ -272,6 +322,7 @@ export class Table {
     const hasOneReason = kind === "customer" && moves.every(({ refusal }) => refusal && refusal === moves[0].refusal);
     if (hasOneReason) return this.#make(moves[0]);
     this.#chosen = this.#chosen === key ? "" : key;
+    this.#unfolded = handle.foldedInto ?? "";
     this.host.say(this.#chosen && kind === "customer" ? `Now choose a server for ${key}.` : "");
     if (!this.#chosen || !isByKeyboard) return;
     if (kind === "customer") return this.#focusOn((possible[0] ?? moves[0]).names[1]);
@@ -279,15 +330,20 @@ export class Table {
   }
 
   /**
-   * Send the chosen customer to a server. If there is none, describe the server.
+   * Send the chosen customer to a server. If there is none, fold or unfold the server's buttons, or describe it.
    * @param {Handle} server
    */
   #tapServer(server) {
     const customer = this.#handles.find(({ key, kind }) => key === this.#chosen && kind === "customer");
     const move = customer?.moves.find(({ names }) => names[1] === server.key);
     if (move) return this.#make(move);
+    const wasUnfolded = this.#unfolded === server.key;
     this.letGo();
-    this.host.say(server.label);
+    if (this.#foldedInto(server.key).length === 0) return this.host.say(server.label);
+    this.projector.finish();
+    this.#unfolded = wasUnfolded ? "" : server.key;
+    this.host.memory.noteSeen("unfold");
+    this.host.say("");
   }
 
   /**
@@ -305,7 +361,7 @@ export class Table {
     if (isPlaying) return this.projector.finish();
     const join = moves.find(({ kind }) => kind === "join");
     const isOnTear = this.stage.arrangement?.layout.tear?.isNear(this.#pointOf(event), LINE_REACH);
-    if (phase === "playing" && join && isOnTear && !this.#chosen) return this.#make(join);
+    if (phase === "playing" && join && isOnTear && !this.#chosen && !this.#unfolded) return this.#make(join);
     this.letGo();
     this.host.say("");
   }
@@ -313,9 +369,10 @@ export class Table {
   /** @param {KeyboardEvent} event */
   #onKey(event) {
     const direction = horizontalDirection(event) || verticalDirection(event);
-    if (event.key === "Escape" && this.#chosen) {
+    const opener = this.#unfolded || this.#chosen;
+    if (event.key === "Escape" && opener) {
       consume(event);
-      this.#focusOn(this.#chosen);
+      this.#focusOn(opener);
       this.letGo();
       this.host.say("");
     } else if (direction) {
@@ -371,9 +428,11 @@ export class Table {
    */
   #pressCustomer(customer, press) {
     this.#follow(press, customer, (path) => {
+      const end = path[path.length - 1];
+      const distanceTo = (/** @type {Handle} */ { box }) => distance(end, centreOf(box));
       const isUnder = (/** @type {Handle} */ { kind, box }) =>
-        kind === "server" && contains(grown(box, DROP_MARGIN), path[path.length - 1]);
-      const server = this.#handles.find(isUnder);
+        kind === "server" && contains(grown(box, DROP_MARGIN), end);
+      const [server] = this.#handles.filter(isUnder).sort((one, other) => distanceTo(one) - distanceTo(other));
       return customer.moves.find(({ names }) => names[1] === server?.key);
     }, `Drop ${customer.key} on a server.`);
   }

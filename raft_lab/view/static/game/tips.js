@@ -21,6 +21,7 @@ const UNTIL_TRIED = new Map([["cable", "tear"], ["send", "send"], ["takeover", "
 export function tipFor(state, handles, memory) {
   if (state.phase !== "playing" || state.obstacle || state.advice) return undefined;
   const tips = [
+    ...aboutFoldedButtons(handles),
     ...aboutTwoLeaders(state),
     ...aboutFirstMoves(state, handles),
     ...aboutTools(state, handles),
@@ -40,7 +41,7 @@ export function tipFor(state, handles, memory) {
 export function noteMove(memory, tip, move) {
   if (move.kind === "send") memory.noteSeen("send");
   if (move.kind === "timer") memory.noteSeen("takeover");
-  if (!tip) return;
+  if (!tip || tip.name === "unfold") return; // the table notes when the player has tried that
   const awaited = tip.isQuiet ? undefined : UNTIL_TRIED.get(tip.name);
   if (awaited === undefined || awaited === move.kind) memory.noteSeen(tip.name);
 }
@@ -59,6 +60,15 @@ function keyOfFirst(handles, kind) {
  */
 function firstServer({ scene }, fits) {
   return Object.entries(scene.frame.servers).find(([, server]) => fits(server))?.[0] ?? "";
+}
+
+/**
+ * @param {Handle[]} handles
+ * @returns {Tip[]}
+ */
+function aboutFoldedButtons(handles) {
+  const at = handles.find(({ foldedInto }) => foldedInto)?.foldedInto ?? "";
+  return [{ name: "unfold", text: "Tap a server to see its buttons, such as “timer”.", at, isQuiet: true }];
 }
 
 /**
@@ -133,7 +143,7 @@ function aboutTools(state, handles) {
     },
     {
       name: "pause",
-      text: "With “Pause” below, you can rewind your last move and stop its messages. Your next move then comes first.",
+      text: "With “Pause”, you can rewind your last move and stop its messages. Your next move then comes first.",
       at: "pauses",
     },
     {

@@ -4,6 +4,8 @@
 interface GameState {
   /** It grows with each answer. */
   serial: number;
+  /** The number of the request that it answers; see frame/kernel_link.js. */
+  heard?: number;
   /** The levels on the map, in the order of play. It is empty for a level that is not one of ours. */
   levels: LevelOnMap[];
   /** Whether the player has not asked for a certain level, so that the map can come first. */
@@ -125,6 +127,23 @@ interface Handle {
   moves: GameMove[];
   /** Whether the stage already draws something there, so that the button itself is invisible. */
   isBare?: boolean;
+  /** The server whose card the player must tap to see this button. */
+  foldedInto?: string;
+}
+
+/** What the game adds to a plan of the stage. */
+interface Plan {
+  /** The places of each server's buttons. */
+  buttons?: Map<string, Box[]>;
+  /** Whether these buttons appear only after a tap on their server's card. */
+  foldsButtons?: boolean;
+  /** Whether customers above the floor are drawn without their bodies. */
+  showsOnlyFaces?: boolean;
+}
+
+interface Stand {
+  /** The tickets that the game draws, because those of the stage have no room. */
+  smallTickets?: (Point & { seat: string })[];
 }
 
 /** A sentence or two that explain a control or a mark, and the key of the handle to point at, or "pauses". */

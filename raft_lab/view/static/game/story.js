@@ -1,0 +1,64 @@
+/** What the game's caption says: what has happened, and below that any result, warning or hint. */
+
+import { counted } from "../common/words.js";
+import { challengeWords, comparisonWords, sharingRemarks } from "./challenge.js";
+import { showsFlawOnTop, showsTipsOnTop } from "./panels.js";
+
+/** @typedef {import("../frame/caption.js").Remark} Remark */
+/** @typedef {import("./panels.js").Panel} Panel */
+
+/**
+ * Return the caption for the time after the film.
+ * @param {Panel} panel
+ * @returns {import("../frame/caption.js").CaptionTexts}
+ */
+export function storyOf(panel) {
+  const { state, remark, note, sharing } = panel;
+  const { phase, headline, text } = state;
+  const result = phase === "won" ? `${resultWords(state)} ${comparisonWords(state)}` : resultWords(state);
+  /** @type {Remark[]} */
+  const all = sharing ? sharingRemarks(sharing) : [{ kind: "result", text: result }];
+  all.push({ kind: "result", text: note });
+  if (phase === "playing") all.push(...guidanceOf(panel));
+  const remarks = all.filter((one) => one.text);
+  if (remark) {
+    const [firstSentence, ...others] = remark.split(/(?<=\.) /);
+    return { headline: firstSentence, reason: others.join(" "), remarks };
+  }
+  return { headline, reason: text, remarks, isLoud: phase === "won" || phase === "ending" };
+}
+
+/**
+ * Return what helps with the next move. Some of these texts are empty.
+ * @param {Panel} panel
+ * @returns {Remark[]}
+ */
+function guidanceOf(panel) {
+  const { state } = panel;
+  const { level, line, obstacle, advice, hint, stopped } = state;
+  if (obstacle && !advice) return [{ kind: "warning", text: `Dead end: ${obstacle} Undo, or start again.` }];
+  if (stopped) return [];
+  if (hint) return [{ kind: "hint", text: `Hint: ${hint}` }];
+  return [
+    { kind: "result", text: challengeWords(state) },
+    { kind: "plain", text: line.length === 0 && !showsFlawOnTop(panel) ? level.flaw : "" },
+    { kind: "hint", text: showsTipsOnTop(level) ? "" : panel.tip },
+  ];
+}
+
+/** @param {GameState} state */
+function resultWords({ phase, is_harmless, stopped, line, level: { par, number } }) {
+  if (phase === "playing" && stopped) return `✓ ${stopped}`;
+  if (phase === "rematch over" && is_harmless) {
+    return number === 0
+      ? "✓ Nobody is cheated. But two Raft servers cannot sell without their cable. Next, you get three."
+      : "✓ The same moves, and no customer is cheated.";
+  }
+  if (phase !== "won") return "";
+  const moves = counted(line.length, "move");
+  if (par === null) return `You won in ${moves}.`;
+  if (line.length < par) return `★ You won in ${moves}. That is better than par.`;
+  return line.length === par
+    ? `★ You won in ${moves}. No win is shorter.`
+    : `You needed ${moves}. It can be done in ${par}.`;
+}
