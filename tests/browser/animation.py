@@ -20,6 +20,10 @@ LENGTH_MS = 10_000
 FRAME_MS = 60
 WIDTH = 600  # narrow enough to be read on a phone
 CAPTION_HEIGHT = 33  # only its first line
+_ONLY_HEADLINE = """
+.rl-words { margin-top: 0 !important; }
+.rl-caption-reason, .rl-caption-remark, .rl-game-flaw { display: none; }
+"""
 SHARPNESS = 1.4
 COLOURS = 96
 
@@ -62,6 +66,7 @@ class Camera:
         page.clock.pause_at(3600)
         page.context.new_cdp_session(page).send("Animation.setPlaybackRate", {"playbackRate": 0})
         page.evaluate(_ADD_POINTER)
+        page.add_style_tag(content=_ONLY_HEADLINE)
         scene = page.locator(".rl-game-scene").bounding_box()
         self.clip = {"x": 0, "y": scene["y"], "width": WIDTH, "height": scene["height"] + CAPTION_HEIGHT}
         self.pointer = (WIDTH * 0.55, scene["y"] + scene["height"] * 0.45)

@@ -36,4 +36,4 @@ def test_a_level_is_played_with_mouse_and_keyboard_and_stays_in_the_saved_notebo
     notebook.reload()
     expect(page.locator(".rl-game[data-won]")).to_contain_text("One order. Two payments.")
     page.get_by_role("button", name="Start again").click()
-    expect(page.locator(".rl-game-caption")).to_contain_text("run this cell")
+    expect(page.locator(".rl-game .rl-notice")).to_contain_text("run this cell", ignore_case=True)

@@ -12,9 +12,10 @@ import pytest
 
 from browser.driver import Axe
 from raft_lab.game import LEVELS, Level
+from view.fit import fit_problems
 from view.game_page import GamePage
 
-TALLEST = 680  # what a notebook's window shows on a laptop
+WINDOW_HEIGHTS = {1000: 529, 390: 660}  # by width: a notebook on a laptop, and a phone
 BOXES_OF_HANDLES = """() => [...document.querySelectorAll(".rl-game-handle")].map((handle) => {
   const { left, top, right, bottom } = handle.getBoundingClientRect();
   return { key: handle.dataset.key, left, top, right, bottom, isBare: handle.matches(".rl-bare") };
@@ -29,7 +30,8 @@ def new_game(browser: Any) -> Iterator[NewGame]:
 
     def new(width: int = 1000, *, has_touch: bool = False, is_dark: bool = False, moves: bool = False) -> GamePage:
         motion = "no-preference" if moves else "reduce"
-        page = browser.new_page(viewport={"width": width, "height": 700}, has_touch=has_touch, reduced_motion=motion)
+        window = {"width": width, "height": WINDOW_HEIGHTS.get(width, 700)}
+        page = browser.new_page(viewport=window, has_touch=has_touch, reduced_motion=motion)
         games.append(GamePage(page, is_dark=is_dark, has_touch=has_touch))
         return games[-1]
 
@@ -50,8 +52,7 @@ def check_layout(game: GamePage, width: int) -> None:
         down = min(one["bottom"], other["bottom"]) - max(one["top"], other["top"])
         assert min(across, down) < 6, (one["key"], other["key"])
     assert game.page.evaluate("document.documentElement.scrollWidth") <= width
-    if width >= 1000:
-        assert game.page.locator(".rl-game").bounding_box()["height"] <= TALLEST, game.caption
+    assert fit_problems(game.page.locator(".rl-game")) == [], game.caption
 
 
 def win(game: GamePage, level: Level, width: int) -> None:
@@ -68,7 +69,7 @@ def win(game: GamePage, level: Level, width: int) -> None:
     assert level.words.remedy in game.caption
 
 
-@pytest.mark.parametrize(("number", "width"), [(6, 390), (7, 1000), (10, 1000), (13, 1000)])
+@pytest.mark.parametrize(("number", "width"), [(15, 390), (7, 1000), (10, 1000), (13, 1000)])
 def test_each_tool_wins_a_level(new_game: NewGame, number: int, width: int) -> None:
     win(new_game(width, has_touch=width < 500), LEVELS[number], width)
 
@@ -91,6 +92,21 @@ def test_drags_tear_the_floor_and_send_a_customer(new_game: NewGame, has_touch: 
     game.drag(game.centre("[data-customer=Cleo]"), (right, high))
     assert "Drop Cleo on a server." in game.caption
     assert game.session.play.line == "tear S2, Ben to S1"
+
+
+def test_in_full_screen_a_drag_sends_a_customer_and_the_remote_takes_it_back(new_game: NewGame) -> None:
+    game = new_game(1400)
+    game.open(3, "tear S2")
+    game.tap(".rl-full-screen")
+    game.page.wait_for_function("document.querySelector('.rl-game').currentCSSZoom > 1")
+    check_layout(game, 1400)
+    game.drag(game.centre("[data-customer=Ben]"), game.centre("[data-place=S1]"))
+    lines = []
+    for key in ("PageUp", "PageUp", "PageDown", "PageDown"):
+        game.page.keyboard.press(key)
+        game.settle()
+        lines.append(game.session.play.line)
+    assert lines == ["tear S2", "", "tear S2", "tear S2, Ben to S1"]
 
 
 def test_a_curved_drag_cuts_off_the_servers_that_it_goes_around(new_game: NewGame) -> None:
@@ -143,6 +159,7 @@ def test_a_player_who_has_found_the_timer_gets_no_tip_about_it(new_game: NewGame
 def test_a_finger_scrolls_the_page_from_the_floor_but_not_from_a_customer(new_game: NewGame) -> None:
     game = new_game(390, has_touch=True)
     game.open(3)
+    game.page.add_style_tag(content="body { padding-block: 100px; }")
     x, y = game.centre("[data-customer=Ben]")
     game.drag((x, y), (x, y - 120))
     assert game.page.evaluate("scrollY") == 0
@@ -155,6 +172,7 @@ def test_a_finger_scrolls_the_page_from_the_floor_but_not_from_a_customer(new_ga
 def test_a_finger_that_begins_on_a_seam_tears_the_floor_in_any_direction(new_game: NewGame) -> None:
     game = new_game(390, has_touch=True)
     game.open(3)
+    game.page.add_style_tag(content="body { padding-block: 100px; }")
     (left, low), (right, _) = game.centre("[data-place=S1]"), game.centre("[data-place=S3]")
     game.drag(((left + right) / 2, low), (left + 20, low - 200))
     assert (game.session.play.line, game.page.evaluate("scrollY")) == ("tear S1", 0)
@@ -190,7 +208,7 @@ def test_the_keyboard_alone_wins_and_goes_on_to_the_next_level(new_game: NewGame
     game = new_game()
     game.open(0)
     # The handles are in this order: Ben, Cleo, S1, its timer, S2, its timer, the cable.
-    keys = "Tab Tab ArrowLeft Enter  ArrowRight Enter Enter  Tab Tab Tab Space  " + "ArrowLeft " * 4
+    keys = "Tab Tab Tab ArrowLeft Enter  ArrowRight Enter Enter  Tab Tab Tab Space  " + "ArrowLeft " * 4
     for key in (keys + "Enter ArrowRight Enter  Enter Enter Enter").split():
         game.page.keyboard.press(key)
         game.settle()
@@ -269,8 +287,8 @@ def test_a_friend_watches_a_challenge_beats_it_and_answers_with_a_link(new_game:
     game = new_game()
     game.page.context.grant_permissions(["clipboard-read", "clipboard-write"])
     game.follow("0;v1e1t1s11e2s22")
-    assert "won this level in 5 moves. Can you beat that?" in game.page.locator(".rl-game-challenge").inner_text()
-    game.press("Watch")
+    assert "won this level in 5 moves. Can you beat that?" in game.caption
+    game.press("Watch friend")
     assert "Your friend won in 5 moves." in game.caption
     assert "best" not in (game.page.evaluate("localStorage.getItem('raft-lab-game-1')") or "")
     game.press("Back to your game")
@@ -302,10 +320,12 @@ def test_on_the_site_no_notice_speaks_of_a_cell(new_game: NewGame) -> None:
     game = new_game()
     game.follow("3")
     game.make("tear S1")
+    game.tap(".rl-game-score summary")
+    assert "cut off S1" in game.page.locator(".rl-game-details").inner_text()
     assert game.page.get_by_text("Open in the lab").is_hidden()
     game.page.evaluate("model.comm_live = false")
     game.make("join")
-    assert "Python could not start." in game.caption
+    assert "Python could not start." in game.page.locator(".rl-notice").inner_text()
 
 
 def test_a_level_of_ones_own_shows_its_line_and_no_extras(new_game: NewGame) -> None:
@@ -313,8 +333,9 @@ def test_a_level_of_ones_own_shows_its_line_and_no_extras(new_game: NewGame) -> 
     game.open(replace(LEVELS[3], number=None, solution="", par=6), LEVELS[3].solution)
     assert "better than par" in game.caption
     game.open(replace(LEVELS[3], number=None, solution=""), "tear S2, Ben to S1")
+    game.tap(".rl-game-score summary")
     assert game.page.locator(".rl-game-code code").inner_text() == "tear S2, Ben to S1"
-    assert game.page.locator(".rl-button:visible").all_inner_texts() == ["Undo", "Start again", "Copy"]
+    assert game.page.locator(".rl-button:visible").all_inner_texts() == ["Copy", "Undo", "Start again"]
     check_layout(game, 1000)
 
 

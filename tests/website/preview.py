@@ -10,11 +10,11 @@ from website.test_front import WINNING_TAPS, tap
 
 PICTURE = Path(__file__).parents[2] / "raft_lab" / "website" / "preview.png"
 ONLY_TITLE_AND_SHOP = """
-.site-header, .invitation, .doors, .rl-game-flaw, .rl-game-band { display: none !important; }
+.site-header, .invitation, .doors, .rl-game-flaw, .rl-band { display: none !important; }
 .shopfront { height: 100vh; padding-top: 28px; }
 .shopfront h1 { margin-bottom: 26px; font-size: 58px; }
-.shop .rl-game-task { padding-top: 48px; }
-.shop .rl-game-goal { font-size: 26px; }
+.shop .raft-lab.rl-game .rl-game-task { padding-top: 48px; }
+.shop .raft-lab.rl-game .rl-game-goal { font-size: 26px; }
 """
 
 if __name__ == "__main__":

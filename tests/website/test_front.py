@@ -104,7 +104,7 @@ def test_a_friend_begins_at_once_and_python_goes_on_from_there(open_page, server
     tap(page, "[data-move='timer S1']", SCISSORS)  # the recording ends after the detour
     page.locator(".python-status[data-kind=waiting] p").wait_for()
     assert moves_on(page) == ["timer S1"]
-    assert page.locator(".rl-game-challenge").count() == 0
+    assert page.get_by_text("Your friend won").count() == 0
 
     server.gate.set()
     page.get_by_text("Your friend won this level in 6 moves.").wait_for()

@@ -3,12 +3,14 @@
 import { fill, setText } from "../../view/static/common/dom.js";
 import { followTheme } from "../../view/static/common/theme.js";
 import { GameModel } from "./game_model.js";
-import { showGame } from "./game_place.js";
+import { scrollToGame, showGame } from "./game_place.js";
 import { lessonPicture } from "./lesson_pictures.js";
 import { onWorkChanged, ticksIn } from "./workbook/store.js";
 
 /** The first page has room for only the first level. The others open on the game's page. */
 class FirstLevel extends GameModel {
+  #hasBegun = false;
+
   /** @param {GameRecording} recording */
   constructor(recording) {
     super(recording, "0", { repeats_tips: true }); // people show this page to their friends
@@ -16,9 +18,11 @@ class FirstLevel extends GameModel {
 
   /**
    * @override
-   * @param {GameRequest} request
+   * @param {NumberedRequest} request
    */
   send(request) {
+    if (!this.#hasBegun) scrollToGame();
+    this.#hasBegun = true;
     if (request.do === "open") location.assign(`${document.body.dataset.game}#${request.level}`);
     else super.send(request);
   }

@@ -71,7 +71,7 @@ export class GameModel {
     this.#listeners.delete(listener);
   }
 
-  /** @param {GameRequest} request */
+  /** @param {NumberedRequest} request */
   send(request) {
     this.#queue = this.#queue.then(() => this.#answer(request));
     this.status.waitFor(this.#queue);
@@ -96,19 +96,20 @@ export class GameModel {
     return widget;
   }
 
-  /** @param {GameRequest} request */
-  async #answer(request) {
+  /** @param {NumberedRequest} message */
+  async #answer(message) {
+    const { n, ...request } = message;
     this.wake();
     const answer = this.#widget ? undefined : this.#recordedAnswer(request);
     if (answer) {
       this.#recordedRequests.push(request);
       this.status.showTrouble("");
-      return this.#show(answer);
+      return this.#show({ ...answer, heard: n });
     }
     const linkProblemBefore = this.shown.link_problem;
     await this.#handOver();
     if (!this.#widget || this.shown.link_problem !== linkProblemBefore) return; // the request was for another level
-    if (await this.#python.request({ do: "send", widget: this.#widget, message: request }) === "failed") {
+    if (await this.#python.request({ do: "send", widget: this.#widget, message }) === "failed") {
       this.#complain();
     }
   }

@@ -1,7 +1,7 @@
 /** The game's page. Its address names a level, and perhaps a friend's win; see raft_lab/game/links.py. */
 
 import { GameModel } from "./game_model.js";
-import { showGame } from "./game_place.js";
+import { scrollToGame, showGame } from "./game_place.js";
 
 /** Python refuses far shorter links, so it needs no more than this to say why. */
 const MOST_CHARACTERS_READ = 1000;
@@ -25,6 +25,7 @@ if (model) {
   const isUnderstood = model.link === (model.shown.may_open_map ? "" : String(model.shown.level.number));
   checking.hidden = isUnderstood;
   model.on("change:shown", () => updateAddress(model.shown));
+  if (!model.shown.may_open_map && scrollY === 0) scrollToGame();
   if (isUnderstood) model.wake();
   else model.checkLink().then(() => checking.hidden = true);
 }

@@ -1,6 +1,7 @@
 /** Put the game into its place on a page; see website/templates/game_place.html. */
 
 import { make } from "../../view/static/common/dom.js";
+import { prefersReducedMotion } from "../../view/static/common/theme.js";
 import { drawWidget } from "./drawing.js";
 import { SITE } from "./facts.js";
 
@@ -25,4 +26,9 @@ export async function showGame(modelFor) {
     PLACE.replaceChildren(make("p", { role: "alert" }, "The game could not be loaded. Please reload the page."));
     return undefined;
   }
+}
+
+/** Show the whole game. It fits the window, but on a small screen, the page's top must make way for it. */
+export function scrollToGame() {
+  PLACE.scrollIntoView({ block: "nearest", behavior: prefersReducedMotion() ? "instant" : "smooth" });
 }

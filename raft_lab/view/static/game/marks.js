@@ -1,8 +1,9 @@
 /** What the game draws over the stage: the seams of the floor, the arrow of a hint, and the bubble of a tip. */
 
-import { ACCENT, centredPath, PAPER, placedPart, shapePart, strokePart } from "../art/pen.js";
+import { ACCENT, PAPER, placedPart, strokePart } from "../art/pen.js";
 import { ARROW_TIP } from "../art/signs.js";
-import { linesOf, textPart, textWidth } from "../art/text.js";
+import { rubberStampPart, stampSize } from "../art/stamp.js";
+import { linesOf } from "../art/text.js";
 import { markup } from "../common/dom.js";
 import { clamp } from "../common/numbers.js";
 import { isCut } from "../run/cluster.js";
@@ -116,14 +117,11 @@ export function withoutButtons(arrangement) {
  */
 export function safeStampPart({ layout, space }) {
   const words = "NOBODY IS CHEATED";
-  const style = { size: 17, weight: 850, colour: ACCENT };
-  const size = { width: textWidth(words, style) + 26, height: 38 };
+  const style = { size: 17, colours: { plate: PAPER, outline: ACCENT, ink: ACCENT } };
+  const size = stampSize(words, style);
   const room = { width: size.width + 8, height: size.height + 14 };
   const place = new Space(space.bounds, space.taken).takeNearest(room, centreOf(layout.floor), 160);
-  return place && placedPart({ ...place, turn: -3 }, [
-    shapePart(centredPath(size.width, size.height, 9), PAPER, ACCENT, 3),
-    textPart({ x: 0, y: 7 }, words, { ...style, anchor: "middle" }),
-  ]);
+  return place && rubberStampPart(place, words, style);
 }
 
 /**

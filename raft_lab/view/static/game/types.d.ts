@@ -115,6 +115,9 @@ type GameRequest =
   | { do: "undo" | "start again" | "hint" | "rematch" | "finish rematch" | "give up" }
   | { do: "watch challenger" | "stop watching" };
 
+/** A request as the kernel link sends it. */
+type NumberedRequest = GameRequest & { n: number };
+
 /** A button in the picture. If it has several moves, the player chooses one. */
 interface Handle {
   key: string;
