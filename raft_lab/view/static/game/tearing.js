@@ -1,6 +1,6 @@
 /** Decide which tear a drag across the floor makes. */
 
-import { distance } from "../stage/geometry.js";
+import { distance, nearestIn } from "../stage/geometry.js";
 import { sideOfFirstServer } from "./dragging.js";
 import { sidesOf } from "./handles.js";
 import { seamsOf, tearBetween } from "./marks.js";
@@ -24,9 +24,28 @@ export function tearFinder({ level, moves }, layout) {
   const lines = new Map(alongSeams.map((tear) => [tear, tearBetween(sidesOf(level, tear, tear.names[0]), layout)]));
   return (path) => {
     if (distance(path[0], path[path.length - 1]) < SHORTEST_TEAR) return undefined;
+    if (staysOnOneSeam(path, level, layout)) return undefined;
     const followed = alongSeams.filter((tear) => path.every((point) => lines.get(tear)?.isNear(point, LINE_REACH)));
     if (followed.length > 0) return followed.length === 1 ? followed[0] : undefined;
     const side = sideOfFirstServer(path, layout.seats);
     return tears.find((tear) => sidesOf(level, tear, side[0])[0].join() === side.toSorted().join());
   };
+}
+
+/**
+ * Return whether a path follows the seam between the same two servers from its beginning to its end.
+ * @param {Point[]} path
+ * @param {GameLevel} level
+ * @param {Layout} layout
+ */
+function staysOnOneSeam(path, level, layout) {
+  const seams = seamsOf(level, layout);
+  if (!path.every((point) => seams?.isNear(point, LINE_REACH))) return false;
+  /** @param {Point} point */
+  const serversBeside = (point) => {
+    const gaps = [...layout.stations ?? []].map(([id, box]) => ({ id, gap: distance(point, nearestIn(box, point)) }));
+    const nearest = gaps.sort((one, other) => one.gap - other.gap).slice(0, 2);
+    return nearest.map(({ id }) => id).sort().join();
+  };
+  return serversBeside(path[0]) === serversBeside(path[path.length - 1]);
 }
