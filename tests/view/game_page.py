@@ -30,7 +30,7 @@ async function start(code, shown) {{
     }},
   }};
   const module = await import(URL.createObjectURL(new Blob([code], {{ type: "text/javascript" }})));
-  module.default.render({{ model, el: document.getElementById("game") }});
+  await module.default.render({{ model, el: document.getElementById("game") }});
 }}
 </script>"""
 

@@ -4,7 +4,7 @@ import { make, setText } from "../../view/static/common/dom.js";
 
 /** A shorter wait needs no notice. */
 const NOTICE_AFTER_MS = 400;
-const LOADING = "Loading Python, 6 MB. Your click will be answered in a moment.";
+const LOADING = "Loading Python, 6 MB. You will get your answer in a moment.";
 const WORKING = "Python is working…";
 
 export class Status {

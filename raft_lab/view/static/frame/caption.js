@@ -24,8 +24,8 @@ const QUIET_LINE_HEIGHT = 19;
 const GAP = 3;
 const PADDING = 4;
 const REMARK_INDENT = 10;
-/** Added to "term" when a reason is measured, because a chip is wider than its words. */
-const CHIP_PADDING = "n";
+/** Added to "term" when a reason is measured, because a chip is wider than its words, and never breaks. */
+const CHIP_PADDING = "nn\u00a0";
 
 /**
  * A paragraph below the reason. A hint has the accent's colour, and a result and a warning are bold.
@@ -114,7 +114,7 @@ export function leastCaptionHeight(texts, width) {
  */
 function heightOf({ headline, reason = "", remarks = [], note, badges }, size, width) {
   const headlineLines = linesOf(headline, width, { size: size.headline, weight: BOLD });
-  const reasonLines = linesOf(reason.replaceAll("term ", `term${CHIP_PADDING} `), width, { size: size.reason });
+  const reasonLines = linesOf(reason.replaceAll("term ", `term${CHIP_PADDING}`), width, { size: size.reason });
   const headlineHeight = headlineLines.length * size.headline * LINE_HEIGHTS.headline;
   const remarkLines = remarks.flatMap(({ kind, text }) => {
     const isBold = kind === "result" || kind === "warning";

@@ -105,7 +105,7 @@ function aboutFirstMoves(state, handles) {
     {
       name: "send",
       text: isQuiet
-        ? "To send any customer, drag them to a server with a crown. Or tap them, and then the server."
+        ? "To send any customer, drag them to a server with a crown. Or tap both in turn."
         : `Tap ${customer}, and then a server with a crown. Or drag ${customer} there.`,
       at: customer,
       isQuiet,
