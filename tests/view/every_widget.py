@@ -34,7 +34,8 @@ def widget_classes() -> set[type[Widget]]:
 def picture_scripts() -> set[str]:
     """Return the scripts that a `Picture` can have."""
     scripts = (path for path in STATIC.glob("pictures/**/*.js") if b"\nexport default" in path.read_bytes())
-    return {path.relative_to(STATIC).as_posix() for path in scripts}
+    with_own_class = {kind._esm.entry for kind in widget_classes()}
+    return {path.relative_to(STATIC).as_posix() for path in scripts} - with_own_class
 
 
 def every_widget() -> list[Widget]:
