@@ -5,8 +5,9 @@ from __future__ import annotations
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
+from view.fit import await_fit
 
-WINDOW_HEIGHT = 529  # how much of a notebook a laptop shows, in pixels
+LAPTOP_WINDOW = {"width": 1366, "height": 650}
 DRAFT = "    return now > record.renew_time_us + record.lease_duration_seconds * 1_000_000\n"
 SOLUTION = """\
     unchanged_us = now - observed_at
@@ -18,10 +19,15 @@ def buttons(lab: Locator) -> list[str]:
     return lab.locator("button:visible:not(.rl-full-screen)").all_inner_texts()
 
 
-def height(lab: Locator) -> float:
-    box = lab.bounding_box()
-    assert box
-    return box["height"]
+def expect_fit_on_a_laptop(lab: Locator) -> None:
+    window = lab.page.viewport_size
+    assert window
+    lab.page.set_viewport_size(LAPTOP_WINDOW)
+    lab.page.wait_for_function(
+        "lab => { lab.scrollIntoView({ block: 'center' }); return lab.offsetHeight <= 521; }", arg=lab.element_handle()
+    )
+    await_fit(lab)
+    lab.page.set_viewport_size(window)
 
 
 def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(page: Page, jupyter: Jupyter) -> None:
@@ -78,16 +84,16 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     expect(paused.get_by_role("img", name="Ben and Cleo both have seat 14.")).to_be_visible()
     expect(paused.get_by_role("group", name="pod-a", exact=True)).to_contain_text("✕ exited")
     expect(paused.locator(".re-head", has_text="pod-b").locator(".re-lines")).to_have_text("waits")
-    assert height(paused) < WINDOW_HEIGHT
     paused.locator(".re-lanes").click(position={"x": 190, "y": 60})  # back into the pause
     paused.get_by_role("button", name="Resume").click()
     expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("pod-a leads, and works.")
+    expect_fit_on_a_laptop(paused)
 
     slow = lesson.cell("l7-slow-lab").locator(".rl-electors")
     slow.get_by_role("radio", name="Yes, for a second").check()
     slow.get_by_role("button", name="Find out").click()
     expect(slow.locator(".rl-ask-verdict")).to_contain_text("Not quite.", timeout=30_000)
-    assert height(slow) < WINDOW_HEIGHT
+    expect_fit_on_a_laptop(slow)
 
     fenced = lesson.cell("l7-fence-lab").locator(".rl-electors")
     expect(fenced.locator(".rl-headline")).to_have_text("10 seats are sold twice.")  # with the draft
