@@ -127,6 +127,7 @@ def test_a_usual_lab_fits_one_screen_before_and_after_the_mark(lab: LabPage) -> 
     asking.choose(WRONG)
     asking.find_out()
     lab.button("Why not?").click()
+    lab.page.evaluate("new Promise(requestAnimationFrame)")  # the aside is fitted before the next painting
     heights.append(lab.page.locator(".raft-lab").bounding_box()["height"])
     assert heights[0] == heights[1] <= 680
 

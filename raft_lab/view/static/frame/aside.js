@@ -4,18 +4,38 @@ import { zoomOf } from "./room.js";
 
 /** The aside gets these attributes one after the other. For each, the style sheets of its contents save more room. */
 const DENSITIES = ["data-compact", "data-tight", "data-tightest"];
+/** Beside a lower picture, the aside grows rather than squeeze its words. */
+const LOWEST_PICTURE = 360;
 
 /**
  * Give the aside the most generous look that fits. If none does, it grows.
  * @param {HTMLElement} aside
- * @param {number} height
+ * @param {number} height how high it may be
+ * @param {HTMLElement} [picture] an aside that outgrows this moves the buttons. Only the tightest look is worse.
  */
-export function fitAside(aside, height) {
+export function fitAside(aside, height, picture) {
   for (const density of DENSITIES) aside.removeAttribute(density);
+  const pictureHeight = picture ? heightBeside(picture, aside) : 0;
+  const wishedHeight = pictureHeight >= LOWEST_PICTURE ? Math.min(pictureHeight, height) : height;
   for (const density of DENSITIES) {
-    if (neededHeight(aside) <= height) return;
+    const limit = density === "data-tightest" ? height : wishedHeight;
+    if (neededHeight(aside) <= limit) return;
     aside.setAttribute(density, "");
   }
+}
+
+/**
+ * Return how high the picture would be if the aside did not stretch it, or 0 if they are not side by side.
+ * @param {HTMLElement} picture
+ * @param {HTMLElement} aside
+ */
+function heightBeside(picture, aside) {
+  if (!aside.offsetHeight || aside.offsetTop !== picture.offsetTop) return 0;
+  if (neededHeight(aside) < picture.offsetHeight - 1) return picture.offsetHeight; // heights are rounded
+  picture.style.alignSelf = "start";
+  const height = picture.offsetHeight;
+  picture.style.alignSelf = "";
+  return height;
 }
 
 /**

@@ -119,7 +119,7 @@ export class WidgetFrame {
     this.root.style.setProperty("--rl-room", `${this.height}px`);
 
     const aroundAside = this.head.offsetHeight + this.band.offsetHeight + this.notice.offsetHeight + BORDERS;
-    fitAside(this.aside, this.height - aroundAside);
+    fitAside(this.aside, this.height - aroundAside, this.picture);
     const takenHeight = this.sheet.offsetHeight - this.picture.offsetHeight + BORDERS;
     const room = { width: this.picture.clientWidth, height: this.height - takenHeight };
     // Heights are rounded, so a picture that follows a difference of one pixel might never come to rest.
