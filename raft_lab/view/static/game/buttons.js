@@ -8,9 +8,6 @@ import { signPart } from "./signs.js";
 
 /** @typedef {import("./panels.js").Panel} Panel */
 
-/** @type {Record<string, string>} */
-const SIGNS = { "Undo": "undo", "Challenge a friend": "link" };
-
 /**
  * Describe the buttons beside the caption.
  * @param {Panel} panel
@@ -26,7 +23,7 @@ export function buttonsPart(panel) {
     };
     return markup`
       <button key=${words} class=${["rl-button", isMain && "rl-primary"]} aria-disabled=${isOff} click=${click}>
-        ${words in SIGNS && signPart(SIGNS[words])}${words}
+        ${words === "Undo" && signPart("undo")}${words}
       </button>`;
   };
   const isOurs = level.number !== null;

@@ -44,8 +44,9 @@ function staysOnOneSeam(path, level, layout) {
   /** @param {Point} point */
   const serversBeside = (point) => {
     const gaps = [...layout.stations ?? []].map(([id, box]) => ({ id, gap: distance(point, nearestIn(box, point)) }));
-    const nearest = gaps.sort((one, other) => one.gap - other.gap).slice(0, 2);
-    return nearest.map(({ id }) => id).sort().join();
+    const least = Math.min(...gaps.map(({ gap }) => gap));
+    return gaps.filter(({ gap }) => gap <= least + 2 * LINE_REACH).map(({ id }) => id); // three, where seams meet
   };
-  return serversBeside(path[0]) === serversBeside(path[path.length - 1]);
+  const atEnd = serversBeside(path[path.length - 1]);
+  return serversBeside(path[0]).filter((id) => atEnd.includes(id)).length >= 2;
 }

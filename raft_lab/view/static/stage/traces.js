@@ -11,10 +11,11 @@ import { markup } from "../common/dom.js";
 import { cameWithVote, isSameEntry } from "../run/entries.js";
 import {
   boxAround,
+  centreOf,
+  contains,
   distance,
   grown,
   headingOf,
-  intersect,
   overlapOf,
   pathThrough,
   rectangleOf,
@@ -54,7 +55,8 @@ export function tracesOf(moment, layout, cardBoxes, space) {
   const crownAt = hasSteppedDown(moment) ? space.takeNearest(CROWN_SIZE, besideHat, CROWN_REACH) : undefined;
 
   const framed = [...(cardBoxes.get(focus?.server ?? "") ?? [])];
-  const isAttached = (/** @type {Box} */ box) => framed.some((part) => intersect(grown(part, NOTES_HEIGHT + 4), box));
+  const isAttached = (/** @type {Box} */ box) =>
+    framed.length > 0 && contains(box, { x: centreOf(framed[0]).x, y: framed[0].bottom + NOTES_HEIGHT + 4 });
   framed.push(...layout.covered?.filter(isAttached) ?? []); // in the game, the server's log
   const isActorFramed = focus?.server === step.actor;
   const isNearby = (/** @type {Point} */ place, /** @type {Point} */ wanted) => distance(place, wanted) <= FRAME_REACH;
