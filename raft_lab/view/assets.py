@@ -106,9 +106,3 @@ def styles(*more_folders: str) -> str:
     for folder in (*PARTS_OF_THE_LAB, *more_folders):
         sheets += sorted((STATIC / folder).glob("*.css"))
     return _CSS_IMPORT.sub("", "\n".join(sheet.read_text(encoding="utf-8") for sheet in sheets))
-
-
-def explorable_styles() -> str:
-    """Return the style sheets of the pictures in `explorables/`, which look like a lab but need none on the page."""
-    sheets = (STATIC / "frame" / "theme.css", STATIC / "explorables" / "explorables.css")
-    return "\n".join(sheet.read_text(encoding="utf-8") for sheet in sheets)

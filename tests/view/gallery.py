@@ -72,7 +72,7 @@ class Shown:
         state = widget.get_state()
         page.evaluate("window.views?.forEach((view) => view.close?.())")
         page.set_content(PAGE)
-        css = state.pop("_css", "") + (DARK if is_dark else LIGHT)
+        css = DARK if is_dark else LIGHT
         page.evaluate(_SHOW, [state.pop("_esm"), css, json.dumps(state)])
         self.settle()
 

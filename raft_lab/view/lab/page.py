@@ -10,7 +10,7 @@ from raft_lab.base.files import write_whole
 from raft_lab.sim import Cluster
 from raft_lab.sim.behaviour import is_paxos
 from raft_lab.view import picture
-from raft_lab.view.assets import STATIC, bundle, styles
+from raft_lab.view.assets import STATIC, bundle
 from raft_lab.view.lab import frames
 from raft_lab.view.lab.relatives import name_of_relative
 from raft_lab.view.payload import Json
@@ -48,7 +48,7 @@ def with_runs(
     state = json.dumps({"tapes": list(tapes), "options": all_options}, ensure_ascii=False)
     return _PAGE.substitute(
         title=picture.escaped(title),
-        styles=(styles() + style) if tapes else style,
+        styles=style,
         body=body,
         state=state.replace("<", "\\u003c"),  # so that no text can end the script element
         code=_inline_script(widget) if tapes else "",
