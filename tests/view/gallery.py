@@ -7,18 +7,17 @@ To look at widgets, run this in the folder `tests`. It prints what does not fit,
 
 import argparse
 import contextlib
+import io
 import json
 import re
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from IPython.core.interactiveshell import InteractiveShell
-from IPython.utils.capture import capture_output
-
 from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import Locator, Page
 from browser.fast_forward import fast_forward
+from grading.kernel import Kernel
 from raft_lab.view.widget import Widget
 from view.fit import fit_problems
 from view.lab_page import DARK, LIGHT, PAGE
@@ -45,19 +44,19 @@ _EXCHANGE = """async (news) => {
 def widgets_of(lesson: str) -> Iterator[tuple[str, Widget]]:
     """Run a lesson, such as "02", and yield each widget that it shows, with the id of its cell."""
     [path] = LESSONS.glob(f"{lesson}-*.ipynb")
-    made = []
-    Widget.on_widget_constructed(made.append)
-    shell = InteractiveShell.instance()
-    with tempfile.TemporaryDirectory() as folder:
+    made = {}
+    with tempfile.TemporaryDirectory() as folder, Kernel() as kernel, contextlib.ExitStack() as cleaning:
+        Widget.on_widget_constructed(lambda widget: made.update({getattr(widget, "own_id", None): widget}))
+        cleaning.callback(Widget.on_widget_constructed, None)
+        kernel.shell.display_formatter.ipython_display_formatter.enabled = True
         for cell in json.loads(path.read_text(encoding="utf-8"))["cells"]:
             if cell["cell_type"] != "code" or "needs-installation" in cell["metadata"].get("tags", []):
                 continue
-            with contextlib.chdir(folder), capture_output() as captured:
-                result = shell.run_cell("".join(cell["source"]), store_history=True)
-            result.raise_error()
-            shown = {output.data[_VIEW]["model_id"] for output in captured.outputs if _VIEW in output.data}
-            shown.add(getattr(result.result, "own_id", ""))
-            yield from ((cell["id"], one) for one in made if isinstance(one, Widget) and one.own_id in shown)
+            with contextlib.chdir(folder), contextlib.redirect_stdout(io.StringIO()):
+                outputs = kernel.run("".join(cell["source"]))["outputs"]
+            assert kernel.error is None, f"{cell['id']}: {kernel.error!r}"
+            shown = [output["data"][_VIEW]["model_id"] for output in outputs if _VIEW in output["data"]]
+            yield from ((cell["id"], made[model]) for model in shown if model in made)
 
 
 class Shown:
