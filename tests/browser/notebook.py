@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -41,6 +41,13 @@ _SHOW = f"""async (id) => {{ {_PANEL}
   panel.content.activeCellIndex = number;
   await panel.content.scrollToItem(number, "start");
   return number;
+}}"""
+_CODE_CELLS = f"""async () => {{ {_PANEL}
+  return panel.content.widgets.filter((cell) => cell.model.type === "code").map((cell) => cell.model.id);
+}}"""
+_COUNT_OUR_WIDGETS = f"""async (id) => {{ {_PANEL}
+  const outputs = panel.content.widgets.find((cell) => cell.model.id === id).model.outputs.toJSON();
+  return outputs.filter(({{ data }}) => data?.["application/vnd.jupyter.widget-view+json"] && data["text/html"]).length;
 }}"""
 _SOURCE = f"""async (id) => {{ {_PANEL}
   return panel.content.widgets.find((cell) => cell.model.id === id).model.sharedModel.getSource();
@@ -116,6 +123,18 @@ class Notebook:
         """Run every cell and wait for the last one."""
         self.start_all()
         self.await_idle()
+
+    def run_one_by_one(self) -> Iterator[tuple[str, Locator]]:
+        """Run each cell as Shift+Enter does. If it shows widgets of ours, yield its id and the first of them."""
+        for id in self.page.evaluate(_CODE_CELLS):
+            cell = self.cell(id)
+            self.page.keyboard.press("Shift")  # so that scrolling is not the last thing that the reader did
+            self.page.evaluate(_RUN, "notebook:run-cell-and-select-next")
+            self.await_idle()
+            if self.page.evaluate(_COUNT_OUR_WIDGETS, id):
+                widget = cell.locator(".raft-lab[data-settled]:has(> .rl-sheet:visible)").first
+                widget.wait_for()
+                yield id, widget
 
     def start_all(self) -> None:
         """Run every cell without waiting."""

@@ -6,15 +6,21 @@ import re
 
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
-from browser.notebook import LabOnScreen, Notebook
+from browser.notebook import LAPTOP, LabOnScreen, Notebook
+from view.fit import await_fit
 
 
 class Lesson(Notebook):
-    """Run a lesson from top to bottom, and check that there was no error."""
+    """Run a lesson from top to bottom, on a laptop. Check that each widget is then in view, and nothing fails."""
 
     def __init__(self, page: Page, jupyter: Jupyter, name: str) -> None:
         super().__init__(page, jupyter, jupyter.root / "lessons" / f"{name}.ipynb")
-        self.run_all()
+        window = page.viewport_size
+        page.set_viewport_size(LAPTOP)
+        expect(page.locator("#filebrowser")).to_be_visible()
+        for cell, widget in self.run_one_by_one():
+            await_fit(widget, cell)
+        page.set_viewport_size(window)
         assert self.errors() == []
 
     def lab_in(self, cell: str) -> LabOnScreen:
