@@ -6,17 +6,14 @@ own gets that of the frame. `bundler/` says which forms the files can use.
 
 import base64
 import json
-import re
 import zlib
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
 STATIC = Path(__file__).parent / "static"
-PARTS_OF_THE_LAB = ("frame", "stage", "tabs", "lab", "playback", "quiz")
 
 _PLACE_OF_STYLES = '{ scope: "rl-unstyled", rules: "" }'  # in frame/styles.js
-_CSS_IMPORT = re.compile(r'^@import "(\..*)";$', flags=re.MULTILINE)
 _HEADING = "// raft_lab: "
 _UNPACKING = """const modules = (globalThis.raftLabModules ??= new Map());
 const load = () => {{
@@ -75,34 +72,16 @@ class Script:
 
     Attributes:
         entry: the script's path in `static/`, such as "lab/lab.js".
-        style: a style sheet that the script adds to the page once. anywidget would do so for each widget, without
-            compression.
     """
 
     entry: str
-    style: str = ""
-
-    def module(self) -> str:
-        """Return the module of `bundle` with the style sheet, and without JSDoc, which would add a third to it."""
-        module = bundle(self.entry)
-        if self.style:
-            module += f"document.head.append(make('style', {{ id: 'raft-lab-style' }}, {json.dumps(self.style)}));"
-        return module
 
     @cached_property
     def packed(self) -> str:
-        """A small module that unpacks the compressed `module()`. Each widget in a saved notebook contains it."""
-        code = zlib.compress(self.module().encode())
+        """A small module that unpacks the compressed `bundle`. Each widget in a saved notebook contains it."""
+        code = zlib.compress(bundle(self.entry).encode())
         name = f"{self.entry} {zlib.crc32(code):08x}"
         return f"{_HEADING}{self.entry}\n" + _UNPACKING.format(name=name, packed=base64.b64encode(code).decode())
 
     def __str__(self) -> str:
         return self.packed
-
-
-def styles(*more_folders: str) -> str:
-    """Return all style sheets of the lab, followed by those in `more_folders`, as one text."""
-    sheets = []
-    for folder in (*PARTS_OF_THE_LAB, *more_folders):
-        sheets += sorted((STATIC / folder).glob("*.css"))
-    return _CSS_IMPORT.sub("", "\n".join(sheet.read_text(encoding="utf-8") for sheet in sheets))

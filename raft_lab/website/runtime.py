@@ -48,9 +48,7 @@ def _package_files() -> dict[str, bytes]:
         for path in sorted(folder.rglob("*")):
             relative = path.relative_to(folder.parent)
             if path.is_file() and _is_needed(relative):
-                # Importing a widget reads its style sheets, but only the page uses them.
-                is_for_the_page = relative.is_relative_to("raft_lab/view/static")
-                files[relative.as_posix()] = b"" if is_for_the_page else path.read_bytes()
+                files[relative.as_posix()] = path.read_bytes()
     return files
 
 
@@ -59,7 +57,7 @@ def _is_needed(path: Path) -> bool:
         return False
     if path.is_relative_to("raft_lab/website"):  # the rest of that folder builds the site
         return path.parts[2] == "kernel" or path.stem == "__init__"
-    return True
+    return not (path.is_relative_to("raft_lab/view/static") and path.suffix == ".css")  # they are in the scripts
 
 
 def _packs_of(files: dict[str, bytes], core: Path) -> dict[str, bytes]:

@@ -36,16 +36,6 @@ export function followTheme(element) {
 }
 
 /**
- * Copy our style sheet into a shadow root, where the page's styles do not apply. marimo shows widgets in one.
- * @param {HTMLElement} container
- */
-export function copyStylesIntoShadowRoot(container) {
-  const root = container.getRootNode();
-  const style = document.getElementById("raft-lab-style");
-  if (style && root instanceof ShadowRoot) root.append(style.cloneNode(true));
-}
-
-/**
  * Return how light a colour looks, from 0 to 1. An empty text, as for an element outside the page, counts as white.
  * @param {string} colour "rgb(…)" with channels up to 255, or "color(srgb …)" with channels up to 1
  */
