@@ -101,12 +101,21 @@ class Shown:
             reveal = self.root.get_by_role("button", name=re.compile("^(Find out|Check)$"), disabled=False)
             if reveal.count():
                 self.click(reveal.first)
+                self._await_mark()
                 yield "marked"
         if self.root.get_attribute("data-step") is not None:
             for key, moment in (("Home", "first-step"), ("End", "last-step")):
                 self.root.press(key)
                 self.settle()
                 yield moment
+
+    def _await_mark(self) -> None:
+        """Wait until the question is marked. That comes a moment after the end of its run."""
+        for _ in range(600):
+            if not self.root.locator(".rl-question:not([data-marked]):visible").count():
+                return
+            self.settle()
+        raise AssertionError("the guess gets no mark")
 
 
 def main() -> None:

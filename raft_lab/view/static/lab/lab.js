@@ -3,7 +3,6 @@
 import { setData } from "../common/dom.js";
 import { isDisconnected, listenTo } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
-import { SETTLE_MS } from "../common/scrolling.js";
 import { WidgetFrame } from "../frame/frame.js";
 import { Transport } from "../playback/transport.js";
 import { changedFieldsOf, changesBetween } from "../run/changes.js";
@@ -37,6 +36,8 @@ import { showVerdict } from "./verdict.js";
 const ANIMATED_FRACTION = 0.8;
 /** How much of the stage must be visible before a run starts automatically. */
 const VISIBLE_FRACTION = 0.95;
+/** How long the page gets to come to rest before that. */
+const SETTLE_MS = 600;
 const FOCUSABLE = "button, input, select, summary, [tabindex]:not(.raft-lab)";
 
 export class Lab {
