@@ -156,7 +156,7 @@ def test_modules_are_imported_by_text_only_where_their_names_are_data():
         "raft_lab.grading.sandbox.worker",  # everything that an answer might import
         "raft_lab.website.kernel.packing",  # everything that a page might import
         "raft_lab.website.runtime",  # the packages that a page needs
-        "raft_lab.website.site",  # every module that may have a widget
+        "raft_lab.website.static_files",  # every module that may have a widget
     }
 
 

@@ -17,7 +17,7 @@ A_LATER_CHANGE = "lab.options = {**lab.options, 'speed': 8}\nlab"
 
 
 def recorded(folder, *cells):
-    site = SimpleNamespace(widgets={"raft_lab.view.lab.widget.Lab": {}}, add_json=lambda path, value: value)
+    site = SimpleNamespace(widgets={"lab/lab.js": {}}, add_json=lambda path, value: value)
     nbformat.write(nbformat.v4.new_notebook(cells=list(cells)), folder / "01-short.ipynb")
     return [cell.outputs for cell in record(folder / "01-short.ipynb", site, folder)]
 
