@@ -34,7 +34,7 @@ def make_moves(lab: LabOnScreen, *labels: str) -> None:
 
 def move_the_shop(lab: LabOnScreen) -> None:
     """Solve the puzzle with the mouse, and try to promote the learners too early on the way."""
-    expect(lab.root.locator(".rl-tasks").get_by_role("button", name="Members…")).to_be_visible()
+    expect(lab.root.locator(".rl-desk").get_by_role("button", name="Members…")).to_be_visible()
     lab.press("Members…")
     for name in ("S4", "S5", "S6"):
         lab.press(f"Start server {name}")
