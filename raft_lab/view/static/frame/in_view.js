@@ -11,11 +11,15 @@ import { NOTEBOOK_SCROLLER } from "./room.js";
 const RESTLESS_MS = 1000;
 const MARGIN = 4;
 const GESTURES = ["wheel", "touchmove", "pointerdown", "keydown"];
-const SCROLLING_KEYS = ["PageUp", "PageDown", "Home", "End", "ArrowUp", "ArrowDown", " "];
+const SCROLLING_KEYS = ["PageUp", "PageDown", "ArrowUp", "ArrowDown"];
+const SCROLLING_KEYS_OUTSIDE_WIDGETS = ["Home", "End", " "];
 
-/** Whether scrolling is the last thing that the reader did, perhaps while a cell was still running. */
-let hasReaderScrolled = false;
-onGesture((event) => (hasReaderScrolled = scrolls(event)));
+/** Whether the reader has scrolled or typed since they last ran a cell or clicked. The cell may still be running. */
+let hasReaderMovedOn = false;
+onGesture((event) => {
+  const intent = intentOf(event);
+  if (intent !== "other") hasReaderMovedOn = intent === "scroll" || intent === "type";
+});
 
 /**
  * Return the shortest way to scroll down that shows a box, or at least its top. Upwards is negative.
@@ -38,7 +42,7 @@ export function keepInView(widget, signal) {
   if (!scroller || !cell || !outputs) return;
 
   const isFirstWidget = outputs.querySelector(".raft-lab") === widget;
-  let isNew = isFirstWidget && !hasReaderScrolled && isWatched(cell, scroller);
+  let isNew = isFirstWidget && !hasReaderMovedOn && isWatched(cell, scroller);
   let isInUse = false;
   let restlessUntilMs = 0;
 
@@ -65,7 +69,8 @@ export function keepInView(widget, signal) {
   }, { signal });
   onGesture((event) => {
     isNew = false;
-    isInUse = !scrolls(event) && event.composedPath().includes(widget) && Math.abs(distanceTo(widget)) <= MARGIN;
+    const staysHere = !["scroll", "run"].includes(intentOf(event));
+    isInUse = staysHere && event.composedPath().includes(widget) && Math.abs(distanceTo(widget)) <= MARGIN;
   }, signal);
 }
 
@@ -98,11 +103,20 @@ function onGesture(listener, signal) {
 }
 
 /**
- * Does a gesture scroll the notebook? A press on the scroller itself is one on its bar. In a widget, keys do other things.
+ * Return what the reader wants with a gesture. A press on the scroller itself is one on its bar.
  * @param {Event} event
+ * @returns {"scroll" | "type" | "run" | "press" | "other"}
  */
-function scrolls(event) {
-  const target = event.target instanceof Element ? event.target : document.body;
-  if (event instanceof KeyboardEvent) return SCROLLING_KEYS.includes(event.key) && !target.closest(".raft-lab");
-  return event.type !== "pointerdown" || target.matches(NOTEBOOK_SCROLLER);
+export function intentOf(event) {
+  const target = /** @type {Partial<Element>} */ (event.target); // the document is no element
+  if (event.type === "pointerdown") return target.matches?.(NOTEBOOK_SCROLLER) ? "scroll" : "press";
+  if (event.type !== "keydown") return "scroll";
+
+  const { key, shiftKey, ctrlKey, metaKey, altKey } = /** @type {KeyboardEvent} */ (event);
+  const isShortcut = ctrlKey || metaKey || altKey;
+  if (key === "Enter" && (shiftKey || isShortcut)) return "run";
+  if (SCROLLING_KEYS.includes(key)) return "scroll";
+  if (target.closest?.(".cm-editor")) return isShortcut || key === "Shift" ? "other" : "type";
+  if (SCROLLING_KEYS_OUTSIDE_WIDGETS.includes(key) && !target.closest?.(".raft-lab")) return "scroll";
+  return key === "Enter" ? "press" : "other";
 }
