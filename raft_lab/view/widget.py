@@ -12,7 +12,6 @@ import traitlets
 
 from raft_lab.view.assets import Script
 from raft_lab.view.payload import Json
-from raft_lab.view.request_numbers import RequestNumbers
 
 _PREVIEW = """<p><small>This is only a preview. To use it, run this cell in Jupyter. If the preview stays, install
 <code>anywidget</code> in the environment of Jupyter itself, or run
@@ -79,20 +78,18 @@ class Widget(anywidget.AnyWidget):
 
 
 class Picture(Widget):
-    """A widget that consists of a script and its data. Unless it has an `answer`, it works without a kernel.
+    """A widget that consists of a script and its data. It works without a kernel.
 
     Args:
         script: the path of a script in `static/pictures/`, such as "pictures/cities/cities.js".
-        data: what the script gets from `model.get("data")`. Its items can also be read as attributes.
+        data: what the script gets from `model.get("data")`. Its items can also be used as attributes.
         text: what to show in places that cannot show widgets.
-        answer: a function that returns the reply to a request, which the script sends through its `KernelLink`.
         attributes: more attributes, which the browser does not get, such as `report=report`.
 
     Attributes:
         script: the script's path.
         data: the data. If you assign a new dictionary, the script hears "change:data".
         text: the text.
-        talks: whether the picture answers requests.
 
     Example:
         >>> picture = Picture("pictures/cities/cities.js", {"servers": {"Oslo": 3}}, "Oslo has three servers.")
@@ -102,33 +99,27 @@ class Picture(Widget):
 
     script = traitlets.Unicode().tag(sync=True)
     data: Any = traitlets.Dict().tag(sync=True)
-    talks = traitlets.Bool().tag(sync=True)
 
-    def __init__(
-        self, script: str, data: Json, text: str, *, answer: Callable[[Json], Json] | None = None, **attributes: object
-    ) -> None:
+    def __init__(self, script: str, data: Json, text: str, **attributes: object) -> None:
         self._esm = _shared_script(script)
-        super().__init__(script=script, data=data, talks=answer is not None)
+        super().__init__(script=script, data=data)
         self.text = text
         vars(self).update(attributes)
-        if answer is not None:
-            self._answer_with(answer)
 
     def __getattr__(self, name: str) -> Any:
         if name.startswith("_") or name == "data" or name not in self.data:
             raise AttributeError(f"this picture has no attribute {name!r}")
         return self.data[name]
 
+    def __setattr__(self, name: str, value: object) -> None:
+        is_own = name.startswith("_") or hasattr(type(self), name)
+        if is_own or name not in self.data:
+            super().__setattr__(name, value)
+        else:
+            self.data = {**self.data, name: value}
+
     def __dir__(self) -> list[str]:
         return [*super().__dir__(), *self.data]
-
-    def _answer_with(self, answer: Callable[[Json], Json]) -> None:
-        numbers = RequestNumbers()
-
-        def reply(_widget: object, request: object, _buffers: object) -> None:
-            self.send(numbers.stamped(answer(numbers.read(request))))
-
-        self.on_msg(reply)
 
     def _draw(self) -> dict[str, str]:
         return {"text/plain": self.text}

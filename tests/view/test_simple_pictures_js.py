@@ -25,15 +25,13 @@ def in_full_screen(page: Page, picture: Picture) -> Shown:
     return shown
 
 
-def test_a_picture_keeps_its_attributes_in_python_and_numbers_its_answers() -> None:
-    picture = Picture("pictures/lease/lease.js", {"lease_ms": 1}, "", answer=lambda request: request, report="fine")
-    sent = []
-    picture.send = sent.append
+def test_a_picture_sends_only_its_data_to_the_browser() -> None:
+    picture = Picture("pictures/lease/lease.js", {"lease_ms": 1}, "", report="fine")
 
-    picture._handle_custom_msg({"do": "echo", "n": 4}, [])
+    picture.lease_ms = 2
 
-    assert sent == [{"do": "echo", "heard": 4}]
-    assert (picture.lease_ms, picture.report) == (1, "fine")
+    assert picture.get_state()["data"] == {"lease_ms": 2}
+    assert (picture.lease_ms, picture.report) == (2, "fine")
     assert "report" not in picture.get_state()
     assert not hasattr(picture, "solution")
 

@@ -97,15 +97,6 @@ export function knownCommitIndex({ crashed, commit_index, commit_index_before_cr
 }
 
 /**
- * Name the servers that are not just followers, with their roles: "S1 leader, S3 crashed".
- * @param {Frame} frame
- */
-export function rolesLine(frame) {
-  const notable = Object.keys(frame.servers).filter((id) => roleWords(frame, id) !== "follower");
-  return notable.map((id) => `${id} ${roleWords(frame, id)}`).join(", ");
-}
-
-/**
  * Return the events that happen by themselves, soonest first. Messages that are held come last.
  * @param {Frame} frame
  * @returns {DueEvent[]}
