@@ -126,15 +126,15 @@ class Notebook:
 
     def run_one_by_one(self) -> Iterator[tuple[str, Locator]]:
         """Run each cell as Shift+Enter does. If it shows widgets of ours, yield its id and the first of them."""
-        for id in self.page.evaluate(_CODE_CELLS):
-            cell = self.cell(id)
+        for cell_id in self.page.evaluate(_CODE_CELLS):
+            cell = self.cell(cell_id)
             self.page.keyboard.press("Shift")  # so that scrolling is not the last thing that the reader did
             self.page.evaluate(_RUN, "notebook:run-cell-and-select-next")
             self.await_idle()
-            if self.page.evaluate(_COUNT_OUR_WIDGETS, id):
+            if self.page.evaluate(_COUNT_OUR_WIDGETS, cell_id):
                 widget = cell.locator(".raft-lab[data-settled]:has(> .rl-sheet:visible)").first
                 widget.wait_for()
-                yield id, widget
+                yield cell_id, widget
 
     def start_all(self) -> None:
         """Run every cell without waiting."""
