@@ -7,6 +7,7 @@ class RequestNumbers:
     """The browser numbers its requests. Our messages repeat the latest number, so it knows which answers are missing.
 
     Example:
+        >>> from raft_lab.view.request_numbers import RequestNumbers
         >>> numbers = RequestNumbers()
         >>> numbers.read({"do": "step", "n": 7})
         {'do': 'step'}

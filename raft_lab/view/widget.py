@@ -92,6 +92,7 @@ class Picture(Widget):
         text: the text.
 
     Example:
+        >>> from raft_lab.view.widget import Picture
         >>> picture = Picture("pictures/cities/cities.js", {"servers": {"Oslo": 3}}, "Oslo has three servers.")
         >>> picture.servers
         {'Oslo': 3}
@@ -104,7 +105,7 @@ class Picture(Widget):
         self._esm = _shared_script(script)
         super().__init__(script=script, data=data)
         self.text = text
-        vars(self).update(attributes)
+        self.__dict__.update(attributes)
 
     def __getattr__(self, name: str) -> Any:
         if name.startswith("_") or name == "data" or name not in self.data:

@@ -315,7 +315,7 @@ function widgetIn(output) {
  * @param {WidgetOutput | undefined} widget
  */
 function talks(widget) {
-  return filesOf(widget)?.talks || widget?.state.talks;
+  return filesOf(widget)?.talks;
 }
 
 /**
