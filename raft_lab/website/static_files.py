@@ -34,7 +34,7 @@ def widget_entries() -> list[str]:
 
 
 def entries_that_talk() -> Iterator[str]:
-    """Yield the entries whose widgets always need Python. A `Picture` says in its state whether it does."""
+    """Yield the entries whose widgets always need Python."""
     for folder in _FOLDERS_WITH_WIDGETS:
         for module in pkgutil.walk_packages(import_module(folder).__path__, f"{folder}."):
             for value in vars(import_module(module.name)).values():

@@ -128,7 +128,7 @@ class Notebook:
         """Run each cell as Shift+Enter does. If it shows widgets of ours, yield its id and the first of them."""
         for cell_id in self.page.evaluate(_CODE_CELLS):
             cell = self.cell(cell_id)
-            self.page.keyboard.press("Shift")  # so that scrolling is not the last thing that the reader did
+            self.page.dispatch_event("body", "pointerdown")  # as on the toolbar's button
             self.page.evaluate(_RUN, "notebook:run-cell-and-select-next")
             self.await_idle()
             if self.page.evaluate(_COUNT_OUR_WIDGETS, cell_id):

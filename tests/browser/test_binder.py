@@ -110,7 +110,7 @@ SAMPLE = ("07-kubernetes",)
 def test_a_lesson_runs_and_the_kernel_still_answers(own_page: Page, page: Page, jupyter: Jupyter, name: str) -> None:
     lesson = Lesson(page, jupyter, name)
 
-    cells = [cell for cell in lesson.save()["cells"] if cell["cell_type"] == "code"]
+    cells = [cell for cell in lesson.save()["cells"] if cell["cell_type"] == "code" and cell["source"]]
     assert [cell["id"] for cell in cells if cell["execution_count"] is None] == []
     first_lab = next(cell for cell in cells if "image/svg+xml" in json.dumps(cell["outputs"]))
     expect(lesson.cell(first_lab["id"]).locator(".raft-lab").first).to_be_visible()

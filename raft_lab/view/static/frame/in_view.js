@@ -7,18 +7,25 @@
 
 import { NOTEBOOK_SCROLLER } from "./room.js";
 
-/** For this long after a new widget has changed its size, the notebook may still scroll by itself. */
-const RESTLESS_MS = 1000;
+/**
+ * For this many paintings after an output has changed its size, or its cell has ended, the notebook may still scroll by
+ * itself. That is about a second, and longer on a busy machine.
+ */
+const RESTLESS_PAINTINGS = 60;
 const MARGIN = 4;
 const GESTURES = ["wheel", "touchmove", "pointerdown", "keydown"];
 const SCROLLING_KEYS = ["PageUp", "PageDown", "ArrowUp", "ArrowDown"];
 const SCROLLING_KEYS_OUTSIDE_WIDGETS = ["Home", "End", " "];
 
-/** Whether the reader has scrolled or typed since they last ran a cell or clicked. The cell may still be running. */
-let hasReaderMovedOn = false;
+/**
+ * Whether the reader has scrolled or typed since they last ran a cell or clicked. The cell may still be running. All kinds
+ * of widgets share this, because the script of a new kind has heard nothing yet.
+ * @type {{hasMovedOn: boolean}}
+ */
+const reader = /** @type {any} */ (globalThis).raftLabReader ??= { hasMovedOn: false };
 onGesture((event) => {
   const intent = intentOf(event);
-  if (intent !== "other") hasReaderMovedOn = intent === "scroll" || intent === "type";
+  if (intent !== "other") reader.hasMovedOn = intent === "scroll" || intent === "type";
 });
 
 /**
@@ -42,9 +49,9 @@ export function keepInView(widget, signal) {
   if (!scroller || !cell || !outputs) return;
 
   const isFirstWidget = outputs.querySelector(".raft-lab") === widget;
-  let isNew = isFirstWidget && !hasReaderMovedOn && isWatched(cell, scroller);
+  let isNew = isFirstWidget && !reader.hasMovedOn && isWatched(cell, scroller);
   let isInUse = false;
-  let restlessUntilMs = 0;
+  let paintingsLeft = 0;
 
   /** @param {Element} element */
   const distanceTo = (element) => distanceToShow(element.getBoundingClientRect(), scroller.getBoundingClientRect());
@@ -57,14 +64,20 @@ export function keepInView(widget, signal) {
     else if (isInUse && fits(widget) && isWatched(cell, scroller)) scroller.scrollTop += Math.trunc(distanceTo(widget));
   };
 
-  const sizes = new ResizeObserver(() => {
-    restlessUntilMs = Date.now() + RESTLESS_MS;
+  const countDown = () => {
+    paintingsLeft -= 1;
+    if (paintingsLeft > 0) requestAnimationFrame(countDown);
+  };
+  const onChange = () => {
     show();
-  });
-  sizes.observe(outputs);
-  signal.addEventListener("abort", () => sizes.disconnect());
+    if (!isNew) return;
+    if (paintingsLeft === 0) requestAnimationFrame(countDown);
+    paintingsLeft = RESTLESS_PAINTINGS;
+  };
+  onChange();
+  followChanges(cell, onChange, signal);
   scroller.addEventListener("scroll", () => {
-    isNew &&= Date.now() < restlessUntilMs || !restlessUntilMs;
+    isNew &&= paintingsLeft > 0;
     if (isNew) show();
   }, { signal });
   onGesture((event) => {
@@ -72,6 +85,24 @@ export function keepInView(widget, signal) {
     const staysHere = !["scroll", "run"].includes(intentOf(event));
     isInUse = staysHere && event.composedPath().includes(widget) && Math.abs(distanceTo(widget)) <= MARGIN;
   }, signal);
+}
+
+/**
+ * Call a function when a cell changes its size, and when its prompt shows that it has ended.
+ * @param {Element} cell
+ * @param {() => void} onChange
+ * @param {AbortSignal} signal
+ */
+function followChanges(cell, onChange, signal) {
+  const sizes = new ResizeObserver(onChange);
+  const endings = new MutationObserver(onChange);
+  const prompt = cell.querySelector(".jp-InputPrompt");
+  sizes.observe(cell);
+  if (prompt) endings.observe(prompt, { childList: true });
+  signal.addEventListener("abort", () => {
+    sizes.disconnect();
+    endings.disconnect();
+  });
 }
 
 /**
