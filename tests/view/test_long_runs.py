@@ -133,6 +133,16 @@ def test_the_lab_follows_a_cell_to_an_early_branch_even_if_a_message_is_lost(lab
     assert step_after(shown, "ArrowLeft") == 20
 
 
+def test_home_goes_on_after_its_request_was_lost_with_the_connection(lab):
+    shown = opened(lab.page, shop())
+    shown.root.press("Home")
+    lab.page.evaluate("model.sent.length = 0")
+    for is_live in (False, True):
+        lab.page.evaluate("(isLive) => { model.comm_live = isLive; model.emit('comm_live_update'); }", is_live)
+    shown.settle()
+    assert shown.root.get_attribute("data-step") == "0"
+
+
 def test_home_stops_where_the_kernel_has_deleted_steps(lab):
     cluster = shop(400)
     shown = opened(lab.page, cluster)

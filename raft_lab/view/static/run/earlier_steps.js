@@ -82,7 +82,8 @@ export class EarlierSteps {
   receive({ earlier = [], first = 0, heard }) {
     const { tape } = this.session;
     if (this.#pending && heard >= this.#pending.number) {
-      this.#areDeleted = first >= this.#pending.before;
+      // An answer to a later message proves nothing, because our request may have been lost.
+      this.#areDeleted = heard === this.#pending.number && first >= this.#pending.before;
       this.#pending = undefined;
     }
     tape.addEarlier(earlier);
