@@ -85,6 +85,13 @@ def test_the_whole_picture_is_seen_at_once_on_a_laptop(lab: LabPage) -> None:
     shown = Shown(lab.page, much_at_once().lab())
     assert fit_problems(shown.root) + collisions(lab) == []
 
+    lab.page.evaluate("() => { model.comm_live = false; model.emit('comm_live_update'); }")
+    shown.settle()
+    assert "Run this cell again" in lab.text(".rl-silent")
+    assert fit_problems(shown.root) + collisions(lab) == []
+    lab.button("More").click()
+    expect(lab.page.get_by_text("What the marks mean")).to_be_visible()
+
 
 def test_a_narrow_picture_is_seen_at_once_in_a_higher_window(lab: LabPage) -> None:
     """JupyterLab leaves 680 of 800 pixels for a notebook."""
