@@ -3,6 +3,7 @@
 import { customerPicture } from "../../art/hall.js";
 import { smallServerPicture } from "../../art/small_server.js";
 import { fill, markup } from "../../common/dom.js";
+import { clamp } from "../../common/numbers.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { rendererOf, taskPart, WIDE } from "../picture.js";
@@ -12,7 +13,7 @@ import { rendererOf, taskPart, WIDE } from "../picture.js";
 const RACKS_IN_A_CITY = 4;
 /** A solution with more servers than this is right, but the reader is asked for a cheaper one. */
 const BUDGET = 5;
-const RACK = { widest: 96, height: 56 };
+const RACK = { narrowest: 52, widest: 96, height: 56 };
 /** What a narrow picture needs beside each rack. */
 const RACK_MARGIN = 12;
 
@@ -82,7 +83,7 @@ class Cities {
       this.#paint();
     };
     const racksInARow = 2 * this.cities.length;
-    const width = Math.min(RACK.widest, Math.floor(this.frame.room.width / racksInARow) - RACK_MARGIN);
+    const width = clamp(Math.floor(this.frame.room.width / racksInARow) - RACK_MARGIN, RACK.narrowest, RACK.widest);
     return markup`
       <button aria-label="Server ${rack + 1} in ${name}" aria-pressed="${racks[rack]}" click=${toggle}
         style="width: ${width}px; height: ${RACK.height}px">
