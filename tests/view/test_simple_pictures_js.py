@@ -42,8 +42,7 @@ def test_a_wrong_guess_cannot_be_turned_into_a_right_one(laptop: Page) -> None:
     root.get_by_role("radio", name="In neither").check()
     for _ in rehearsals.frames[1:]:
         root.get_by_role("button", name="Step").click()
-
-    root.get_by_role("radio", name="Only in B").click(force=True)
+        root.get_by_role("radio", name="Only in B").click(force=True)
 
     expect(root.locator(".rl-ask-verdict")).to_contain_text("Not quite.")
     expect(root.get_by_role("radio", name="In neither")).to_be_checked()

@@ -22,7 +22,7 @@ export class ElectionQuestion {
     return !this.isGone && !this.card.isMarked;
   }
 
-  /** Mark the guess once the picture shows the answer. Call this before each painting. */
+  /** Lock the guess when the run goes on, and mark it once the answer shows. Call this before each painting. */
   update() {
     const { history, shownUs } = this.session;
     this.isGone ||= history.picture.script.includes("lease_trial(");
@@ -31,6 +31,8 @@ export class ElectionQuestion {
       setTimeout(() => this.#findOut());
     } else if (this.#isOnItsBranch() && shownUs >= this.asked.decided_us) {
       this.card.mark();
+    } else if (this.#isOnItsBranch() && shownUs > this.asked.at_us) {
+      this.card.lock();
     }
   }
 

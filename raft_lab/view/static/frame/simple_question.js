@@ -52,6 +52,13 @@ export class SimpleQuestion {
     this.#paint();
   }
 
+  /** Make the guess final, because the picture begins to show the answer. A reader without one can still guess. */
+  lock() {
+    if (this.#guess.isLocked || !this.#guess.keys.length) return;
+    this.#guess.commit();
+    this.#paint();
+  }
+
   /** Lock the guess, and let the widget show the answer. */
   #findOut() {
     this.#guess.commit();

@@ -70,6 +70,7 @@ class Mailer {
     this.autoplay.stop();
     this.restore = restore;
     this.#position = position;
+    if (this.#position > 0) this.question.lock();
     if (this.#isAtEnd) this.question.mark();
     this.#paint();
   }

@@ -43,6 +43,7 @@ class PutRoute {
   #goTo(position) {
     this.autoplay.stop();
     this.#position = clamp(position, 0, this.steps.length - 1);
+    if (this.#position > 0) this.question.lock();
     if (this.#isAtEnd) this.question.mark();
     this.#paint();
   }
