@@ -159,7 +159,7 @@ def _invitation(run: "Counterexample") -> str:
         return "The lab shows this situation."
     if steps == 1:
         return "The lab shows the result of a single step. Press <b>Back</b> to see the situation before it."
-    return f"The lab shows the last of {steps} steps. Press <b>Back</b> to see how it happened."
+    return f"The lab opens at the last of {steps} steps. Press <b>Back</b> to see how it happened."
 
 
 def _links_for(summary: str) -> str:
