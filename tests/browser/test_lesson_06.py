@@ -88,7 +88,7 @@ def test_a_student_follows_a_put_and_sells_a_seat_twice_despite_a_lock(page: Pag
     assert lesson.errors() == []
 
 
-def test_the_page_is_also_served_on_this_machine_alone(page: Page) -> None:
+def test_the_page_is_also_served_on_this_machine_alone(own_page: Page, page: Page) -> None:
     from raft_lab import Cluster
     from raft_lab.kv import KV, KVServer
     from raft_lab.view.site import Site
@@ -112,4 +112,5 @@ def test_the_page_is_also_served_on_this_machine_alone(page: Page) -> None:
             urllib.request.urlopen(foreign)
         assert re.fullmatch(r"http://127\.0\.0\.1:\d+/", site.serve())
     finally:
+        page.goto("about:blank")  # or it would go on asking the closed server
         site.close()

@@ -133,7 +133,7 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     assert lesson.errors() == []
 
 
-def test_the_demo_is_also_served_on_this_machine_alone(page: Page) -> None:
+def test_the_demo_is_also_served_on_this_machine_alone(own_page: Page, page: Page) -> None:
     from raft_lab.kube import scenarios
     from raft_lab.view.demo import Demo
 
@@ -148,4 +148,5 @@ def test_the_demo_is_also_served_on_this_machine_alone(page: Page) -> None:
         demo.electors.crash("pod-a")
         expect(root.get_by_role("group", name="pod-a")).to_contain_text("✕ down")
     finally:
+        page.goto("about:blank")  # or it would go on asking the closed server
         demo.close()
