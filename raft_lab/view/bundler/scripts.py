@@ -9,6 +9,7 @@ If another script uses one of these words for something else, the constant gets 
 that import it then say `const fill = fill$3;`.
 
 The bundler goes by lines. So a line inside a template literal must not look like an import, an export or a comment.
+Indentation and empty lines are removed there too, which makes no difference to `markup`.
 """
 
 import re
@@ -24,6 +25,7 @@ _EXPORT = re.compile(r"^export (?=(?:async )?(?:function\*?|class|const) ([\w$]+
 _DEFAULT_EXPORT = re.compile(r"^export default (?=\{|[\w$]+[(;])", re.MULTILINE)
 _KNOWN_FORMS = re.compile(f"{_IMPORT.pattern}|{_EXPORT.pattern}|{_DEFAULT_EXPORT.pattern}", re.MULTILINE)
 _COMMENT_LINES = re.compile(r"^ *(?:/\*\*[^*]*\*+(?:[^/*][^*]*\*+)*/|// .*)$", re.MULTILINE)
+_LINE_BREAK = re.compile(r"\n\s+")
 
 _REFUSED = {
     r"^ *import(?: *[{*\"']| [\w$]+(?: from|, [{*]))": (
@@ -56,7 +58,8 @@ def joined_scripts(entry: Path) -> str:
     for source in sources:
         _check_forms(source, is_entry=source is main)
     constants = _name_constants(sources)
-    return "".join(_in_own_scope(source, constants) for source in imported) + _without_imports(main, constants)
+    module = "".join(_in_own_scope(source, constants) for source in imported) + _without_imports(main, constants)
+    return _LINE_BREAK.sub("\n", module)  # a saved notebook has a copy for each widget
 
 
 def has_default_export(script: Path) -> bool:
