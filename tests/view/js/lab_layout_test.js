@@ -38,6 +38,11 @@ Deno.test("on a laptop, an aside gets the whole height", () => {
   }
 });
 
+Deno.test("logs that fit nowhere do not come between the stage and the band", () => {
+  assert.equal(arrangementFor(LAPTOP, { ...PLAIN, logCount: 7, hasAside: true }).desk, "below-band");
+  assert.equal(arrangementFor(LAPTOP, { ...PLAIN, logCount: 9 }).desk, "below-band");
+});
+
 Deno.test("clients make way for an aside, and then for the rows of large logs", () => {
   assert.equal(largeLogsArrangementFor(LAPTOP, { logCount: 5, hasAside: false }).clients, "beside");
   assert.equal(largeLogsArrangementFor(LAPTOP, { logCount: 3, hasAside: true }).clients, "below");
@@ -50,7 +55,7 @@ Deno.test("the rows of Figure 7 move closer together before they become compact"
 
 Deno.test("a low floor fits its height, has a wing for clients, and keeps its cards apart", () => {
   for (let serverCount = 1; serverCount <= 7; serverCount += 1) {
-    for (let maxHeight = 220; maxHeight <= 440; maxHeight += 10) {
+    for (let maxHeight = 200; maxHeight <= 440; maxHeight += 10) {
       const { height, wingCount, seats, card } = planOf(serverCount, maxHeight);
       const boxes = [...seats.values()].map((seat) => boxAround(seat, card.width, card.height));
       assert.ok(height <= maxHeight, `${serverCount} servers in ${maxHeight} px`);

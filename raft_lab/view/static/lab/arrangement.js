@@ -11,12 +11,15 @@
 
 import { compactLogsHeight, largestRowsFor } from "../tabs/log_rows.js";
 
-/** What the stage takes if it has all the room that it wants, and what it needs for a ring of full cards. */
-const STAGE_HEIGHT = { usual: 366, lowestRing: 290 };
+/** What the stage takes if it has all the room that it wants, for a ring of full cards, and at least. */
+const STAGE_HEIGHT = { usual: 366, lowestRing: 290, lowest: 220 };
 /** Questions and verdicts are written to fit this height. */
 const ASIDE_HEIGHT = 435;
 const CONTROLS_HEIGHT = 32;
 const LITTLE_TO_SPARE = 32;
+const STACKED_CONTROLS_HEIGHT = 90;
+/** So many logs stay in the picture even if that makes it a little too high. */
+const MOST_LOGS_THAT_STAY = 5;
 const DESK_PADDING = 9;
 /** In a narrower lab, the frame puts the aside above the picture. */
 export const NARROWEST_WITH_COLUMNS = 900;
@@ -39,6 +42,7 @@ const NARROWEST_WIDE_DESK = 980;
  * @property {"below-band" | "below-stage" | "beside-stage"} desk
  * @property {"wide" | "slim" | "bare"} [shape] of a desk below the stage: its controls are beside the logs, in a slim
  *   row below them, or it has none
+ * @property {boolean} [isTooHigh] whether the desk fits nowhere, so that only picture and band share the room
  * @property {boolean} fillsRoom whether the lab takes all its room at once, so that the band stays when a part grows
  */
 
@@ -55,7 +59,12 @@ export function arrangementFor({ width, height }, { logCount, hasControls, hasAs
     const wantedHeight = hasAside ? ASIDE_HEIGHT : STAGE_HEIGHT.usual;
     return { desk: "below-band", fillsRoom: aboveBand < wantedHeight + LITTLE_TO_SPARE };
   }
-  if (hasAside || width < NARROWEST_WIDE_DESK) {
+  const hasOneColumn = hasAside || width < NARROWEST_WIDE_DESK;
+  const neededWithLogs = hasOneColumn ? STAGE_HEIGHT.lowest : STACKED_CONTROLS_HEIGHT;
+  if (logCount > MOST_LOGS_THAT_STAY && aboveBand < neededWithLogs) {
+    return { desk: "below-band", isTooHigh: true, fillsRoom: false };
+  }
+  if (hasOneColumn) {
     return { desk: "below-stage", shape: hasControls ? "slim" : "bare", fillsRoom: true };
   }
   if (aboveBand < STAGE_HEIGHT.lowestRing) return { desk: "beside-stage", fillsRoom: true };

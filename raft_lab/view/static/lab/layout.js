@@ -92,9 +92,9 @@ export class Layout {
     const deskBelowBand = below.contains(this.#desk) ? this.#desk.offsetHeight : 0;
     const room = { width, height: this.#pictureHeight() + deskBelowBand };
     const content = this.#content();
-    const { desk, shape, fillsRoom } = arrangementFor(room, content);
+    const { desk, shape, fillsRoom, isTooHigh } = arrangementFor(room, content);
     this.#placeDesk({ desk, shape });
-    const height = this.#pictureHeight();
+    const height = isTooHigh ? room.height : this.#pictureHeight();
     const hasOnlyLogs = stage.element.hidden && !content.hasAside; // then nothing grows
     picture.style.minHeight = fillsRoom && !hasOnlyLogs ? `${height}px` : "";
     this.#limitDrawings({ width, height: desk === "below-stage" ? height - this.#desk.offsetHeight : height });

@@ -45,6 +45,7 @@ export class Menu {
     this.session = session;
     this.parts = parts;
     this.controls = controls;
+    this.element.addEventListener("toggle", () => this.#placeBesideAnchor(), { capture: true });
     this.element.addEventListener("keydown", (event) => this.#onKey(event));
     this.element.addEventListener("focusout", ({ relatedTarget }) => {
       const movesElsewhere = relatedTarget instanceof Node && !this.element.contains(relatedTarget);

@@ -34,7 +34,7 @@ const lastPlaces = new WeakMap();
  */
 export function placeStamp({ stamp }, layout, space, maxHeight = Infinity) {
   const { right: width, bottom } = space.bounds;
-  const middle = layout ? centreOf(layout.floor) : { x: width / 2, y: 90 };
+  const middle = layout ? centreOf(layout.floor) : { x: width / 2, y: Math.min(90, bottom / 2) };
   const measuresOf = (/** @type {number} */ size) => {
     return { size, ...stampSize(stamp, stampStyle(size, width)) };
   };

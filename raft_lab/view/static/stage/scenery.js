@@ -103,7 +103,10 @@ export function sceneryOfClients(moment, width, maxHeight) {
   const stands = standsAlone(visitors, width, height);
   const space = new Space({ left: 0, top: 0, right: width, bottom: height }, stands.flatMap(boxesOfStand));
   const stamp = frame.disaster && placeStamp(frame.disaster, undefined, space, maxHeight);
-  const bottom = Math.max(stands.length ? height : 0, stamp ? Math.min(maxHeight, stamp.y + stamp.height) : 0);
+  const bottom = Math.max(
+    stands.length || (stamp && height < HEIGHT_OF_CLIENTS) ? height : 0,
+    stamp ? Math.min(maxHeight, stamp.y + stamp.height) : 0,
+  );
   const stamped = frame.disaster && stamp && stampPart(frame.disaster, stamp, width);
   const moreClients = moreClientsPart(frame, stands, { width, height: maxHeight }, bottom);
   return {

@@ -4,7 +4,7 @@
  */
 
 import { HAT_HEIGHT } from "../art/hats.js";
-import { interpolate } from "../common/numbers.js";
+import { clamp, interpolate } from "../common/numbers.js";
 import { intersect } from "./geometry.js";
 import { cardSizesFor, footprintOf, rangeOfSeats, RINGS, seatingOrder } from "./seating.js";
 import { WING_WIDTH } from "./stands.js";
@@ -14,6 +14,9 @@ const NARROW_WING = 214;
 /** From this width on, the floor leaves room for a second wing. */
 const WIDE_FLOOR = 520;
 const LARGEST_FLOOR = { width: 760, height: 410 };
+/** Two rows of small cards need this much, if their hats reach beyond the floor by `HAT_OVERHANG`. */
+const LOWEST_FLOOR = 180;
+const HAT_OVERHANG = 3;
 /** The width of a leader's sign. It stands on the awning, and may reach up beside the notes of another card. */
 const SIGN_WIDTH = 72;
 
@@ -30,7 +33,14 @@ const TIGHT_RINGS = {
     [[0, 0.5], [0.45, 0], [1, 0], [1, 1], [0.45, 1]],
     [[0, 0.5], [0.5, 0], [1, 0], [1, 1], [0.5, 1]],
   ],
-  6: [RINGS[6], [[0, 0.2], [0.5, 0], [1, 0.2], [1, 0.8], [0.5, 1], [0, 0.8]]],
+  6: [RINGS[6], [[0, 0.2], [0.5, 0], [1, 0.2], [1, 0.8], [0.5, 1], [0, 0.8]], [
+    [0, 0.12],
+    [0.5, 0],
+    [1, 0.12],
+    [1, 0.88],
+    [0.5, 1],
+    [0, 0.88],
+  ]],
   7: [RINGS[7], [[0, 0.5], [0.15, 0], [0.85, 0], [1, 0.5], [1, 1], [0.5, 1], [0, 1]]],
 };
 
@@ -44,7 +54,7 @@ export function tightFloorPlan({ width, maxHeight, ids, partition, needsRoomForC
   const roomLeft = wingCount > 0 ? NARROW_WING : MARGIN.side;
   const roomRight = wingCount > 1 ? NARROW_WING : MARGIN.side;
   const floorWidth = Math.min(LARGEST_FLOOR.width, width - roomLeft - roomRight);
-  const floorHeight = Math.min(LARGEST_FLOOR.height, maxHeight - MARGIN.top - MARGIN.bottom);
+  const floorHeight = clamp(maxHeight - MARGIN.top - MARGIN.bottom, LOWEST_FLOOR, LARGEST_FLOOR.height);
   const left = (roomLeft + width - roomRight - floorWidth) / 2;
   const floor = { left, top: MARGIN.top, right: left + floorWidth, bottom: MARGIN.top + floorHeight };
 
@@ -65,7 +75,9 @@ export function tightFloorPlan({ width, maxHeight, ids, partition, needsRoomForC
  * @param {CardSize} card
  */
 function ringOn(floor, count, card) {
-  const { left, top, right, bottom } = rangeOfSeats(card, floor.right - floor.left, floor.bottom - floor.top);
+  const range = rangeOfSeats(card, floor.right - floor.left, floor.bottom - floor.top);
+  const { left, right, bottom } = range;
+  const top = Math.min(range.top, card.height / 2 + card.hatHeight - HAT_OVERHANG);
   if (right < left || bottom < top) return undefined;
   const patterns = [...TIGHT_RINGS[count] ?? [RINGS[count]], twoRowsOf(count)].filter(Boolean);
   /** @param {number[]} fractions */
