@@ -76,6 +76,7 @@ class ElectorsView {
 
   #paint() {
     const { session, question, frame, timeBar } = this;
+    const wasAsking = question?.isOpen;
     question?.update();
     const { history, shownUs } = session;
     const { showsMore } = timeBar;
@@ -98,6 +99,8 @@ class ElectorsView {
     frame.showNotice(session.link.notice);
     this.timeline.update(history, shownUs, session.windowUs, { isBrief, isLow, measures });
     for (const drawer of this.drawers) drawer.update();
+    // A newly marked question stretches the scene until the frame fits it, and the wires would miss their stations.
+    if (wasAsking && !isAsking) frame.measure();
     this.#paintWires([showsMore, isAsking, isLow, hasAside]);
   }
 
