@@ -177,9 +177,11 @@ export class Lab {
     const observer = new IntersectionObserver(([{ intersectionRatio }]) => {
       if (intersectionRatio < VISIBLE_FRACTION) return;
       observer.disconnect();
-      setTimeout(() => this.session.playIntroduction(firstStep), SETTLE_MS);
+      const timer = setTimeout(() => this.session.playIntroduction(firstStep), SETTLE_MS);
+      this.#cleanUps.push(() => clearTimeout(timer));
     }, { threshold: VISIBLE_FRACTION });
     observer.observe(this.widgetFrame.picture);
+    this.#cleanUps.push(() => observer.disconnect());
   }
 
   #arrangeParts() {
