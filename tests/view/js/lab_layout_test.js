@@ -75,6 +75,15 @@ Deno.test("two groups fit with their counts, even above five logs", () => {
   for (const maxHeight of [230, 300, 439]) assert.ok(planOf(5, maxHeight, { joint }).height <= maxHeight);
 });
 
+Deno.test("two groups fit beside the aside of the narrowest lab with columns", () => {
+  const joint = { old: ["S1", "S2", "S3"], voters: ["S3", "S4", "S5"], learners: [] };
+  assert.ok(planOf(5, LAPTOP.height, { joint, width: 560 }).height <= LAPTOP.height);
+});
+
+Deno.test("in a room that is too low for any floor, the stage takes the lowest one", () => {
+  assert.equal(planOf(5, 150).height, planOf(5, 200).height);
+});
+
 Deno.test("a server's name in one lab does not appear in another", () => {
   const [named, other] = [{ S1: {} }, { S1: {} }];
   nameServers(named, new Map([["S1", "Oslo"]]));

@@ -21,8 +21,8 @@ const STACKED_CONTROLS_HEIGHT = 90;
 /** So many logs stay in the picture even if that makes it a little too high. */
 const MOST_LOGS_THAT_STAY = 5;
 const DESK_PADDING = 9;
-/** In a narrower lab, the frame puts the aside above the picture. */
-export const NARROWEST_WITH_COLUMNS = 900;
+/** In a narrower lab, the frame puts the aside above the picture. A window of 1280 px leaves just enough. */
+export const NARROWEST_WITH_COLUMNS = 880;
 const NARROWEST_WITH_THREE_COLUMNS = 1400;
 /** The share of the height that clients get below large logs. */
 const CLIENTS_SHARE = 0.37;

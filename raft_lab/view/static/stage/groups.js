@@ -23,7 +23,7 @@ const FLAT_STAGGER = 36;
 /** Without clients, there is room to spread the cards further, so that a stamp fits between them. */
 const TALL_STAGGER = 130;
 /** On a narrower stage, the sections are one below another. */
-const NARROWEST_ROW = 640;
+const NARROWEST_ROW = { usual: 640, inLimitedHeight: 560 };
 const WIDEST_PITCH = 205;
 
 /**
@@ -53,7 +53,7 @@ export function groupsPlan(situation, joint) {
  * @param {{card: CardSize, stagger: number, countsHeight: number}} measures
  * @returns {Plan}
  */
-function planWith({ width, ids, partition }, { old, voters }, { card, stagger, countsHeight }) {
+function planWith({ width, maxHeight, ids, partition }, { old, voters }, { card, stagger, countsHeight }) {
   const isOld = (/** @type {string} */ id) => old.includes(id);
   const isNew = (/** @type {string} */ id) => voters.includes(id);
   const groupOf = (/** @type {string} */ id) => groupNumber(partition, id);
@@ -66,7 +66,8 @@ function planWith({ width, ids, partition }, { old, voters }, { card, stagger, c
     newcomers,
     ids.filter((id) => !isOld(id) && !isNew(id)),
   ].filter((section) => section.length > 0);
-  const sideBySide = seatsSideBySide(sections, card, width, stagger);
+  const narrowestRow = maxHeight < Infinity ? NARROWEST_ROW.inLimitedHeight : NARROWEST_ROW.usual;
+  const sideBySide = width >= narrowestRow ? seatsSideBySide(sections, card, width, stagger) : undefined;
   const seats = sideBySide ?? seatsOneBelowAnother(sections, card, width);
 
   /** @type {(isMember: (id: string) => boolean) => Box} */
@@ -93,7 +94,6 @@ function planWith({ width, ids, partition }, { old, voters }, { card, stagger, c
  * @param {number} stagger
  */
 function seatsSideBySide(sections, card, width, stagger) {
-  if (width < NARROWEST_ROW) return undefined;
   const pitch = pitchOf(card);
   const room = width - 2 * MARGIN - 16 - SECTION_GAP * (sections.length - 1);
   const columnsFor = (/** @type {number} */ rows) => sections.map(({ length }) => Math.ceil(length / rows));
