@@ -63,6 +63,6 @@ export class Side {
       markup`<li class="rl-term" data-hue=${hueOf(term)} title="${server} in term ${term}">${server}</li>`
     );
     const list = items.length ? markup`<ol aria-label="Leaders so far">${items}</ol>` : " none";
-    return markup`<div class="rl-pair-leaders">Leaders:${list}</div>`;
+    return markup`<div class="rl-pair-leaders">Elected:${list}</div>`;
   }
 }
