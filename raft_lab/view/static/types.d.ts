@@ -564,6 +564,8 @@ interface Plan {
   /** On how many sides of the floor clients can stand. */
   wingCount?: number;
   wingWidth?: number;
+  /** Whether the floor is fitted into a low room, so that its cards are close together. */
+  isTight?: boolean;
   /** How high the stage may get with its clients, counts and stamp. Without this, it grows as they need. */
   maxHeight?: number;
   /** How much lower a hall is than usual. */

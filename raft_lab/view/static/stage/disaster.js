@@ -11,6 +11,8 @@ const STAMP_SIZES = [33, 26, 20];
 const SQUEEZED_SIZES = [20, 16, 13];
 /** How far from the middle we look for room: first nearby, and then anywhere. */
 const REACHES = [72, 360];
+/** On a tight floor, a small stamp near the middle is better than a large one in a corner. */
+const TIGHT_REACHES = [72];
 /** The height of the strip that is added for a stamp that finds no room. */
 const STAMP_STRIP = 56;
 const BURST_POINTS = 44;
@@ -50,7 +52,7 @@ export function placeStamp({ stamp }, layout, space, maxHeight = Infinity) {
   };
   const earlier = layout && lastPlaces.get(layout);
   if (earlier?.stamp === stamp && space.takeFirst(roomFor(earlier.place), [earlier.place])) return earlier.place;
-  for (const reach of REACHES) {
+  for (const reach of layout?.isTight ? TIGHT_REACHES : REACHES) {
     for (const measures of STAMP_SIZES.map(measuresOf)) {
       const centre = space.takeNearest(roomFor(measures), middle, reach);
       if (!centre) continue;
@@ -60,7 +62,7 @@ export function placeStamp({ stamp }, layout, space, maxHeight = Infinity) {
     }
   }
   const below = { ...measuresOf(STAMP_SIZES[1]), x: width / 2, y: bottom + STAMP_STRIP / 2 };
-  if (below.y + below.height <= maxHeight) return below;
+  if (!layout?.isTight && below.y + below.height <= maxHeight) return below;
   for (const measures of SQUEEZED_SIZES.map(measuresOf)) {
     const centre = space.takeNearest({ width: measures.width + 4, height: measures.height + 8 }, middle, REACHES[1]);
     if (centre) return { ...measures, ...centre };

@@ -52,7 +52,7 @@ export function situationOf(frame, width, needsRoomForClients, maxHeight = Infin
 export function layoutOf(situation, plan) {
   const { ids, partition, width } = situation;
   const { seats, card, floor } = plan;
-  const routes = new Routes(seats, card, floor);
+  const routes = new Routes(seats, card, floor, plan.isTight);
   const hasCable = ids.length === 2 && plan.kind !== "groups";
   if (hasCable) routes.lay(ids[0], ids[1], plan.cable ?? cableBetween([...seats.values()], card, floor));
 

@@ -122,10 +122,11 @@ function sendsTo({ servers }, src, dst) {
  * @param {string} src
  * @param {string} dst
  */
-function placeOfCut({ routes, tear, hasCable }, src, dst) {
+function placeOfCut({ routes, tear, hasCable, isTight }, src, dst) {
   const route = routes.between(src, dst);
   if (hasCable) return endOfStump(route);
-  return tear?.separates(src, dst) ? tear.edgeOn(route) : 0.5;
+  if (!tear?.separates(src, dst)) return 0.5;
+  return isTight ? tear.clearPlaceOn(route) : tear.edgeOn(route);
 }
 
 /**

@@ -7,6 +7,7 @@ import { between, boxAround, centreOf, contains, distance, grown, onCurve, sprea
 
 /** How far the control point of a route may be from the straight line, in the order in which we try. */
 const BENDS = [0, 50, -50, 100, -100, 160, -160, 230, -230, 320, -320];
+const WIDEST_BEND_AROUND_HAT = 100;
 /** How far routes stay from other cards, if they can. */
 const CLEARANCE = 10;
 /** A route should have room for a message. */
@@ -64,8 +65,10 @@ export class Routes {
    * @param {Map<string, Point>} seats
    * @param {CardSize} card
    * @param {Box} floor routes stay on it
+   * @param {boolean} [avoidsHats] whether routes bend to end at a card itself; a short one that ends at a hat looks loose
    */
-  constructor(seats, card, floor) {
+  constructor(seats, card, floor, avoidsHats = false) {
+    this.avoidsHats = avoidsHats;
     this.seats = seats;
     this.floor = floor;
     this.boxes = new Map([...seats].map(([id, seat]) => [id, cardAndHat(seat, card)]));
@@ -111,10 +114,24 @@ export class Routes {
       const route = this.#bentRoute(src, dst, bend);
       const blockedPoints = spread(0, 1, 24).filter((fraction) => isBlocked(pointOn(route, fraction))).length;
       const flaws = blockedPoints + (route.length < SHORTEST_ROUTE ? 1 : 0);
-      if (flaws === 0) return route;
+      const seeksBetter = this.avoidsHats &&
+        (Math.abs(bend) > WIDEST_BEND_AROUND_HAT || this.#endsAtHat(route, src, dst));
+      if (flaws === 0 && !seeksBetter) return route;
       candidates.push({ route, flaws });
     }
     return candidates.sort((a, b) => a.flaws - b.flaws)[0].route;
+  }
+
+  /**
+   * @param {Way} route
+   * @param {string} src
+   * @param {string} dst
+   */
+  #endsAtHat(route, src, dst) {
+    return [src, dst].some((id, end) => {
+      const [card] = this.boxes.get(id) ?? [];
+      return card !== undefined && pointOn(route, end).y < card.top;
+    });
   }
 
   /**

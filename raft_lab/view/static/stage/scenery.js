@@ -53,7 +53,8 @@ export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
   const reserved = [...layout.covered ?? [], ...frame.disaster ? [] : layout.reserved ?? []];
   const outside = [...stands.flatMap(boxesOfStand), ...(underGroups?.boxes ?? []), ...reserved];
   const bottom = Math.max(layout.height, ...outside.map((box) => box.bottom + 2));
-  const space = new Space({ left: 0, top: 0, right: width, bottom }, [...[...cardBoxes.values()].flat(), ...outside]);
+  const top = layout.isTight ? layout.floor.top : 0;
+  const space = new Space({ left: 0, top, right: width, bottom }, [...[...cardBoxes.values()].flat(), ...outside]);
 
   const titles = outlines && outlinesPart(outlines, space);
   const thoughts = kind === "hall" && thoughtsPart(frame, layout, space);

@@ -30,6 +30,8 @@ const FIGURE_WIDTH = 160;
 /** On a stage without servers: the height of a name, and of a small count with its reason. */
 const ROOM_AROUND_PERSON = 166;
 const LOWEST_WITH_COUNT = 210;
+/** How far a customer steps back from the middle of a stand to hold out a ticket. */
+const STEP_BACK = 32;
 
 /**
  * The ways to draw a client in a wing, from large to small. A scale of 0 leaves only the face.
@@ -43,6 +45,7 @@ const POSES = [
   { scale: 0.66, isLarge: false, countsAll: false },
   { scale: 0, isLarge: false, countsAll: false },
 ];
+const SMALLEST_WHOLE_POSE = POSES[POSES.length - 2];
 /** Whom to draw first if there is no room for all. */
 const URGENCY = { "at risk": 2, waiting: 3, lost: 4, served: 5, refused: 6, idle: 7 };
 
@@ -98,9 +101,10 @@ export function standsAroundFloor(visitors, layout) {
   }
   const shown = worthShowing(visitors, FEW_IN_WING * wingCount, MOST_IN_WING * wingCount);
   const [left, right] = wingCount === 1 ? [shown, []] : sidesOf(shown, layout);
+  const fitted = (/** @type {Visitor[]} */ side) => byRank(thinnedOut(peopleBeforeCounts(side, height), maxHeight));
   return [
-    ...standsInWing(byRank(thinnedOut(left, maxHeight)), floor.left - wingWidth / 2, 1, height),
-    ...standsInWing(byRank(thinnedOut(right, maxHeight)), floor.right + wingWidth / 2, -1, height),
+    ...standsInWing(fitted(left), floor.left - wingWidth / 2, 1, height),
+    ...standsInWing(fitted(right), floor.right + wingWidth / 2, -1, height),
   ];
 }
 
@@ -158,12 +162,13 @@ export function standsAlone(visitors, width, height) {
   return shown.map((visitor, index) => {
     const x = centres[index];
     const room = Math.min(BUBBLE_WIDTH, width / shown.length - 8);
-    const scaleWithTicket = shown.length > 1 ? 0.8 : 0.9;
+    const scaleWithTicket = shown.length > 1 ? 0.74 : 0.9;
     const scale = visitor.tickets.length ? Math.min(scaleWithTicket, fullScale) : fullScale;
-    const feet = { x: visitor.tickets.length ? x + 38 : x, y: height - NAME_HEIGHT - 6 };
+    const facing = index === 0 && shown.length > 1 ? 1 : -1;
+    const feet = { x: visitor.tickets.length ? x - facing * STEP_BACK : x, y: height - NAME_HEIGHT - 6 };
     const box = { left: x - room / 2, right: x + room / 2, top: feet.y - PERSON_HEIGHT * fullScale, bottom: height };
     /** @type {Stand} */
-    const stand = { visitor, box, feet, scale, facing: -1, nameAt: { x, y: height - 9, room, anchor: "middle" } };
+    const stand = { visitor, box, feet, scale, facing, nameAt: { x, y: height - 9, room, anchor: "middle" } };
     if (!visitor.is_customer) stand.box = { ...box, top: box.top + GAP, bottom: box.top + GAP + TERMINAL_HEIGHT };
     const copies = visitor === counted ? countOf(visitor) : undefined;
     if (!copies) return stand;
@@ -220,6 +225,34 @@ function sidesOf(visitors, { seats, floor }) {
   const half = visitors.length / 2;
   const onLeft = wantLeft > half ? Math.ceil(half) : Math.floor(half);
   return [leftToRight.slice(0, onLeft), leftToRight.slice(onLeft)];
+}
+
+/**
+ * Is a client a victim, or does it hold the ticket for a seat that another one waits for?
+ * @param {Visitor} visitor
+ * @param {Visitor[]} visitors
+ */
+function hasStake(visitor, visitors) {
+  const rivals = visitors.filter((one) => one !== visitor && isWaiting(one));
+  const requestedWords = rivals.flatMap(({ request }) => request.split(" "));
+  return visitor.isVictim || visitor.tickets.some((seat) => requestedWords.includes(seat));
+}
+
+/**
+ * Leave out the counts in a wing if only then a client with something at stake is drawn from head to foot.
+ * @param {Visitor[]} visitors
+ * @param {number} height
+ * @returns {Visitor[]}
+ */
+function peopleBeforeCounts(visitors, height) {
+  if (!visitors.some((one) => hasStake(one, visitors))) return visitors;
+  const fits = (/** @type {Visitor[]} */ group) => {
+    return sum(group.map((one) => heightsOf(one, SMALLEST_WHOLE_POSE).whole + GAP)) <= height;
+  };
+  const essential = visitors.filter((one) => !isBystander(one) || hasStake(one, visitors));
+  if (fits(essential)) return visitors;
+  const uncounted = essential.map((one) => ({ ...one, copies: undefined }));
+  return fits(uncounted) ? uncounted : visitors;
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 
 import { isCut } from "../run/cluster.js";
-import { between, centreOf, distance, grown, nearestIn, spread } from "./geometry.js";
+import { between, centreOf, contains, distance, grown, nearestIn, spread } from "./geometry.js";
 import { pointOn } from "./routes.js";
 
 export const TEAR_WIDTH = 22;
@@ -14,6 +14,8 @@ const OVERRUN = 30;
 const LARGEST_JAG = 9;
 /** How far from the edge a cut link ends. */
 const EDGE_DISTANCE = 6;
+/** How far the middle of a cross stays from cards and their notes. */
+const CROSS_CLEARANCE = 8;
 const BISECTIONS = 6;
 
 /**
@@ -98,6 +100,17 @@ export class Tear {
     };
     if (!this.#edges.has(route)) this.#edges.set(route, spread(0.04, 0.96, 47).find(isAtEdge) ?? 0.5);
     return /** @type {number} */ (this.#edges.get(route));
+  }
+
+  /**
+   * Return the first fraction of a route, from the edge of the tear on, at which a cross touches no card or note.
+   * @param {Way} route
+   */
+  clearPlaceOn(route) {
+    const edge = this.edgeOn(route);
+    const covered = this.cards.map(({ box }) => grown(box, CROSS_CLEARANCE));
+    const isClear = (/** @type {number} */ fraction) => !covered.some((box) => contains(box, pointOn(route, fraction)));
+    return spread(edge, 0.96, 24).find(isClear) ?? edge;
   }
 
   /**

@@ -63,7 +63,7 @@ export function tightFloorPlan({ width, maxHeight, ids, partition, needsRoomForC
     if (!places) continue;
     const seats = new Map(seatingOrder(ids, partition).map((id, index) => [id, places[index]]));
     const height = floor.bottom + MARGIN.bottom;
-    return { kind: "floor", height, floor, card, seats, wingCount, wingWidth: NARROW_WING };
+    return { kind: "floor", height, floor, card, seats, wingCount, wingWidth: NARROW_WING, isTight: true };
   }
   return undefined;
 }
