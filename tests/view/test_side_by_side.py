@@ -12,6 +12,8 @@ from browser.driver import expect
 from raft_lab import Cluster, PaxosShop, Shop
 from raft_lab.sim.scenarios import relatives
 from raft_lab.view.pair import side_by_side
+from view.gallery import Shown
+from view.lab_page import DARK, LabPage
 
 BAND = ".rl-pair > .rl-sheet > .rl-band"
 MOMENT = f"{BAND} .rl-headline"
@@ -134,3 +136,9 @@ def test_wrong_arguments_are_explained(runs: dict[str, Cluster], arguments: dict
 def test_one_run_is_not_a_pair(runs: dict[str, Cluster]) -> None:
     with pytest.raises(TypeError, match="two clusters"):
         side_by_side({"Raft": runs["Raft"]})
+
+
+def test_both_labs_follow_a_change_to_the_dark_theme(runs: dict[str, Cluster], lab: LabPage) -> None:
+    pair = Shown(lab.page, side_by_side(runs)).root
+    lab.page.add_style_tag(content=DARK)
+    expect(pair.locator(".raft-lab[data-theme=dark]")).to_have_count(2)
