@@ -333,7 +333,9 @@ export class Lab {
   #paintBand() {
     const { disaster, isAnnouncing } = this.#alarm;
     this.widgetFrame.showDisaster(disaster !== undefined);
-    const texts = captionOfStep(this.session, this.#shownStep, this.#alarm, !this.layout.goal.hidden);
+    const hasGoal = !this.layout.goal.hidden;
+    const verdict = this.widgetFrame.aside.querySelector(".rl-verdict")?.textContent ?? "";
+    const texts = captionOfStep(this.session, this.#shownStep, this.#alarm, { hasGoal, verdict });
     const clock = this.transport.toolbar.loneClockPart();
     this.widgetFrame.caption.show(clock ? { ...texts, badges: [texts.badges, clock] } : texts);
     this.transport.showDisaster(isAnnouncing);

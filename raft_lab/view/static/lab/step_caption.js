@@ -9,12 +9,15 @@ const END_OF_SENTENCE = /(?<=[.!?]) (?=[A-Z])/;
  * @param {Session} session
  * @param {number} stepId
  * @param {import("./alarm.js").Alarm} alarm
- * @param {boolean} hasGoal a reader with a goal tries it first, and so is not asked to guess first
+ * @param {object} aside
+ * @param {boolean} aside.hasGoal a reader with a goal tries it first, and so is not asked to guess first
+ * @param {string} aside.verdict the text of a verdict, or "". The band does not repeat what it says of a disaster.
  * @returns {import("../frame/caption.js").CaptionTexts}
  */
-export function captionOfStep(session, stepId, { disaster, isAnnouncing }, hasGoal) {
+export function captionOfStep(session, stepId, { disaster, isAnnouncing }, { hasGoal, verdict }) {
   const { tape, title, guide, playing, speed, live } = session;
   const { headline, reason } = disaster && isAnnouncing ? disaster : wordsOf(tape.step(stepId));
+  const unsaid = reason.split(END_OF_SENTENCE).filter((sentence) => !isAnnouncing || !verdict.includes(sentence));
   const takesRemarks = !isAnnouncing && !(hasGoal && guide.isOpen);
   const remark = guide.remark?.step === stepId && takesRemarks ? guide.remark : undefined;
   // The name of a missing rule could give the answer away, so a title takes its place until the reader has guessed.
@@ -25,7 +28,7 @@ export function captionOfStep(session, stepId, { disaster, isAnnouncing }, hasGo
     note: disaster && !isAnnouncing ? withNames(servers, disaster.headline) : title,
     badges: badgesPart(relative?.name ?? "", hidesChanges || isLineFull ? "" : (modified ?? ""), session.heading),
     headline: withNames(servers, remark?.headline || headline),
-    reason: withNames(servers, remark?.words || reason),
+    reason: withNames(servers, remark?.words || unsaid.join(" ")),
     isLoud: isAnnouncing,
     isFleeting: live ? !live.paused : playing && speed > 1,
   };

@@ -46,6 +46,8 @@ export const NARROWEST_WITH_WORDS = 56;
 const FACE_WIDTH = 76; // as art/people.js draws it
 const TINY_FACE_SCALE = 0.23;
 const SIGN_WIDTH = 15;
+/** As in art/text.js: a word that gets a smaller share of its width loses its end. */
+const TIGHTEST_STATE = 0.8;
 const SPACE = 4;
 const CHIP_PADDING = 4;
 /** From the middle of a line of text down to its baseline. */
@@ -293,9 +295,10 @@ function statePart({ x, y }, entry, state, room) {
   const look = state.isCommitted || note ? { weight: BOLD } : { colour: SOFT };
   const words = state.isOnDisk ? note ?? ofCommit : "not on disk";
   const style = { ...look, room: room - SIGN_WIDTH, className: "rl-cell-state" };
+  const isTickEnough = words === "committed" && textWidth(words, look) * TIGHTEST_STATE > style.room;
   return markup`
     ${placedPart({ x: x + 6, y }, signOf(state))}
-    ${textPart({ x: x + SIGN_WIDTH, y: y + TO_BASELINE }, words, style)}`;
+    ${!isTickEnough && textPart({ x: x + SIGN_WIDTH, y: y + TO_BASELINE }, words, style)}`;
 }
 
 // Words

@@ -7,7 +7,7 @@ import { cellAround, cellParts } from "./log_cells.js";
 import { layOutLogs } from "./log_layout.js";
 import { arrivalPart, deletionPart, framePart, headingParts, progressPart } from "./log_marks.js";
 import { LogReader } from "./log_reader.js";
-import { deletionBetween, nextArrival } from "./overwrites.js";
+import { deletionBetween, disputedIndex, nextArrival } from "./overwrites.js";
 
 /** @typedef {import("./log_layout.js").LogLayout} LogLayout */
 /** @typedef {import("./log_layout.js").LogScene} LogScene */
@@ -137,14 +137,16 @@ export class Logs {
   #scene() {
     const { isLarge, parts } = this.host;
     const { guide, cursor, watchedIndex } = this.session;
-    const arrival = isLarge && !guide.isOpen ? nextArrival(this.#frame) : undefined;
+    const disputed = guide.isOpen ? 0 : disputedIndex(this.#frame);
+    const next = isLarge && !guide.isOpen ? nextArrival(this.#frame) : undefined;
+    const arrival = disputed && next?.index !== disputed ? undefined : next; // it would distract from the disaster
     const deletion = this.#before && deletionBetween(this.#before, this.#frame);
     const focus = guide.focus?.step === cursor ? guide.focus : undefined;
     const overwritten = isLarge && !guide.isOpen ? (deletion ?? arrival)?.index : undefined;
     return {
       arrival,
       deletion,
-      framed: (focus ? focus.index : overwritten) ?? watchedIndex ?? 0,
+      framed: (focus ? focus.index : overwritten) ?? (watchedIndex || disputed),
       chosen: this.#reader.index,
       showsProgress: parts.has("progress"),
       showsVotes: parts.showsVotes,

@@ -1,7 +1,7 @@
-/** Find the entry that a step has overwritten, and the one that a message is about to overwrite. */
+/** Find the entry that a step has overwritten, that a message is about to overwrite, or that a disaster is about. */
 
 import { integersBetween } from "../common/numbers.js";
-import { dueEvents } from "../run/cluster.js";
+import { dueEvents, knownCommitIndex } from "../run/cluster.js";
 import { isSameEntry } from "../run/entries.js";
 
 /**
@@ -51,6 +51,22 @@ export function deletionBetween(before, frame) {
     }
   }
   return undefined;
+}
+
+/**
+ * At a disaster, return the first index at which one log has a committed order and another has something else, or 0.
+ * @param {Frame} frame
+ */
+export function disputedIndex({ disaster, servers }) {
+  if (!disaster) return 0;
+  const all = Object.values(servers);
+  const disputed = all.flatMap((server) => {
+    const committed = integersBetween(server.first_index, knownCommitIndex(server));
+    const orders = committed.filter((index) => server.log[index]?.customer);
+    return orders.find((index) => all.some(({ log }) => log[index] && !isSameEntry(log[index], server.log[index]))) ??
+      [];
+  });
+  return disputed.length ? Math.min(...disputed) : 0;
 }
 
 /**
