@@ -92,3 +92,10 @@ def test_keyframes_stay_outside_the_scope_and_get_names_of_their_own(tmp_path):
     scope, rules = scoped_styles(sheet)
     turn = scope.replace("rl-styles", "turn")
     assert rules == f":where(.{scope}){{.turn{{animation:{turn} 1s}}}}@keyframes {turn}{{to{{top:0}}}}"
+
+
+def test_a_template_literal_keeps_its_indentation(tmp_path: Path) -> None:
+    literal = "`\nfor seat in seats:\n    sell(seat)\n`"
+    script = tmp_path / "main.js"
+    script.write_text(f"function python() {{\n  return {literal};\n}}\n", encoding="utf-8")
+    assert f"{{\nreturn {literal};" in assets.bundle(script)

@@ -9,7 +9,6 @@ If another script uses one of these words for something else, the constant gets 
 that import it then say `const fill = fill$3;`.
 
 The bundler goes by lines. So a line inside a template literal must not look like an import, an export or a comment.
-Indentation and empty lines are removed there too, which makes no difference to `markup`.
 """
 
 import re
@@ -25,7 +24,7 @@ _EXPORT = re.compile(r"^export (?=(?:async )?(?:function\*?|class|const) ([\w$]+
 _DEFAULT_EXPORT = re.compile(r"^export default (?=\{|[\w$]+[(;])", re.MULTILINE)
 _KNOWN_FORMS = re.compile(f"{_IMPORT.pattern}|{_EXPORT.pattern}|{_DEFAULT_EXPORT.pattern}", re.MULTILINE)
 _COMMENT_LINES = re.compile(r"^ *(?:/\*\*[^*]*\*+(?:[^/*][^*]*\*+)*/|// .*)$", re.MULTILINE)
-_LINE_BREAK = re.compile(r"\n\s+")
+_TEMPLATES_OR_INDENTATION = re.compile(r"(?P<templates>`.*`)|(?<=\n)\s+", re.DOTALL)
 
 _REFUSED = {
     r"^ *import(?: *[{*\"']| [\w$]+(?: from|, [{*]))": (
@@ -58,8 +57,7 @@ def joined_scripts(entry: Path) -> str:
     for source in sources:
         _check_forms(source, is_entry=source is main)
     constants = _name_constants(sources)
-    module = "".join(_in_own_scope(source, constants) for source in imported) + _without_imports(main, constants)
-    return _LINE_BREAK.sub("\n", module)  # a saved notebook has a copy for each widget
+    return "".join(_in_own_scope(source, constants) for source in imported) + _without_imports(main, constants)
 
 
 def has_default_export(script: Path) -> bool:
@@ -113,7 +111,15 @@ def _without_imports(source: Source, constants: dict[Path, dict[str, str]]) -> s
         needed = {name: constants[path][name] for path, name in _imported_by(statement, source)}
         return "".join(f"const {name} = {constant};" for name, constant in needed.items() if name != constant)
 
-    return _IMPORT.sub(aliases, source.text)
+    return _with_less_space(_IMPORT.sub(aliases, source.text))
+
+
+def _with_less_space(script: str) -> str:
+    """Remove indentation and empty lines, because a saved notebook has a copy of the module for each widget.
+
+    Spaces matter in a template literal, so everything between a script's first and last backtick stays as it is.
+    """
+    return _TEMPLATES_OR_INDENTATION.sub(r"\g<templates>", script)
 
 
 def _in_own_scope(source: Source, constants: dict[Path, dict[str, str]]) -> str:
