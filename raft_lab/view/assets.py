@@ -79,7 +79,7 @@ class Script:
     @cached_property
     def packed(self) -> str:
         """A small module that unpacks the compressed `bundle`. Each widget in a saved notebook contains it."""
-        code = zlib.compress(bundle(self.entry).encode())
+        code = zlib.compress(bundle(self.entry).encode(), zlib.Z_BEST_COMPRESSION)
         name = f"{self.entry} {zlib.crc32(code):08x}"
         return f"{_HEADING}{self.entry}\n" + _UNPACKING.format(name=name, packed=base64.b64encode(code).decode())
 

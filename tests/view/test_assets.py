@@ -98,4 +98,4 @@ def test_a_template_literal_keeps_its_indentation(tmp_path: Path) -> None:
     literal = "`\nfor seat in seats:\n    sell(seat)\n`"
     script = tmp_path / "main.js"
     script.write_text(f"function python() {{\n  return {literal};\n}}\n", encoding="utf-8")
-    assert f"{{\nreturn {literal};" in assets.bundle(script)
+    assert f"{{\nreturn {literal};" in bundle(script)

@@ -24,7 +24,6 @@ _EXPORT = re.compile(r"^export (?=(?:async )?(?:function\*?|class|const) ([\w$]+
 _DEFAULT_EXPORT = re.compile(r"^export default (?=\{|[\w$]+[(;])", re.MULTILINE)
 _KNOWN_FORMS = re.compile(f"{_IMPORT.pattern}|{_EXPORT.pattern}|{_DEFAULT_EXPORT.pattern}", re.MULTILINE)
 _COMMENT_LINES = re.compile(r"^ *(?:/\*\*[^*]*\*+(?:[^/*][^*]*\*+)*/|// .*)$", re.MULTILINE)
-_TEMPLATES_OR_INDENTATION = re.compile(r"(?P<templates>`.*`)|(?<=\n)\s+", re.DOTALL)
 
 _REFUSED = {
     r"^ *import(?: *[{*\"']| [\w$]+(?: from|, [{*]))": (
@@ -117,9 +116,12 @@ def _without_imports(source: Source, constants: dict[Path, dict[str, str]]) -> s
 def _with_less_space(script: str) -> str:
     """Remove indentation and empty lines, because a saved notebook has a copy of the module for each widget.
 
-    Spaces matter in a template literal, so everything between a script's first and last backtick stays as it is.
+    Spaces matter in a template literal, so all lines between the first and the last unpaired backtick stay as they are.
     """
-    return _TEMPLATES_OR_INDENTATION.sub(r"\g<templates>", script)
+    lines = script.splitlines(keepends=True)
+    unpaired = [number for number, line in enumerate(lines) if line.count("`") % 2]
+    kept = range(unpaired[0] + 1, unpaired[-1] + 1) if unpaired else range(0)
+    return "".join(line if number in kept else line.lstrip() for number, line in enumerate(lines))
 
 
 def _in_own_scope(source: Source, constants: dict[Path, dict[str, str]]) -> str:
