@@ -32,3 +32,24 @@ def run_alone(source):
     last = module.body.pop() if isinstance(module.body[-1], ast.Expr) else None
     exec(compile(module, "<cell>", "exec"), names)
     return last and eval(compile(ast.Expression(last.value), "<cell>", "eval"), names)
+
+
+def experiment(number, first_seed=0):
+    """Run the trials of a lesson's experiment, and return the variables of its cells, such as `results` and `trial`.
+
+    Args:
+        number: the lesson's number, such as "01".
+        first_seed: where the seeds begin. The lesson itself begins at 0.
+    """
+    (lesson,) = (path for path in LESSONS if path.name.startswith(number))
+    cells = [cell for cell in code_cells(lesson) if cell.id.endswith(("-experiment-trial", "-experiment-table"))]
+    source, loops = re.subn(
+        r"for seed in range\((\d+)\)",
+        rf"for seed in range({first_seed}, {first_seed} + \1)",
+        "\n".join(cell.source for cell in cells),
+    )
+    assert loops, f"{lesson.name} has no loop over seeds"
+    names = {"__name__": "__main__"}
+    exec(compile(source, "<experiment>", "exec"), names)
+    assert names["results"].seed.min() == first_seed
+    return names
