@@ -1,0 +1,88 @@
+"""What the card says, as read from card.toml."""
+
+import functools
+import tomllib
+from pathlib import Path
+
+from raft_lab.base.values import Value
+
+
+class CardRule(Value):
+    """One of the card's rules.
+
+    Attributes:
+        number: its number on the card and in the lessons.
+        role: who obeys it. This is the heading of its column.
+        name: its name.
+        short: the rule in the few words that fit on the card.
+        exact: the rule in full.
+        question: what the card shows until the student has found the rule.
+        section: where the Raft paper states it.
+        lesson: the number of the lesson that states it, with two digits.
+        tick: the name of the task in that lesson that puts it on the student's card.
+        keeps: the promise that the lesson names beside it, or '' if the rule is only needed for progress.
+        switch: the name in `RULES` that turns off the rule or a part of it, or '' if there is none.
+    """
+
+    number: int
+    role: str
+    name: str
+    short: str
+    exact: str
+    question: str
+    section: str
+    lesson: str
+    tick: str
+    keeps: str = ""
+    switch: str = ""
+
+
+class Promise(Value):
+    """One of the five safety properties in Figure 3 of the Raft paper.
+
+    Attributes:
+        name: its name, in the paper and in `INVARIANTS`.
+        short: the property in the few words that fit on the card.
+        exact: the property in full.
+        why: the idea of its proof.
+        section: where the paper explains it.
+        rules: the numbers of the rules that its proof uses.
+        builds_on: the earlier property that its proof uses, or ''.
+    """
+
+    name: str
+    short: str
+    exact: str
+    why: str
+    section: str
+    rules: tuple[int, ...]
+    builds_on: str = ""
+
+
+class Contents(Value):
+    """Everything on the card.
+
+    Attributes:
+        may_go_wrong: the failures that Raft tolerates.
+        may_not: the failures that it does not.
+        rules: the rules, in the order of their numbers.
+        promises: the properties. Each comes after the one that it builds on.
+        consistency: what they add up to for a client.
+        progress: when the cluster can serve clients.
+    """
+
+    may_go_wrong: str
+    may_not: str
+    rules: tuple[CardRule, ...]
+    promises: tuple[Promise, ...]
+    consistency: str
+    progress: str
+
+
+@functools.cache
+def contents() -> Contents:
+    """Return everything on the card."""
+    table = tomllib.loads(Path(__file__).with_name("card.toml").read_text(encoding="utf-8"))
+    rules = tuple(CardRule(**rule) for rule in table.pop("rules"))
+    promises = tuple(Promise(rules=tuple(promise.pop("rules")), **promise) for promise in table.pop("promises"))
+    return Contents(rules=rules, promises=promises, **table)

@@ -1,0 +1,56 @@
+"""Write the card's rules into the lessons: `python -m lessons.strips` in `tests`, or with a lesson's number after it.
+
+A text cell with the id `l2-rule-9` gets the strip of rule 9, and `l1-rule-5-6` gets two strips. A strip is a quotation,
+so it still stands out on GitHub, which removes its styles. JupyterLab removes CSS variables, so its colours are fixed,
+and suit both themes. For a rule that is not on the card, copy a strip and leave out the number.
+"""
+
+import re
+import sys
+
+import nbformat
+
+from lessons.cells import LESSONS
+from raft_lab.course.card.contents import contents
+
+OPENING = (
+    '<blockquote class="rule-strip" style="margin:10px 0;padding:12px 16px 0;border:2px solid #2b83ba;'
+    'border-radius:12px;background-color:rgba(43,131,186,0.09)">'
+)
+BADGE = '<b style="margin-right:4px;padding:2px 8px;border-radius:6px;background-color:#00639b;color:#fff">'
+
+
+def numbers_in(cell):
+    """Return the numbers of the rules that a cell's id asks for."""
+    match = re.fullmatch(r"l\d+-rule-(\d+(?:-\d+)*)", cell.id)
+    return [int(number) for number in match[1].split("-")] if match else []
+
+
+def strip(rule):
+    """Return the Markdown that states a rule in a lesson."""
+    notes = [f"Helps to keep **{rule.keeps}**" if rule.keeps else "Keeps the shop selling", f"Paper, {rule.section}"]
+    if rule.switch:
+        notes.append(f'Break it: `Cluster(5, without=["{rule.switch}"])`')
+    statement = f"{BADGE}Rule {rule.number}</b> **{rule.name}.** {rule.exact}"
+    return f"{OPENING}\n\n{statement}\n\n{' · '.join(notes)}\n\n</blockquote>"
+
+
+def strips(numbers):
+    """Return the text of a cell that states these rules."""
+    return "\n\n".join(strip(contents().rules[number - 1]) for number in numbers)
+
+
+def write_strips(lesson):
+    """Bring the strips in the notebook at this path up to date."""
+    notebook = nbformat.read(lesson, as_version=4)
+    cells = [cell for cell in notebook.cells if numbers_in(cell)]
+    for cell in cells:
+        cell.source = strips(numbers_in(cell))
+    if cells:
+        nbformat.write(notebook, lesson)
+
+
+if __name__ == "__main__":
+    for path in LESSONS:
+        if path.name.startswith(tuple(sys.argv[1:]) or ""):
+            write_strips(path)
