@@ -53,6 +53,7 @@ from .sim.shop.paxos import PaxosShop as PaxosShop
 from .sim.shop.server import Shop as Shop
 from .sim.timing import Timing as Timing
 from .sim.violations import broken_by as broken_by
+from .view.charts import styled as styled
 from .view.game.widget import play as play
 
 __version__: str

@@ -28,13 +28,18 @@ def shown(value: object) -> str:
 
 
 def plain_number(value: Any) -> Any:
-    """Turn a number of numpy, as found in pandas' tables, into Python's own. Return other values as they are."""
+    """Turn a number of numpy, as found in pandas' tables, into Python's own. Return other values as they are.
+
+    A whole number becomes an `int`, because pandas turns 3 into 3.0 in a row that also has fractions.
+    """
     if isinstance(value, bool):
         return value
     if isinstance(value, Integral):
         return int(value)
     if isinstance(value, Real):
-        return float(value)
+        number = float(value)
+        is_exactly_whole = number.is_integer() and abs(number) < 2**53  # larger floats have lost digits
+        return int(number) if is_exactly_whole else number
     return value
 
 

@@ -18,6 +18,40 @@ if TYPE_CHECKING:
 _LOOK: dict[str, Any] = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
 
 
+def styled(figure: "go.Figure") -> "go.Figure":
+    """Return a copy of a plotly figure in the look of the course. Make it the last line of a cell.
+
+    The copy is readable in light and dark notebooks, and 380 pixels high unless you chose a height. Groups that have
+    plotly's default colours get colours that colour-blind readers can tell apart, and each gets its own marker, dash or
+    pattern. Other figures and plotly's defaults do not change.
+
+    Args:
+        figure: any plotly figure, such as one of `plotly.express`.
+
+    Raises:
+        TypeError: it is not a plotly figure.
+
+    Example:
+        >>> import plotly.express as px
+        >>> from raft_lab import Cluster, styled
+        >>> cluster = Cluster(3)
+        >>> _ = cluster.run(500)
+        >>> figure = px.strip(cluster.tables.all_messages, x="sent_ms", y="src", color="kind")
+        >>> styled(figure).layout.height
+        380
+    """
+    import plotly.graph_objects as go
+
+    from raft_lab.view.figure import restyle_groups
+
+    if not isinstance(figure, go.Figure):
+        raise TypeError(f"styled takes a plotly figure, such as px.strip(table, x=…), not a {type(figure).__name__}")
+    copy: Any = go.Figure(figure)
+    restyle_groups(copy)
+    copy.layout.height = copy.layout.height or _LOOK["styled"]["height"]
+    return on_any_page(copy)
+
+
 def on_any_page(figure: Any) -> "go.Figure":
     """Return the figure in the look of the lab, and with a text for pages that cannot draw it.
 

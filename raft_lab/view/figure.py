@@ -1,11 +1,15 @@
-"""A plotly figure that explains itself where it cannot be drawn. This module imports plotly, so import it late."""
+"""Plotly figures that everyone can read. This module imports plotly, so import it late."""
 
+from collections.abc import Sequence
 from importlib import metadata
 from typing import Any
 
 import plotly.graph_objects as go
 import plotly.io
 from IPython.display import display
+from plotly.colors import qualitative
+
+from raft_lab.view.plain_charts import LINE_COLOURS
 
 _CHART = "application/vnd.plotly.v1+json"
 _DEFAULT_OF_PLOTLY_5 = "plotly_mimetype+notebook"
@@ -17,6 +21,12 @@ Install plotly in the environment of Jupyter itself, or run this line in a cell:
     from raft_lab.view.extensions import copy_extensions; copy_extensions()
 
 Then reload the page."""
+
+_COLOURS = (*LINE_COLOURS, "#8f8672", "#8a6fd1", "#a6761d", "#2a8f9c", "#9aa832")
+"""One for each of plotly's ten default colours."""
+_SYMBOLS = ("circle", "diamond", "square", "x", "triangle-up", "cross", "star", "triangle-down", "hexagon", "bowtie")
+_DASHES = ("solid", "dash", "dot", "dashdot", "longdash", "longdashdot")
+_PATTERNS = ("", "/", ".", "x", "-", "|", "+")
 
 
 class Figure(go.Figure):
@@ -39,3 +49,30 @@ class Figure(go.Figure):
             display(bundle, raw=True)  # type: ignore[no-untyped-call]
         else:  # plotly draws in another way, as on Colab
             super()._ipython_display_()  # type: ignore[misc]
+
+
+def restyle_groups(figure: Any) -> None:
+    """Replace the default colours that plotly.express writes into its traces, and give each colour its own shape."""
+    defaults = [colour.lower() for colour in qualitative.Plotly]
+    groups = []
+    for trace in figure.data:
+        for path in ("marker.color", "line.color"):
+            if path not in trace:
+                continue
+            colour = trace[path]
+            if isinstance(colour, str) and colour.lower() in defaults:
+                number = defaults.index(colour.lower())
+                trace[path] = _COLOURS[number]
+                groups.append((number, trace))
+    _vary(groups, "marker.symbol", _SYMBOLS)
+    _vary(groups, "line.dash", _DASHES)
+    _vary(groups, "marker.pattern.shape", _PATTERNS)
+
+
+def _vary(groups: Sequence[tuple[int, Any]], path: str, shapes: Sequence[str]) -> None:
+    """Give each trace the shape for the number of its colour, unless the figure's author has chosen shapes."""
+    having_it = [(number, trace) for number, trace in groups if path in trace]
+    chosen = [trace[path] for _, trace in having_it if trace[path] is not None]
+    if all(isinstance(shape, str) and shape == shapes[0] for shape in chosen):
+        for number, trace in having_it:
+            trace[path] = shapes[number % len(shapes)]

@@ -6,6 +6,7 @@ import inspect
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from raft_lab.histories.history import History, Operation
 from raft_lab.raft import Accepted, Log, State
 from raft_lab.sim import Cluster, Step
 from raft_lab.sim.actions import Drop, Propose
@@ -14,6 +15,7 @@ from raft_lab.sim.schedule import Flight
 from raft_lab.sim.wording import message_text
 from raft_lab.view.lab.answers import content_by_key
 from raft_lab.view.lab.story.proposed_again import is_committed_in
+from raft_lab.view.leaders import Period, periods_of
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -98,10 +100,10 @@ class Tables:
 
     @property
     def messages(self) -> pd.DataFrame:
-        """One row per message that is in flight now, with times in microseconds. See also `all_messages`."""
+        """One row per message that is in flight now: when it was sent, and when it is due. See also `all_messages`."""
         flights = self._cluster.schedule.flights
         rows = [(*_describe(flight), flight.sent_us, flight.due_us, flight.held) for flight in flights]
-        return _frame(rows, [*_ABOUT_A_MESSAGE, "sent_us", "due_us", "held"])
+        return _in_milliseconds(_frame(rows, [*_ABOUT_A_MESSAGE, "sent_us", "due_us", "held"]))
 
     @property
     def all_messages(self) -> pd.DataFrame:
@@ -146,28 +148,100 @@ class Tables:
             (step.id, len(step.path()) - 1, step.schedule.now_us, str(step.sentence), here in step.path())
             for step in self._cluster.branches
         ]
-        return _frame(rows, ["last_step", "steps", "time_us", "sentence", "here"], index="last_step")
+        return _in_milliseconds(_frame(rows, ["last_step", "steps", "time_us", "sentence", "here"], index="last_step"))
 
     @property
     def violations(self) -> pd.DataFrame:
-        """One row per invariant that was broken up to the current step: the step, the invariant, and the reason."""
-        rows = [(step.id, broken.invariant, broken.reason) for step, broken in self._cluster.violations]
-        return _frame(rows, ["step", "invariant", "reason"], index="step")
+        """One row per invariant that was broken up to the current step: the invariant, the reason, and the time."""
+        rows = [(step.id, broken.invariant, broken.reason, step.time_ms) for step, broken in self._cluster.violations]
+        return _frame(rows, ["step", "invariant", "reason", "time_ms"], index="step")
 
     @property
     def commits(self) -> pd.DataFrame:
-        """One row per command accepted on this branch: its index, and when it was proposed and committed, in µs."""
-        return _frame(commit_times(self._cluster), list(CommitTimes._fields), index="index")
+        """One row per command that a leader accepted: when it was proposed and committed, and how long that took.
+
+        `wait_ms` is the time from `proposed_ms` until `committed_ms`, when the first server committed the entry. If the
+        entry is not committed yet, or was overwritten, `committed_ms` and `wait_ms` are empty (NaN).
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.run(500)
+            >>> _ = cluster.propose("set x 1")
+            >>> _ = cluster.run(100)
+            >>> cluster.tables.commits[["command", "proposed_ms", "wait_ms"]]
+                   command  proposed_ms  wait_ms
+            index
+            2      set x 1        500.0   14.936
+        """
+        table = _frame(commit_times(self._cluster), list(CommitTimes._fields), index="index")
+        table["wait_ms"] = (table["committed_us"].astype(float) - table["proposed_us"].astype(float)) / 1000
+        return _in_milliseconds(table)
+
+    @property
+    def operations(self) -> pd.DataFrame:
+        """One row per command or read of a client: the request, the answer, and how long the client waited.
+
+        `status` is "answered", "refused" or "no answer". `wait_ms` is the time from `sent_ms` until `answered_ms`,
+        without any travel between client and server. It is empty (NaN) unless the status is "answered", so a refusal
+        does not count as a fast answer. `step` is the step at which the client sent the request.
+
+        A command without an answer may still be committed. If a session repeats a command, there is only one row: from
+        the first attempt that was not refused, until the answer that follows the last attempt.
+
+        Example:
+            >>> from raft_lab import Cluster, Shop
+            >>> cluster = Cluster(3, server=Shop)
+            >>> _ = cluster.run(500)
+            >>> _ = cluster.order("Ben", seat=14)
+            >>> _ = cluster.ask("Cleo", seat=14, how="local")
+            >>> _ = cluster.run(100)
+            >>> cluster.tables.operations[["client", "request", "answer", "wait_ms"]]
+              client                 request              answer  wait_ms
+            0    Ben       order for seat 14  ticket for seat 14   14.936
+            1   Cleo  question about seat 14                free    0.000
+        """
+        history = self._cluster.operations
+        rows = [_operation_row(operation, history) for operation in history.operations]
+        return _frame(rows, ["client", "request", "status", "answer", "sent_ms", "answered_ms", "wait_ms", "step"])
+
+    @property
+    def leaders(self) -> pd.DataFrame:
+        """One row per period with the same leader, or with "nobody" as leader: when it began, and how long it lasted.
+
+        A leader counts from the moment it wins, while it runs and is connected both ways to a majority that runs and
+        has no later term. So a leader that is cut off does not count, although `cluster.leader` may still name it.
+        Slow or lost messages do not end a period. With flexible quorums, the quorum for commits takes the place of the
+        majority, and a primary needs none. If several leaders count, the table names one with the highest term.
+
+        `term` is the leader's term; for "nobody", it is the highest term that a server reached in that period. `step`
+        is the period's first step. The last period is not over yet: its `until_ms` is the present time.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> _ = cluster.run(500)
+            >>> _ = cluster.crash(cluster.leader)
+            >>> _ = cluster.run(500)
+            >>> cluster.tables.leaders
+               leader  term  from_ms  until_ms  duration_ms  step
+            0  nobody     1     0.00    214.77       214.77     0
+            1      S3     1   214.77    500.00       285.23     4
+            2  nobody     2   500.00    724.69       224.69    36
+            3      S1     2   724.69   1000.00       275.31    40
+        """
+        return _frame(periods_of(self._cluster.history), list(Period._fields))
 
     @property
     def events(self) -> pd.DataFrame:
-        """One row per step up to the current one: time in microseconds, action, server, and explanation."""
+        """One row per step up to the current one: time, action, server, and explanation."""
         rows = []
         for step in self._cluster.history:
             verb, server = (step.action.verb, step.action.actor) if step.action else ("start", "")
             sentence = step.sentence
             rows.append((step.id, step.schedule.now_us, verb, server, sentence.text, sentence.section))
-        return _frame(rows, ["step", "time_us", "action", "server", "sentence", "section"], index="step")
+        columns = ["step", "time_us", "action", "server", "sentence", "section"]
+        return _in_milliseconds(_frame(rows, columns, index="step"))
 
 
 def _frame(rows: Sequence[Any], columns: list[Any] | None, index: str = "") -> pd.DataFrame:
@@ -176,6 +250,31 @@ def _frame(rows: Sequence[Any], columns: list[Any] | None, index: str = "") -> p
 
     frame = pd.DataFrame(list(rows), columns=columns)
     return frame.set_index(index) if index else frame
+
+
+def _in_milliseconds(table: pd.DataFrame) -> pd.DataFrame:
+    """Put milliseconds in the place of each column of microseconds, and move that column to the end."""
+    for position, name in enumerate(list(table.columns)):
+        if name.endswith("_us"):
+            microseconds = table.pop(name)
+            table.insert(position, name.removesuffix("_us") + "_ms", microseconds.astype(float) / 1000)
+            table[name] = microseconds
+    return table
+
+
+def _operation_row(operation: Operation, history: History) -> tuple[object, ...]:
+    """Return a row of `Tables.operations`."""
+    sent_us = history.times_us[operation.called]
+    answer, answered_us = "", float("nan")
+    if operation.failed:
+        status = "refused"
+    elif operation.returned is None:
+        status = "no answer"
+    else:
+        status = "answered"
+        answer, answered_us = str(operation.result), history.times_us[operation.returned]
+    times_ms = (sent_us / 1000, answered_us / 1000, (answered_us - sent_us) / 1000)
+    return operation.client, str(operation), status, answer, *times_ms, history.steps[operation.called]
 
 
 def _ledger_row(state: State) -> dict[int, str]:
