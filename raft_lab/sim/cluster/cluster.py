@@ -128,6 +128,7 @@ class Cluster(Requests, Faults, Saving):
         show: str | Iterable[str] | None = None,
         play: bool = False,
         goal: "Callable[[Cluster], Progress | bool] | Tour | None" = None,
+        height: int | None = None,
     ) -> "Lab":
         """Show this cluster as a live picture with controls. Make it the last line of a cell.
 
@@ -164,12 +165,14 @@ class Cluster(Requests, Faults, Saving):
             goal: something to achieve, as a function of the cluster. It returns whether the goal is reached, or a
                 `raft_lab.view.questions.Progress` with your own words. A `raft_lab.view.tours.Tour` leads the
                 reader there, move by move.
+            height: the height in pixels that the lab tries to fit, from 300 up. By default, it may fill the window.
+                With 340 and `show="ring"`, a laptop has room for a cell below the lab.
 
         Returns:
             The widget. Its `save_html` writes a web page, and its `save_svg` a picture.
 
         Raises:
-            ValueError: there is no such part or question, or the speed is out of range.
+            ValueError: there is no such part or question, or the speed or the height is out of range.
             TypeError: an argument is not of the kind described here.
             ActionRefused: the question makes no sense at the present step.
 
@@ -180,7 +183,7 @@ class Cluster(Requests, Faults, Saving):
         """
         from raft_lab.view.lab.widget import Lab
 
-        return Lab(self, title=title, speed=speed, ask=ask, show=show, play=play, goal=goal)
+        return Lab(self, title=title, speed=speed, ask=ask, show=show, play=play, goal=goal, height=height)
 
     @property
     def tables(self) -> "Tables":

@@ -17,3 +17,4 @@ class LabOptions(TypedDict, total=False):
     show: str | Iterable[str] | None
     play: bool
     goal: Callable[[Cluster], Progress | bool] | Tour | None
+    height: int | None

@@ -31,6 +31,7 @@ const CHANGES_OF_CONTENT = {
  * @typedef {object} FrameOptions
  * @property {string} label what screen readers call the widget
  * @property {string} [kind] a class for the root, such as "rl-game"
+ * @property {number} [maxHeight] limits the room on the page, but not in full screen
  * @property {(room: Room) => void} [onRoom] is told the room for the picture, at first and whenever it changes
  * @property {(event: KeyboardEvent) => boolean} [onKey] handles a key, and returns whether the widget uses it
  * @property {{back: () => void, forward: () => void}} [remote] what a presenter's Page Up and Page Down do
@@ -147,7 +148,8 @@ export class WidgetFrame {
   }
 
   #heightOnPage() {
-    return this.options.parent?.room.height || visibleHeight(this.container);
+    const { parent, maxHeight = Infinity } = this.options;
+    return parent?.room.height || Math.min(maxHeight, visibleHeight(this.container));
   }
 
   /** Do what needs the frame's place on the page. A notebook may build a widget first, and show it later. */

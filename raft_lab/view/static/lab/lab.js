@@ -78,6 +78,7 @@ export class Lab {
     this.widgetFrame = new WidgetFrame(container, {
       label: "Raft lab",
       kind: "rl-lab",
+      maxHeight: options.height,
       onKey: (event) => this.#runShortcut(event),
       onRoom: () => this.layout.fit(),
       remote: { back: () => this.#turnBack(), forward: () => this.#turnForward() },
