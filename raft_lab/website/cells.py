@@ -7,6 +7,7 @@ page must know which other cells have to run first, and whose results depend on 
 import ast
 import builtins
 import dataclasses
+import re
 from collections.abc import Iterator, Sequence
 from itertools import takewhile
 from typing import Any, Literal
@@ -17,7 +18,8 @@ from raft_lab.course.progress.places import anchor_of
 from raft_lab.grading.nbgrader_cells import plays
 from raft_lab.grading.register import OURS
 from raft_lab.view.payload import Json
-from raft_lab.website.recording import CANNOT_RUN
+from raft_lab.website.errors import CannotPublish
+from raft_lab.website.recording import CANNOT_RUN, NEEDS_NOTEBOOK, needs_notebook
 
 RUN_AN_ANSWER = {
     "noors_last_try": "REQUEST_VOTE",
@@ -28,12 +30,14 @@ RUN_AN_ANSWER = {
 
 READ_PROGRESS: dict[str, Literal["answers", "ticks"]] = {
     "course_map": "ticks",
+    "rule_card": "ticks",
     "opening_night": "answers",
     "friday": "answers",
 }
 """The functions that read the folder `my_raft`, each with what it uses of it."""
 
-Kind = Literal["exercise", "experiment", "figure", "hidden"]
+Kind = Literal["exercise", "experiment", "figure", "recorded", "hidden"]
+_SECTION = re.compile(r"^##? ", re.MULTILINE)
 _TAKE_EXERCISES = ("my_answer", "my_shop")
 
 
@@ -59,8 +63,8 @@ class CellOnPage(Value):
     Attributes:
         id: the cell's id.
         source: its code.
-        kind: an "exercise" or an "experiment" has an editor, a "figure" has its code folded away, and a cell that only
-            nbgrader needs is "hidden".
+        kind: an "exercise" or an "experiment" has an editor, a "figure" has its code folded away, a "recorded" cell
+            shows its code but never runs, and a cell that only nbgrader needs is "hidden".
         task: what the reader can earn points for in this cell, if anything.
         anchor: the id to which links to that task lead, if this is its first cell; otherwise ''.
         setup: the code of the hidden cell that imports what this one needs, or ''.
@@ -86,7 +90,7 @@ class CellOnPage(Value):
 
 def cell_on_page(cell: Any, cells: Sequence[Any]) -> CellOnPage:
     """Describe a code cell. `cells` are all cells of its notebook, as nbformat reads them."""
-    code = [other for other in cells if other.cell_type == "code"]
+    code = [other for other in cells if other.cell_type == "code" and (other is cell or not needs_notebook(other))]
     above = _above(cell, code)
     task = _task_of(cell, code)
     is_first_of_its_task = task and all(_task_of(other, code) != task for other in above)
@@ -105,11 +109,51 @@ def cell_on_page(cell: Any, cells: Sequence[Any]) -> CellOnPage:
     )
 
 
+def recorded_with(cell: Any, cells: Sequence[Any]) -> list[str]:
+    """Return the ids of all recorded cells in the section of this one. They share one link to the full notebook."""
+    sections: list[list[str]] = [[]]
+    for other in cells:
+        if other.cell_type == "markdown" and _SECTION.search(other.source):
+            sections.append([])
+        elif needs_notebook(other):
+            sections[-1].append(other.id)
+    return next(section for section in sections if cell.id in section)
+
+
+def check_recorded_cells(cells: Sequence[Any], lesson: str) -> None:
+    """Check that no cell that runs on the page takes a name from one that does not.
+
+    Args:
+        cells: all cells of a notebook.
+        lesson: its name, for the error message.
+
+    Raises:
+        CannotPublish: if one does. It would fail only when a reader touches it.
+    """
+    imported_on_page: set[str] = set()
+    missing: set[str] = set()
+    for cell in cells:
+        if cell.cell_type != "code" or CANNOT_RUN in cell.metadata.get("tags", []):
+            continue
+        if needs_notebook(cell):
+            missing |= _variables_of(cell) | (_imports_of(cell) - imported_on_page)
+            continue
+        if lacking := missing & _borrowed_names(cell):
+            raise CannotPublish(
+                f"in {lesson}, the cell {cell.id} takes `{min(lacking)}` from a cell with the tag {NEEDS_NOTEBOOK}, "
+                "which a page never runs. Give it that tag, too, or let it define that name itself"
+            )
+        imported_on_page |= _imports_of(cell)
+        missing -= _variables_of(cell) | _imports_of(cell)
+
+
 def _above(cell: Any, cells: Sequence[Any]) -> list[Any]:
     return list(takewhile(lambda other: other is not cell, cells))
 
 
 def _kind_of(cell: Any) -> Kind:
+    if needs_notebook(cell):
+        return "recorded"
     nbgrader = cell.metadata.get("nbgrader", {})
     if nbgrader.get("solution"):
         return "exercise"

@@ -9,7 +9,7 @@ from pathlib import Path
 import nbformat
 
 from raft_lab.course.progress.outline import Stop, stops
-from raft_lab.website.cells import cell_on_page
+from raft_lab.website.cells import cell_on_page, check_recorded_cells, recorded_with
 from raft_lab.website.prose import Heading, Prose, coloured
 from raft_lab.website.recording import record
 from raft_lab.website.site import Site
@@ -79,7 +79,7 @@ def write_lessons(site: Site, lessons: Sequence[Lesson], folder: Path) -> None:
         folder: the folder with their notebooks.
 
     Raises:
-        CannotPublish: if a cell fails.
+        CannotPublish: if a cell fails, or needs one that its page cannot run.
     """
     home_files = _home_files(folder)
     neighbours = [None, *lessons, None]
@@ -88,6 +88,7 @@ def write_lessons(site: Site, lessons: Sequence[Lesson], folder: Path) -> None:
             for name, text in home_files.items():
                 Path(home, name).write_text(text, encoding="utf-8")
             cells = record(lesson.path, site, Path(home))
+        check_recorded_cells(cells, lesson.path.name)
         site.write(
             lesson.name,
             "lesson.html",
@@ -100,6 +101,7 @@ def write_lessons(site: Site, lessons: Sequence[Lesson], folder: Path) -> None:
             cells=cells,
             add_outputs=site.add_outputs,
             cell_on_page=cell_on_page,
+            recorded_with=recorded_with,
             home_files=home_files,
             python=coloured,
         )

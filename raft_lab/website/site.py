@@ -48,6 +48,7 @@ class Site:
         facts = {  # see `SiteFacts` in static/types.d.ts
             "python": self._add_python(pyodide, cache),
             "widgets": self._add_widgets(),
+            "chart": self.asset("chart.js"),
             "plotly": self.add("assets/plotly.js", (files("plotly") / "package_data/plotly.min.js").read_bytes()),
         }
         self.widgets = facts["widgets"]

@@ -2,10 +2,14 @@
 
 import { make } from "../../view/static/common/dom.js";
 import { addressOf, SITE } from "./facts.js";
+import { whenNear } from "./near.js";
 
 /** The media type of an output that shows a widget. */
 export const WIDGET = "application/vnd.jupyter.widget-view+json";
+export const NOT_LOADED = "This picture could not be loaded. You may be offline, or the site has been updated.";
 const CHART = "application/vnd.plotly.v1+json";
+/** The default of plotly, in pixels. */
+const CHART_HEIGHT = 450;
 
 /**
  * The scripts and style sheets that the page has begun to load, by their paths.
@@ -75,18 +79,15 @@ function drawImage(data, alt) {
 }
 
 /**
- * Return an element that draws a chart when it comes into view, because the library is large.
- * @param {unknown} figure
+ * Return an element that draws a chart when the reader comes near, because the library is large.
+ * @param {any} figure
  */
 function drawChart(figure) {
-  const element = make("div", { class: "output chart" });
-  const observer = new IntersectionObserver(async ([{ isIntersecting }]) => {
-    if (!isIntersecting) return;
-    observer.disconnect();
-    await load(SITE.plotly, make("script", { src: SITE.plotly }));
-    /** @type {any} */ (globalThis).Plotly.newPlot(element, figure);
-  });
-  observer.observe(element);
+  const element = make("div", { class: "output chart" }, "Loading the chart…");
+  element.style.minHeight = `${figure.layout?.height ?? figure.layout?.template?.layout?.height ?? CHART_HEIGHT}px`;
+  whenNear(element)
+    .then(() => Promise.all([import(addressOf(SITE.chart)), load(SITE.plotly, make("script", { src: SITE.plotly }))]))
+    .then(([{ plot }]) => plot(element, figure), () => element.replaceChildren(NOT_LOADED));
   return element;
 }
 

@@ -3,6 +3,7 @@
 import { openInTurn } from "./in_turn.js";
 import { fetchRecorded } from "./outputs.js";
 import { Python } from "./python.js";
+import { RecordedCell } from "./recorded_cell.js";
 import { Cell } from "./workbook/cell.js";
 import { showWork } from "./workbook/panel.js";
 import { onWorkChanged, savedFiles, saveFiles } from "./workbook/store.js";
@@ -40,7 +41,8 @@ function openLesson() {
     if (cell.facts.kind !== "figure") new Workbench(cell);
   }
   showWork(panel, name, [...cells.values()].map(({ facts }) => facts));
-  openInTurn(cells.values(), python);
+  const recorded = /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(".recorded-cell"));
+  openInTurn([...cells.values(), ...[...recorded].map((element) => new RecordedCell(element))], python);
 }
 
 openLesson();

@@ -6,6 +6,8 @@ interface SiteFacts {
   python: { worker: string; pyodide: string; lock: unknown; packs: Record<string, string> };
   /** The files of each kind of widget, and whether it sends messages to Python. */
   widgets: Record<string, WidgetFiles>;
+  /** Our script for charts, and the library that it needs. */
+  chart: string;
   plotly: string;
 }
 
@@ -36,7 +38,7 @@ interface WidgetOutput {
   /** The entry of its script, such as "lab/lab.js". A widget that is not ours has the name of its class. */
   kind: string;
   state: Record<string, any>;
-  /** The file with the values with which a recorded widget plays on if Python cannot be loaded. */
+  /** The file with the values with which a recorded widget plays without Python. */
   without_python?: string;
   /** The files of a recorded widget that is not one of raft_lab's. */
   files?: WidgetFiles;

@@ -45,6 +45,19 @@ export function makeRoom(shell) {
 }
 
 /**
+ * Select a cell and scroll to it, so that Shift+Enter runs it. Do nothing if the reader's copy has no such cell.
+ * @param {any} panel
+ * @param {string} id
+ */
+export function goToCell({ content: notebook }, id) {
+  const index = notebook.widgets.findIndex((/** @type {any} */ cell) => cell.model.id === id);
+  if (index < 0) return;
+  notebook.activeCellIndex = index;
+  notebook.activate();
+  notebook.scrollToItem(index, "start").catch(() => {}); // the reader's own scrolling can cancel this
+}
+
+/**
  * Call a function if Python's start fails. JupyterLite only shows this by a rejected promise whose reason is a text.
  * @param {HTMLIFrameElement} frame
  * @param {() => void} listener

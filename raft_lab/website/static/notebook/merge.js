@@ -84,13 +84,15 @@ export function updated(copy, fresh, answered) {
     return differingCells(copy, fresh).length === 0 ? { ...copy, metadata } : copy;
   }
   const current = new Map(fresh.cells.map((cell) => [cell.id, cell]));
-  const cells = copy.cells.flatMap((cell) => {
+  const kept = copy.cells.flatMap((cell) => {
     if (original.get(cell.id) !== fingerprint(cell)) return [cell];
     const wasResetOnThePage = copy.metadata[HANDED_OUT].answered?.includes(cell.id) && !answered.includes(cell.id);
     if (wasResetOnThePage) return [cell]; // this may be the only copy of the answer
     const replacement = current.get(cell.id);
-    return replacement ? [updatedCell(cell, replacement, answered.includes(cell.id))] : [];
+    if (replacement) return [updatedCell(cell, replacement, answered.includes(cell.id))];
+    return recordsOf(cell.outputs).length > 0 ? [cell] : []; // a solved puzzle keeps its points
   });
+  const cells = hasNewOrder(fresh, original) ? inOrderOf(fresh, kept) : kept;
   let place = 0;
   for (const cell of fresh.cells) {
     const index = cells.findIndex(({ id }) => id === cell.id);
@@ -98,6 +100,32 @@ export function updated(copy, fresh, answered) {
     else if (!original.has(cell.id)) cells.splice(place++, 0, cell); // otherwise, the reader has deleted it
   }
   return { ...copy, cells, metadata };
+}
+
+/**
+ * Has the author moved cells since a copy was handed out? If not, the order in the copy is the reader's choice.
+ * @param {Notebook} fresh
+ * @param {Map<string, string>} original what that copy remembers
+ */
+function hasNewOrder(fresh, original) {
+  const now = [...handedOut(fresh)?.keys() ?? []].filter((id) => original.has(id));
+  const before = [...original.keys()].filter((id) => now.includes(id));
+  return now.some((id, place) => id !== before[place]);
+}
+
+/**
+ * Return cells in the lesson's order. A cell that the lesson does not have moves with the cell above it.
+ * @param {Notebook} fresh
+ * @param {Cell[]} cells
+ */
+function inOrderOf(fresh, cells) {
+  const places = new Map(fresh.cells.map(({ id }, place) => [id, place]));
+  let place = -1;
+  const placed = cells.map((cell) => {
+    place = places.get(cell.id) ?? place;
+    return { cell, place };
+  });
+  return placed.sort((one, other) => one.place - other.place).map(({ cell }) => cell);
 }
 
 /**

@@ -1,8 +1,11 @@
-/** The page `notebook.html#NN-name`: one lesson in JupyterLab, below a bar that says how things stand. */
+/**
+ * The page `notebook.html#NN-name`: one lesson in JupyterLab, below a bar that says how things stand.
+ * With `#NN-name/CELL`, it opens at the cell with that id.
+ */
 
 import { keepOffline, startServiceWorker } from "../keeping.js";
 import { askToKeepWork } from "../workbook/store.js";
-import { isPythonComplete, makeRoom, onPythonFailed, startJupyterLab } from "./jupyterlab.js";
+import { goToCell, isPythonComplete, makeRoom, onPythonFailed, startJupyterLab } from "./jupyterlab.js";
 import { Work } from "./work.js";
 
 /** How long the start waits for the service worker, which stores JupyterLab's files as they arrive. */
@@ -36,8 +39,9 @@ function show(state) {
 /**
  * Start JupyterLab, and open the reader's copy of a lesson. They can read and download it before Python has started.
  * @param {string} lesson
+ * @param {string} cell the id of the cell to begin at, or ""
  */
-async function open(lesson) {
+async function open(lesson, cell) {
   await Promise.race([startServiceWorker(), new Promise((resolve) => setTimeout(resolve, WORKER_PATIENCE_MS))]);
   const app = await startJupyterLab(frame);
   onPythonFailed(frame, () => document.body.dataset.notebook === "ready" || show("blocked"));
@@ -46,6 +50,7 @@ async function open(lesson) {
   makeRoom(app.shell);
   find("cover").hidden = true;
   frame.inert = false;
+  goToCell(work.panel, cell);
   find("remark").textContent = work.remark;
   connectBar(work);
   saveBeforeLeaving(work);
@@ -95,7 +100,8 @@ function followOtherLesson(widget, work) {
 
 async function main() {
   onhashchange = () => location.reload();
-  const lesson = [...titles.keys()].find((name) => name && `#${encodeURI(name)}` === location.hash);
+  const [address, cell = ""] = location.hash.split("/");
+  const lesson = [...titles.keys()].find((name) => name && `#${encodeURI(name)}` === address);
   if (!lesson) {
     find("unknown").hidden = !location.hash;
     find("lessons").hidden = false;
@@ -103,12 +109,13 @@ async function main() {
   }
   document.title = `${titles.get(lesson)} · ${document.title}`;
   backLink.href = `${encodeURIComponent(lesson)}.html`;
+  backLink.hash = cell;
   backLink.textContent = "Back to the lesson";
   find("loading").hidden = frame.hidden = false;
   show("loading");
   setTimeout(() => document.body.dataset.notebook === "loading" && show("slow"), PATIENCE_MS);
   try {
-    const work = await open(lesson);
+    const work = await open(lesson, cell);
     if (!(await isPythonComplete(work.panel))) return show("blocked");
     show("ready");
     keepOffline("notebook");

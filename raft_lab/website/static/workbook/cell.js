@@ -6,7 +6,7 @@
  */
 
 import { fill, make, markup } from "../../../view/static/common/dom.js";
-import { WIDGET } from "../drawing.js";
+import { NOT_LOADED, WIDGET } from "../drawing.js";
 import { Outputs } from "../outputs.js";
 import { rememberGuesses } from "./guesses.js";
 import { pointsInWords } from "./panel.js";
@@ -32,7 +32,6 @@ import { onWorkChanged, readItem, savedFiles, writeItem } from "./store.js";
 const NEAR = "400px";
 /** Longer outputs are not saved, because the browser has room for only a few million characters. */
 const MOST_SAVED_CHARACTERS = 50_000;
-const NOT_LOADED = "This picture could not be loaded. You may be offline, or the site has been updated.";
 
 export class Cell {
   /**

@@ -3,6 +3,7 @@
 import { readItem, readItems } from "./store.js";
 
 const EARLIER_VERSION = "An earlier version of this answer earned points. This output records it for the grader.";
+const EARLIER_CODE = "## Your code from an earlier version of this lesson";
 
 /**
  * Return a lesson's notebook with the reader's code, its results, and the records of all answers that earned points.
@@ -18,12 +19,31 @@ export async function notebookWithWork(lesson) {
   for (const [number, cell] of notebook.cells.entries()) {
     if (cell.cell_type === "code") cells.set(cell.id ?? `cell-${number}`, cell); // as in website/recording.py
   }
+  const removed = [...readItems("draft", `${lesson} `)].filter(([id]) => !cells.has(id));
+  if (removed.length > 0) append(notebook, "your-earlier-code", { cell_type: "markdown", source: EARLIER_CODE });
+  for (const [id, { original }] of removed) {
+    cells.set(id, append(notebook, id, { cell_type: "code", source: original, execution_count: null, outputs: [] }));
+  }
   for (const [id, cell] of cells) addCodeAndResult(`${lesson} ${id}`, cell);
   for (const answer of readItems("earned", `${lesson} `).values()) {
     // If the author has removed the cell since, any other one will do.
     addRecord(answer, cells.get(answer.cell) ?? [...cells.values()].at(-1));
   }
   return notebook;
+}
+
+/**
+ * Add a cell at the end, and return it. It keeps its id if it can, so that a saved full notebook does not get it twice.
+ * @param {{cells: {id?: string}[], nbformat_minor: number}} notebook
+ * @param {string} id
+ * @param {object} content
+ */
+function append({ cells, nbformat_minor }, id, content) {
+  const freeId = cells.some((cell) => cell.id === id) ? `${id}-yours` : id;
+  const allowsIds = nbformat_minor >= 5;
+  const cell = { ...content, id: allowsIds ? freeId : undefined, metadata: {} };
+  cells.push(cell);
+  return cell;
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import { fill, make, markup, setVisible } from "../../../view/static/common/dom.js";
 import { notebookWithWork } from "./notebook.js";
-import { hasUnsavedWork, onWorkChanged, readItem } from "./store.js";
+import { hasUnsavedWork, onWorkChanged, readItem, readItems } from "./store.js";
 
 /** @typedef {import("./cell.js").CellOnPage} CellOnPage */
 
@@ -18,7 +18,7 @@ const RELEASE_AFTER_MS = 60_000;
  * @param {CellOnPage[]} cells
  */
 export function showWork(panel, lesson, cells) {
-  const [list, button, alert] = ["ul", "button", "[role=alert]"].map((
+  const [list, earlier, button, alert] = ["ul", ".earlier-drafts", "button", "[role=alert]"].map((
     selector,
   ) => /** @type {HTMLElement} */ (panel.querySelector(selector)));
   // A puzzle can have two cells. The later one is the one with an editor.
@@ -32,12 +32,34 @@ export function showWork(panel, lesson, cells) {
       return markup`<li><a href="#exercise-${name}">${title}</a> <span data-earned=${!!earned}>${words}</span></li>`;
     });
     fill(list)`${rows}`;
+    const drafts = draftsWithoutEditor(lesson, cells);
+    fill(earlier)`${drafts.map(earlierDraftPart)}`;
     fill(alert)`${hasUnsavedWork() && NOT_SAVED}`;
+    setVisible(panel, drafts.length > 0 || cells.some(({ kind, task }) => task || kind !== "figure"));
   }
   paint();
-  setVisible(panel, cells.some(({ kind, task }) => task || kind !== "figure"));
   onWorkChanged(paint);
   button.addEventListener("click", () => download(lesson).then(paint, () => fill(alert)`${NOT_FETCHED}`));
+}
+
+/**
+ * Return the code that the reader wrote in editors which the lesson no longer has.
+ * @param {string} lesson
+ * @param {CellOnPage[]} cells
+ */
+function draftsWithoutEditor(lesson, cells) {
+  const drafts = readItems("draft", `${lesson} `);
+  for (const { id, kind } of cells) {
+    if (kind !== "figure") drafts.delete(id);
+  }
+  return [...drafts.values()];
+}
+
+/** @param {import("./store.js").Draft} draft */
+function earlierDraftPart({ source }) {
+  return markup`
+    <p>You wrote this code in an earlier version of the lesson. The download includes it.</p>
+    <pre class="code">${source}</pre>`;
 }
 
 /**
