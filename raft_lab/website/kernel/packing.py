@@ -4,7 +4,7 @@ Only Pyodide can write bytecode that Pyodide reads, and only it knows which modu
 packs. The first is loaded at once (`unpacking.py`), and the others when one of their modules is imported (`packs.py`):
 
 - "first" has what Pyodide needs to start, and what a lab of Raft or the game needs;
-- "advanced" is small, and has what only the later lessons about Raft need;
+- "advanced" is small, and has what only the later lessons about Raft need, and the clients' histories;
 - "second" has the folders of raft_lab for etcd, Kubernetes and checks, and the libraries that they need;
 - "rest" has all other modules, as source code. Only a reader's own code imports them.
 """
@@ -39,6 +39,7 @@ ADVANCED = (
     "course/scenes/finale.py",
     "course/scenes/relatives.py",
     "game/personal/",
+    "histories/",
     "sim/scenarios/relatives.py",
     "view/histories/",
     "view/pair.py",
@@ -52,6 +53,7 @@ LOADED_LATER = (
     "view/elections/",
     "view/rehearsals/",
     "view/demo.py",
+    "view/loopback.py",
     "view/site.py",
     "course/scenes/etcd.py",
     "course/scenes/kubernetes.py",
@@ -67,7 +69,7 @@ LOADED_LATER = (
 )
 """The folders and files of raft_lab that are in the second pack: etcd, Kubernetes, real logs, grading, and whatever
 only these need."""
-UNUSED_FOLDERS = ("programs/", "serve/", "cli/", "view/bundler/")
+UNUSED_FOLDERS = ("programs/", "serve/", "cli/", "view/bundler/", "__main__.py", "website/kernel/packing.py")
 """Those that no page needs. A browser tab can neither start programs nor open ports, and its scripts come bundled."""
 USED_FIRST = (
     "raft_lab.website.kernel.conversation",
@@ -123,7 +125,7 @@ def make_packs() -> dict[str, bytes]:
     ours = [path for path in files if path.startswith(_OURS) and not _is_in(UNUSED_FOLDERS, path)]
 
     encodings = _take(files, _paths_of([name for name in sys.modules if name.startswith("encodings")], libraries))
-    advanced = _take(files, [path for path in ours if _is_in(ADVANCED, path)])
+    advanced = _take(files, [path for path in ours if _is_in(ADVANCED, path) and not _is_in(LOADED_LATER, path)])
     first = _take(files, [path for path in ours if not _is_in(LOADED_LATER, path) and not _builds_the_site(path)])
     first |= _take(files, _paths_of(_loaded_with(USED_FIRST), libraries))
     first[generated_code.SAVED] = generated_code.saved()

@@ -180,7 +180,9 @@ export class Cell {
     const { python } = this.lesson;
     const source = this.goodSource;
     const isThere = this.#inPython?.generation === python.generation && this.#inPython.source === source;
-    if (this.facts.kind === "figure") { // the later cell may change what this one shows
+    const mayShowLab = this.outputs.models.length > 0 || this.#isIncomplete || this.outputs.text === "";
+    const { kind } = this.facts;
+    if (kind === "figure" || (kind === "experiment" && mayShowLab)) { // the later cell may change what this one shows
       const needsNewPicture = (isThere && this.#isOverwritten) || this.outputs.text !== source;
       await (needsNewPicture ? this.outputs.run(source) : this.outputs.connect());
     } else if (!isThere || this.#isOverwritten) {
@@ -211,9 +213,15 @@ export class Cell {
     return this.#shownBasis !== this.#basis();
   }
 
+  /** Does it continue another editor's code? Then running it unasked could step or crash the reader's new cluster. */
+  get #waitsForRun() {
+    return this.facts.kind === "experiment" && this.#continued().some(({ facts }) => facts.kind === "experiment");
+  }
+
   /** Update the outputs if the reader may look at them soon. */
   #follow() {
-    if (this.#isNear && this.#update !== "running" && (this.#isOutdated || this.#isIncomplete)) this.#makeAgain();
+    const needsUpdate = this.#isOutdated ? !this.#waitsForRun : this.#isIncomplete;
+    if (this.#isNear && this.#update !== "running" && needsUpdate) this.#makeAgain();
     this.#paint();
   }
 
@@ -249,6 +257,7 @@ export class Cell {
       return markup`Python was stopped. <button click=${() => this.#makeAgain()}>Show this with my work</button>`;
     }
     if (this.#update === "failed" && kind === "figure") return "Without Python, this cannot show your latest work.";
+    if (this.#waitsForRun && this.#isOutdated) return "You have changed the code above. Press Run for a new result.";
     const solution = this.earlierSolution;
     if (!task || !solution) return undefined;
     const points = pointsInWords(solution, task.points);
