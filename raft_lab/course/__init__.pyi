@@ -1,3 +1,4 @@
+from .card.picture import rule_card as rule_card
 from .claims import review as review
 from .earlier_cells import needs as needs
 from .exercises.exercise import Exercise as Exercise

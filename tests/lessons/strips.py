@@ -3,6 +3,8 @@
 A text cell with the id `l2-rule-9` gets the strip of rule 9, and `l1-rule-5-6` gets two strips. A strip is a quotation,
 so it still stands out on GitHub, which removes its styles. JupyterLab removes CSS variables, so its colours are fixed,
 and suit both themes. For a rule that is not on the card, copy a strip and leave out the number.
+
+Without a number, the command also rewrites the quotations in figure-2.md. The rest of that page is written by hand.
 """
 
 import re
@@ -13,6 +15,7 @@ import nbformat
 from lessons.cells import LESSONS
 from raft_lab.course.card.contents import contents
 
+FIGURE_2 = LESSONS[0].with_name("figure-2.md")
 OPENING = (
     '<blockquote class="rule-strip" style="margin:10px 0;padding:12px 16px 0;border:2px solid #2b83ba;'
     'border-radius:12px;background-color:rgba(43,131,186,0.09)">'
@@ -50,7 +53,27 @@ def write_strips(lesson):
         nbformat.write(notebook, lesson)
 
 
+def with_current_quotations(page):
+    """Return the text of figure-2.md with the card's words. Each quotation is found by its beginning."""
+    card = contents()
+    quotations = {
+        "**What may go wrong:**": card.may_go_wrong,
+        "**What may not:**": card.may_not,
+        "**The result.**": f"{card.consistency} {card.progress}",
+    }
+    for rule in card.rules:
+        quotations[f"**Rule {rule.number}:"] = f"{rule.name}.** {rule.exact} ({rule.section})"
+    for promise in card.promises:
+        quotations[f"**{promise.name}.**"] = f"{promise.exact} (From {promise.rests_on}.)"
+    for beginning, rest in quotations.items():
+        page, count = re.subn(rf"(?m)^> {re.escape(beginning)}.*", f"> {beginning} {rest}", page)
+        assert count == 1, f"figure-2.md needs exactly one quotation that begins with {beginning}"
+    return page
+
+
 if __name__ == "__main__":
     for path in LESSONS:
         if path.name.startswith(tuple(sys.argv[1:]) or ""):
             write_strips(path)
+    if not sys.argv[1:]:
+        FIGURE_2.write_text(with_current_quotations(FIGURE_2.read_text(encoding="utf-8")), encoding="utf-8")

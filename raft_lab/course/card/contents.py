@@ -58,6 +58,12 @@ class Promise(Value):
     rules: tuple[int, ...]
     builds_on: str = ""
 
+    @property
+    def rests_on(self) -> str:
+        """What its proof uses, in words."""
+        rules = f"rules {', '.join(map(str, self.rules))}"
+        return f"{self.builds_on} and {rules}" if self.builds_on else rules
+
 
 class Contents(Value):
     """Everything on the card.

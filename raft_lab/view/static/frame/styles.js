@@ -15,7 +15,7 @@ export function applyStyles(container) {
   const { scope, rules } = STYLES;
   container.classList.add(SCOPED, scope);
   const root = container.getRootNode();
-  const home = root instanceof ShadowRoot ? root : document.head;
+  const home = root instanceof ShadowRoot ? root : container.ownerDocument.head;
   if (home.querySelector(`style#${scope}`)) return;
   home.append(make("style", { id: scope }, rules));
   if (home === document.head) confineOldStyles();
