@@ -128,6 +128,6 @@ def test_a_student_sees_both_customers_harmed_and_repairs_the_shop(page: Page, j
     lesson.see_it_happen("l5-twice-lab", "On the disk of the leader")
     expect(lesson.cell("l5-twice-lab")).to_contain_text("PAID TWICE", timeout=60_000)
 
-    expect(lesson.cell("l5-own-run")).to_contain_text("Mia asks about seat 14 → free")
+    expect(lesson.cell("l5-drive-run")).to_contain_text("Mia asks about seat 14 → free")
     begin_the_opening_night(lesson.lab_in("l5-finale-lab"))
     assert lesson.errors() == []

@@ -1,0 +1,32 @@
+"""Lesson 04's experiment: empty voters stop sales as soon as a majority needs one of them."""
+
+import pytest
+
+from lessons.cells import experiment
+
+pytestmark = pytest.mark.slow
+
+MORE_SEEDS = [pytest.param(seed, marks=pytest.mark.repetition) for seed in range(200, 1200, 100)]
+
+
+def stopped_and_others(results):
+    """Return Ben's waits with three or more empty voters, and his waits in all other trials."""
+    needs_an_empty_voter = (results.plan == "vote at once") & (results.newcomers >= 3)
+    assert results.wait_ms.notna().all()
+    return results.wait_ms[needs_an_empty_voter], results.wait_ms[~needs_an_empty_voter]
+
+
+def test_the_text_has_the_measured_waits():
+    stopped, others = stopped_and_others(experiment("04")["results"])
+
+    assert round(stopped.median(), -1) == 260
+    assert others.between(30, 50).all()
+
+
+@pytest.mark.parametrize("first_seed", [100, *MORE_SEEDS])
+def test_sales_stop_only_with_three_or_more_empty_voters(first_seed):
+    variables = experiment("04", first_seed)
+    stopped, others = stopped_and_others(variables["results"])
+
+    assert stopped.min() > 3 * others.max()
+    assert variables["trial"](3, "vote at once", first_seed).violations == []

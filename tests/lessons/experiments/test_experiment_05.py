@@ -1,0 +1,62 @@
+"""Lesson 05's experiment: local reads can be stale without a fault, and safe reads can go unanswered."""
+
+import pytest
+
+from lessons.cells import experiment
+from raft_lab import Timing, check_linearizable
+
+pytestmark = pytest.mark.slow
+
+MORE_SEEDS = [pytest.param(seed, marks=pytest.mark.repetition) for seed in range(200, 1200, 100)]
+OUTCOMES = {
+    ("healthy", "local at S2"): {"fresh", "stale"},
+    ("healthy", "local at S1"): {"fresh"},
+    ("healthy", "lease at S1"): {"fresh"},
+    ("healthy", "ReadIndex at S1"): {"fresh"},
+    ("split", "local at S2"): {"stale"},
+    ("split", "local at S1"): {"stale"},
+    ("split", "lease at S1"): {"unanswered"},
+    ("split", "ReadIndex at S1"): {"unanswered"},
+}
+
+
+@pytest.fixture(scope="module")
+def lesson():
+    """The variables of the experiment, with the lesson's own seeds."""
+    return experiment("05")
+
+
+def outcomes(results):
+    """Return the outcomes that occurred, for each network and kind of read."""
+    return {setting: set(reads.outcome) for setting, reads in results.groupby(["network", "read"])}
+
+
+def test_the_text_has_the_measured_numbers(lesson):
+    healthy = lesson["results"].query("network == 'healthy'")
+    is_read_index = healthy.read == "ReadIndex at S1"
+
+    assert outcomes(lesson["results"]) == OUTCOMES
+    assert (healthy.stale.sum(), healthy.seed.nunique()) == (10, 20)
+    assert round(healthy.wait_ms[is_read_index].mean(), -1) == 20
+    assert (healthy.wait_ms[~is_read_index] == 0).all()
+
+
+def test_the_checker_agrees_on_which_reads_are_stale(lesson):
+    for read in lesson["results"].query("network == 'healthy' and client == 'Mia'").itertuples():
+        assert check_linearizable(lesson["trial"]("healthy", read.seed)).linearizable == (not read.stale)
+
+
+@pytest.mark.parametrize(("speed", "is_ever_stale"), [(0.8, False), (0.5, True)])
+def test_only_the_slower_clock_of_your_turn_shows_a_stale_lease_read(lesson, monkeypatch, speed, is_ever_stale):
+    monkeypatch.setitem(lesson, "Timing", lambda **_: Timing(speeds={"S1": speed}))
+    answers = (lesson["trial"]("split", seed).world.customers.latest("Noor").answer for seed in range(20))
+
+    assert ("free" in answers) == is_ever_stale
+
+
+@pytest.mark.parametrize("first_seed", [100, *MORE_SEEDS])
+def test_each_kind_of_read_has_the_same_outcomes_with_other_seeds(first_seed):
+    results = experiment("05", first_seed)["results"]
+
+    assert (results.after_ms > 0).all()
+    assert outcomes(results) == OUTCOMES
