@@ -34,7 +34,7 @@ def strip(rule):
     notes = [f"Helps to keep **{rule.keeps}**" if rule.keeps else "Keeps the shop selling", f"Paper, {rule.section}"]
     if rule.switch:
         notes.append(f'Break it: `Cluster(5, without=["{rule.switch}"])`')
-    statement = f"{BADGE}Rule {rule.number}</b> **{rule.name}.** {rule.exact}"
+    statement = f"{BADGE}Rule {rule.number}:</b> **{rule.name}.** {rule.exact}"
     return f"{OPENING}\n\n{statement}\n\n{' · '.join(notes)}\n\n</blockquote>"
 
 
