@@ -4,7 +4,7 @@ from itertools import islice
 
 import pytest
 
-from raft_lab import PaxosShop, Shop
+from raft_lab import Cluster, PaxosShop, Shop
 from raft_lab.course import CHOOSE
 from raft_lab.course.disputes import disputes
 from raft_lab.course.scenes import relatives
@@ -16,6 +16,18 @@ from raft_lab.view.lab.story.story import story_of
 
 def ticket_holders(cluster):
     return [ticket.customer for ticket in cluster.world.customers.tickets()]
+
+
+def test_one_seat_is_chosen_in_the_last_move_and_without_s3(monkeypatch):
+    monkeypatch.setattr(Cluster, "lab", lambda cluster, goal, show: (cluster, goal))
+    cluster, tour = relatives.one_seat()
+    for move in tour.moves:
+        assert ticket_holders(cluster) == []
+        move.run(cluster)
+
+    assert ticket_holders(cluster) == ["Ben"]
+    assert str(cluster["S2"].log.entry(2)) == "buy 14 Ben (term 1)"
+    assert cluster["S3"].log.last_index == 1
 
 
 @pytest.mark.slow

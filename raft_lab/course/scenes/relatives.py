@@ -15,6 +15,7 @@ from raft_lab.sim.scenarios import Director, relatives
 from raft_lab.sim.scenarios.director import led_by_s1
 from raft_lab.view.lab import Lab
 from raft_lab.view.pair import SideBySide, side_by_side
+from raft_lab.view.tours import Move, Tour
 from raft_lab.view.widget import Picture
 
 SHOPS: dict[str, type[Shop]] = {"Raft": Shop, "Paxos": PaxosShop}
@@ -23,6 +24,43 @@ _BENS_INDEX = 2  # the first leader's no-op comes before his order
 
 Moments = dict[str, Callable[[World], object]]
 """For each moment of a story, its words and what has become true by then."""
+
+
+# --- One seat ---
+def one_seat() -> Lab:
+    """Let you sell seat 14 with Paxos, one kind of message at a time."""
+    moves = (
+        Move(
+            text="Phase 1. S1 picks ballot 1, and sends *prepare*. The lab calls it a request for votes in term 1.",
+            label="Prepare",
+            run=lambda cluster: cluster.timeout("S1"),
+            at="S1",
+            watch="The message names a ballot, but no customer.",
+        ),
+        Move(
+            text="S2 and S3 have seen no higher ballot. So each sends a *promise* to refuse lower ones: its vote.",
+            label="Promise",
+            run=lambda cluster: cluster.deliver_all(),
+            at="S2",
+            watch="With a majority, S1 may propose. Its no-op takes index 1, so index 2 will decide the seat.",
+        ),
+        Move(
+            text="Phase 2. Ben orders seat 14. S1 asks the others to *accept* his order for index 2, in ballot 1.",
+            label="Accept",
+            run=lambda cluster: Director(cluster).order("Ben", 14, "S1").lose_to("S3"),
+            at="S1",
+            watch="The message to S3 gets lost.",
+        ),
+        Move(
+            text="S2 has promised no higher ballot. So it stores Ben's order, and answers *accepted*.",
+            label="Accepted",
+            run=lambda cluster: Director(cluster).ask("S1", "S2"),
+            at="S2",
+            watch="Does S1 have to wait for S3?",
+        ),
+    )
+    ending = "Two of three servers have accepted Ben's order in the same ballot, so it is *chosen*. S3 has missed it."
+    return Cluster(3, server=PaxosShop).lab(goal=Tour("Sell one seat with Paxos", moves, ending), show="logs")
 
 
 # --- Elections ---
