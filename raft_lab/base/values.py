@@ -7,12 +7,24 @@ from dataclasses import dataclass, field
 from typing import Any, ClassVar, Generic, NoReturn, TypeVar, dataclass_transform
 
 from raft_lab.base.errors import HandlerError
+from raft_lab.base.showing import Shown, shown_fields, text_of
 
 K = TypeVar("K")
 V = TypeVar("V")
 T = TypeVar("T")
 
-NEVER = -(1 << 62)  # A local time before all others
+
+class _Never(int):
+    """A number that prints as its name. Files, pickles and copies contain the plain number."""
+
+    def __repr__(self) -> str:
+        return "NEVER"
+
+    def __reduce__(self) -> tuple[type, tuple[int]]:
+        return int, (int(self),)
+
+
+NEVER: int = _Never(-(1 << 62))  # A local time before all others
 
 
 @dataclass_transform(frozen_default=True, field_specifiers=(field,))
@@ -49,7 +61,23 @@ class Value(metaclass=_Frozen):
     shows_all_fields: ClassVar[bool] = True
 
 
-class FrozenMap(dict[K, V]):
+class ShownValue(Value, Shown):
+    """A value that prints in several lines if it is long, and that a notebook shows as a card."""
+
+    __slots__ = ()
+    shows_all_fields = False
+
+    def __repr__(self) -> str:
+        arguments = ", ".join(f"{name}={item!r}" for name, item in shown_fields(self).items())
+        return f"{type(self).__name__}({arguments})"
+
+    def __str__(self) -> str:
+        return text_of(self)
+
+    _repr_pretty_ = Shown._repr_pretty_  # IPython prefers a class's own `__repr__` to an inherited method
+
+
+class FrozenMap(Shown, dict[K, V]):
     """A dict that cannot change. `with_item` and `without` return a changed copy.
 
     Iteration follows insertion order. Equality and hash ignore the order.
@@ -106,6 +134,11 @@ class FrozenMap(dict[K, V]):
 
     def __reduce__(self) -> tuple[type, tuple[dict[K, V]]]:
         return FrozenMap, (dict(self),)
+
+    def __str__(self) -> str:
+        # A state machine's data stays in one line, because sentences quote it.
+        has_large_values = any(isinstance(part, ShownValue) for part in (*self, *self.values()))
+        return text_of(self) if has_large_values else repr(self)
 
 
 class Chain(Generic[T]):
@@ -176,6 +209,9 @@ class Chain(Generic[T]):
 
     def __reduce__(self) -> tuple[Any, ...]:
         return extend, (None, tuple(self.shared[: self.length]))
+
+    def __repr__(self) -> str:
+        return f"<Chain of length {self.length}>"
 
 
 def extend(chain: Chain[T] | None, items: Iterable[T]) -> Chain[T] | None:

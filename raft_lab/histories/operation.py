@@ -3,13 +3,13 @@
 import contextlib
 from typing import Any
 
-from raft_lab.base.values import Value
+from raft_lab.base.values import ShownValue, Value
 from raft_lab.histories.errors import HistoryError
 from raft_lab.histories.texts import value_text
 from raft_lab.histories.transactions import ETCD_TXN, Part, Txn
 
 
-class Operation(Value):
+class Operation(ShownValue):
     """One request of a client, and its result.
 
     Moments are whole numbers. They only show the order of events: an operation precedes another one if it returned

@@ -6,7 +6,8 @@ from bisect import bisect_right
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from raft_lab.base.values import Chain, Value, extend
+from raft_lab.base.showing import Parts, Shown, Words, shortened, text_of
+from raft_lab.base.values import Chain, ShownValue, Value, extend
 from raft_lab.raft.machine import Machine
 from raft_lab.raft.membership import Configuration
 
@@ -18,7 +19,7 @@ class Noop(Value):
         return "no-op"
 
 
-class Command(Value):
+class Command(ShownValue):
     """A client's operation on the state machine.
 
     A client whose session has expired needs a new name. Otherwise, a delayed copy of an old command could be applied
@@ -46,7 +47,7 @@ class Command(Value):
         return str(self.op)
 
 
-class Entry(Value):
+class Entry(ShownValue):
     """One log entry (5.3). It does not contain its index, which is its position in the log.
 
     Attributes:
@@ -66,7 +67,7 @@ class Entry(Value):
         return f"{self.value} (term {self.term})"
 
 
-class Snapshot(Value):
+class Snapshot(ShownValue):
     """What replaces the beginning of a log (section 7). A new cluster's snapshot ends at index 0 in term 0.
 
     Attributes:
@@ -88,7 +89,7 @@ class Snapshot(Value):
     machine: Machine = Machine()
 
 
-class Log:
+class Log(Shown):
     """An immutable log. Methods such as `append` return a new log, which shares the unchanged entries.
 
     Indexes are those of the paper: the very first entry has index 1, even after a snapshot has replaced it.
@@ -361,4 +362,17 @@ class Log:
     def __repr__(self) -> str:
         shown = [f"{index}: {entry}" for index, entry in self][-8:]
         more = "… " if len(self) > len(shown) else ""
+        if not more and (end := self.snapshot.last_included_index):
+            shown.insert(0, f"snapshot up to {end}")
         return f"Log[{more}{', '.join(shown)}]"
+
+    def __str__(self) -> str:
+        return text_of(self)
+
+    def _parts(self) -> Parts:
+        end = self.snapshot.last_included_index
+        lines = [f"snapshot up to {end} (term {self.snapshot.last_included_term})"] if end else []
+        lines += [f"{index}: {entry}" for index, entry in self]
+        return Parts("Log[", [("", Words(line)) for line in shortened(lines)], "]")
+
+    _repr_pretty_ = Shown._repr_pretty_  # IPython prefers a class's own `__repr__` to an inherited method

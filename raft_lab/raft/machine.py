@@ -3,7 +3,7 @@
 from dataclasses import field
 from typing import Any
 
-from raft_lab.base.values import FrozenMap, Value, freeze
+from raft_lab.base.values import FrozenMap, ShownValue, Value, freeze
 
 
 class Session(Value):
@@ -20,7 +20,7 @@ class Session(Value):
     active_us: int = 0
 
 
-class Machine(Value):
+class Machine(ShownValue):
     """The replicated state. A snapshot contains it, together with the configuration (section 7).
 
     Attributes:

@@ -2,10 +2,10 @@
 
 from collections.abc import Callable, Iterable
 
-from raft_lab.base.values import Value
+from raft_lab.base.values import ShownValue
 
 
-class Configuration(Value):
+class Configuration(ShownValue):
     """The servers that make up the cluster (section 6; dissertation, chapter 4).
 
     A quorum is a majority of `voters`. While `old` is not empty, the configuration is joint, and a quorum also needs a

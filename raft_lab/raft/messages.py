@@ -3,11 +3,11 @@
 from dataclasses import field
 from typing import TypeAlias, get_args
 
-from raft_lab.base.values import NEVER, Value
+from raft_lab.base.values import NEVER, ShownValue
 from raft_lab.raft.log import Entry, Snapshot
 
 
-class Envelope(Value):
+class Envelope(ShownValue):
     """What every message has.
 
     Attributes:
@@ -37,12 +37,14 @@ class RequestVote(Envelope):
         >>> cluster = Cluster(3)
         >>> step = cluster.timeout("S1")
         >>> cluster.messages[0]
-        RequestVote(src='S1', dst='S2', term=1, last_log_index=0, last_log_term=0, disrupt=False)
+        RequestVote(src='S1', dst='S2', term=1, last_log_index=0, last_log_term=0)
     """
 
     last_log_index: int
     last_log_term: int
     disrupt: bool = False
+
+    _details = ("disrupt",)
 
 
 class RequestVoteReply(Envelope):
@@ -137,6 +139,8 @@ class AppendEntries(Envelope):
     sent_at: int = 0
     reads: tuple[str, ...] = field(default=(), metadata={"later": True})  # older saved files lack it
 
+    _details = ("round", "sent_at", "reads")
+
     def __post_init__(self) -> None:
         if type(self.entries) is not tuple:
             object.__setattr__(self, "entries", tuple(self.entries))
@@ -175,6 +179,8 @@ class AppendEntriesReply(Envelope):
     round: int = 0
     sent_at: int = NEVER
 
+    _details = ("conflict_index", "conflict_term", "round", "sent_at")
+
 
 class InstallSnapshot(Envelope):
     """A leader sends its snapshot to a follower that needs entries which the leader has discarded (section 7).
@@ -194,6 +200,8 @@ class InstallSnapshot(Envelope):
     round: int = 0
     sent_at: int = 0
 
+    _details = ("round", "sent_at")
+
 
 class InstallSnapshotReply(Envelope):
     """The answer to InstallSnapshot.
@@ -210,6 +218,8 @@ class InstallSnapshotReply(Envelope):
     match_index: int
     round: int = 0
     sent_at: int = NEVER
+
+    _details = ("round", "sent_at")
 
 
 class TimeoutNow(Envelope):

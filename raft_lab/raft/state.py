@@ -4,7 +4,7 @@ from dataclasses import field, replace
 from typing import Any, Self, TypeAlias
 
 from raft_lab.base.slips import warn_if_compared
-from raft_lab.base.values import NEVER, FrozenMap, Value
+from raft_lab.base.values import NEVER, FrozenMap, ShownValue, Value
 from raft_lab.raft.log import Command, Log
 from raft_lab.raft.machine import Machine
 from raft_lab.raft.membership import Configuration
@@ -13,7 +13,7 @@ from raft_lab.raft.messages import Message
 MEMBERS_IN_USE = "members in use"  # the key in `State.extra` of a program that does not use its latest configuration
 
 
-class Follower(Value):
+class Follower(ShownValue):
     """The role of a server that responds to leaders and candidates.
 
     Attributes:
@@ -24,14 +24,16 @@ class Follower(Value):
     Example:
         >>> from raft_lab.sim import scenarios
         >>> scenarios.led(3)["S2"].role
-        Follower(leader_id='S1', in_touch=False)
+        Follower(leader_id='S1')
     """
 
     leader_id: str | None = None
     in_touch: bool = False
 
+    _details = ("in_touch",)
 
-class PreCandidate(Value):
+
+class PreCandidate(ShownValue):
     """The role of a server that asks whether it could win an election before it starts one (dissertation 9.6).
 
     Attributes:
@@ -44,7 +46,7 @@ class PreCandidate(Value):
         object.__setattr__(self, "votes", frozenset(self.votes))
 
 
-class Candidate(Value):
+class Candidate(ShownValue):
     """The role of a server that has started an election.
 
     Attributes:
@@ -64,7 +66,7 @@ class Candidate(Value):
         object.__setattr__(self, "votes", frozenset(self.votes))
 
 
-class Progress(Value):
+class Progress(ShownValue):
     """What a leader knows about one other server.
 
     It counts two unrelated kinds of rounds. Heartbeat rounds confirm reads (6.4). Catch-up rounds bring a learner, a
@@ -93,6 +95,8 @@ class Progress(Value):
     rounds: int = 0
     round_end: int = 0
 
+    _details = ("acked_round", "acked_at", "rounds", "round_end")
+
 
 class PendingRead(Value):
     """A read that the leader cannot answer yet (6.4).
@@ -111,7 +115,7 @@ class PendingRead(Value):
     follower: str = field(default="", metadata={"later": True})  # older saved files lack it
 
 
-class Leader(Value):
+class Leader(ShownValue):
     """The role of the server that leads its term.
 
     Attributes:
@@ -135,6 +139,8 @@ class Leader(Value):
     in_touch: frozenset[str] = frozenset()
     transferee: str | None = None
     asked_over: bool = False
+
+    _details = ("round", "reads", "in_touch", "transferee", "asked_over")
 
     def __post_init__(self) -> None:  # handlers may pass a plain dict
         if type(self.progress) is not FrozenMap:
@@ -170,7 +176,7 @@ for _role in (Follower, PreCandidate, Candidate, Leader):
     warn_if_compared(_role, _role_advice)
 
 
-class Disk(Value):
+class Disk(ShownValue):
     """The durable fields as they are on disk, while newer values are still being written.
 
     Attributes:
@@ -184,7 +190,7 @@ class Disk(Value):
     log: Log
 
 
-class State(Value):
+class State(ShownValue):
     """The state of one server at one moment (Figure 2). `cluster["S1"]` returns it.
 
     It never changes: each step creates a new one. Only the term, the vote and the log survive a crash.
@@ -226,6 +232,8 @@ class State(Value):
     waiting: tuple[Message, ...] = ()
     # of a subclass
     extra: FrozenMap[str, Any] = field(default_factory=FrozenMap)
+
+    _details = ("disk", "waiting", "extra")
 
     @property
     def configuration(self) -> Configuration:
@@ -406,7 +414,7 @@ class ReadDone(Value):
 Answer: TypeAlias = Accepted | Rejected | Applied | ReadDone
 
 
-class Outcome(Value):
+class Outcome(ShownValue):
     """What one step of a server did. `Server.step` returns it.
 
     Attributes:

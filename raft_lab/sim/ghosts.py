@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import field, replace
 from typing import Any
 
-from raft_lab.base.values import Chain, FrozenMap, T, Value, extend
+from raft_lab.base.values import Chain, FrozenMap, ShownValue, T, extend
 from raft_lab.raft import Command, Entry, Log, Machine, Server, Snapshot, State
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.growing_map import with_new_item
@@ -23,7 +23,7 @@ MOST_COMMITTED = 20_000
 """How many committed entries a long run keeps for the invariants when it deletes steps."""
 
 
-class Ghosts(Value):
+class Ghosts(ShownValue):
     """History that the invariants need, although servers do not have to remember it.
 
     Attributes:
@@ -45,6 +45,8 @@ class Ghosts(Value):
     reads: Mapping[str, int] = field(default_factory=FrozenMap)
     wiped: frozenset[str] = field(default=frozenset(), metadata=LATER)
     customers: Customers = field(default=NO_CUSTOMERS, metadata=LATER)
+
+    _details = ("reads", "wiped", "customers")
 
     # What the invariants ask
 

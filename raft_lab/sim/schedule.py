@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import field, replace
 from typing import Any, NamedTuple
 
-from raft_lab.base.values import FrozenMap, Value
+from raft_lab.base.values import FrozenMap, ShownValue, Value
 from raft_lab.raft.messages import ANSWERS, Message
 from raft_lab.sim import actions as act
 from raft_lab.sim.regions import one_way_us
@@ -49,7 +49,7 @@ class Draws:
         return probability > 0 and self.draw(purpose) < probability * DRAWS
 
 
-class Flight(Value):
+class Flight(ShownValue):
     """One copy of a message in flight.
 
     Attributes:
@@ -101,7 +101,7 @@ TIMERS = {action.verb: kind for kind, action in _ON_TIMER.items()}
 _RESET_WITH_ELECTION_TIMER = ("election", "silence", "quorum")
 
 
-class Schedule(Value):
+class Schedule(ShownValue):
     """The clock, and when everything is due.
 
     Attributes:

@@ -5,7 +5,8 @@ from dataclasses import field, fields
 from numbers import Real
 from typing import Any
 
-from raft_lab.base.values import FrozenMap, Value
+from raft_lab.base.showing import Parts
+from raft_lab.base.values import FrozenMap, ShownValue
 from raft_lab.sim.regions import REGIONS
 from raft_lab.sim.saved.values import LATER
 
@@ -16,7 +17,7 @@ _DISK_US = (1_000, 5_000)
 _NO_SERVERS: FrozenMap[str, Any] = FrozenMap()
 
 
-class Timing(Value):
+class Timing(ShownValue):
     """How long things take, and how unreliable the network is. Give it to a cluster: `Cluster(5, timing=…)`.
 
     Give each duration in milliseconds (`_ms`) or in whole microseconds (`_us`). If both are given, the milliseconds
@@ -103,8 +104,18 @@ class Timing(Value):
         return {name: value for name, value in values.items() if value != getattr(usual, name)}
 
     def __repr__(self) -> str:
-        arguments = ", ".join(f"{name}={value!r}" for name, value in self.changes().items())
+        arguments = ", ".join(f"{label}{value!r}" for label, value in self._parts().items)
         return f"Timing({arguments})"
+
+    def _parts(self) -> Parts:
+        """Return the call that creates it, with durations in milliseconds."""
+        arguments = []
+        for name, value in self.changes().items():
+            if name.endswith("_us"):
+                arguments.append((f"{name.removesuffix('_us')}_ms=", _to_milliseconds(value)))
+            else:
+                arguments.append((f"{name}=", value))
+        return Parts("Timing(", arguments, ")")
 
     def local(self, server: str, now_us: int) -> int:
         """Return what the clock of `server` shows when the cluster's clock shows `now_us`."""
@@ -128,8 +139,7 @@ def _range(name: str, in_us: Any, in_ms: Any) -> tuple[int, int]:
         if not (_is_pair(in_us, _is_microseconds) and in_us[0] <= in_us[1]):
             raise ValueError(f"{name}_us must be two whole numbers of microseconds, 0 < shortest <= longest")
         return in_us[0], in_us[1]
-    if hasattr(in_ms, "tolist"):  # an array of numpy
-        in_ms = in_ms.tolist()
+    in_ms = _without_numpy(in_ms)
     if not _is_pair(in_ms, _is_milliseconds):
         raise ValueError(f"{name}_ms must be two numbers of milliseconds, from 0.001 up, not {in_ms!r:.100}")
     shortest, longest = in_ms
@@ -153,7 +163,19 @@ def _to_microseconds(ms: float) -> int:
     return round(float(ms) * 1000)
 
 
+def _to_milliseconds(us: int | tuple[int, int]) -> object:
+    if isinstance(us, tuple):
+        return tuple(map(_to_milliseconds, us))
+    return us / 1000 if us % 1000 else us // 1000
+
+
+def _without_numpy(value: Any) -> Any:
+    """Turn a number or an array of numpy into Python's own."""
+    return value.tolist() if hasattr(value, "tolist") else value
+
+
 def _probability(name: str, value: float) -> float:
+    value = _without_numpy(value)
     if not (isinstance(value, int | float) and 0 <= value < 1):
         raise ValueError(f"{name} is a probability: at least 0 and below 1")
     return value
@@ -164,10 +186,11 @@ def _by_server(name: str, chosen: object, is_valid: Callable[[Any], bool], wante
     rule = f"{name} maps servers to {wanted}"
     if not isinstance(chosen, Mapping):
         raise ValueError(rule)
-    for server, value in chosen.items():
+    values = {server: _without_numpy(value) for server, value in chosen.items()}
+    for server, value in values.items():
         if not (isinstance(server, str) and is_valid(value)):
             raise ValueError(f"{rule}; it cannot map {server!r:.30} to {value!r:.30}")
-    return FrozenMap(chosen)
+    return FrozenMap(values)
 
 
 def _is_pair(value: object, is_valid: Callable[[Any], bool]) -> bool:

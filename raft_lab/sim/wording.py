@@ -8,6 +8,7 @@ from enum import Enum
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from raft_lab.base.showing import Shown
 from raft_lab.base.values import Value
 from raft_lab.base.words import names
 from raft_lab.raft import messages as rpc
@@ -108,7 +109,7 @@ def gap_text(value: object) -> object:
     return value
 
 
-class Sentence(Value):
+class Sentence(Value, Shown):
     """The explanation of a step. It prints as its text.
 
     Attributes:

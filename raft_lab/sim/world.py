@@ -8,7 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import field, replace
 
-from raft_lab.base.values import FrozenMap, Value
+from raft_lab.base.showing import Parts, Words, shown_fields
+from raft_lab.base.values import FrozenMap, ShownValue
 from raft_lab.raft import Message, Server
 from raft_lab.raft.messages import ReadIndex
 from raft_lab.raft.state import Accepted, Answer, Event, Leader, Outcome, Rejected, State
@@ -19,7 +20,7 @@ from raft_lab.sim.saved.values import LATER
 from raft_lab.sim.shop.customers import Customers
 
 
-class World(Value):
+class World(ShownValue):
     """The whole cluster as a value. An invariant of your own gets one, and `cluster.world` is the present one.
 
     Attributes:
@@ -39,6 +40,12 @@ class World(Value):
     cuts: frozenset[tuple[str, str]] = frozenset()
     behaviour: Behaviour = Server
     paused: frozenset[str] = field(default=frozenset(), metadata=LATER)
+
+    _details = ("crashed", "cuts", "behaviour", "paused")
+
+    def _parts(self) -> Parts:
+        shown = shown_fields(self) | {"ghosts": Words("Ghosts(…)")}  # they repeat the whole run
+        return Parts("World(", [(f"{name}=", item) for name, item in shown.items()], ")")
 
     @property
     def lacks(self) -> frozenset[str]:
@@ -146,7 +153,7 @@ class World(Value):
         return World(servers, ghosts, network, self.crashed, self.cuts, self.behaviour, self.paused)
 
 
-class Transition(Value):
+class Transition(ShownValue):
     """The effect of an action.
 
     Attributes:

@@ -16,6 +16,7 @@ from raft_lab.sim.wording import message_text
 from raft_lab.view.lab.answers import content_by_key
 from raft_lab.view.lab.story.proposed_again import is_committed_in
 from raft_lab.view.leaders import Period, periods_of
+from raft_lab.view.values import pieces
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -32,12 +33,13 @@ class Tables:
         self._cluster = cluster
 
     def __repr__(self) -> str:
-        lines = ["Choose a table, as in cluster.tables.servers:"]
-        for name, table in vars(Tables).items():
-            if isinstance(table, property) and not name.startswith("_"):
-                summary = (inspect.getdoc(table) or "").partition("\n")[0]
-                lines.append(f"  {name:<13} {summary}")
-        return "\n".join(lines)
+        lines = [f"  {name:<13} {summary}" for name, summary in _summaries().items()]
+        return "\n".join(["Choose a table, as in cluster.tables.servers:", *lines])
+
+    def _repr_html_(self) -> str:
+        rows = {name: pieces.safe(summary.replace("`", "")) for name, summary in _summaries().items()}
+        title = f"{pieces.bold('Choose a table,')} as in {pieces.code('cluster.tables.servers')}"
+        return pieces.card(title, pieces.in_a_column(rows))
 
     @property
     def _states(self) -> Iterable[State]:
@@ -242,6 +244,12 @@ class Tables:
             rows.append((step.id, step.schedule.now_us, verb, server, sentence.text, sentence.section))
         columns = ["step", "time_us", "action", "server", "sentence", "section"]
         return _in_milliseconds(_frame(rows, columns, index="step"))
+
+
+def _summaries() -> dict[str, str]:
+    """Return the first line of each table's docstring, by the table's name."""
+    names = [name for name in vars(Tables) if not name.startswith("_")]
+    return {name: (inspect.getdoc(getattr(Tables, name)) or "").partition("\n")[0] for name in names}
 
 
 def _frame(rows: Sequence[Any], columns: list[Any] | None, index: str = "") -> pd.DataFrame:

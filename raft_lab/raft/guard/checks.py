@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from raft_lab.base.errors import HandlerError
-from raft_lab.base.values import freeze
+from raft_lab.base.values import NEVER, freeze
 from raft_lab.raft.core import Core
 from raft_lab.raft.log import Entry, Log
 from raft_lab.raft.machine import Machine
@@ -110,7 +110,8 @@ def _check_message(server: Core, message: Any) -> None:
         if isinstance(value, int) and abs(value) >= _BEYOND_64_BITS:
             raise HandlerError(f"{class_name} sent a {field.name} that does not fit into 64 bits")
         expected = _MESSAGE_FIELD_TYPES.get(field.type)
-        if expected is not None and type(value) is not expected.kind:
+        kind = int if value is NEVER else type(value)
+        if expected is not None and kind is not expected.kind:
             raise HandlerError(
                 f"{class_name} sent {field.name}={value!r} in its {type(message).__name__}; it must be {expected.name}"
             )

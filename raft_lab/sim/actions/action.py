@@ -4,13 +4,14 @@ import re
 from dataclasses import dataclass, fields
 from typing import Any, ClassVar, dataclass_transform
 
+from raft_lab.base.showing import Shown
 from raft_lab.raft.state import Event, State
 from raft_lab.sim.world import Transition, World
 
 
 @dataclass_transform(frozen_default=True)
 @dataclass(frozen=True)
-class Action:
+class Action(Shown):
     """Something that can happen to a world. Every subclass is a frozen dataclass.
 
     An action prints as the call that performs it. Most users make these calls, and never create an action themselves.

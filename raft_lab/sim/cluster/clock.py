@@ -288,7 +288,7 @@ class Clock(Simulation):
             (S1 and S3).
             >>> _ = cluster.run_until(lambda: cluster["S3"].commit_index == 2)
         """
-        step_count(max_steps)
+        max_steps = step_count(max_steps)
         goal = goal_of(self, condition, leader, committed)
         with self.as_one_change():
             for steps_taken in range(max_steps):

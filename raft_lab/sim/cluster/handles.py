@@ -4,6 +4,7 @@ import itertools
 from dataclasses import dataclass
 from typing import Any
 
+from raft_lab.base.showing import Shown
 from raft_lab.raft import Log
 from raft_lab.raft.state import Accepted, Applied, Leader, ReadDone, Rejected
 from raft_lab.sim.actions import Crash
@@ -15,7 +16,7 @@ from raft_lab.sim.tape import Step
 
 
 @dataclass(eq=False, repr=False)
-class Handle:
+class Handle(Shown):
     """What is known about one request, as of the step that the cluster shows now.
 
     Attributes:
@@ -214,4 +215,4 @@ class ReadHandle(Handle):
     def __repr__(self) -> str:
         if self.data is None:
             return f"<read at {self.server}: {self.status}>"
-        return f"<read at {self.server}: {self.status}, {dict(self.data)}>"
+        return f"<read at {self.server}: {self.status}, {self.data!r}>"

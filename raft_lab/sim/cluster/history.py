@@ -1,5 +1,6 @@
 """Moving between the steps of a run, and the run as Python code."""
 
+from raft_lab.base.showing import ShownList
 from raft_lab.raft import Message
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import plain_number, step_count
@@ -137,7 +138,7 @@ class TimeTravel(Simulation):
     @property
     def history(self) -> list[Step]:
         """The steps from the beginning to the present one."""
-        return self.now.path()
+        return ShownList(self.now.path())
 
     def code(self) -> str:
         """Return Python code that creates the cluster and repeats all steps up to the present one.

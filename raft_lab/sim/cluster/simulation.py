@@ -5,6 +5,7 @@ import threading
 from collections.abc import Callable, Iterator
 from typing import Protocol, Self
 
+from raft_lab.base.showing import ShownList
 from raft_lab.raft import Message, State
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
@@ -168,7 +169,7 @@ class Simulation:
     @property
     def messages(self) -> list[Message]:
         """Every copy of a message in flight, in the order of sending. `tables.all_messages` also has the past ones."""
-        return [flight.message for flight in self.schedule.flights]
+        return ShownList(flight.message for flight in self.schedule.flights)
 
     @property
     def modified(self) -> str:
@@ -189,7 +190,7 @@ class Simulation:
             >>> cluster.enabled()[0]
             Timeout(server='S1')
         """
-        return actions.enabled(self.world)
+        return ShownList(actions.enabled(self.world))
 
     def every_action(self) -> list[tuple[Action, str]]:
         """Return every action that can be asked for now, each with why it is impossible ('' if it is not)."""

@@ -16,7 +16,7 @@ from enum import StrEnum
 from typing import Any, NamedTuple
 
 from raft_lab.base.errors import TraceError
-from raft_lab.base.values import Chain, FrozenMap, extend
+from raft_lab.base.values import NEVER, Chain, FrozenMap, extend
 from raft_lab.raft import AppendEntries, Entry, Log, Snapshot, State
 from raft_lab.sim.saved.our_classes import message_of_a_program
 
@@ -46,6 +46,9 @@ def register_as(kind: type, plain: type, write: Callable[[Any], Any], read: Call
     """Save values of `kind` as values of `plain`, a registered dataclass. `write` and `read` convert between them."""
     _PLAIN[kind] = write
     _FROM_PLAIN[plain] = read
+
+
+register_as(type(NEVER), int, write=int, read=int)  # a handler may return it, or keep it in a field of its own
 
 
 def fingerprint(value: object) -> str:
@@ -82,6 +85,8 @@ def encode(value: Any) -> Any:
     Raises:
         TraceError: the value, or a part of it, cannot be saved.
     """
+    if value is NEVER:
+        return int(value)
     if value is None or isinstance(value, (bool, int, float, str)):
         return value
     if isinstance(value, bytes):
@@ -170,7 +175,7 @@ def decode(data: Any, hint: Any) -> Any:
 
 def _decode_scalar(data: object, kind: type) -> object:
     if type(data) is kind or (kind is float and type(data) is int):
-        return data
+        return NEVER if kind is int and data == NEVER else data
     raise TypeError(f"expected {kind.__name__}, found {data!r}"[:200])
 
 

@@ -4,7 +4,7 @@ import json
 from typing import Any, NamedTuple
 
 from raft_lab.base.values import NEVER
-from raft_lab.raft import Command, messages as rpc
+from raft_lab.raft import Command, Snapshot, messages as rpc
 from raft_lab.sim import World
 from raft_lab.sim.recording import RecordedMessage
 from raft_lab.sim.schedule import Flight
@@ -92,6 +92,8 @@ def _field_text(value: Any) -> str:
         return "never"
     if isinstance(value, bool):
         return "yes" if value else "no"
+    if isinstance(value, Snapshot):
+        return f"up to entry {value.last_included_index} (term {value.last_included_term})"
     if not isinstance(value, tuple):
         return cut(str(value))
     first_items = ", ".join(cut(str(item)) for item in value[:_MOST_ITEMS])

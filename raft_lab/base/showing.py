@@ -1,0 +1,131 @@
+"""How values show themselves: as indented text here, and as HTML in `view/values/`.
+
+A `repr` stays on one line, because generated code and checksums use it. A cell and `print` get `text_of`, which breaks
+long lines and shortens long collections.
+"""
+
+import textwrap
+from collections.abc import Mapping, Sequence
+from dataclasses import MISSING, fields, is_dataclass
+from typing import Any, ClassVar, NamedTuple, TypeVar
+
+T = TypeVar("T")
+
+_WIDTH = 100
+_INDENT = "    "
+_MOST_ITEMS = 10  # of a collection inside another value
+_MOST_LINES = 4  # of a single text
+
+
+class Words(str):
+    """Text that is shown without quotes."""
+
+    __slots__ = ()
+
+    def __repr__(self) -> str:
+        return str(self)
+
+
+class Parts(NamedTuple):
+    """A value, taken apart for `text_of`. Each item has a label before it, such as "term=" or ''."""
+
+    opening: str
+    items: Sequence[tuple[str, object]]
+    closing: str
+
+
+class Shown:
+    """Something that a notebook shows readably, alone or in a list. This is the engine's only way to the view."""
+
+    __slots__ = ()
+    _details: ClassVar[tuple[str, ...]] = ()  # the fields that are left out while they have their defaults
+
+    def _parts(self) -> Parts | None:
+        """Return the parts to show, or None for its fields or items."""
+        return None
+
+    def _repr_pretty_(self, printer: Any, _is_cycle: bool) -> None:
+        first, *others = text_of(self).split("\n")
+        printer.text(first)
+        for line in others:
+            printer.break_()
+            printer.text(line)
+
+    def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
+        from raft_lab.view.values.cards import card_of
+
+        formats = {"text/plain": text_of(self)}
+        if card := card_of(self):
+            formats["text/html"] = card
+        return formats
+
+
+class ShownList(Shown, list[T]):
+    """A list that prints its items below each other."""
+
+    def __str__(self) -> str:
+        return text_of(self)
+
+
+def shown_fields(value: Any) -> dict[str, Any]:
+    """Return the fields of a dataclass by name, except details that have their defaults."""
+    details = value._details if isinstance(value, Shown) else ()
+    shown = {}
+    for field in fields(value):
+        item = getattr(value, field.name)
+        if field.name in details:
+            default = field.default if field.default_factory is MISSING else field.default_factory()
+            if item == default:
+                continue
+        if field.repr:
+            shown[field.name] = item
+    return shown
+
+
+def shortened(items: Sequence[T], most: int = _MOST_ITEMS) -> list[T | Words]:
+    """Return the items. If there are more than `most`, a few words take the place of those in the middle."""
+    if len(items) <= most:
+        return list(items)
+    at_start, at_end = 2, most - 3
+    return [*items[:at_start], Words(f"… {len(items) - at_start - at_end} more …"), *items[-at_end:]]
+
+
+def text_of(value: object, label: str = "", depth: int = 0) -> str:
+    """Return a value after its `label`: in one line if there is room at this `depth`, or else with indented parts."""
+    room = max(_WIDTH - depth * len(_INDENT), _WIDTH // 2)
+    parts = _parts_of(value)
+    if parts is None:
+        return _wrapped(f"{label}{value!r}", room)
+    is_complete = depth == 0 or is_dataclass(value)
+    texts = []
+    for item in parts.items if is_complete else shortened(parts.items):
+        part_label, part = ("", item) if isinstance(item, Words) else item
+        texts.append(text_of(part, part_label, depth + 1))
+    line = f"{label}{parts.opening}{', '.join(texts)}{parts.closing}"
+    if len(line) <= room and "\n" not in line:
+        return line
+    inside = textwrap.indent(",\n".join(texts), _INDENT)
+    return f"{label}{parts.opening}\n{inside},\n{parts.closing.removeprefix(',')}"
+
+
+def _wrapped(text: str, room: int) -> str:
+    wrapper = textwrap.TextWrapper(room, subsequent_indent=_INDENT, max_lines=_MOST_LINES, placeholder=" …")
+    return "\n".join(line if len(line) <= room else wrapper.fill(line) for line in text.split("\n"))
+
+
+def _parts_of(value: Any) -> Parts | None:
+    """Return the parts of a dataclass or a collection, or None if the value's own `repr` is the best text."""
+    if isinstance(value, Shown) and (parts := value._parts()):
+        return parts
+    if isinstance(value, Mapping):
+        return Parts("{", [(f"{text_of(key, depth=1)}: ", item) for key, item in value.items()], "}")
+    if isinstance(value, list):
+        return Parts("[", [("", item) for item in value], "]")
+    if type(value) is tuple:
+        return Parts("(", [("", item) for item in value], ",)" if len(value) == 1 else ")")
+    if isinstance(value, set | frozenset) and value:
+        return Parts("{", [("", item) for item in sorted(value, key=repr)], "}")
+    opening = f"{type(value).__name__}("
+    if is_dataclass(value) and repr(value).startswith(opening):
+        return Parts(opening, [(f"{name}=", item) for name, item in shown_fields(value).items()], ")")
+    return None

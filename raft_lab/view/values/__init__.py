@@ -1,0 +1,1 @@
+"""States, logs, messages and other values as HTML. `cards.py` lays them out, and `pieces.py` has their look."""

@@ -1,0 +1,85 @@
+"""The tables that experiments measure with, and the look of their charts."""
+
+import pandas as pd
+import plotly.express as px
+import pytest
+
+from raft_lab import Cluster, Shop, Timing, styled
+from raft_lab.view.charts import LINE_COLOURS
+
+
+@pytest.fixture(scope="module")
+def split_shop() -> Cluster:
+    """Ben orders from a leader that is cut off. Cleo gets the seat from the next one, and Dan asks a follower."""
+    cluster = Cluster(3, server=Shop)
+    cluster.run(500)
+    cluster.partition({"S3"})
+    cluster.order("Ben")
+    cluster.run(500)
+    cluster.order("Cleo")
+    cluster.heal()
+    cluster.run(200)
+    cluster.order("Dan", server="S3")
+    return cluster
+
+
+def test_a_leader_stops_counting_when_it_is_cut_off(split_shop):
+    leaders = split_shop.tables.leaders
+
+    assert leaders.leader.to_list() == ["nobody", "S3", "nobody", "S1"]
+    assert leaders.from_ms[2] == 500
+    assert leaders.duration_ms.sum() == pytest.approx(split_shop.time_ms)
+
+
+@pytest.mark.parametrize("fault", [Cluster.crash, Cluster.pause, Cluster.timeout])
+def test_a_leader_needs_a_majority_that_runs_and_accepts_its_term(fault):
+    cluster = Cluster(3)
+    cluster.run(500)
+    fault(cluster, "S1")
+    assert cluster.tables.leaders.leader.iloc[-1] == "S3"
+    fault(cluster, "S2")
+    assert cluster.tables.leaders.leader.iloc[-1] == "nobody"
+
+
+def test_an_overwritten_or_refused_order_has_no_wait(split_shop):
+    commits, operations = split_shop.tables.commits, split_shop.tables.operations
+
+    assert commits.wait_ms.isna().to_list() == [True, False]
+    assert operations.status.to_list() == ["no answer", "answered", "refused"]
+    assert operations.answer.to_list() == ["", "ticket for seat 14", ""]
+    assert operations.wait_ms.dropna().to_list() == commits.wait_ms.dropna().to_list()
+
+
+@pytest.mark.parametrize("dtype", [int, float])
+def test_numbers_from_a_row_of_a_table_give_the_same_run(dtype):
+    def trial(servers, seed, ms, loss):
+        timing = Timing(latency_ms=(1, ms), heartbeat_ms=ms, loss=loss, speeds={"S1": seed})
+        cluster = Cluster(servers, seed=seed, timing=timing, server=Shop)
+        cluster.run_until(leader=True, max_steps=ms * 10)
+        cluster.set_latency("S1", "S2", ms)
+        cluster.order("Ben", seat=ms)
+        cluster.run(ms)
+        cluster.goto(servers)
+        return cluster
+
+    from_row = trial(*pd.Series([3, 2, 20, 0], dtype=dtype).to_numpy())
+
+    assert from_row.branches[0].schedule == trial(3, 2, 20, 0).branches[0].schedule
+    assert "np." not in from_row.code()
+
+
+def test_styled_tells_groups_apart_without_colour_and_leaves_the_original_alone():
+    figure = px.strip(x=[1, 2], color=["a", "b"])
+    before = figure.to_json()
+
+    markers = [(trace.marker.color, trace.marker.symbol) for trace in styled(figure).data]
+
+    assert markers == [(LINE_COLOURS[0], "circle"), (LINE_COLOURS[1], "diamond")]
+    assert figure.to_json() == before
+
+
+def test_styled_keeps_what_the_author_chose():
+    chosen = {"symbol_sequence": ["star"], "color_discrete_map": {"a": "red"}, "height": 200}
+    figure = styled(px.scatter(x=[1, 2], y=[1, 2], color=["a", "b"], **chosen))
+
+    assert (figure.data[0].marker.color, figure.data[1].marker.symbol, figure.layout.height) == ("red", "star", 200)
