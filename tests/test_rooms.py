@@ -18,6 +18,7 @@ ROOMS = (
 
 UPWARDS = {
     # Things that can show themselves
+    "raft_lab.base.showing": {"view"},
     "raft_lab.sim.cluster.cluster": {"view", "histories"},
     "raft_lab.histories.history": {"view"},
     "raft_lab.histories.linearizability": {"view"},

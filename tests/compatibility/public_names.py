@@ -30,6 +30,7 @@ from types import ModuleType
 from typing import Any
 
 import raft_lab
+from raft_lab.base.values import NEVER
 from raft_lab.cli import dispatch
 
 ROOT = Path(raft_lab.__file__).parents[1]
@@ -155,7 +156,7 @@ class Default(str):
     @classmethod
     def of(cls, parameter: Parameter) -> Any:
         """The default of a parameter, if it has one."""
-        value = parameter.default
+        value = int(NEVER) if parameter.default is NEVER else parameter.default
         short = value in ((), None) or isinstance(value, int) or type(value) in (float, str, bytes)
         return value if value is Parameter.empty else cls(repr(value) if short else "...")
 
