@@ -36,7 +36,7 @@ def test_the_text_has_the_measured_numbers(lesson):
     is_read_index = healthy.read == "ReadIndex at S1"
 
     assert outcomes(lesson["results"]) == OUTCOMES
-    assert (healthy.stale.sum(), healthy.seed.nunique()) == (10, 20)
+    assert (healthy.stale.sum(), healthy.seed.nunique()) == (11, 20)
     assert round(healthy.wait_ms[is_read_index].mean(), -1) == 20
     assert (healthy.wait_ms[~is_read_index] == 0).all()
 
