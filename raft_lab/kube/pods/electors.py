@@ -46,6 +46,7 @@ class Electors(PodActions):
     """Pods that elect a leader through the Kubernetes API. There are none until you `start` them.
 
     Arguments are seconds, as in Kubernetes. Recorded times are microseconds, and their names end with `us`.
+    Intervals and overlaps also have `begin_s` and `end_s`, in seconds.
     `electors["pod-a"]` returns a pod.
 
     Args:

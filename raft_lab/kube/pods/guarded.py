@@ -64,6 +64,9 @@ class Guarded:
         self.writes: list[Write] = []
         self.rejected: list[Write] = []
 
+    def __repr__(self) -> str:
+        return f"<Guarded with fencing={self.fencing!r}: {len(self.writes)} accepted, {len(self.rejected)} rejected>"
+
     def request(self, token: int, turn: int, who: str, number: int) -> Put | Txn:
         """Return the request that writes, unless the key has a newer token. `Write` explains the arguments."""
         # The store compares values as bytes. So a value begins with its token, padded to a fixed length.

@@ -42,6 +42,10 @@ class LeaseVersion(Value):
     writer: str = ""
     client: str = ""
 
+    def __repr__(self) -> str:
+        holder = f"held by {self.record.holder_identity or 'nobody'}" if self.record else "no record"
+        return f"<revision {self.revision} at {self.us / SECOND:.2f} s: {holder}>"
+
 
 @dataclass(eq=False)
 class Observer:

@@ -105,6 +105,9 @@ class Call:
             return f"{self.pod}: {what}: no answer"
         return f"{self.pod}: {what} …"
 
+    def __repr__(self) -> str:
+        return f"<{self.sent_us / SECOND:.3f} s  {self}>"
+
 
 @dataclass(eq=False)
 class Pod:
@@ -196,6 +199,9 @@ class Pod:
         if self.works:
             facts.append("works")
         return f"{self.name}: {', '.join(facts)}"
+
+    def __repr__(self) -> str:
+        return f"<{self}>"
 
 
 class PodView(Value):

@@ -28,6 +28,16 @@ class Interval(Value):
     begin_us: int
     end_us: int | None = None
 
+    @property
+    def begin_s(self) -> float:
+        """When it began, in seconds."""
+        return self.begin_us / 1e6
+
+    @property
+    def end_s(self) -> float | None:
+        """When it ended, in seconds; None if it has not ended."""
+        return None if self.end_us is None else self.end_us / 1e6
+
     def until_us(self, now_us: int) -> int:
         """Return its end, or `now_us` if it has not ended."""
         return now_us if self.end_us is None else self.end_us
@@ -35,6 +45,10 @@ class Interval(Value):
     def lasts_us(self, now_us: int) -> int:
         """Return its length, up to `now_us` if it has not ended."""
         return self.until_us(now_us) - self.begin_us
+
+    def __repr__(self) -> str:
+        end = "None" if self.end_s is None else f"{self.end_s:.2f}"
+        return f"<{self.who} {self.what}: begin_s={self.begin_s:.2f}, end_s={end}>"
 
 
 class Overlap(Value):
@@ -52,9 +66,22 @@ class Overlap(Value):
     begin_us: int
     end_us: int
 
+    @property
+    def begin_s(self) -> float:
+        """When it began, in seconds."""
+        return self.begin_us / 1e6
+
+    @property
+    def end_s(self) -> float:
+        """When it ended, in seconds; the present time if it has not ended."""
+        return self.end_us / 1e6
+
     def __str__(self) -> str:
-        begin, end = self.begin_us / 1e6, self.end_us / 1e6
+        begin, end = self.begin_s, self.end_s
         return f"{self.first} and {self.second} from {begin:.2f} s to {end:.2f} s ({end - begin:.2f} s)"
+
+    def __repr__(self) -> str:
+        return f"<{self}>"
 
 
 class PodEvent(Value):
@@ -72,6 +99,9 @@ class PodEvent(Value):
 
     def __str__(self) -> str:
         return f"{self.us / 1e6:9.3f} s  {self.who}: {self.what}"
+
+    def __repr__(self) -> str:
+        return f"<{str(self).strip()}>"
 
 
 class Timeline:
@@ -131,3 +161,6 @@ class Timeline:
             if second.begin_us < end_us and first.who != second.who:
                 overlaps.append(Overlap(first.who, second.who, second.begin_us, end_us))
         return overlaps
+
+    def __repr__(self) -> str:
+        return "\n".join(map(str, self.events)) or "<Timeline without events>"

@@ -94,6 +94,8 @@ class BaseWatch:
     def __str__(self) -> str:
         events = "1 event" if len(self) == 1 else f"{len(self)} events"
         connection = f"at {self.server}" if self.server else "not connected"
+        if self.responses and self.responses[-1].compact_revision > 0:
+            connection = f"canceled: revisions before {self.responses[-1].compact_revision} are compacted"
         return f"{self.request}: {events}, {connection}"
 
     def __repr__(self) -> str:
