@@ -23,6 +23,7 @@ from raft_lab.kv.protocol import requests as etcd
 from raft_lab.kv.server import KVServer
 from raft_lab.kv.store.transactions import check_request
 from raft_lab.raft import base
+from raft_lab.raft.guard.numpy_values import without_numpy
 from raft_lab.sim import ActionRefused, Cluster
 
 if TYPE_CHECKING:
@@ -519,6 +520,7 @@ class KV:
         Raises:
             ActionRefused: if that is not a number above 0 and below a million.
         """
+        seconds = without_numpy(seconds)
         if not (isinstance(seconds, int | float) and 0 < seconds < _LONGEST_WAIT_S):
             raise ActionRefused(f"wait takes a number of seconds above 0, not {seconds!r}")
         self.connection.wait(seconds)

@@ -9,6 +9,7 @@ from raft_lab.kube.election.context import Clock, Context
 from raft_lab.kube.election.elector import SECOND, LeaderCallbacks, LeaderElectionConfig, LeaderElector
 from raft_lab.kube.election.locks import LOCK_TYPES, ObjectLock, new_lock
 from raft_lab.kube.election.sidecar import Sidecar
+from raft_lab.raft.guard.numpy_values import without_numpy
 
 CLIENT_GO = "client-go"
 SIDECAR = "sidecar"
@@ -187,6 +188,7 @@ def new_candidate(
 
 def to_us(seconds: float) -> int:
     """Return a number of seconds in microseconds."""
+    seconds = without_numpy(seconds)
     is_number = isinstance(seconds, int | float) and not isinstance(seconds, bool)
     if not (is_number and abs(seconds) < LONGEST_S):
         raise ValueError(f"{seconds!r} is no number of seconds"[:100])

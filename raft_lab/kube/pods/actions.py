@@ -13,6 +13,7 @@ from raft_lab.kube.pods.pod import API, BACK, CRASHED, DELETED, STORE, THERE, Po
 from raft_lab.kube.pods.state import PodState
 from raft_lab.kube.pods.timeline import PAUSED
 from raft_lab.kv.clients.process import Process
+from raft_lab.raft.guard.numpy_values import without_numpy
 from raft_lab.sim import ActionRefused
 from raft_lab.sim.actions import Arguments
 
@@ -28,6 +29,8 @@ def _action(method: Method) -> Method:
 
     @wraps(method)
     def on_the_tape(self: "PodActions", *by_place: Any, **by_name: Any) -> Any:
+        by_place = tuple(map(without_numpy, by_place))
+        by_name = {name: without_numpy(value) for name, value in by_name.items()}
         return self._clients.instruct(self.name, method.__name__, Arguments(by_place, FrozenMap(by_name)))
 
     _ACTIONS[method.__name__] = method

@@ -33,6 +33,7 @@ from raft_lab.kube.pods.actions import PodActions
 from raft_lab.kube.pods.guarded import NONE
 from raft_lab.kube.pods.network import Faults
 from raft_lab.kv.clients.clients import Clients, clients_of
+from raft_lab.raft.guard.numpy_values import without_numpy
 from raft_lab.sim import ActionRefused, Cluster
 from raft_lab.sim.actions import Arguments
 from raft_lab.sim.questions import condition_of
@@ -119,6 +120,7 @@ class Electors(PodActions):
             "seed": seed,
             **settings,
         }
+        arguments = {name: without_numpy(value) for name, value in arguments.items()}
         defaults = self.usual()
         given = {name: value for name, value in arguments.items() if name not in defaults or value != defaults[name]}
         clients.instruct(self.name, "elect", Arguments((FrozenMap(given),)), self)

@@ -1,0 +1,28 @@
+"""Lesson 06: retries grow much faster than the number of buyers."""
+
+import pytest
+
+from lessons.cells import experiment
+from raft_lab.kv import KV
+
+pytestmark = pytest.mark.slow
+FIRST_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.repetition) for seed in range(200, 1200, 100))]
+
+
+def test_the_text_has_the_measured_retries():
+    cells = experiment("06")
+    retries = cells["results"].groupby("buyers").retries
+
+    assert retries.mean().round()[[4, 16]].tolist() == [6, 76]
+    assert retries.max()[8] == 28
+    seats = KV(cells["trial"](4, seed=0)).get("A", prefix=True).kvs
+    assert sorted(seat.value for seat in seats) == [b"fan0", b"fan1", b"fan2", b"fan3"]
+
+
+@pytest.mark.parametrize("first_seed", FIRST_SEEDS)
+def test_four_times_the_buyers_need_about_ten_times_the_retries_or_more(first_seed):
+    results = experiment("06", first_seed)["results"]
+    means = results.groupby("buyers").retries.mean()
+
+    assert means[16] > max(50, 9 * means[4])
+    assert (results.retries <= results.buyers * (results.buyers - 1) / 2).all()
