@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from compatibility.scripts import page_with_scripts
+from lessons.cells import LESSONS
 
 SAVED = Path(__file__).with_name("saved-d5bcf69a") / "browser"
 READ_GAME = """async (storage) => {
@@ -28,6 +29,12 @@ UPDATE_COPY = """async (copy) => {
   const { freshCopy, updated } = await import("./website/static/notebook/merge.js");
   const lesson = { metadata: {}, cells: copy.cells.map((cell) => ({ ...cell, source: "corrected" })) };
   return updated(copy, freshCopy(lesson), []).cells.map((cell) => cell.source);
+}"""
+UPDATE_EDITION = """async ([earlier, lesson, edited]) => {
+  const { freshCopy, updated } = await import("./website/static/notebook/merge.js");
+  const copy = freshCopy(earlier);
+  copy.cells.find(({ id }) => id === edited).source = "mine";
+  return updated(copy, freshCopy(lesson), []).cells.map(({ source }) => [source].flat().join(""));
 }"""
 
 
@@ -58,3 +65,12 @@ def test_a_copy_of_a_lesson_gets_corrections_and_keeps_the_readers_cell(page):
     copy = saved("copy.ipynb")
     copy["cells"][1]["source"] = "mine"
     assert page.evaluate(UPDATE_COPY, copy) == ["corrected", "mine"]
+
+
+@pytest.mark.parametrize("number", [1, 2, 3])
+def test_a_copy_of_version_1_becomes_todays_lesson_and_keeps_the_readers_experiment(page, number):
+    files = Path(__file__).parent / "lessons/1.0.0" / LESSONS[number].name, LESSONS[number]
+    earlier, lesson = (json.loads(file.read_bytes()) for file in files)
+    sources = page.evaluate(UPDATE_EDITION, [earlier, lesson, f"l{number}-own-run"])
+    sources.remove("mine")
+    assert sources == ["".join(cell["source"]) for cell in lesson["cells"]]

@@ -8,10 +8,17 @@ from pathlib import Path
 from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import Frame, Page, sync_playwright
 from website.live import serving
+from website.pyodide import has_standins
 
 IS_READY = "window.jupyterapp?.shell.currentWidget?.sessionContext?.session?.kernel?.status === 'idle'"
 HAS_SETTLED = "body:is([data-notebook=ready], [data-notebook=blocked], [data-notebook=broken])"
 RUN_ALL = "() => jupyterapp.commands.execute('notebook:run-all-cells').then(() => true)"
+KEEP_CELLS = """(ofExperiments) => {
+  const notebook = jupyterapp.shell.currentWidget.content.model.sharedModel;
+  for (const [index, cell] of [...notebook.cells.entries()].reverse()) {
+    if ((cell.metadata.tags ?? []).includes("needs-notebook") !== ofExperiments) notebook.deleteCell(index);
+  }
+}"""
 CELLS = """() => {
   const cells = [...jupyterapp.shell.currentWidget.content.model.cells].filter((cell) => cell.type === "code");
   return cells.map((cell) => {
@@ -32,9 +39,14 @@ def open_notebook(page: Page, address: str, name: str) -> Frame:
     return page.frames[1]
 
 
-def run_lesson(page: Page, address: str, name: str) -> list[dict]:
-    """Run all cells in a lesson's full notebook. Return each one's source, whether it ran, and its error."""
+def run_lesson(page: Page, address: str, name: str, *, experiments: bool | None = None) -> list[dict]:
+    """Run all cells in a lesson's full notebook. Return each one's source, whether it ran, and its error.
+
+    If `experiments` is True, run only the cells with the tag needs-notebook. If it is False, run only the others.
+    """
     notebook = open_notebook(page, address, name)
+    if experiments is not None:
+        notebook.evaluate(KEEP_CELLS, experiments)
     notebook.evaluate(RUN_ALL)
     notebook.wait_for_function(IS_READY, timeout=900_000)
     return notebook.evaluate(CELLS)
@@ -55,7 +67,7 @@ def main(site: Path, numbers: list[str]) -> int:
         for path in sorted((site / "files").glob("*.ipynb")):
             if numbers and path.name[:2] not in numbers:
                 continue
-            cells = run_lesson(page, server.address, path.stem)
+            cells = run_lesson(page, server.address, path.stem, experiments=False if has_standins(site) else None)
             wrong = [cell for cell in cells if cell["error"] or not cell["ran"]]
             print(f"{path.name}: {len(cells)} code cells, {len(wrong)} failed; Pythons: {max(pythons)}", flush=True)
             for cell in wrong:

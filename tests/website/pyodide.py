@@ -1,7 +1,8 @@
 """Put a copy of Pyodide together that needs no CDN: `python -m website.pyodide FOLDER`.
 
 Its core comes from npm and the pure-Python packages from PyPI. Compiled packages exist only on the CDN, so the modules
-in `standins/` take their place. They show that the lessons run, not how fast the real packages are.
+in `standins/` take their place. They show that the lessons run, not how fast the real packages are. The experiments
+need the real pandas, so `try_out.py` runs one before a site is deployed.
 """
 
 from __future__ import annotations
@@ -48,6 +49,11 @@ def assemble(folder: Path) -> Path:
     lock["packages"] = kept
     path.write_text(json.dumps(lock), encoding="utf-8")
     return folder
+
+
+def has_standins(site: Path) -> bool:
+    """Return whether a site was built with such a copy."""
+    return any(site.glob("static/pyodide/pandas-*-none-any.whl"))
 
 
 def _needed_packages(packages: dict[str, dict]) -> dict[str, dict]:

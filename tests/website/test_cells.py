@@ -14,7 +14,8 @@ from raft_lab.course import scenes, sweep
 from raft_lab.grading.nbgrader_cells import with_nbgrader_cells
 from raft_lab.grading.register import GRADED
 from raft_lab.view.charts import bars
-from raft_lab.website.cells import READ_PROGRESS, RUN_AN_ANSWER, cell_on_page
+from raft_lab.website.cells import READ_PROGRESS, RUN_AN_ANSWER, cell_on_page, check_recorded_cells
+from raft_lab.website.errors import CannotPublish
 from raft_lab.website.wording import worded_for_page
 from website.live import LESSONS
 
@@ -53,7 +54,7 @@ def test_every_scene_that_uses_the_readers_work_is_listed():
     readers = {name for name, source in functions.items() if re.search(r"\b(passed_answer|rehearse)\(", source)}
 
     assert {name: use[1] for name, use in uses.items() if use} == RUN_AN_ANSWER
-    assert readers | {"course_map"} == READ_PROGRESS.keys()
+    assert readers | {"course_map", "rule_card"} == READ_PROGRESS.keys()
 
 
 def test_a_students_copy_hides_the_cells_for_nbgrader_and_has_one_anchor_for_each_task():
@@ -114,3 +115,16 @@ def test_a_cell_of_an_ordinary_notebook_continues_the_cells_whose_names_it_uses(
         "show": ("make", "change"),
         "scene": ("star",),
     }
+
+
+def test_a_cell_that_runs_on_the_page_cannot_continue_one_that_needs_the_notebook():
+    new_cell = nbformat.v4.new_code_cell
+    cells = [
+        new_cell("from raft_lab import Cluster", id="import"),
+        new_cell("from raft_lab import Cluster\nshop = Cluster(3)", metadata={"tags": ["needs-notebook"]}),
+        new_cell("Cluster(5)", id="other"),
+    ]
+    check_recorded_cells(cells, "mine.ipynb")
+    assert described(cells)["other"].continues == ("import",)
+    with pytest.raises(CannotPublish, match="the cell show takes `shop` from a cell with the tag needs-notebook"):
+        check_recorded_cells([*cells, new_cell("shop.lab()", id="show")], "mine.ipynb")

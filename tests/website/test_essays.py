@@ -67,7 +67,10 @@ def broken_links(site: Path) -> list[str]:
 def check_lessons(site: Path) -> None:
     for path in site.glob("[0-9][0-9]-*.html"):
         page = Page(path.read_text(encoding="utf-8"))
-        assert [link for link in page.links if link.startswith("notebook.html")] == [f"notebook.html#{path.stem}"]
+        cells = json.loads((site / "files" / f"{path.stem}.ipynb").read_bytes())["cells"]
+        experiment = [f"/{cell['id']}" for cell in cells if "needs-notebook" in cell["metadata"].get("tags", [])]
+        expected = [f"notebook.html#{path.stem}{place}" for place in (*experiment[:1], "")]
+        assert [link for link in page.links if link.startswith("notebook.html")] == expected
         assert len(set(page.anchors)) == len(page.anchors), path.name
         assert [text for text in texts_in(recorded_outputs(path)) if ONLY_IN_A_NOTEBOOK.search(text)] == []
 
@@ -76,7 +79,7 @@ def test_no_link_is_broken_although_lessons_were_left_out(live_site):
     assert broken_links(live_site) == []
 
 
-def test_a_lesson_has_one_link_to_its_notebook_and_its_pictures_do_not_speak_of_cells(live_site):
+def test_a_lesson_links_to_its_notebook_and_its_experiment_and_its_pictures_do_not_speak_of_cells(live_site):
     check_lessons(live_site)
 
 

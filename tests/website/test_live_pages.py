@@ -40,6 +40,7 @@ def test_an_early_click_waits_for_python_and_is_then_answered_in_the_same_pictur
     expect(lab).not_to_have_attribute("data-step", step, **SLOWLY)
     expect(lab).to_have_attribute("data-is-the-recorded-one", "true")
     assert kilobytes(server) <= 6000
+    assert [path.split(".")[0] for path, _ in server.sent if path.endswith(".pack")] == ["python/boot"]
 
 
 @pytest.mark.skipif(sys.version_info >= (3, 15), reason="minify-html has no wheel for this Python")
@@ -81,7 +82,7 @@ def test_the_page_s_python_makes_the_widgets_that_were_recorded(browser, tmp_pat
         page.goto(f"{server.address}{lesson}.html")
         page.locator("html[data-drawn]").wait_for()
         redrawn = []
-        for cell in page.locator(".cell:has(.outputs .widget)").all():
+        for cell in page.locator(".cell[data-cell]:has(.outputs .widget)").all():
             widgets = cell.locator(".widget").element_handles()
             cell.locator(".outputs").dispatch_event("pointermove")
             cell.locator(".outputs:not([data-run=running])").wait_for()

@@ -70,11 +70,11 @@ def page(browser):
         yield context.new_page()
 
 
-def open_without_python(page, server):
+def open_without_python(page, server, place=LESSON):
     """Open the notebook behind a firewall. It can be read and edited, and starts much sooner."""
     server.refused = ["pyodide.mjs"]
     page.goto("about:blank")
-    page.goto(f"{server.address}notebook.html#{LESSON}")
+    page.goto(f"{server.address}notebook.html#{place}")
     page.get_by_role("status").filter(has_text="Python could not be downloaded").wait_for()
     page.get_by_role("button", name="Reset this lesson").wait_for()
     return page.frames[1]
@@ -129,7 +129,8 @@ def test_work_is_kept_and_gets_corrections_until_the_reader_resets_it(page, serv
     draft = {"source": "from_the_page", "original": ""}
     page.evaluate(WORK_ON_A_PAGE, [[f"draft {LESSON} {code_cell}", draft], [f"file {tick}", {"text": "{}"}]])
 
-    notebook = open_without_python(page, server)
+    notebook = open_without_python(page, server, f"{LESSON}/start-map")
+    expect(notebook.locator(".jp-Cell.jp-mod-active", has_text="course_map()")).to_be_in_viewport()
     expect(page.get_by_role("status")).to_contain_text("Your answers from the lesson's page are filled in")
     assert notebook.evaluate(READ_FILE, tick) == "{}"
     notebook.evaluate(SAVE_THREE_TIMES)  # a dialog would keep this waiting

@@ -48,3 +48,9 @@ def test_a_cell_that_fails_stops_the_build(tmp_path):
         CannotPublish, match=r"in 01-short\.ipynb, the cell that ends with 'seats\[14\]' fails with Key"
     ):
         recorded(tmp_path, code("seats = {}\nseats[14]"))
+
+
+def test_a_slider_whose_function_fails_stops_the_build(tmp_path):
+    source = "from ipywidgets import interact\ninteract(lambda seats: 1 / seats, seats=0)"
+    with pytest.raises(CannotPublish, match="fails with ZeroDivisionError"):
+        recorded(tmp_path, code(source, "needs-notebook"))

@@ -178,3 +178,21 @@ def test_a_result_that_the_reader_should_guess_is_not_shown_at_first(open_page):
     page.wait_for_selector("html[data-drawn]")
     expect(Bench(page, "l12-python-run").outputs).to_contain_text("Possible now")
     expect(Bench(page, "l12-proof-run").outputs.locator(".output")).to_have_count(0)
+
+
+@pytest.mark.usefixtures("without_python")
+def test_code_from_a_removed_cell_is_shown_and_downloaded(open_page, tmp_path):
+    page = open_page("glossary.html")
+    stored = {
+        KEY.format("draft", "l7-own-run"): '{"source": "pods = 5\\npods < 7", "original": "pods = 3"}',
+        KEY.format("guess", "l7-retired-ask Yes|No"): '{"chosen": ["Yes"]}',
+        KEY.format("guess", "l7-experiment-guess Yes|No"): '{"chosen": ["Yes"]}',
+    }
+    page.evaluate("(stored) => Object.assign(localStorage, stored)", stored)
+    page.goto(page.url.replace("glossary.html", LESSON))
+
+    expect_to_see(page, "l7-experiment-guess", "?")
+    expect(page.locator("#l7-experiment-guess input:checked")).to_have_count(0)
+    expect(page.locator("#my-work pre")).to_have_text("pods = 5\npods < 7")
+    last = json.loads(download(page, tmp_path, "ada").read_bytes())["cells"][-1]
+    assert (last["id"], last["source"]) == ("l7-own-run", ["pods = 5\n", "pods < 7"])

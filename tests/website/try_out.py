@@ -1,7 +1,8 @@
 """Check that a finished site works: `python -m website.try_out SITE`. The workflow runs this before it deploys.
 
 It opens the lessons' pages until one has a lab that asks a question, answers it, and waits for Python's reply. Then it
-starts that lesson's full notebook. This needs Pyodide's CDN, unless the site was built with `--pyodide`.
+starts that lesson's full notebook, and runs the first experiment. This needs Pyodide's CDN, unless the site was built
+with `--pyodide`.
 """
 
 from __future__ import annotations
@@ -11,8 +12,9 @@ from pathlib import Path
 
 from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import Locator, Page, sync_playwright
-from website.lessons import open_notebook
+from website.lessons import open_notebook, run_lesson
 from website.live import serving
+from website.pyodide import has_standins
 
 PATIENCE_MS = 180_000
 STEP_CHANGES = """(lab, [step, patienceMs]) => new Promise((resolve, reject) => {
@@ -46,6 +48,18 @@ def click_in_a_lab(page: Page, address: str, lessons: list[str]) -> str:
     sys.exit("No lesson has a lab that asks a question, so no click could be tried.")
 
 
+def run_an_experiment(page: Page, address: str, site: Path) -> None:
+    """Run the first lesson's cells that need the full notebook, as a reader does who follows the link to them."""
+    lessons = sorted(path.stem for path in site.glob("files/*.ipynb") if b'"needs-notebook"' in path.read_bytes())
+    if not lessons or has_standins(site):
+        print("No experiment was tried: the site has none, or lacks the real pandas.")
+        return
+    for cell in run_lesson(page, address, lessons[0], experiments=True):
+        if cell["error"] or not cell["ran"]:
+            sys.exit(f"In {lessons[0]}, this cell ended with {cell['error'] or 'no result'}:\n{cell['source']}")
+    print(f"notebook.html#{lessons[0]}: the experiment ran.")
+
+
 def try_out(page: Page, site: Path) -> None:
     """Exit with a message, or raise an error, if the site does not work."""
     errors: list[str] = []
@@ -58,6 +72,7 @@ def try_out(page: Page, site: Path) -> None:
         print(f"{lesson}.html: Python answered a click.", flush=True)
         open_notebook(page, server.address, lesson)
         print(f"notebook.html#{lesson}: Python started.")
+        run_an_experiment(page, server.address, site)
 
 
 if __name__ == "__main__":

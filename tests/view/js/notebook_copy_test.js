@@ -59,3 +59,21 @@ Deno.test("a copy that does not remember its beginning stays as it is", () => {
   assert.deepEqual(countOwnCells(copy), null);
   assert.deepEqual(countOwnCells(merge(notebook({ intro: "typo", task: "draft" }), fresh)), 0);
 });
+
+Deno.test("when the author moves a section, the reader's cells move with it", () => {
+  const copy = freshCopy(notebook({ faster: "text", extra: "draft", handler: "text", task: "draft" }));
+  copy.cells = notebook({ top: "0", faster: "text", extra: "mine", note: "1", handler: "text", task: "draft" }).cells;
+  const fresh = freshCopy(notebook({ handler: "text", task: "draft", rule: "new", faster: "text", extra: "draft" }));
+  const merged = merge(copy, fresh);
+  const expected = { top: "0", handler: "text", task: "draft", rule: "new", faster: "text", extra: "mine", note: "1" };
+  assert.deepEqual(texts(merged), Object.entries(expected));
+  merged.cells.reverse(); // from now on, the order is the reader's choice again
+  assert.deepEqual(merge(merged, fresh), merged);
+});
+
+Deno.test("a solved puzzle stays when the author removes its cell", () => {
+  const copy = freshCopy(notebook({ puzzle: "PUZZLE", lab: "scene()" }));
+  copy.cells[0].outputs = [{ data: { "text/html": '<span hidden data-raft-lab-record-1="Abc=">' } }];
+  copy.cells[1].outputs = SOLVED;
+  assert.deepEqual(merge(copy, freshCopy(notebook({}))).cells, [copy.cells[0]]);
+});

@@ -1,4 +1,4 @@
-"""A stand-in for pandas in Pyodide, for tests without its CDN: as much of it as the lessons use."""
+"""A stand-in for pandas in Pyodide, for tests without its CDN. It is enough for all cells but the experiments."""
 
 from html import escape
 

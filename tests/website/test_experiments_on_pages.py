@@ -1,0 +1,62 @@
+"""On a lesson's page, readers drive a cluster themselves, and see the real results of an experiment."""
+
+from browser.driver import Axe, expect
+from website.reader import PATIENCE_MS, Bench, expect_to_see
+
+LESSON = "01-leader-election.html"
+COVER = "(outputs) => getComputedStyle(outputs, '::after').content"
+
+
+def has_sent(server, beginning):
+    return any(path.startswith(beginning) for path, _ in server.sent)
+
+
+def test_an_experiment_shows_its_table_its_chart_and_its_slider_s_result_without_python(open_page, server):
+    page = open_page(LESSON, viewport={"width": 390, "height": 800}, color_scheme="dark")
+    page.wait_for_selector("html[data-drawn]")
+    expect(page.locator("#l1-experiment-table pre.code")).to_contain_text("for seed in range", use_inner_text=True)
+    expect(page.locator("#l1-experiment-table .dataframe tbody tr")).to_have_count(4)
+    assert not has_sent(server, "assets/plotly")
+
+    for cell, trials in (("l1-experiment-chart", 80), ("l1-experiment-slider", 20)):
+        page.locator(f"#{cell} .chart").hover()
+        expect(page.locator(f"#{cell} .point")).to_have_count(trials, timeout=PATIENCE_MS)
+    expect(page.locator("#l1-experiment-slider")).to_contain_text("This is the result for longest_ms = 400.")
+    expect(page.locator(".recorded-cell :is(input, textarea, button)")).to_have_count(0)
+    assert not has_sent(server, "python/")
+    assert page.evaluate("document.documentElement.scrollWidth") == 390
+    assert Axe().run(page, context=".recorded-cell, .rule-strip").response["violations"] == []
+
+
+def test_results_wait_for_the_guess_above_them_and_a_missing_chart_says_so(open_page, server):
+    server.refused += ["python/", "assets/plotly"]
+    page = open_page(LESSON)
+    results = page.locator("#l1-experiment-table .outputs:has(table)")
+    answer = page.locator("#l1-experiment-guess").get_by_role("radio").first
+    page.wait_for_selector("html[data-drawn]")
+    answer.scroll_into_view_if_needed()
+    page.wait_for_selector("#l1-experiment-guess[data-in-view]")
+    assert "Make your prediction" in results.evaluate(COVER)
+    answer.check()
+    assert results.evaluate(COVER) == "none"
+    expect_to_see(page, "l1-experiment-chart", "could not be loaded")
+
+
+def test_a_lab_follows_the_editor_below_it_which_never_runs_unasked(open_page):
+    page = open_page(f"{LESSON}#l1-drive-lab")
+    make, step, look = (Bench(page, f"l1-drive-{name}") for name in ("lab", "step", "server"))
+    lab = make.root.locator(".raft-lab[data-step]")
+    first = int(lab.get_attribute("data-step"))
+    for count in (1, 2):
+        step.run()
+        lab.hover()
+        expect(lab).to_have_attribute("data-step", str(first + count))
+
+    make.field.fill(make.field.input_value() + "  # once more")
+    make.run()
+    expect_to_see(page, "l1-drive-step", "You have changed the code above.")
+    look.run()
+    expect(look.outputs.locator(".wide")).to_contain_text("voted_for")
+    step.run()
+    lab.hover()
+    expect(lab).to_have_attribute("data-step", str(first + 1))
