@@ -42,6 +42,17 @@ def test_the_first_command_and_the_tests_are_those_that_ci_runs() -> None:
         assert "\n    python3 raft_lab test ||" in script.read_text(encoding="utf-8")
 
 
+def test_the_example_gives_what_its_picture_and_caption_say() -> None:
+    shown = []
+    exec(block_after("### Drive a cluster from Python"), {"display": lambda *values: shown.extend(values)})
+    lab, table, chart = shown
+
+    assert [ticket.customer for ticket in lab.cluster.world.customers.tickets()] == ["Ben"]
+    assert list(table.leader) == ["nobody", "S2", "nobody", "S5"]
+    assert f"closed the shop for {table.duration_ms[2]:.0f} ms" in README
+    assert chart.data
+
+
 def test_no_command_is_cut_off() -> None:
     lines = "".join(re.findall(r"(?s)```\w+\n(.*?)```", README)).splitlines()
     assert max(map(len, lines)) <= CHARACTERS_ON_GITHUB

@@ -23,6 +23,7 @@ from browser.notebook import Notebook, close_notebooks, write_notebook
 from course.answer_cells import filled_in
 from course.wrong import WRONG
 from grading.handed_in import cell, notebook
+from manual.examples import examples_of
 from raft_lab.grading.register import GRADED
 
 TESTS = Path(__file__).parents[1]
@@ -37,6 +38,13 @@ _ONLY_CELLS = f"""
   display: none !important;
 }}
 .jp-Cell .jp-InputArea-editor {{ padding: 6px; border-radius: 8px; }}
+"""
+_TABLE_BESIDE_CHART = """
+.jp-OutputArea { display: grid !important; grid-template-columns: auto 1fr; align-items: center; gap: 8px; }
+.jp-OutputArea-child:has(.raft-lab) { grid-column: span 2; }
+.jp-OutputArea-child:has(table.dataframe) { width: 392px; }
+table.dataframe { font: 12px Inter !important; }
+.jp-RenderedHTMLCommon { padding: 0 !important; }
 """
 
 
@@ -79,6 +87,20 @@ class Studio:
         picture = Image.open(io.BytesIO(page.screenshot(clip=clip))).convert("RGB")
         page.close()
         return ImageOps.expand(ImageOps.crop(picture, SHARPNESS), SHARPNESS, "#d1d1d1")
+
+
+def python(studio: Studio) -> Image.Image:
+    """The lab, the table and the chart that the README's example gives."""
+    readme = (TESTS.parent / "README.md").read_text(encoding="utf-8")
+    [code] = [example.code for example in examples_of(readme) if example.language == "python"]
+    cell = studio.run("python", code)
+    style = studio.page.add_style_tag(content=_TABLE_BESIDE_CHART)
+    studio.notebook.run_all()  # a chart takes its width when it is drawn
+    studio.notebook.lab()
+    cell.locator(".main-svg").first.wait_for()
+    picture = studio.shoot(cell.locator(".jp-OutputArea"))
+    style.evaluate("style => style.remove()")
+    return picture
 
 
 def shortest_run(studio: Studio) -> Image.Image:
@@ -162,7 +184,7 @@ def joint(studio: Studio) -> Image.Image:
 
 SUBJECTS: dict[str, Callable[[Studio], Image.Image]] = {
     take.__name__.replace("_", "-"): take
-    for take in (shortest_run, game, any_language, incident, kubernetes, grading, joint)
+    for take in (python, shortest_run, game, any_language, incident, kubernetes, grading, joint)
 }
 
 

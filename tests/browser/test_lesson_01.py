@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from browser.driver import Page, expect
 from browser.jupyter import Jupyter
+from browser.notebook import LAPTOP
 from browser.walking import Lesson
 
 DRAFT = "        granted = True\n"
@@ -16,6 +17,19 @@ SOLUTION = """\
 def test_a_student_follows_noors_attacks_and_writes_the_voting_rule(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "01-leader-election")
     lesson.expect_wrong_guess("l1-first-lab", "S3", "S2")
+
+    window = page.viewport_size
+    page.set_viewport_size(LAPTOP)
+    lesson.cell("l1-drive-lab").locator(".cm-content").click()
+    page.keyboard.press("Shift+Enter")
+    driven = page.locator(".jp-Cell:has(+ .jp-mod-active) .raft-lab[data-step]")
+    for caption in ("S2 crashes", "S3"):
+        expect(driven.locator(".rl-caption")).to_contain_text(caption, timeout=60_000)
+        expect(driven).to_be_in_viewport(ratio=1)
+        expect(page.locator(".jp-mod-active .cm-line", has_text="cluster.step()")).to_be_in_viewport(ratio=1)
+        page.keyboard.press("Control+Enter")
+    lesson.await_idle()
+    page.set_viewport_size(window)
 
     lab = lesson.lab_in("l1-cut-lab")
     for move in ("Cut off S1 and S2", "Send Ben to S1", "Send Cleo to S3"):
@@ -32,18 +46,14 @@ def test_a_student_follows_noors_attacks_and_writes_the_voting_rule(page: Page, 
     expect(picture.locator(".rl-caption")).to_contain_text("S3 would have to vote twice.")
 
     expect(lesson.predict("l1-split-lab", "Nobody, in any term")).to_contain_text("Right.")
-    picture = lesson.cell("l1-random-run")
-    picture.get_by_role("slider").press("Home")
-    expect(picture.locator(".rl-caption")).to_contain_text("20 of 20 still had no leader")
+    slider = lesson.cell("l1-experiment-slider")
+    slider.get_by_role("slider").press("End")
+    expect(slider).to_contain_text("On average: 320 ms", timeout=60_000)
+    expect(slider.locator(".points .point")).to_have_count(20)
 
     lesson.expect_wrong_guess("l1-away-lab", "S5 takes over", "S1 steps down")
 
     lesson.expect_wrong_guess("l1-uptodate-ask", "Yes", "ends in a later term")
-    lab = lesson.lab_in("l1-away-prevote")
-    for move in ("Unplug S5", "Send Ben to S1", "Plug S5 in"):
-        lab.root.get_by_role("button", name=move).click(timeout=60_000)
-    expect(lab.root).to_contain_text("S1 kept its crown", timeout=60_000)
-    assert lab.leaders() == ["S1"]
 
     expect(lesson.lab_in("l1-build-lab").root).to_contain_text("Two tickets. One seat.")
     verdict = lesson.hand_in("l1-build-answer", DRAFT, SOLUTION)

@@ -2,11 +2,9 @@
 
 from functools import partial
 
-from raft_lab import Cluster, Server, Shop, with_rules
-from raft_lab.course import timeouts
+from raft_lab import Cluster, Server, Shop, Timing, with_rules
 from raft_lab.course.majorities import two_majorities_picture
 from raft_lab.course.questions import question
-from raft_lab.course.sweeps import until_led
 from raft_lab.sim import scenarios
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Move, Tour
@@ -77,13 +75,15 @@ def two_groups_of_voters() -> Widget:
 
 def noor_sets_the_stopwatches() -> Lab:
     """Ask who will win if all election timeouts are the same."""
-    cluster = timeouts.new_cluster(timeouts.SHORTEST_MS, seed=1)
+    cluster = Cluster(5, seed=1, server=Shop, timing=Timing(election_timeout_ms=(150, 150)))
     cluster.run(100)
     return cluster.lab(show="ring", speed=4, ask=question("01-same-timeout"))
 
 
 def range_of_timeouts() -> Widget:
-    """Let the reader drag the longest election timeout, and see twenty runs for each range."""
+    """Let the reader drag the longest election timeout, and see twenty runs for each range. Saved notebooks call this."""
+    from raft_lab.course import timeouts  # so that the site's first download does not need it
+
     return timeouts.timeout_slider()
 
 
@@ -94,8 +94,10 @@ def replay(longest_ms: int, seed: int) -> Lab:
         longest_ms: the longest election timeout. The shortest is 150 ms.
         seed: the number of the run.
     """
+    from raft_lab.course import sweeps, timeouts  # so that the site's first download does not need them
+
     cluster = timeouts.new_cluster(longest_ms, seed)
-    until_led(cluster)
+    sweeps.until_led(cluster)
     cluster.goto(0)
     return cluster.lab(show="timeline", speed=2)
 
@@ -160,7 +162,7 @@ def s5_comes_back_with_pre_vote() -> Lab:
 
 
 def friday_once_more() -> Lab:
-    """Let the reader repeat S5's outage, with servers that use pre-vote."""
+    """Let the reader repeat S5's outage, with servers that use pre-vote. Saved notebooks call this."""
     moves = (
         Move(
             text="Pre-vote is on. Last time, S5 reached term 7 while it was alone. *Click S5* to pull its cable.",

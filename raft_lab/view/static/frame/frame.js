@@ -160,7 +160,7 @@ export class WidgetFrame {
     const scroller = this.container.closest(NOTEBOOK_SCROLLER);
     if (scroller) this.#sizes.observe(scroller);
     takeRoomOfPrompt(this.container);
-    keepInView(this.root, this.#closing.signal);
+    keepInView(this.root, this.#closing.signal, this.options.maxHeight !== undefined);
   }
 
   /** Drawing changes the frame's size, which an observer of that size must not do at once. */

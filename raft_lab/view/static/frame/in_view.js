@@ -41,8 +41,9 @@ export function distanceToShow(box, view) {
 /**
  * @param {HTMLElement} widget it must be on the page. Outside a notebook, nothing happens.
  * @param {AbortSignal} signal ends this
+ * @param {boolean} [leavesRoom] whether the widget is kept low, so that a code cell below it can be seen, too
  */
-export function keepInView(widget, signal) {
+export function keepInView(widget, signal, leavesRoom = false) {
   const scroller = widget.closest(NOTEBOOK_SCROLLER);
   const cell = widget.closest(".jp-Cell");
   const outputs = widget.closest(".jp-Cell-outputWrapper");
@@ -60,6 +61,8 @@ export function keepInView(widget, signal) {
   const show = () => {
     if (document.fullscreenElement || !widget.offsetHeight) return;
     isNew &&= isAtCursor(cell);
+    const next = cell.nextElementSibling;
+    if (isNew && leavesRoom && next?.matches(".jp-CodeCell")) scroller.scrollTop += Math.trunc(distanceTo(next));
     if (isNew) scroller.scrollTop += Math.trunc(distanceTo(fits(outputs) ? outputs : widget));
     else if (isInUse && fits(widget) && isWatched(cell, scroller)) scroller.scrollTop += Math.trunc(distanceTo(widget));
   };
