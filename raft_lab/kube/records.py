@@ -5,6 +5,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.showing import Shown
 from raft_lab.base.values import Value
 from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.api.times import parse_time, print_micro_time, print_time
@@ -21,7 +22,7 @@ class BadRecord(RaftLabError):
     """The value is not the record of an election."""
 
 
-class LeaderElectionRecord(Value):
+class LeaderElectionRecord(Value, Shown):
     """The leader, and when it acquired and renewed its lease (client-go's type of this name).
 
     Attributes:
@@ -41,6 +42,13 @@ class LeaderElectionRecord(Value):
     leader_transitions: int = 0
     strategy: str = ""
     preferred_holder: str = ""
+
+    _details = ("strategy", "preferred_holder")
+
+    def _repr_html_(self) -> str:
+        from raft_lab.view.elections.record_card import record_card
+
+        return record_card(self)
 
 
 def spec_of(record: LeaderElectionRecord) -> dict[str, Any]:

@@ -4,6 +4,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import fields, replace
 from typing import Any, TypedDict
 
+from raft_lab.base.showing import Shown
 from raft_lab.base.values import Value
 from raft_lab.kube.election.context import Clock, Context
 from raft_lab.kube.election.elector import SECOND, LeaderCallbacks, LeaderElectionConfig, LeaderElector
@@ -16,7 +17,7 @@ SIDECAR = "sidecar"
 LONGEST_S = 1e9  # about thirty years
 
 
-class Settings(Value):
+class Settings(Value, Shown):
     """How a pod takes part in an election. Durations are seconds, with the defaults of Kubernetes' own components.
 
     Pass these fields as keywords: to `Electors` for all pods, or to `Electors.start` for one pod.

@@ -101,6 +101,11 @@ class BaseWatch:
     def __repr__(self) -> str:
         return f"<{self}>"
 
+    def _repr_html_(self) -> str:
+        from raft_lab.view.values.etcd import watch_card
+
+        return watch_card(self)
+
 
 class Watch(BaseWatch):
     """A watch on a simulated cluster. Get one from `KV.watch`, which has an example.

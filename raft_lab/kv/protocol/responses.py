@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from raft_lab.base.showing import Shown
 from raft_lab.base.slips import warn_if_compared
 from raft_lab.kv.protocol.arguments import Message
 from raft_lab.kv.protocol.keys import as_bytes, shown
@@ -49,7 +50,7 @@ class Event(Message):
         return f"{self.type} {shown(self.kv.key)}"
 
 
-class Response(Message):
+class Response(Message, Shown):
     """What all responses contain. The store does not know the rest of etcd's header, such as the term.
 
     Attributes:
@@ -75,6 +76,11 @@ class RangeResponse(Response):
 
     def __bool__(self) -> bool:
         return bool(self.count or self.kvs)
+
+    def _repr_html_(self) -> str:
+        from raft_lab.view.values.etcd import range_card
+
+        return range_card(self)
 
 
 def _advice_on_comparing_a_range(other: object) -> str:

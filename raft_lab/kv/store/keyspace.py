@@ -14,6 +14,7 @@ from typing import TypeAlias
 
 from rpds import HashTrieMap
 
+from raft_lab.base.showing import Parts, Shown, Words, shortened
 from raft_lab.kv.protocol.responses import KeyValue
 
 BLOCK = 32
@@ -24,7 +25,7 @@ Block: TypeAlias = tuple[KeyValue, ...]  # neighbouring keys, in order
 _KEY = attrgetter("key")
 
 
-class KeySpace:
+class KeySpace(Shown):
     """All keys at one revision, in order. Start with `EMPTY`, or use `keyspace`.
 
     One revision can write several keys. etcd numbers these writes from 0, and calls the number "sub". It decides the
@@ -37,13 +38,13 @@ class KeySpace:
         subs: the sub of each key's latest write, unless it is 0.
     """
 
-    __slots__ = ("_length", "_parts")
+    __slots__ = ("_length", "_tables")
 
     def __init__(
         self, length: int, bounds: tuple[bytes, ...], blocks: HashTrieMap[bytes, Block], subs: HashTrieMap[bytes, int]
     ) -> None:
         self._length = length
-        self._parts = bounds, blocks, subs  # a single attribute, because `==` replaces it while other threads read
+        self._tables = bounds, blocks, subs  # a single attribute, because `==` replaces it while other threads read
 
     def __len__(self) -> int:
         return self._length
@@ -55,14 +56,14 @@ class KeySpace:
 
     def get(self, key: bytes) -> KeyValue | None:
         """Return the state of `key`, or None."""
-        bounds, blocks, _ = self._parts
+        bounds, blocks, _ = self._tables
         block = blocks[bounds[_block_number(bounds, key)]]
         position, exists = _locate(block, key)
         return block[position] if exists else None
 
     def sub_revision(self, key: bytes) -> int:
         """Return the position of the latest write of `key` within its revision."""
-        _, _, subs = self._parts
+        _, _, subs = self._tables
         return subs.get(key) or 0
 
     def between(self, begin: bytes, end: bytes | None) -> list[KeyValue]:
@@ -79,7 +80,7 @@ class KeySpace:
 
     def _slices(self, begin: bytes, end: bytes | None) -> Iterator[tuple[Block, int, int]]:
         """Yield each block that overlaps the range, with the positions at which the range starts and stops in it."""
-        bounds, blocks, _ = self._parts
+        bounds, blocks, _ = self._tables
         for number in range(_block_number(bounds, begin), len(bounds)):
             bound = bounds[number]
             if end is not None and bound >= end:
@@ -93,7 +94,7 @@ class KeySpace:
 
     def with_item(self, kv: KeyValue, sub: int = 0) -> KeySpace:
         """Return a copy in which `kv` is written."""
-        bounds, blocks, subs = self._parts
+        bounds, blocks, subs = self._tables
         subs = subs.insert(kv.key, sub) if sub else subs.discard(kv.key)
         number = _block_number(bounds, kv.key)
         bound = bounds[number]
@@ -113,7 +114,7 @@ class KeySpace:
 
     def without(self, key: bytes) -> KeySpace:
         """Return a copy without `key`, which must exist."""
-        bounds, blocks, subs = self._parts
+        bounds, blocks, subs = self._tables
         number = _block_number(bounds, key)
         bound = bounds[number]
         block = blocks[bound]
@@ -132,13 +133,13 @@ class KeySpace:
         """Compare the contents. Equal key spaces then share their data, so the next comparison is immediate."""
         if not isinstance(other, KeySpace):
             return NotImplemented
-        if self._parts is other._parts:
+        if self._tables is other._tables:
             return True
-        _, _, subs = self._parts
-        _, _, other_subs = other._parts
+        _, _, subs = self._tables
+        _, _, other_subs = other._tables
         is_equal = subs == other_subs and list(self) == list(other)  # beware: `!=` is true for two empty maps of rpds
         if is_equal:
-            other._parts = self._parts
+            other._tables = self._tables
         return is_equal
 
     def __hash__(self) -> int:
@@ -146,6 +147,9 @@ class KeySpace:
 
     def __repr__(self) -> str:
         return f"KeySpace({', '.join(str(kv) for kv in self)})"
+
+    def _parts(self) -> Parts:
+        return Parts("KeySpace(", [("", Words(kv)) for kv in shortened(list(self))], ")")
 
 
 def _block_number(bounds: tuple[bytes, ...], key: bytes) -> int:
