@@ -22,6 +22,9 @@ UPWARDS = {
     "raft_lab.sim.cluster.cluster": {"view", "histories"},
     "raft_lab.histories.history": {"view"},
     "raft_lab.histories.linearizability": {"view"},
+    "raft_lab.kv.clients.watch": {"view"},
+    "raft_lab.kv.protocol.responses": {"view"},
+    "raft_lab.kube.records": {"view"},
     "raft_lab.kube.pods.electors": {"view"},
     "raft_lab.kube.search.answer": {"view"},
     # A saved run names the classes that it needs

@@ -59,6 +59,8 @@ class Response(Message, Shown):
 
     revision: int = 0
 
+    _details = ("prev_kv", "more")
+
 
 class RangeResponse(Response):
     """The keys of a range. In an `if`, the response is true if the range has any keys.
