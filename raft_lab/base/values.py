@@ -74,6 +74,9 @@ class ShownValue(Value, Shown):
     def __str__(self) -> str:
         return text_of(self)
 
+    def __dir__(self) -> list[str]:
+        return [name for name in object.__dir__(self) if name != "shows_all_fields"]  # Tab would offer it as a field
+
     _repr_pretty_ = Shown._repr_pretty_  # IPython prefers a class's own `__repr__` to an inherited method
 
 

@@ -19,7 +19,8 @@ _LINE = "1px solid rgba(128,128,128,0.35)"
 _CODE = "font-family:Menlo,Consolas,monospace;font-size:12.5px"
 _FRAME = (
     f"display:inline-block;box-sizing:border-box;max-width:100%;overflow:auto;padding:8px 14px;border:{_LINE};"
-    f"border-radius:12px;font-family:{palette.FONT};font-size:13px;line-height:1.5;{paper_for('background-color')}"
+    f"border-radius:12px;font-family:{palette.FONT};font-size:13px;line-height:1.5;vertical-align:top;"
+    f"{paper_for('background-color')}"
 )
 # These undo what notebooks and the site do to tables.
 _TABLE = "margin:0;width:auto;border:0;border-collapse:collapse;table-layout:auto;font-size:13px;color:inherit"
