@@ -16,7 +16,6 @@ from raft_lab.sim.wording import message_text
 from raft_lab.view.lab.answers import content_by_key
 from raft_lab.view.lab.story.proposed_again import is_committed_in
 from raft_lab.view.leaders import Period, periods_of
-from raft_lab.view.values import pieces
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -37,6 +36,8 @@ class Tables:
         return "\n".join(["Choose a table, as in cluster.tables.servers:", *lines])
 
     def _repr_html_(self) -> str:
+        from raft_lab.view.values import pieces  # so that a page with a chart does not need it
+
         rows = {name: pieces.safe(summary.replace("`", "")) for name, summary in _summaries().items()}
         title = f"{pieces.bold('Choose a table,')} as in {pieces.code('cluster.tables.servers')}"
         return pieces.card(title, pieces.in_a_column(rows))
