@@ -42,7 +42,7 @@ _ONLY_CELLS = f"""
 _TABLE_BESIDE_CHART = """
 .jp-OutputArea { display: grid !important; grid-template-columns: auto 1fr; align-items: center; gap: 8px; }
 .jp-OutputArea-child:has(.raft-lab) { grid-column: span 2; }
-.jp-OutputArea-child:has(table.dataframe) { width: 392px; }
+.jp-OutputArea-child:has(table.dataframe) { width: 372px; }
 table.dataframe { font: 12px Inter !important; }
 .jp-RenderedHTMLCommon { padding: 0 !important; }
 """

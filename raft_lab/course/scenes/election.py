@@ -81,7 +81,7 @@ def noor_sets_the_stopwatches() -> Lab:
 
 
 def range_of_timeouts() -> Widget:
-    """Let the reader drag the longest election timeout, and see twenty runs for each range. Saved notebooks call this."""
+    """Let the reader drag the longest election timeout, and see twenty runs. Saved notebooks call this."""
     from raft_lab.course import timeouts  # so that the site's first download does not need it
 
     return timeouts.timeout_slider()
