@@ -131,17 +131,17 @@ def scroll_like_safari(page) -> None:
 def test_a_link_to_a_heading_stays_there_while_the_pictures_above_it_are_drawn(open_page, server):
     page = open_page("manual.html", viewport={"width": 390, "height": 800})
     scroll_like_safari(page)
-    page.goto(server.address + "01-leader-election.html#Friday,-once-more")
+    page.goto(server.address + "01-leader-election.html#Friday:-a-server-comes-back")
     page.locator("html[data-drawn]").wait_for(state="attached")
-    heading = page.get_by_role("heading", name="Friday, once more")
+    heading = page.get_by_role("heading", name="Friday: a server comes back")
     expect(heading).to_be_in_viewport()
     assert re.findall(r".*\b(?:cells?|kernel|recording)\b.*", page.locator("main").inner_text()) == [
         page.locator(".notebook-link").inner_text()
     ]
 
     page.get_by_text("Contents", exact=True).click()
-    page.get_by_role("link", name="Noor tries other ranges").click()
-    expect(page.get_by_role("heading", name="Noor tries other ranges")).to_be_in_viewport()
+    page.get_by_role("link", name="Noor sets the stopwatches").click()
+    expect(page.get_by_role("heading", name="Noor sets the stopwatches")).to_be_in_viewport()
     expect(page.get_by_role("link", name="Previous lesson")).to_have_attribute("href", "00-start-here.html")
     expect(page.get_by_role("link", name="Next lesson")).to_have_attribute("href", "06-etcd.html")
 
@@ -153,8 +153,8 @@ def test_a_reader_who_has_jumped_ahead_stays_there_while_the_pictures_above_are_
     page.route("**/outputs.*.json", lambda route: held.append(route))
     page.goto(server.address + "01-leader-election.html")
     page.get_by_text("Contents", exact=True).click()
-    page.get_by_role("link", name="Friday, once more").click()
-    heading = page.get_by_role("heading", name="Friday, once more")
+    page.get_by_role("link", name="Friday: a server comes back").click()
+    heading = page.get_by_role("heading", name="Friday: a server comes back")
     expect(heading).to_be_in_viewport()
     top = heading.bounding_box()["y"]
 

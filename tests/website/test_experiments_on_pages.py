@@ -60,3 +60,13 @@ def test_a_lab_follows_the_editor_below_it_which_never_runs_unasked(open_page):
     step.run()
     lab.hover()
     expect(lab).to_have_attribute("data-step", str(first + 1))
+
+
+def test_the_lab_of_an_odd_point_plays_without_python_and_has_no_dead_buttons(open_page, server):
+    page = open_page("07-kubernetes.html#l7-experiment-run")
+    lab = page.locator("#l7-experiment-run .widget")
+    expect(lab).to_contain_text("This is a recording.", timeout=PATIENCE_MS)
+    expect(lab.get_by_role("button", disabled=True)).to_have_count(0)
+    lab.get_by_role("button", name="Play").click()
+    expect(lab.get_by_role("button", name="Pause")).to_be_visible()
+    assert not has_sent(server, "python/")

@@ -8,7 +8,7 @@ import pytest
 from browser.driver import expect
 from raft_lab.grading.register import GRADED
 from website import live
-from website.reader import Bench, solve
+from website.reader import Bench, expect_to_see, solve
 
 SLOWLY = {"timeout": 90_000}
 
@@ -122,6 +122,7 @@ def test_a_check_needs_no_third_pack_and_a_missing_pack_gives_no_verdict(open_pa
     page = open_page("01-leader-election.html")
     bench = solve(page, "up-to-date")
     expect(bench.outputs).to_contain_text("✓")
+    expect_to_see(page, "l1-card", "1 of 14")
 
     bench.write(f"import xml.dom\n{GRADED['up-to-date'].solution}")
     bench.run()

@@ -4,6 +4,7 @@ import base64
 import secrets
 from typing import Any
 
+from raft_lab.base.showing import text_of
 from raft_lab.view.payload import Json
 from raft_lab.website.kernel.page import PAGE
 
@@ -51,7 +52,7 @@ def _formats_of(value: Any) -> Json:
         if media_type not in data and _has(value, method) and (text := getattr(value, method)()):
             data[media_type] = text
     if "text/plain" not in data:
-        data["text/plain"] = repr(value)
+        data["text/plain"] = text_of(value) if type(value) in (list, tuple, dict) else repr(value)
     return {media_type: _as_json(content) for media_type, content in data.items()}
 
 

@@ -4,7 +4,7 @@ Only Pyodide can write bytecode that Pyodide reads, and only it knows which modu
 packs. The first is loaded at once (`unpacking.py`), and the others when one of their modules is imported (`packs.py`):
 
 - "first" has what Pyodide needs to start, and what a lab of Raft or the game needs;
-- "advanced" is small, and has what only the later lessons about Raft need, and the clients' histories;
+- "advanced" is small, and has what only the later lessons about Raft need, with histories, charts and the card;
 - "second" has the folders of raft_lab for etcd, Kubernetes and checks, and the libraries that they need;
 - "rest" has all other modules, as source code. Only a reader's own code imports them.
 """
@@ -29,6 +29,7 @@ from raft_lab.website.kernel.unpacking import BOOT_ZIP, FIRST_PACK, LIBRARY, PAC
 ADVANCED = (
     "check/quorum_pairs.py",
     "check/rounds.py",
+    "course/card/",
     "course/claim_harms.py",
     "course/claims.py",
     "course/lessons/lesson_08/",
@@ -38,11 +39,18 @@ ADVANCED = (
     "course/scenes/design.py",
     "course/scenes/finale.py",
     "course/scenes/relatives.py",
+    "course/sweeps.py",
+    "course/timeouts.json",
+    "course/timeouts.py",
     "game/personal/",
     "histories/",
     "sim/scenarios/relatives.py",
+    "view/charts.py",
+    "view/charts.toml",
     "view/histories/",
     "view/pair.py",
+    "view/plain_charts.py",
+    "view/tables.py",
 )
 """The folders and files of raft_lab that are in the pack "advanced"."""
 LOADED_LATER = (
@@ -55,6 +63,7 @@ LOADED_LATER = (
     "view/demo.py",
     "view/loopback.py",
     "view/site.py",
+    "view/values/etcd.py",
     "course/scenes/etcd.py",
     "course/scenes/kubernetes.py",
     "course/scenes/incident.py",
@@ -81,6 +90,8 @@ USED_FIRST = (
     "encodings.utf_8_sig",
 )
 """The first pack has all libraries that these modules import."""
+USED_BY_ADVANCED = ("statistics",)
+"""The libraries in the pack "advanced". Without them, lesson 05 would wait for the large second pack."""
 USED_BY_CHECKS = ("_ast_unparse", "multiprocessing.synchronize", "tqdm.auto")
 """A check imports these only while it runs. They are in the second pack, so that it does not need the rest."""
 TRIED_IN_VAIN = ("yaml.cyaml",)
@@ -106,6 +117,7 @@ _INTERNAL = (
     "view/lab/",
     "view/picture/",
     "view/rehearsals/",
+    "view/values/",
     "website/",
 )
 """The folders of raft_lab that lose their docstrings. In the others, `help()` and the invariants need them."""
@@ -129,6 +141,7 @@ def make_packs() -> dict[str, bytes]:
     first = _take(files, [path for path in ours if not _is_in(LOADED_LATER, path) and not _builds_the_site(path)])
     first |= _take(files, _paths_of(_loaded_with(USED_FIRST), libraries))
     first[generated_code.SAVED] = generated_code.saved()
+    advanced |= _take(files, _paths_of(_loaded_with(USED_BY_ADVANCED), libraries))
     # The modules that are named here count even if their import fails.
     used_later = _loaded_with([*map(_module_in, ours), *USED_BY_CHECKS]) | {*USED_BY_CHECKS, *TRIED_IN_VAIN}
     second = _take(files, [*ours, *_paths_of(used_later, libraries)])

@@ -218,7 +218,7 @@ function createDrawers(session) {
     new Drawer("", () => "All fields of the record", () => fullRecordPart(session.history, session.shownUs)),
     new Drawer("", () => "Share", () => sharePart(session)),
   ];
-  if (session.history.picture.live) return drawers;
+  if (session.history.picture.live || session.link.isRecording) return drawers;
   const form = createTrialForm((request) => session.stopAndSend(request));
   return [new Drawer("", () => "Try your own lease settings", () => [form]), ...drawers];
 }
