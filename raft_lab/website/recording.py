@@ -30,6 +30,7 @@ LONGEST_CELL_S = 600
 _PREPARATION = "import raft_lab.website.steps_ahead as ahead; ahead.record_steps_ahead(); del ahead"
 _AS_IN_A_NOTEBOOK = f"del __import__('os').environ['{PAGE_VARIABLE}']"
 _AS_ON_A_PAGE = f"__import__('os').environ['{PAGE_VARIABLE}'] = '1'"
+_CHART = "application/vnd.plotly.v1+json"
 _COLOURS = re.compile(r"\x1b\[[\d;]*m")
 
 
@@ -154,6 +155,8 @@ def _for_the_page(output: Json, widgets: dict[str, Json], site: Site, is_live: b
     if output["output_type"] == "error":
         return {**output, "traceback": [f"{output['ename']}: {_COLOURS.sub('', output['evalue'])}"]}
     data = dict(output["data"])
+    if _CHART in data:  # its text is advice for a JupyterLab that cannot draw it
+        return _displayed({_CHART: data[_CHART]})
     if "text/markdown" in data:
         data.setdefault("text/html", mistune.html(data["text/markdown"]))
     state = widgets.get(data.pop(VIEW, {}).get("model_id"), {})

@@ -39,9 +39,6 @@ ADVANCED = (
     "course/scenes/design.py",
     "course/scenes/finale.py",
     "course/scenes/relatives.py",
-    "course/sweeps.py",
-    "course/timeouts.json",
-    "course/timeouts.py",
     "game/personal/",
     "histories/",
     "sim/scenarios/relatives.py",
@@ -73,11 +70,14 @@ LOADED_LATER = (
     "course/lessons/lesson_07/",
     "course/homework.py",
     "course/quiz/",
+    "course/sweeps.py",
+    "course/timeouts.json",
+    "course/timeouts.py",
     "histories/first_values.py",
     "histories/readings.py",
 )
-"""The folders and files of raft_lab that are in the second pack: etcd, Kubernetes, real logs, grading, and whatever
-only these need."""
+"""The folders and files of raft_lab that are in the second pack: etcd, Kubernetes, real logs, grading, whatever
+only these need, and the sweeps of earlier editions."""
 UNUSED_FOLDERS = ("programs/", "serve/", "cli/", "view/bundler/", "__main__.py", "website/kernel/packing.py")
 """Those that no page needs. A browser tab can neither start programs nor open ports, and its scripts come bundled."""
 USED_FIRST = (

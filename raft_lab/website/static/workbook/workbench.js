@@ -128,7 +128,8 @@ export class Workbench {
   #revealResult() {
     const { element, outputs } = this.cell;
     const isHere = element.contains(document.activeElement) && element.getBoundingClientRect().top < innerHeight;
-    const missing = outputs.element.getBoundingClientRect().top + SEEN_OF_A_RESULT - innerHeight;
+    const { top, height } = outputs.element.getBoundingClientRect();
+    const missing = top + Math.min(height, SEEN_OF_A_RESULT) - innerHeight; // the reader may be watching a lab above
     if (!isHere || missing <= 0 || outputs.outputs.length === 0) return;
     scrollBy({ top: missing, behavior: prefersReducedMotion() ? "instant" : "smooth" });
   }
