@@ -45,20 +45,50 @@ COMMIT_WITH_TWO_DOWN = Puzzle(
     is_practice=True,
 )
 
-# --- AppendEntries ---
+# --- Go back by whole terms ---
 
 _conflict = opened_by_raft(scenarios.log_conflict_start)
 
 
-@opened_by_raft
-def _repeated_request(server: type[Server] = Server) -> Cluster:
-    """A request with one entry is on its way twice when the leader gets a second entry to send."""
-    cluster = Cluster(3, seed=1, server=server)
-    director = Director(cluster).elect("S1", "S2").lose_to("S3")
-    cluster.duplicate("S1", "S2")
-    director.ask("S1", "S2")
-    director.order("Ben", 14, "S1", otherwise="set x 1")
-    cluster.drop("S1", "S3")
+class _BackUp(LessonExercise):
+    """Go back by whole terms to where two logs agree (end of section 5.3)."""
+
+    def _judge(self, answer: type[Server], seed: int) -> Verdict:
+        """Check the answer as in any exercise, and that it needs few requests."""
+        verdict = super()._judge(answer, seed)
+        if not verdict.passed:
+            return verdict
+        for number, pair in enumerate([L_AND_F] if is_brief() else logs_to_repair(seed), start=1):
+            if waste_in(repair(answer, pair), pair):
+                logs = shortened(answer, pair)
+                walk = repair(answer, logs)
+                waste = waste_in(walk, logs)
+                leader, follower = " ".join(map(str, logs.leader)), " ".join(map(str, logs.follower)) or "none"
+                details = f"The terms are {leader} in the leader's log and {follower} in the follower's."
+                picture = logs.picture({"your code": walk})
+                return Verdict(False, waste, looked=details, layer=SITUATIONS, states=number, picture=picture)
+        walks = {"one by one": L_AND_F.one_by_one(), "your code": repair(answer, L_AND_F)}
+        return replace(verdict, picture=L_AND_F.picture(walks))
+
+
+BACK_UP = _BackUp(
+    missing=("refuse_entries", "retry_from"),
+    kinds=("AppendEntries", "AppendEntriesReply"),
+    stages=(
+        (_conflict, Bounds(term=4, states=3_000)),
+        (new_cluster(3), Bounds(term=1, commands=1, messages=4, states=2_000)),
+    ),
+    source="the end of §5.3",
+    taught=_TAUGHT,
+)
+LESSON.exercise("back-up", "Go back by whole terms", BACK_UP, cell="l2-back-up-answer", defines="BacksUp")
+
+
+# --- The commit rule ---
+def figure_8(server: type[Server]) -> Cluster:
+    """Figure 8 with three servers: S1 leads term 4, and its entry of term 2 is on its way to S2."""
+    cluster = opened_by_raft(scenarios.figure_8_of_three)(server)
+    cluster.swap(with_rules(server, "one entry a message"))
     return cluster
 
 
@@ -68,17 +98,20 @@ class _ExerciseOnLogs(LessonExercise):
     show = ("large-logs",)
 
 
-APPEND_ENTRIES = _ExerciseOnLogs(
-    missing=("on_append_entries", "store_entries", "log_matches", "conflicts", "known_match"),
-    kinds=("AppendEntries",),
+ADVANCE_COMMIT_INDEX = _ExerciseOnLogs(
+    missing=("advance_commit_index", "may_commit"),
+    kinds=("AppendEntriesReply", "HeartbeatTimeout", "ClientRequest"),
     stages=(
-        (_conflict, Bounds(term=4, states=3_000)),
-        (new_cluster(3), Bounds(term=1, commands=1, messages=4, states=3_000)),
-        (_repeated_request, Bounds(term=1, states=3_000)),
+        (figure_8, Bounds(term=5, states=4_000)),
+        (opened_by_raft(scenarios.two_commands_on_their_way), Bounds(term=1, states=2_000)),
+        (new_cluster(3), Bounds(term=1, commands=1, states=3_000)),
     ),
+    source="Figure 2, rules for leaders,",
     taught=_TAUGHT,
 )
-LESSON.exercise("append-entries", "Handle an AppendEntries", APPEND_ENTRIES, cell="l2-build-answer", defines="Mine")
+LESSON.exercise(
+    "commit-rule", "What a leader commits", ADVANCE_COMMIT_INDEX, cell="l2-commit-answer", defines="Commits"
+)
 
 
 # --- Figure 8 ---
@@ -179,60 +212,27 @@ FIGURE_8_RUN = RunExercise(BEN_LOSES_HIS_SEAT, earlier=(FIGURE_8,))
 LESSON.exercise("figure-8", "A run: Figure 8", FIGURE_8_RUN, cell="l2-figure-8-run-in-answer", defines="my_run")
 
 
-# --- The commit rule ---
-def figure_8(server: type[Server]) -> Cluster:
-    """Figure 8 with three servers: S1 leads term 4, and its entry of term 2 is on its way to S2."""
-    cluster = opened_by_raft(scenarios.figure_8_of_three)(server)
-    cluster.swap(with_rules(server, "one entry a message"))
+# --- AppendEntries ---
+@opened_by_raft
+def _repeated_request(server: type[Server] = Server) -> Cluster:
+    """A request with one entry is on its way twice when the leader gets a second entry to send."""
+    cluster = Cluster(3, seed=1, server=server)
+    director = Director(cluster).elect("S1", "S2").lose_to("S3")
+    cluster.duplicate("S1", "S2")
+    director.ask("S1", "S2")
+    director.order("Ben", 14, "S1", otherwise="set x 1")
+    cluster.drop("S1", "S3")
     return cluster
 
 
-ADVANCE_COMMIT_INDEX = _ExerciseOnLogs(
-    missing=("advance_commit_index", "may_commit"),
-    kinds=("AppendEntriesReply", "HeartbeatTimeout", "ClientRequest"),
-    stages=(
-        (figure_8, Bounds(term=5, states=4_000)),
-        (opened_by_raft(scenarios.two_commands_on_their_way), Bounds(term=1, states=2_000)),
-        (new_cluster(3), Bounds(term=1, commands=1, states=3_000)),
-    ),
-    source="Figure 2, rules for leaders,",
-    taught=_TAUGHT,
-)
-LESSON.exercise(
-    "commit-rule", "What a leader commits", ADVANCE_COMMIT_INDEX, cell="l2-commit-answer", defines="Commits"
-)
-
-
-# --- The extra task: go back by whole terms ---
-class _BackUp(LessonExercise):
-    """Go back by whole terms to where two logs agree (end of section 5.3)."""
-
-    def _judge(self, answer: type[Server], seed: int) -> Verdict:
-        """Check the answer as in any exercise, and that it needs few requests."""
-        verdict = super()._judge(answer, seed)
-        if not verdict.passed:
-            return verdict
-        for number, pair in enumerate([L_AND_F] if is_brief() else logs_to_repair(seed), start=1):
-            if waste_in(repair(answer, pair), pair):
-                logs = shortened(answer, pair)
-                walk = repair(answer, logs)
-                waste = waste_in(walk, logs)
-                leader, follower = " ".join(map(str, logs.leader)), " ".join(map(str, logs.follower)) or "none"
-                details = f"The terms are {leader} in the leader's log and {follower} in the follower's."
-                picture = logs.picture({"your code": walk})
-                return Verdict(False, waste, looked=details, layer=SITUATIONS, states=number, picture=picture)
-        walks = {"one by one": L_AND_F.one_by_one(), "your code": repair(answer, L_AND_F)}
-        return replace(verdict, picture=L_AND_F.picture(walks))
-
-
-BACK_UP = _BackUp(
-    missing=("refuse_entries", "retry_from"),
-    kinds=("AppendEntries", "AppendEntriesReply"),
+APPEND_ENTRIES = _ExerciseOnLogs(
+    missing=("on_append_entries", "store_entries", "log_matches", "conflicts", "known_match"),
+    kinds=("AppendEntries",),
     stages=(
         (_conflict, Bounds(term=4, states=3_000)),
-        (new_cluster(3), Bounds(term=1, commands=1, messages=4, states=2_000)),
+        (new_cluster(3), Bounds(term=1, commands=1, messages=4, states=3_000)),
+        (_repeated_request, Bounds(term=1, states=3_000)),
     ),
-    source="the end of §5.3",
     taught=_TAUGHT,
 )
-LESSON.exercise("back-up", "Go back by whole terms", BACK_UP, cell="l2-back-up-answer", defines="BacksUp")
+LESSON.exercise("append-entries", "Handle an AppendEntries", APPEND_ENTRIES, cell="l2-build-answer", defines="Mine")

@@ -90,7 +90,8 @@ def stops() -> tuple[Stop, ...]:
     tasks = [task for module in catalog.modules() for task in sys.modules[module].LESSON.tasks]
     found = []
     for notebook, table in _tables().items():
-        graded = [_graded(task) for task in tasks if task.lesson == notebook]
+        by_name = {task.name: task for task in tasks if task.lesson == notebook}
+        graded = [_graded(by_name[name]) for name in table.get("order", by_name)]
         items = (*_listed(notebook, "goals"), *_listed(notebook, "puzzles"), *graded)
         is_optional = table.get("optional", False)
         found.append(Stop(notebook, table["title"], table["question"], minutes[notebook], items, is_optional))
