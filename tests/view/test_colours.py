@@ -203,6 +203,18 @@ def test_a_theme_that_changes_is_followed_at_once(lab: LabPage) -> None:
     lab.page.wait_for_selector('.raft-lab[data-theme="dark"]')
 
 
+def test_a_lab_that_was_out_of_view_catches_up_with_the_theme(lab: LabPage) -> None:
+    """JupyterLab lets the browser skip the cells that are far away, so their colours have no transition."""
+    far_away = "body { padding-top: 5000px } .raft-lab { transition: none !important }"
+    lab.show(sample_tapes.elected(), css=LIGHT + far_away)
+    lab.page.wait_for_selector('.raft-lab[data-settled][data-theme="light"]')
+    lab.page.add_style_tag(content=DARK)
+
+    lab.page.locator(".raft-lab").scroll_into_view_if_needed()
+
+    lab.page.wait_for_selector('.raft-lab[data-theme="dark"]')
+
+
 def test_the_colours_of_the_system_are_followed_where_no_theme_sets_others(lab_apart: LabPage) -> None:
     lab_apart.show(sample_tapes.elected(), css=":root{color-scheme: light dark}")
     for scheme in ("dark", "light"):

@@ -21,7 +21,8 @@ export function prefersReducedMotion() {
  * Set `data-theme` of an element to "light" or "dark", now and whenever the theme changes.
  *
  * Notebooks reveal their theme only through their colours, so we read the element's background. The style sheet makes
- * every change of that colour a transition, which gives us an event.
+ * every change of that colour a transition, which gives us an event. A cell that is out of view gets no transition, so
+ * we also look when the element comes into view.
  * @param {HTMLElement} element
  * @returns {() => void} a function that stops this
  */
@@ -32,7 +33,13 @@ export function followTheme(element) {
   };
   element.addEventListener("transitionend", update);
   update();
-  return followWidth(element, update); // the element may not be on the page yet
+  const arrivals = new IntersectionObserver(update);
+  arrivals.observe(element);
+  const stopFollowingWidth = followWidth(element, update); // the element may not be on the page yet
+  return () => {
+    arrivals.disconnect();
+    stopFollowingWidth();
+  };
 }
 
 /**
