@@ -13,7 +13,7 @@ examples:
   raft-lab lease 15 10 2
   raft-lab lease 137/107/26 --release-on-cancel
   raft-lab lease controller.log --leader-elect-lease-duration=1m
-  kubectl get lease kube-scheduler -n kube-system -o yaml | raft-lab lease
+  kubectl get lease kube-scheduler -n kube-system -o yaml | raft-lab lease --release-on-cancel
 
 The report marks the settings that it has to assume. The exit code is 2 if the input cannot be used, and otherwise 0."""
 _DURATIONS = {

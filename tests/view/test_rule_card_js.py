@@ -27,13 +27,15 @@ def test_a_missing_rule_holds_back_its_words_and_its_promises_until_all_are_show
     solid_promises = card.locator(".card-promise:not([data-missing]) > b")
     card.get_by_role("button", name=RULE_4.question).press("Enter")
     expect(card.locator(".rl-caption")).to_contain_text("in lesson 03")
-    expect(solid_promises).to_have_text(["Leader Append-Only"])
+    expect(solid_promises).to_have_count(0)  # all build on Election Safety, which needs rule 4
 
     card.get_by_role("button", name="Show all rules").click()
 
     expect(card.locator(".rl-caption")).to_contain_text(RULE_4.exact)
     expect(solid_promises).to_have_count(5)
-    assert fit_problems(card.locator(".raft-lab")) == []
+    for tile in card.locator(".card-tile").all():
+        tile.click()
+        assert fit_problems(card.locator(".raft-lab")) == [], tile.inner_text()
 
 
 def test_all_exact_words_are_printed_on_one_page(card):

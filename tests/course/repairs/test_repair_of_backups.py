@@ -12,8 +12,9 @@ from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.orders import ASKER
 
 WORDS = (
-    "Ask the leader for a read index that a majority confirms (ReadIndex, lesson 05). Keep a follower's copy only if "
-    "it has *applied* that index. It then has every sale that was confirmed before you asked."
+    "Ask the leader for a read index that a majority confirms (ReadIndex, lesson 05). Copy a follower's data "
+    "together with its last *applied* index. Keep the copy only if that is at least the read index. "
+    "It then has every sale that was confirmed before you asked."
 )
 
 

@@ -13,8 +13,8 @@ from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 
 WORDS = (
-    "Commit an entry that cancels the order's ID, and wait for its *result*. If the order came first, Ben gets his "
-    "ticket. Otherwise, the state machine refuses that ID from then on, and you send the email."
+    "Commit an entry that cancels the order's ID, and wait for its *result*. If the order came first, Ben gets its "
+    "answer: a ticket, or “sold”. Otherwise, the state machine refuses that ID from then on, and you send the email."
 )
 ORDER, CANCEL = "buy 14 Ben", "cancel Ben"
 

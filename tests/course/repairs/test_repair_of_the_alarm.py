@@ -1,6 +1,7 @@
 """Claim 7: can a check pass while Ben waits at a leader that cannot commit?
 
-The search covers one check, which begins after the links have failed. The check may time out at any step.
+The search covers one check, which begins after the links have failed. The check may time out at any step. Unless a
+test says otherwise, the monitor reaches all servers, because a silent one raises the alarm anyway.
 """
 
 from itertools import combinations, permutations
@@ -18,7 +19,7 @@ from raft_lab.sim.scenarios import Director
 
 WORDS = (
     "The monitor regularly sends a small write to *every* server that says “leader”. It raises the alarm if there is "
-    "none, or if one does not confirm the commit in time."
+    "none, if one does not confirm the commit in time, or if any server does not answer."
 )
 PROBE = "probe"
 LINKS = list(permutations(["S1", "S2", "S3"], 2))
@@ -85,6 +86,15 @@ def test_only_a_write_to_every_leader_exposes_a_deposed_one(cuts):
     assert misses_the_fault(one_says_leader, cuts)
     assert misses_the_fault(one_leader_confirms, cuts)
     assert not misses_the_fault(every_leader_confirms, cuts)
+
+
+@pytest.mark.slow
+def test_a_monitor_that_skips_a_silent_server_is_fooled():
+    def the_others_confirm(world):
+        leaders = [state for name, state in world.servers.items() if name != "S1" and state.is_leader]
+        return bool(leaders) and all(state.extra["has_confirmed"] for state in leaders)
+
+    assert misses_the_fault(the_others_confirm, TOWARDS_S1 + FROM_S1)
 
 
 def test_a_healthy_shop_passes_the_check():

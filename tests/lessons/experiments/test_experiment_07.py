@@ -3,6 +3,7 @@
 import pytest
 
 from lessons.cells import experiment
+from raft_lab.kube import scenarios
 
 pytestmark = pytest.mark.slow
 FIRST_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.repetition) for seed in range(200, 1200, 100))]
@@ -22,6 +23,18 @@ def test_the_text_has_the_measured_takeovers_and_outages():
     for lease, keeps_working in ((30, False), (31, True)):  # the slider's question
         work = cells["trial"](lease, outage=20, seed=0).timeline.intervals("works")[1]
         assert (work.end_s is None) == keeps_working
+
+
+def test_requests_that_hang_for_six_seconds_can_stop_a_leader_with_the_usual_lease():
+    electors = scenarios.three_pods(servers=1, work_every=0)
+    electors.delete(electors.leader)
+    electors.run_until(lambda: electors.leader is not None)
+    electors.run(1.5)
+
+    electors.fail_api(6, "hangs")
+    electors.run(12)
+
+    assert electors.timeline.intervals("works")[1].end_s is not None
 
 
 @pytest.mark.parametrize("first_seed", FIRST_SEEDS)
