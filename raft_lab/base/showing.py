@@ -45,11 +45,7 @@ class Shown:
         return None
 
     def _repr_pretty_(self, printer: Any, _is_cycle: bool) -> None:
-        first, *others = text_of(self).split("\n")
-        printer.text(first)
-        for line in others:
-            printer.break_()
-            printer.text(line)
+        print_lines(printer, text_of(self).split("\n"))
 
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
         from raft_lab.view.values.cards import card_of
@@ -65,6 +61,15 @@ class ShownList(Shown, list[T]):
 
     def __str__(self) -> str:
         return text_of(self)
+
+
+def print_lines(printer: Any, lines: Sequence[str]) -> None:
+    """Give lines to IPython's printer, which indents them if they are inside a list."""
+    first, *others = lines
+    printer.text(first)
+    for line in others:
+        printer.break_()
+        printer.text(line)
 
 
 def shown_fields(value: Any) -> dict[str, Any]:
@@ -90,9 +95,9 @@ def shortened(items: Sequence[T], most: int = _MOST_ITEMS) -> list[T | Words]:
     return [*items[:at_start], Words(f"… {len(items) - at_start - at_end} more …"), *items[-at_end:]]
 
 
-def text_of(value: object, label: str = "", depth: int = 0) -> str:
+def text_of(value: object, label: str = "", depth: int = 0, width: int = _WIDTH) -> str:
     """Return a value after its `label`: in one line if there is room at this `depth`, or else with indented parts."""
-    room = max(_WIDTH - depth * len(_INDENT), _WIDTH // 2)
+    room = max(width - depth * len(_INDENT), width // 2)
     parts = _parts_of(value)
     if parts is None:
         return _wrapped(f"{label}{value!r}", room)
@@ -100,7 +105,7 @@ def text_of(value: object, label: str = "", depth: int = 0) -> str:
     texts = []
     for item in parts.items if is_complete else shortened(parts.items):
         part_label, part = ("", item) if isinstance(item, Words) else item
-        texts.append(text_of(part, part_label, depth + 1))
+        texts.append(text_of(part, part_label, depth + 1, width))
     line = f"{label}{parts.opening}{', '.join(texts)}{parts.closing}"
     if len(line) <= room and "\n" not in line:
         return line

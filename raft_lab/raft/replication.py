@@ -171,7 +171,11 @@ class Replication(Election):
     # What the leader learns from answers
 
     def on_append_entries_reply(self, m: AppendEntriesReply) -> None:
-        """Leaders: record how far the follower's log matches. After a rejection, send earlier entries (5.3)."""
+        """Leaders: record how far the follower's log matches, and send what it still lacks (5.3).
+
+        After a rejection, send earlier entries. After a success that raises `match_index`, `note_match` commits what
+        it can. It also sends the entries that follow at once, even if they are already in flight.
+        """
         known = self.hear(m)
         if known is None:
             return

@@ -51,11 +51,13 @@ def step_count(count: int) -> int:
     return count
 
 
-def microseconds(ms: float, method: str) -> int:
-    """Convert milliseconds that a user gave to `method`. Raise `ActionRefused` if they are not a positive number."""
+def microseconds(ms: float, method: str, *, may_be_zero: bool = False) -> int:
+    """Convert milliseconds that a user gave to `method`. Raise `ActionRefused` if they are not a possible duration."""
     ms = plain_number(ms)
-    if type(ms) not in (int, float) or not 0 < ms < _LONGEST_DURATION_MS:
-        raise ActionRefused(f"{method} takes a number of milliseconds above 0, not {ms!r}")
+    is_a_duration = type(ms) in (int, float) and 0 <= ms < _LONGEST_DURATION_MS
+    if not is_a_duration or (ms == 0 and not may_be_zero):
+        lowest = "from 0 up" if may_be_zero else "above 0"
+        raise ActionRefused(f"{method} takes a number of milliseconds {lowest}, not {ms!r}")
     return round(ms * 1000)
 
 

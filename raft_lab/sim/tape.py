@@ -4,10 +4,12 @@ Only a cluster that runs for hours deletes its oldest steps (`let_go`). The othe
 """
 
 import itertools
+import textwrap
 from collections.abc import Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
+from raft_lab.base.showing import print_lines
 from raft_lab.base.values import Value
 from raft_lab.raft.switching import modified
 from raft_lab.sim.actions import Action, Instruct, Propose, Read, Swap, Wait
@@ -16,6 +18,8 @@ from raft_lab.sim.world import Transition, World
 
 if TYPE_CHECKING:
     from raft_lab.sim.wording import Sentence
+
+_LINE_IN_A_CELL = 88  # characters
 
 
 class Violation(Value):
@@ -128,6 +132,10 @@ class Step(Value, _WeaklyReferable):
         return f"step {self.id}: {self.sentence}"
 
     __repr__ = __str__
+
+    def _repr_pretty_(self, printer: Any, _is_cycle: bool) -> None:
+        """Break the line between words. JupyterLab would break it anywhere."""
+        print_lines(printer, textwrap.wrap(str(self), _LINE_IN_A_CELL, break_on_hyphens=False))
 
     def __eq__(self, other: object) -> bool:
         return self is other

@@ -41,15 +41,22 @@ def styled(figure: "go.Figure") -> "go.Figure":
         380
     """
     import plotly.graph_objects as go
+    from plotly.basedatatypes import BaseFigure
 
-    from raft_lab.view.figure import restyle_groups
+    from raft_lab.view.figure import restyle_groups, reword_facets
 
-    if not isinstance(figure, go.Figure):
+    if figure is None:
+        raise TypeError("styled takes a plotly figure, not None. If you wrote figure.show(), leave out .show()")
+    if not isinstance(figure, BaseFigure):
         raise TypeError(f"styled takes a plotly figure, such as px.strip(table, x=…), not a {type(figure).__name__}")
     copy: Any = go.Figure(figure)
-    restyle_groups(copy)
+    for frame in (copy, *copy.frames):  # an animation has frames
+        restyle_groups(frame)
+    reword_facets(copy)
     copy.layout.height = copy.layout.height or _LOOK["styled"]["height"]
-    return on_any_page(copy)
+    result = on_any_page(copy)
+    result.update_layout(template_data=_LOOK["styled"]["traces"])
+    return result
 
 
 def on_any_page(figure: Any) -> "go.Figure":

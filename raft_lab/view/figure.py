@@ -22,9 +22,10 @@ Install plotly in the environment of Jupyter itself, or run this line in a cell:
 
 Then reload the page."""
 
-_COLOURS = (*LINE_COLOURS, "#8f8672", "#8a6fd1", "#a6761d", "#2a8f9c", "#9aa832")
-"""One for each of plotly's ten default colours."""
+_COLOURS = ("#2b8fd6", *LINE_COLOURS[1:], "#8f8672", "#8a6fd1", "#a6761d", "#2a8f9c", "#9aa832")
+"""One for each of plotly's ten default colours. The lab's own blue is too dim for dots on a dark page."""
 _SYMBOLS = ("circle", "diamond", "square", "x", "triangle-up", "cross", "star", "triangle-down", "hexagon", "bowtie")
+_SYMBOLS_IN_3D = ("circle", "diamond", "square", "x", "cross", "circle-open", "diamond-open", "square-open")
 _DASHES = ("solid", "dash", "dot", "dashdot", "longdash", "longdashdot")
 _PATTERNS = ("", "/", ".", "x", "-", "|", "+")
 
@@ -64,9 +65,19 @@ def restyle_groups(figure: Any) -> None:
                 number = defaults.index(colour.lower())
                 trace[path] = _COLOURS[number]
                 groups.append((number, trace))
-    _vary(groups, "marker.symbol", _SYMBOLS)
+    is_in_3d = any(trace.type == "scatter3d" for trace in figure.data)
+    _vary(groups, "marker.symbol", _SYMBOLS_IN_3D if is_in_3d else _SYMBOLS)
     _vary(groups, "line.dash", _DASHES)
     _vary(groups, "marker.pattern.shape", _PATTERNS)
+
+
+def reword_facets(figure: Any) -> None:
+    """Turn a facet's title "lease=6" into "lease: 6". Unlike other annotations, it is also a line of a hover text."""
+    hover_texts = [str(trace.hovertemplate) for trace in figure.data if "hovertemplate" in trace]
+    hover_lines = {line for text in hover_texts for line in text.split("<br>")}
+    for annotation in figure.layout.annotations:
+        if annotation.text in hover_lines:
+            annotation.text = annotation.text.replace("=", ": ", 1)
 
 
 def _vary(groups: Sequence[tuple[int, Any]], path: str, shapes: Sequence[str]) -> None:

@@ -29,8 +29,8 @@ def periods_of(history: Sequence[Step]) -> list[Period]:
     ends = [*(steps[0] for _, steps in groups[1:]), history[-1]]
     periods = []
     for (led, steps), end in zip(groups, ends, strict=True):
-        first, last = steps[0], steps[-1]
-        highest_term = max(state.current_term for state in last.world.servers.values())
+        first = steps[0]
+        highest_term = max(state.current_term for step in steps for state in step.world.servers.values())
         term, leader = led or (highest_term, _NOBODY)
         duration_us = end.schedule.now_us - first.schedule.now_us
         periods.append(Period(leader, term, first.time_ms, end.time_ms, duration_us / 1000, first.id))

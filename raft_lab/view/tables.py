@@ -89,7 +89,10 @@ class Tables:
 
     @property
     def snapshots(self) -> pd.DataFrame:
-        """One row per server: the snapshot that replaces the beginning of its log."""
+        """One row per server: the snapshot that replaces the beginning of its log.
+
+        For the snapshots that leaders have sent, see the rows of `all_messages` whose `kind` is "InstallSnapshot".
+        """
         rows = []
         for state in self._states:
             snapshot = state.log.snapshot
@@ -106,7 +109,7 @@ class Tables:
         """One row per message that is in flight now: when it was sent, and when it is due. See also `all_messages`."""
         flights = self._cluster.schedule.flights
         rows = [(*_describe(flight), flight.sent_us, flight.due_us, flight.held) for flight in flights]
-        return _in_milliseconds(_frame(rows, [*_ABOUT_A_MESSAGE, "sent_us", "due_us", "held"]))
+        return _with_milliseconds(_frame(rows, [*_ABOUT_A_MESSAGE, "sent_us", "due_us", "held"]))
 
     @property
     def all_messages(self) -> pd.DataFrame:
@@ -151,7 +154,8 @@ class Tables:
             (step.id, len(step.path()) - 1, step.schedule.now_us, str(step.sentence), here in step.path())
             for step in self._cluster.branches
         ]
-        return _in_milliseconds(_frame(rows, ["last_step", "steps", "time_us", "sentence", "here"], index="last_step"))
+        columns = ["last_step", "steps", "time_us", "sentence", "here"]
+        return _with_milliseconds(_frame(rows, columns, index="last_step"))
 
     @property
     def violations(self) -> pd.DataFrame:
@@ -177,9 +181,9 @@ class Tables:
             index
             2      set x 1        500.0   14.936
         """
-        table = _frame(commit_times(self._cluster), list(CommitTimes._fields), index="index")
+        table = _with_milliseconds(_frame(commit_times(self._cluster), list(CommitTimes._fields), index="index"))
         table["wait_ms"] = (table["committed_us"].astype(float) - table["proposed_us"].astype(float)) / 1000
-        return _in_milliseconds(table)
+        return table
 
     @property
     def operations(self) -> pd.DataFrame:
@@ -206,7 +210,9 @@ class Tables:
         """
         history = self._cluster.operations
         rows = [_operation_row(operation, history) for operation in history.operations]
-        return _frame(rows, ["client", "request", "status", "answer", "sent_ms", "answered_ms", "wait_ms", "step"])
+        numbers = {"sent_ms": float, "answered_ms": float, "wait_ms": float, "step": int}
+        table = _frame(rows, ["client", "request", "status", "answer", *numbers])
+        return table if rows else table.astype(numbers)  # or `pd.concat` would turn other trials' numbers into objects
 
     @property
     def leaders(self) -> pd.DataFrame:
@@ -244,7 +250,7 @@ class Tables:
             sentence = step.sentence
             rows.append((step.id, step.schedule.now_us, verb, server, sentence.text, sentence.section))
         columns = ["step", "time_us", "action", "server", "sentence", "section"]
-        return _in_milliseconds(_frame(rows, columns, index="step"))
+        return _with_milliseconds(_frame(rows, columns, index="step"))
 
 
 def _summaries() -> dict[str, str]:
@@ -261,13 +267,11 @@ def _frame(rows: Sequence[Any], columns: list[Any] | None, index: str = "") -> p
     return frame.set_index(index) if index else frame
 
 
-def _in_milliseconds(table: pd.DataFrame) -> pd.DataFrame:
-    """Put milliseconds in the place of each column of microseconds, and move that column to the end."""
-    for position, name in enumerate(list(table.columns)):
+def _with_milliseconds(table: pd.DataFrame) -> pd.DataFrame:
+    """Add milliseconds for each column of microseconds. They go last, because programs may count columns."""
+    for name in list(table.columns):
         if name.endswith("_us"):
-            microseconds = table.pop(name)
-            table.insert(position, name.removesuffix("_us") + "_ms", microseconds.astype(float) / 1000)
-            table[name] = microseconds
+            table[name.removesuffix("_us") + "_ms"] = table[name].astype(float) / 1000
     return table
 
 
@@ -363,13 +367,27 @@ def commit_times(cluster: Cluster) -> list[CommitTimes]:
     return commands
 
 
-def _when_committed(entry: Accepted, log: Log, steps: Iterable[Step]) -> int | None:
+def _when_committed(entry: Accepted, log: Log, steps: Sequence[Step]) -> int | None:
     """Return when an entry that a leader has written into `log` was committed. In Paxos, any term will do."""
+    before = steps[0].parent
+    is_new_index = before is None or before.world.ghosts.committed.last_index < entry.index
     for step in steps:
         committed = step.world.ghosts.committed
         if committed.last_index < entry.index:
             continue
         is_proposed_again = is_paxos(step.world.behaviour) and is_committed_in(step.world, log, entry.index)
-        if is_proposed_again or committed.term(entry.index) == entry.term:
+        if is_proposed_again or (is_new_index and _has_entry(committed, entry, log)):
+            return step.schedule.now_us
+        # After lost disks, or without a rule, a server can commit a second entry at the same index.
+        actor = step.world.servers.get(step.action.actor) if step.action else None
+        if actor and actor.commit_index >= entry.index and _has_entry(actor.log, entry, log):
             return step.schedule.now_us
     return None
+
+
+def _has_entry(log: Log, entry: Accepted, leaders_log: Log) -> bool:
+    """Return whether `log` has the entry. After lost disks, two entries can have the same index and term."""
+    index = entry.index
+    if all(one.first_index <= index <= one.last_index for one in (log, leaders_log)):
+        return log.entry(index) == leaders_log.entry(index)
+    return log.snapshot.last_included_index <= index <= log.last_index and log.term(index) == entry.term

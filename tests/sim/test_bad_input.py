@@ -114,7 +114,7 @@ REFUSED = {
     "no steps": (lambda c: c.step(0), ActionRefused, "a whole number above 0"),
     "half a step": (lambda c: c.step(0.5), ActionRefused, "a whole number above 0"),
     "time as a word": (lambda c: c.run("long"), ActionRefused, "a number of milliseconds"),
-    "time backwards": (lambda c: c.run(-5), ActionRefused, "a number of milliseconds above 0"),
+    "time backwards": (lambda c: c.run(-5), ActionRefused, "a number of milliseconds from 0 up"),
     "time that is no number": (lambda c: c.run(float("nan")), ActionRefused, "a number of milliseconds"),
     "a step not on the tape": (
         lambda c: c.goto(10_000),
@@ -519,3 +519,22 @@ def test_what_could_not_be_read_again_is_not_written(tmp_path, monkeypatch):
     with pytest.raises(TraceError, match="too long for a share string"):
         cluster.share()
     assert not list(tmp_path.iterdir())
+
+
+def test_running_for_no_time_does_nothing_even_if_something_is_overdue():
+    cluster = Cluster(3)
+    step = cluster.stall(500)
+
+    assert cluster.run(0) is step is cluster.now
+
+
+def test_waiting_for_a_lost_command_says_that_more_steps_will_not_help():
+    cluster = Cluster(3)
+    cluster.run(500)
+    cluster.partition({"S3"})
+    proposal = cluster.propose("set x 1")
+    cluster.run(500)
+
+    for goal in ({"condition": lambda: proposal.status == "committed"}, {"committed": "set x 1"}):
+        with pytest.raises(ActionRefused, match=r"'set x 1' .* more steps will not help\. Its status is 'lost'"):
+            cluster.run_until(**goal, max_steps=5)

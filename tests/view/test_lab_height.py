@@ -14,3 +14,7 @@ def test_only_a_given_height_is_sent_to_the_browser() -> None:
 def test_an_unusable_height_is_refused(height) -> None:
     with pytest.raises(ValueError, match="height must be a whole number of pixels, at least 300"):
         Cluster(3).lab(height=height)
+
+
+def test_a_height_may_be_the_result_of_a_division() -> None:
+    assert Cluster(3).lab(height=680 / 2).options["height"] == 340

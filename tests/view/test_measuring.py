@@ -2,6 +2,7 @@
 
 import pandas as pd
 import plotly.express as px
+import plotly.graph_objects as go
 import pytest
 
 from raft_lab import Cluster, Shop, Timing, styled
@@ -74,7 +75,7 @@ def test_styled_tells_groups_apart_without_colour_and_leaves_the_original_alone(
 
     markers = [(trace.marker.color, trace.marker.symbol) for trace in styled(figure).data]
 
-    assert markers == [(LINE_COLOURS[0], "circle"), (LINE_COLOURS[1], "diamond")]
+    assert markers == [("#2b8fd6", "circle"), (LINE_COLOURS[1], "diamond")]
     assert figure.to_json() == before
 
 
@@ -83,3 +84,63 @@ def test_styled_keeps_what_the_author_chose():
     figure = styled(px.scatter(x=[1, 2], y=[1, 2], color=["a", "b"], **chosen))
 
     assert (figure.data[0].marker.color, figure.data[1].marker.symbol, figure.layout.height) == ("red", "star", 200)
+
+
+def test_styled_enlarges_dots_and_rewords_only_the_titles_of_facets():
+    figure = px.strip({"x": [1], "lease (s)": [6]}, x="x", facet_col="lease (s)").add_annotation(text="n=5")
+    layout = styled(figure).layout
+
+    assert [annotation.text for annotation in layout.annotations] == ["lease (s): 6", "n=5"]
+    assert (layout.template.data.box[0].marker.size, layout.template.layout.font.size) == (9, 13)
+
+
+def test_styled_takes_three_dimensions_animations_and_widgets():
+    five = list("abcde")
+    in_3d = styled(px.scatter_3d(x=five, y=five, z=five, color=five))
+    animation = styled(px.scatter(x=five, y=five, animation_frame=five))
+
+    assert len({trace.marker.symbol for trace in in_3d.data}) == 5
+    assert animation.frames[-1].data[0].marker.color == animation.data[0].marker.color
+    assert styled(go.FigureWidget()).layout.height == 380
+    with pytest.raises(TypeError, match=r"leave out \.show"):
+        styled(None)
+
+
+def test_columns_of_microseconds_keep_their_positions(split_shop):
+    tables = split_shop.tables
+
+    assert (tables.events.columns[0], tables.branches.columns[1]) == ("time_us", "time_us")
+    assert list(tables.commits)[2:4] == ["proposed_us", "committed_us"]
+    assert list(tables.messages)[5:8] == ["sent_us", "due_us", "held"]
+
+
+def test_a_trial_without_operations_keeps_the_waits_of_other_trials_numbers():
+    assert Cluster(1).tables.operations.wait_ms.dtype == float
+
+
+def test_a_lost_disk_does_not_lower_the_highest_term_of_a_period():
+    cluster = Cluster(3)
+    cluster.timeout("S1")
+    cluster.crash("S1")
+    cluster.wipe("S1")
+
+    assert cluster.tables.leaders.term.to_list() == [1]
+
+
+@pytest.mark.parametrize("term", [1, 2])
+def test_an_index_that_is_committed_again_after_lost_disks_has_its_own_wait(term):
+    cluster = Cluster(3)
+    cluster.run(500)
+    cluster.propose("set x 1")
+    cluster.run(100)
+    cluster.deliver_all()
+    for server in cluster.servers:
+        cluster.crash(server)
+        cluster.wipe(server)
+    for _ in range(term):
+        cluster.timeout("S1")
+    cluster.run(100)
+    cluster.propose("set x 1")
+    cluster.run(100)
+
+    assert cluster.tables.commits.wait_ms.to_list() == cluster.tables.operations.wait_ms.to_list()

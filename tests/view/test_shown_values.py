@@ -9,7 +9,7 @@ from IPython.core.completer import IPCompleter, provisionalcompleter
 from IPython.core.formatters import DisplayFormatter
 
 import raft_lab
-from raft_lab import AppendEntriesReply, Cluster, PaxosShop, Server, Shop, Timing
+from raft_lab import AppendEntriesReply, Cluster, Entry, PaxosShop, Server, Shop, Timing
 from raft_lab.base.values import NEVER
 from raft_lab.grading.sandbox.encoding import pack, unpack
 from raft_lab.kv import KV, KVServer
@@ -139,3 +139,20 @@ def test_tab_offers_what_comes_next(typed, offered):
     completer.disable_matchers = [m.__qualname__ for m in completer.matchers if "jedi" not in m.__name__]
     with provisionalcompleter():
         assert offered in [completion.text for completion in completer.completions(typed, len(typed))]
+
+
+def test_a_step_breaks_its_line_between_words():
+    step = Cluster(3).step()
+    first, second = in_a_cell(step)["text/plain"].splitlines()
+
+    assert f"{first} {second}" == repr(step)
+
+
+def test_a_card_puts_no_spaces_into_a_long_text():
+    assert "x" * 120 in words_on_card(Entry(1, "x" * 120))
+
+
+def test_a_log_shows_an_entry_whose_arguments_were_swapped():
+    log = Cluster(1)["S1"].log.append(Entry(MARKUP, 1))
+
+    assert "term &lt;i&gt;" in words_on_card(log)

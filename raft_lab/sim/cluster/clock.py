@@ -14,6 +14,8 @@ from raft_lab.sim.schedule import Due
 from raft_lab.sim.stuck import why_stuck
 from raft_lab.sim.tape import Step
 
+_NO_KNOWN_REASON = "Look for the reason in cluster.lab(). If it only needs more time, raise max_steps."
+
 
 class Clock(Simulation):
     """The methods of `Cluster` that let a timer run out at once, and those that move the clock forward."""
@@ -195,7 +197,7 @@ class Clock(Simulation):
         """Let time pass, and let everything happen that is due meanwhile.
 
         Args:
-            ms: how many milliseconds.
+            ms: how many milliseconds. With 0, nothing happens.
 
         Returns:
             The last step.
@@ -210,7 +212,9 @@ class Clock(Simulation):
             >>> cluster.time_ms, cluster.leader
             (1000.0, 'S3')
         """
-        duration_us = microseconds(ms, "run")
+        duration_us = microseconds(ms, "run", may_be_zero=True)
+        if ms == 0:
+            return self.now
         with self.as_one_change():
             end_us = self.schedule.now_us + duration_us
             while self._go_on(end_us):
@@ -299,7 +303,7 @@ class Clock(Simulation):
                 self.step()
             if goal.is_reached():
                 return self.now
-        why = why_stuck(self.now) or goal.why_late() or "Raise max_steps, or look for the reason in cluster.lab()"
+        why = why_stuck(self.now) or goal.why_late() or _NO_KNOWN_REASON
         raise ActionRefused(
             f"it has not happened after {max_steps} steps (the clock shows {self.time_ms:.1f} ms). {why}"
         )

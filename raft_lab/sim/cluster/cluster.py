@@ -183,6 +183,7 @@ class Cluster(Requests, Faults, Saving):
         """
         from raft_lab.view.lab.widget import Lab
 
+        height = plain_number(height)
         return Lab(self, title=title, speed=speed, ask=ask, show=show, play=play, goal=goal, height=height)
 
     @property

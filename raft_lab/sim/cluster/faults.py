@@ -198,6 +198,8 @@ class Faults(Simulation):
     def restart(self, server: str) -> Step:
         """Start a crashed server again, from what is on its disk.
 
+        Messages that are still in flight can reach it, even if they were sent before the restart.
+
         Args:
             server: the name of a server.
 

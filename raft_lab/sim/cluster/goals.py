@@ -9,12 +9,15 @@ from raft_lab.raft.messages import VoteWithEntries
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import shown
 from raft_lab.sim.behaviour import is_paxos, quorums_of
+from raft_lab.sim.cluster.handles import Proposal
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.questions import condition_of
 from raft_lab.sim.stuck import why_stuck, why_waiting
 
 _NEEDS_A_CHANGE = "this will not happen until you change something."
 _SEARCH_LOGS_EVERY = 100  # steps
+_RECENT_PROPOSALS = 20  # each status takes a walk through the whole run
+_FAILURES = {"lost": "another entry was committed in its place", "rejected": "the server refused it"}
 
 
 def goal_of(cluster: Simulation, condition: Any, leader: Any, committed: Any) -> "Goal":
@@ -63,6 +66,22 @@ class Goal:
             return ""
         return why_stuck(self.cluster.now)
 
+    def _why_a_command_failed(self, op: Any = None) -> str:
+        """Return why a recent proposal will never be committed, or ''. With `op`, only the last one of it counts."""
+        proposals = [
+            Proposal(self.cluster, step, step.action.server, step.action.op)
+            for step in self.cluster.now.path()
+            if isinstance(step.action, actions.Propose) and op in (None, step.action.op)
+        ]
+        count = _RECENT_PROPOSALS if op is None else 1
+        for proposal in reversed(proposals[-count:]):
+            if (status := proposal.status) in _FAILURES:
+                return (
+                    f"If you are waiting for {shown(proposal.op)} from step {proposal.step.id}, more steps will not "
+                    f"help. Its status is {status!r}: {_FAILURES[status]}."
+                )
+        return ""
+
 
 class _Condition(Goal):
     """A function returns True. We cannot tell whether it ever will."""
@@ -73,6 +92,9 @@ class _Condition(Goal):
 
     def is_reached(self) -> bool:
         return self.holds()
+
+    def why_late(self) -> str:
+        return self._why_a_command_failed()
 
 
 class _Led(Goal):
@@ -141,6 +163,8 @@ class _Committed(Goal):
         return ""
 
     def why_late(self) -> str:
+        if why := self._why_a_command_failed(self.op):
+            return why
         leaders = [state for state in self.cluster.world.servers.values() if state.is_leader]
         # Any reason will do. `max` of texts gives one that is not empty, if there is one.
         return max((why_waiting(self.cluster.now, leader) for leader in leaders), default="")

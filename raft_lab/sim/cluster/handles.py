@@ -76,7 +76,11 @@ class Proposal(Handle):
 
     @property
     def status(self) -> str:
-        """What has become of the command; see the class."""
+        """What has become of the command: "rejected", "pending", "committed", "lost", "unknown" or "done".
+
+        "lost" means that another entry was committed in its place. With "unknown", the server crashed or no longer
+        leads, and the entry may still be committed. Only a server without Raft says "done".
+        """
         reply = self.reply
         if isinstance(reply, Rejected):
             return "rejected"
@@ -141,7 +145,7 @@ class Transfer(Handle):
 
     @property
     def status(self) -> str:
-        """What has become of the transfer; see the class."""
+        """How the transfer stands: "rejected", "pending", "done", "given up", "overtaken" or "unknown"."""
         reply, world = self.reply, self.cluster.world
         if not isinstance(reply, Accepted):
             return "rejected"
@@ -197,7 +201,7 @@ class ReadHandle(Handle):
 
     @property
     def status(self) -> str:
-        """What has become of the read; see the class."""
+        """What has become of the read: "rejected", "pending", "done", or "unknown" if no answer will come."""
         if isinstance(self.reply, Rejected):
             return "rejected"
         if self._done() is not None:

@@ -31,6 +31,8 @@ class Shop(Server):
     Besides Raft's invariants, a shop promises "One Ticket per Seat", "Tickets Stay Valid", "One Payment per Order"
     and "Sold Means Sold".
 
+    A subclass can change the settings of `Server`, such as `compact_above`. In a notebook, `Server?` lists them.
+
     If you override `apply`, keep each owner under a key such as "seat14", because `cluster.ask` looks there.
 
     Attributes:

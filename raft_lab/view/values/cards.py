@@ -1,6 +1,6 @@
 """A value as a card of HTML. Fields have their real names, so that readers learn what to type."""
 
-import re
+import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import fields
 from typing import Any
@@ -99,7 +99,7 @@ def _field(key: str, value: Any) -> str:
     if key in _TERMS and type(value) is int:
         return term_chip(value)
     times_us = value if isinstance(value, tuple) else (value,)
-    if key.endswith(("_us", "_at")) and value and all(type(time_us) is int for time_us in times_us):
+    if key.endswith(("_us", "_at")) and all(type(time_us) is int for time_us in times_us) and value:
         times_ms = " to ".join(f"{time_us / 1000:.12g}" for time_us in times_us)
         return f"{code(value)} {quiet(f'({times_ms} ms)')}"
     if key == "data" and hasattr(value, "shown"):  # an etcd-style store, whose fields are its whole history
@@ -129,13 +129,7 @@ def _nested(value: Any) -> str:
             inside = _fields(shown_fields(value))
             progress = {"progress": inside.pop("progress")} if "progress" in inside else {}
             return f"{bold(type(value).__name__)} &ensp;{in_a_row(inside)}{in_a_column(progress) if progress else ''}"
-    return code(_in_one_line(text_of(value, depth=1)))
-
-
-def _in_one_line(text: str) -> str:
-    """Join the lines of `text_of`. The page breaks them where it needs to."""
-    after_opening, before_closing = r"(?<=[(\[{])\n *", r",\n *(?=[)\]}])"
-    return re.sub(r"\n *", " ", re.sub(f"{after_opening}|{before_closing}", "", text))
+    return code(text_of(value, depth=1, width=sys.maxsize))  # the page breaks the line where it needs to
 
 
 # --- Logs ---

@@ -65,7 +65,7 @@ def term_chip(term: int) -> str:
 
 def slip(heading: str, text: object, term: int, *, is_flat: bool = False) -> str:
     """Return a log entry or a snapshot in the colours of its term. The `heading` is text, too."""
-    hue = palette.hue_of(term)
+    hue = palette.hue_of(term if isinstance(term, int) else 0)  # a student may write Entry("set x 1", 1)
     style = (
         f"display:inline-block;margin:2px 0;padding:2px 8px;border-left:4px solid {hue.colour};border-radius:6px;"
         f"background-color:{hue.tint};color:{palette.INK};line-height:1.3;vertical-align:middle;white-space:nowrap"
