@@ -7,7 +7,7 @@ from typing import Any
 import plotly.graph_objects as go
 import plotly.io
 from IPython.display import display
-from plotly.colors import qualitative
+from plotly.colors import qualitative  # type: ignore[attr-defined]  # the stubs lack it
 
 from raft_lab.view.plain_charts import LINE_COLOURS
 
