@@ -14,6 +14,7 @@ import nbformat
 
 from lessons.cells import LESSONS
 from raft_lab.course.card.contents import contents
+from raft_lab.game import LEVELS
 
 FIGURE_2 = LESSONS[0].with_name("figure-2.md")
 OPENING = (
@@ -33,7 +34,8 @@ def strip(rule):
     """Return the Markdown that states a rule in a lesson."""
     notes = [f"Helps to keep **{rule.keeps}**" if rule.keeps else "Keeps the shop selling", f"Paper, {rule.section}"]
     if rule.switch:
-        notes.append(f'Break it: `Cluster(5, without=["{rule.switch}"])`')
+        level = next(level for level in LEVELS if rule.switch in level.board.without)
+        notes.append(f"Break it: level {level.number} of the game")
     statement = f"{BADGE}Rule {rule.number}:</b> **{rule.name}.** {rule.exact}"
     return f"{OPENING}\n\n{statement}\n\n{' · '.join(notes)}\n\n</blockquote>"
 

@@ -163,11 +163,10 @@ class _Committed(Goal):
         return ""
 
     def why_late(self) -> str:
-        if why := self._why_a_command_failed(self.op):
-            return why
         leaders = [state for state in self.cluster.world.servers.values() if state.is_leader]
         # Any reason will do. `max` of texts gives one that is not empty, if there is one.
-        return max((why_waiting(self.cluster.now, leader) for leader in leaders), default="")
+        waiting = max((why_waiting(self.cluster.now, leader) for leader in leaders), default="")
+        return f"{waiting} {self._why_a_command_failed(self.op)}".strip()
 
     def _committed_logs(self) -> Iterator[Log]:
         world = self.cluster.world

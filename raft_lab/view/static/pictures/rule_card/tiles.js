@@ -94,7 +94,7 @@ function promisePart(promise, view) {
       aria-pressed="${promise === view.chosen}" click=${() => view.choose?.(promise)}>
       <b>${promise.name}</b>
       <span class="card-promised">${view.isInFull(promise) ? promise.exact : promise.short}</span>
-      <span class="rl-quiet">${promise.buildsOn ? `${promise.buildsOn} and` : "Rests on rules"}</span>
+      <span class="rl-quiet">${promise.buildsOn ? `${promise.buildsOn} +` : "Rests on rules"}</span>
       <span class="card-numbers">${promise.rules.map((number) => numberPart(number, view))}</span>
     </button>`;
 }
