@@ -12,12 +12,13 @@ from raft_lab.game.play import Made, Play
 from raft_lab.game.reasons import false_confirmations, is_applied_by_follower, why_no_ticket, why_no_vote
 from raft_lab.raft import Command, State
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, Envelope, RequestVote, RequestVoteReply
-from raft_lab.raft.state import Rejected
+from raft_lab.raft.state import Leader, Rejected
 from raft_lab.sim.actions import Deliver, Drop, Hold
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.customers import Status, Visit
 from raft_lab.sim.shop.orders import owners, shop_order_of
 from raft_lab.sim.shop.words import ShopVocabulary, question_answered, question_asked
+from raft_lab.sim.state_diff import StateDiff
 from raft_lab.sim.tape import Step
 from raft_lab.sim.world import World
 
@@ -224,7 +225,7 @@ class _Story:
             name
             for step in self.made.steps
             for name, state in step.world.servers.items()
-            if step.parent and state.is_leader and not step.parent.world.servers[name].is_leader
+            if step.parent and StateDiff(step.parent.world.servers[name], state).becomes(Leader)
         }
 
     def leaders(self) -> Iterator[str]:
@@ -249,9 +250,9 @@ class _Story:
         terms = {}
         for step in self.made.steps:
             if isinstance(step.action, Deliver) and step.parent and (name := step.action.message.dst) in leaders:
-                before, after = step.parent.world.servers[name], step.world.servers[name]
-                if before.is_leader and not after.is_leader and after.current_term > before.current_term:
-                    terms[name] = after.current_term
+                diff = StateDiff(step.parent.world.servers[name], step.world.servers[name])
+                if diff.steps_down and diff.raises_term:
+                    terms[name] = diff.new.current_term
         return terms
 
     def confirmations(self) -> Iterator[str]:

@@ -16,6 +16,7 @@ from raft_lab.raft.state import Answer
 from raft_lab.sim import Cluster, Transition, World
 from raft_lab.sim.actions import Action, Crash, Cut, Heal, Mend, Partition, Propose, Read, Restart
 from raft_lab.sim.shop.orders import Order, look, question_of, shop_order_of
+from raft_lab.sim.state_diff import StateDiff
 
 _LOCAL_READ = "read all (local)"
 
@@ -354,6 +355,5 @@ def _marks(before: World, action: Action, after: World) -> Iterator[tuple[str, s
     if new is None or not new.is_leader:
         return
     old = before.servers.get(action.actor)
-    was_leader_already = old is not None and old.is_leader and old.current_term == new.current_term
-    if not was_leader_already:
+    if old is None or StateDiff(old, new).starts_leading_term:
         yield "leader", f"{new.id} leads term {new.current_term}"

@@ -66,6 +66,24 @@ def test_a_part_of_the_log_replaces_what_is_behind_it(tmp_path):
     assert run.cluster.now.sentence.text == "S1 deletes entry 3 and stores entries 3 and 4."
 
 
+def test_a_vote_for_the_same_candidate_is_told_once_in_each_term(tmp_path):
+    lines = [
+        {"server": "S1", "term": 1, "role": "candidate", "vote": "S1"},
+        {"server": "S2", "term": 1, "vote": "S1"},
+        {"server": "S1", "term": 2, "role": "candidate", "vote": "S1"},
+        {"server": "S2", "term": 2, "vote": "S1"},
+        {"server": "S2", "term": 2, "vote": "S1", "log": [2]},
+    ]
+    _, *steps = replay(written(tmp_path / "run.log", *lines)).cluster.tape.steps
+    assert [step.sentence.text for step in steps] == [
+        "S1 starts an election for term 1.",
+        "S2 moves to term 1 and votes for S1.",
+        "S1 starts an election for term 2.",
+        "S2 moves to term 2 and votes for S1.",
+        "S2 stores entry 1.",
+    ]
+
+
 def test_clocks_are_moved_until_messages_arrive_after_they_left(tmp_path):
     early = written(tmp_path / "s2.log", {"time": 100, "server": "S2", "term": 1, "vote": "S1", "received": "m1"})
     late = written(tmp_path / "s1.log", {"time": 900, "server": "S1", "term": 1, "role": "candidate", "sent": ["m1"]})

@@ -8,6 +8,7 @@ from raft_lab.raft.clients import EXPIRED
 from raft_lab.raft.state import Applied, Candidate, Leader, PreCandidate, ReadDone, State
 from raft_lab.sim import Action, Transition, World, actions as act
 from raft_lab.sim.behaviour import is_paxos
+from raft_lab.sim.state_diff import StateDiff
 
 
 def events_of(before: World, action: Action, done: Transition) -> Iterator[str]:
@@ -19,8 +20,9 @@ def events_of(before: World, action: Action, done: Transition) -> Iterator[str]:
     old = before.servers[name]
     new = done.world.servers[name]
     if new is not old:
-        yield from _changes_of_leadership(old, new)
-        yield from _rewritten_entries(old, new) if is_paxos(before.behaviour) else _changes_of_the_log(old, new)
+        diff = StateDiff(old, new)
+        yield from _changes_of_leadership(diff)
+        yield from _rewritten_entries(diff) if is_paxos(before.behaviour) else _changes_of_the_log(diff)
     for answer in done.answers:
         if isinstance(answer, ReadDone):
             yield "read answered"
@@ -52,28 +54,27 @@ def _other_action(action: Action, old: State, new: State, done: Transition) -> I
             yield from _reconfigured(action, old, new)
 
 
-def _changes_of_leadership(old: State, new: State) -> Iterator[str]:
+def _changes_of_leadership(diff: StateDiff) -> Iterator[str]:
     """Yield what a leader did: it was elected, stepped down, committed, or finished a change of members."""
-    if new.is_leader and not old.is_leader:
+    old, new = diff.old, diff.new
+    if diff.becomes(Leader):
         yield "leader elected"
-    if old.is_leader and not new.is_leader:
-        yield "leader deposed" if new.current_term > old.current_term else "leader left"
-    if new.is_leader and new.commit_index > old.commit_index:
+    if diff.steps_down:
+        yield "leader deposed" if diff.raises_term else "leader left"
+    if new.is_leader and (committed := diff.committed):
         yield "committed"
         # If the step has also taken a snapshot, the terms of the entries before its last one are gone.
-        first_committed = max(old.commit_index + 1, new.log.snapshot.last_included_index)
+        first_committed = max(committed[0], new.log.snapshot.last_included_index)
         if new.log.term(first_committed) < new.current_term:
             yield "older entry committed with a newer one"
     if old.is_leader and old.configuration.is_joint and not new.configuration.is_joint:
         yield "joint configuration left"
 
 
-def _changes_of_the_log(old: State, new: State) -> Iterator[str]:
+def _changes_of_the_log(diff: StateDiff) -> Iterator[str]:
     """Yield why a log lost entries. Entries that a new snapshot replaces do not count."""
-    if old.log.snapshot is not new.log.snapshot:
-        return
-    has_lost_entries = new.log.common_with(old.log) < old.log.last_index
-    if not has_lost_entries:
+    old, new = diff.old, diff.new
+    if new.log is old.log or new.log.snapshot is not old.log.snapshot or not diff.deleted:
         return
     if old.disk is None:  # otherwise, a crash may have lost them
         yield "conflict truncated"
@@ -81,11 +82,12 @@ def _changes_of_the_log(old: State, new: State) -> Iterator[str]:
         yield "configuration rolled back"
 
 
-def _rewritten_entries(old: State, new: State) -> Iterator[str]:
+def _rewritten_entries(diff: StateDiff) -> Iterator[str]:
     """Paxos: yield what happened to entries that were not known to be committed."""
+    old, new = diff.old, diff.new
     if new.log is old.log:
         return
-    was_elected = new.is_leader and not old.is_leader
+    was_elected = diff.becomes(Leader)
     had = [entry.value for entry in old.log.after(0)]
     has = [entry.value for entry in new.log.after(0)]
     if old.disk is None and any(before != after for before, after in zip(had, has, strict=False)):

@@ -9,14 +9,15 @@ from raft_lab.raft import Configuration, Log, Noop, State, messages as rpc
 from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate
 from raft_lab.sim.facts.server_step import ServerStep
 from raft_lab.sim.recording import RecordedMessage
+from raft_lab.sim.state_diff import StateDiff
 from raft_lab.sim.wording import Entries, shortened
 
 
 def changes(step: ServerStep) -> list[Deed]:
-    """Compare the server's states, and return the changes in the order in which Raft makes them."""
-    election = [*_term(step), *_end_of_role(step), *_vote(step), *_victory(step)]
+    """Return the server's changes in the order in which Raft makes them."""
+    election = [*_term(step.diff), *_end_of_role(step.diff), *_vote(step), *_victory(step)]
     log = [*_snapshot(step), *_entries(step), *_progress(step), *_commit(step)]
-    if step.led_this_term_before():  # a leader that has removed itself commits first, and then steps down
+    if step.diff.led_this_term_before:  # a leader that has removed itself commits first, and then steps down
         return [*log, *election]
     return [*election, *log]
 
@@ -46,45 +47,38 @@ def _candidate(state: State) -> str:
 # Elections
 
 
-def _has_new_term(step: ServerStep) -> bool:
-    return step.new.current_term != step.old.current_term
-
-
-def _term(step: ServerStep) -> Iterator[Deed]:
-    old, new = step.old, step.new
-    term = new.current_term
-    if isinstance(new.role, Candidate) and not isinstance(old.role, Candidate):
+def _term(diff: StateDiff) -> Iterator[Deed]:
+    term = diff.new.current_term
+    if diff.becomes(Candidate):
         yield Deed("campaigns", f"becomes a candidate in term {term}")
-    elif term > old.current_term:
+    elif diff.raises_term:
         yield Deed("new_term", f"moves to term {term}")
-    elif term < old.current_term:
+    elif diff.changes_term:
         yield Deed("new_term", f"goes back to term {term}")
-    if isinstance(new.role, PreCandidate) and not isinstance(old.role, PreCandidate):
+    if diff.becomes(PreCandidate):
         yield Deed("asks_first", "becomes a pre-candidate")
 
 
-def _end_of_role(step: ServerStep) -> Iterator[Deed]:
-    old, new = step.old, step.new
-    if old.is_leader and not new.is_leader:
-        yield Deed("steps_down", f"steps down as leader of term {old.current_term}")
-    elif old.is_leader and _has_new_term(step):
+def _end_of_role(diff: StateDiff) -> Iterator[Deed]:
+    if diff.steps_down:
+        yield Deed("steps_down", f"steps down as leader of term {diff.old.current_term}")
+    elif diff.old.is_leader and diff.changes_term:
         yield Deed("keeps_leading", "remains leader")
-    elif isinstance(new.role, Follower) and not isinstance(old.role, Follower):
+    elif diff.becomes(Follower):
         yield Deed("gives_up", "becomes a follower")
 
 
 def _vote(step: ServerStep) -> Iterator[Deed]:
-    old, new = step.old, step.new
-    if new.voted_for is None:
-        if old.voted_for is not None and not _has_new_term(step):
+    old, new, diff = step.old, step.new, step.diff
+    if diff.vote_cast is None:
+        if diff.withdraws_vote:
             yield Deed("votes_twice", f"clears its vote for {_candidate(old)}", f" in term {new.current_term}")
-        elif isinstance(new.role, Candidate) and _has_new_term(step):
+        elif diff.starts_election:
             yield Deed("campaigns", "reports no vote for itself")
-    elif new.voted_for == old.voted_for:
-        if _has_new_term(step):
-            yield _same_vote_in_new_term(step)
-    elif old.voted_for is not None and not _has_new_term(step):
+    elif diff.withdraws_vote:
         yield Deed("votes_twice", f"changes its vote from {_candidate(old)} to {_candidate(new)}")
+    elif diff.vote_cast == old.voted_for:
+        yield _same_vote_in_new_term(step)
     else:
         yield _new_vote(new)
 
@@ -104,7 +98,7 @@ def _same_vote_in_new_term(step: ServerStep) -> Deed:
 
 
 def _victory(step: ServerStep) -> Iterator[Deed]:
-    if not step.new.is_leader or step.old.is_leader:
+    if not step.diff.becomes(Leader):
         return
     phrase = f"becomes leader of term {step.new.current_term}"
     received, given = votes_received(step), _votes_given(step)
@@ -121,7 +115,7 @@ def votes_received(step: ServerStep) -> frozenset[str]:
     """Return the servers whose votes in its term have reached a server, in messages that we can read."""
     term, message = step.new.current_term, step.message
     votes: set[str] = set()
-    if isinstance(step.old.role, Candidate) and not _has_new_term(step):
+    if isinstance(step.old.role, Candidate) and not step.diff.changes_term:
         votes |= step.old.role.votes - {step.name}
     if isinstance(message, rpc.RequestVoteReply) and message.vote_granted and message.term == term:
         votes.add(message.src)
@@ -167,9 +161,7 @@ def _snapshot(step: ServerStep) -> Iterator[Deed]:
 
 def _entries(step: ServerStep) -> Iterator[Deed]:
     old, new = step.old.log, step.new.log
-    first_changed = max(old.first_index, new.first_index)
-    while first_changed <= min(old.last_index, new.last_index) and old.entry(first_changed) == new.entry(first_changed):
-        first_changed += 1
+    first_changed = max(step.diff.first_changed_index, old.first_index, new.first_index)  # `_snapshot` tells the rest
     if first_changed <= old.last_index:
         deleted = f"deletes {Entries(first_changed, old.last_index)}"
         if _fits_the_log(step):
@@ -226,14 +218,16 @@ def _progress(step: ServerStep) -> Iterator[Deed]:
 
 
 def _commit(step: ServerStep) -> Iterator[Deed]:
-    log, last = step.new.log, step.new.commit_index
-    first = step.old.commit_index + 1
+    committed, log = step.diff.committed, step.new.log
+    if not committed:
+        return
+    first, last = committed[0], committed[-1]
     if _has_new_snapshot(step):
         first = max(first, log.first_index)
     if last < first:
         return
     phrase = f"commits {Entries(first, last)}"
-    is_leading = step.new.is_leader or step.led_this_term_before()
+    is_leading = step.new.is_leader or step.diff.led_this_term_before
     if last > log.last_index:
         yield Deed("believes_commit", phrase, f", although its log ends at index {log.last_index}")
     elif is_leading:

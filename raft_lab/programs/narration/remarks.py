@@ -153,7 +153,7 @@ def _on_an_append_request(step: ServerStep, request: rpc.AppendEntries) -> Itera
         yield f"But {mismatch}." if agrees else f"{mismatch[0].upper()}{mismatch[1:]}."
     elif reply is not None and agrees and is_placed(step.before, request):
         yield from _on_a_confirmation(step.new, request, reply)
-    elif not agrees and step.new.log == step.old.log and (reply is not None or not step.done.sent):
+    elif not agrees and not step.diff.changes_log and (reply is not None or not step.done.sent):
         yield from _lacks(request)
     yield from _on_following(step, request)
 

@@ -8,6 +8,7 @@ from raft_lab.base.values import Value
 from raft_lab.raft import State
 from raft_lab.sim import Cluster, Violation
 from raft_lab.sim.recording import Arrive, Record
+from raft_lab.sim.state_diff import StateDiff
 
 
 class Problem(Value):
@@ -86,14 +87,14 @@ def _contradicted(violation: Violation, actor: str, servers: Iterable[str]) -> t
 
 
 def _changed_parts(old: State, new: State) -> Iterator[_Part]:
-    is_new_term = old.current_term != new.current_term
-    if is_new_term:
+    diff = StateDiff(old, new)
+    if diff.changes_term:
         yield _Part.TERM
-    if is_new_term or old.role != new.role:
+    if diff.changes_term or old.role != new.role:
         yield _Part.ROLE
-    if new.voted_for and (is_new_term or old.voted_for != new.voted_for):
+    if diff.vote_cast:
         yield _Part.VOTE
-    if old.log != new.log:
+    if diff.changes_log:
         yield _Part.LOG
     if old.commit_index != new.commit_index:
         yield _Part.COMMIT_INDEX

@@ -10,6 +10,7 @@ from raft_lab.raft.state import Candidate, Follower, Leader, Role, State
 from raft_lab.recordings.seen import NOBODY, LoggedEntries, LoggedRole, ReplayError, Says, Seen
 from raft_lab.sim import World
 from raft_lab.sim.recording import RecordedMessage
+from raft_lab.sim.state_diff import StateDiff
 from raft_lab.sim.wording import Entries
 
 
@@ -202,8 +203,9 @@ def words_for(old: State, new: State, restarts: bool, is_down: bool, sent: tuple
         phrases.append("stops")
     elif restarts:
         phrases.append("restarts")
-    phrases += _about_elections(old, new)
-    phrases += _about_entries(old, new)
+    diff = StateDiff(old, new)
+    phrases += _about_elections(diff)
+    phrases += _about_entries(diff)
     if phrases:
         return f"{new.id} {names(phrases)}."
     if sent:
@@ -213,25 +215,24 @@ def words_for(old: State, new: State, restarts: bool, is_down: bool, sent: tuple
     return f"{new.id} reports its state."
 
 
-def _about_elections(old: State, new: State) -> Iterator[str]:
-    is_new_term = new.current_term != old.current_term
-    if new.is_leader and (is_new_term or not old.is_leader):
-        yield f"becomes leader of term {new.current_term}"
-    elif is_new_term and isinstance(new.role, Candidate):
-        yield f"starts an election for term {new.current_term}"
-    elif is_new_term:
-        yield f"moves to term {new.current_term}"
-    elif old.is_leader and not new.is_leader:
+def _about_elections(diff: StateDiff) -> Iterator[str]:
+    term = diff.new.current_term
+    if diff.starts_leading_term:
+        yield f"becomes leader of term {term}"
+    elif diff.starts_election:
+        yield f"starts an election for term {term}"
+    elif diff.changes_term:
+        yield f"moves to term {term}"
+    elif diff.steps_down:
         yield "no longer leads"
-    if new.voted_for not in (old.voted_for, None, new.id):
-        yield f"votes for {new.voted_for}"
+    if diff.votes_for_peer:
+        yield f"votes for {diff.vote_cast}"
 
 
-def _about_entries(old: State, new: State) -> Iterator[str]:
-    last_common = new.log.common_with(old.log)
-    if last_common < old.log.last_index:
-        yield f"deletes {Entries(last_common + 1, old.log.last_index)}"
-    if last_common < new.log.last_index:
-        yield f"stores {Entries(last_common + 1, new.log.last_index)}"
-    if new.commit_index > old.commit_index:
-        yield f"commits up to entry {new.commit_index}"
+def _about_entries(diff: StateDiff) -> Iterator[str]:
+    if deleted := diff.deleted:
+        yield f"deletes {Entries(deleted[0], deleted[-1])}"
+    if appended := diff.appended:
+        yield f"stores {Entries(appended[0], appended[-1])}"
+    if committed := diff.committed:
+        yield f"commits up to entry {committed[-1]}"

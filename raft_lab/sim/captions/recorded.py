@@ -1,8 +1,9 @@
 """Captions for steps that were read from logs. They give no causes, because a line of a log does not prove any."""
 
-from raft_lab.raft import Candidate, State
+from raft_lab.raft import State
 from raft_lab.sim.captions.choice import LONGEST_HEADLINE, Caption, caption_of
 from raft_lab.sim.recording import Arrive, Record
+from raft_lab.sim.state_diff import StateDiff
 from raft_lab.sim.wording import Fact
 from raft_lab.sim.world import World
 
@@ -24,18 +25,17 @@ def recorded_caption(before: World, action: Record | Arrive) -> Caption:
 
 
 def _kind_of_change(old: State, action: Record) -> str:
-    new = action.state
-    is_new_term = new.current_term != old.current_term
+    diff = StateDiff(old, action.state)
     if action.is_down:
         return "recorded_stop"
-    if new.is_leader and (is_new_term or not old.is_leader):
+    if diff.starts_leading_term:
         return "recorded_leader"
     if action.restarts:
         return "recorded_restart"
-    if old.is_leader and not new.is_leader:
+    if diff.steps_down:
         return "recorded_step_down"
-    if is_new_term and isinstance(new.role, Candidate):
+    if diff.starts_election:
         return "recorded_election"
-    if new.voted_for not in (None, new.id) and (is_new_term or new.voted_for != old.voted_for):
+    if diff.votes_for_peer:
         return "recorded_vote"
     return "recorded_line"

@@ -25,14 +25,15 @@ class Commit(NamedTuple):
 
 def commits(step: ServerStep) -> list[Commit]:
     """Return what the server commits. A leader can commit twice in one step, under two configurations."""
-    if step.new.commit_index <= step.old.commit_index:
+    committed = step.diff.committed
+    if not committed:
         return []
     if isinstance(step.message, rpc.InstallSnapshot):
         return []  # a snapshot contains only committed entries, so there is nothing to add
-    leads = step.new.is_leader or step.led_this_term_before()
+    leads = step.new.is_leader or step.diff.led_this_term_before
     if leads and not isinstance(step.message, rpc.AppendEntries):  # with that message, it acts as a follower
         return list(_commits_of_leader(step))
-    return [Commit(_commit_of_follower(step), follows_append=True)]
+    return [Commit(_commit_of_follower(step, Entries(committed[0], committed[-1])), follows_append=True)]
 
 
 def group_without_majority(configuration: Configuration, servers: frozenset[str]) -> frozenset[str]:
@@ -46,8 +47,7 @@ def group_without_majority(configuration: Configuration, servers: frozenset[str]
     return frozenset()
 
 
-def _commit_of_follower(step: ServerStep) -> Fact:
-    entries = Entries(step.old.commit_index + 1, step.new.commit_index)
+def _commit_of_follower(step: ServerStep, entries: Entries) -> Fact:
     if not isinstance(step.message, rpc.AppendEntries) or step.message.leader_commit < entries.last:
         return step.fact("believes_commit", entries=entries)
     if misread := misread_commit(step, step.message, entries):

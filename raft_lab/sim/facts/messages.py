@@ -138,7 +138,7 @@ def _has_newer_log(step: ServerStep, m: rpc.RequestVote | rpc.PreVote) -> bool:
 def _append_entries(step: ServerStep, m: rpc.AppendEntries) -> list[Fact]:
     if any(isinstance(reply, rpc.AppendEntriesReply) and not reply.success for reply in step.outgoing()):
         return [*changes(step), _refused_entries(step, m)]
-    if step.new.log != step.old.log:
+    if step.diff.changes_log:
         return changes(step)
     if step.changes_data_without_log():
         return [*changes(step), *_copied_commands(step, m)]
@@ -171,7 +171,7 @@ def _copied_commands(step: ServerStep, m: rpc.AppendEntries) -> list[Fact]:
 
 def _unused_snapshot(step: ServerStep, m: rpc.InstallSnapshot) -> list[Fact]:
     """Say why the server has not installed a snapshot. Return nothing if it has."""
-    if step.new.log != step.old.log:
+    if step.diff.changes_log:
         return []
     index = m.snapshot.last_included_index
     kind = "refuses_snapshot" if step.old.commit_index < index else "needs_no_snapshot"

@@ -103,7 +103,7 @@ def _called(step: ServerStep, entry: Entry) -> str:
 
 def logs_from_votes(step: ServerStep) -> list[tuple[Entry, ...]]:
     """Return the voters' logs that a server knows when it becomes leader."""
-    if step.old.current_term != step.new.current_term:
+    if step.diff.changes_term:
         return []  # it has won at once, and what it remembers is from an earlier election
     logs = reported_logs(step.old)
     if step.message is not None and step.message.term == step.new.current_term:

@@ -4,6 +4,7 @@ from collections.abc import Callable, Iterator
 from itertools import groupby
 
 from raft_lab.raft import Entry, Noop, messages as rpc
+from raft_lab.raft.state import Leader
 from raft_lab.sim.facts.paxos_elections import choices, entries_at, logs_from_votes
 from raft_lab.sim.facts.server_step import ServerStep, entry_at
 from raft_lab.sim.wording import Entries, Fact
@@ -11,9 +12,9 @@ from raft_lab.sim.wording import Entries, Fact
 
 def paxos_log_changes(step: ServerStep) -> list[Fact]:
     """Compare the server's logs index by index, and say what has changed."""
-    if step.new.is_leader and not step.old.is_leader:
+    if step.diff.becomes(Leader):
         return [*choices(step), *_log_of_new_leader(step)]
-    if step.new.log == step.old.log:
+    if not step.diff.changes_log:
         return []
     return list(_log_of_follower(step))
 
@@ -23,7 +24,7 @@ def _log_of_new_leader(step: ServerStep) -> Iterator[Fact]:
     from_votes = logs_from_votes(step)
     ends_with_noop = _has_appended_noop(step)
     last = new.last_index - 1 if ends_with_noop else new.last_index
-    indexes = range(min(new.common_with(old), step.old.commit_index) + 1, last + 1)
+    indexes = range(min(step.diff.first_changed_index, step.old.commit_index + 1), last + 1)
 
     def is_from_vote(index: int) -> bool:
         reported = [entry.value for entry in entries_at(from_votes, index)]
@@ -68,8 +69,8 @@ def _has_appended_noop(step: ServerStep) -> bool:
 
 
 def _log_of_follower(step: ServerStep) -> Iterator[Fact]:
-    old, new, message = step.old.log, step.new.log, step.message
-    indexes = range(new.common_with(old) + 1, new.last_index + 1)
+    message = step.message
+    indexes = range(step.diff.first_changed_index, step.new.log.last_index + 1)
     yield from _new_terms(step, indexes)
     yield from _overwritten(step, indexes)
     for run in _runs(indexes, lambda index: _is_new_command(step, index)):

@@ -7,6 +7,7 @@ from raft_lab.raft.messages import Message
 from raft_lab.sim.actions import Action, Deliver
 from raft_lab.sim.behaviour import is_paxos, quorums_of
 from raft_lab.sim.external import is_program
+from raft_lab.sim.state_diff import StateDiff
 from raft_lab.sim.wording import Fact
 from raft_lab.sim.world import Transition, World
 
@@ -21,6 +22,7 @@ class ServerStep:
         name: the name of the server.
         old: its state before the step.
         new: its state after the step.
+        diff: what changed between these two states.
         message: the message that it receives, or None.
         is_program: whether the server is a program. Then we know only what it reports about itself.
         is_paxos: whether it runs Paxos.
@@ -34,6 +36,7 @@ class ServerStep:
         self.name = action.actor
         self.old = before.servers[self.name]
         self.new = done.world.servers[self.name]
+        self.diff = StateDiff(self.old, self.new)
         self.message = action.message if isinstance(action, Deliver) else None
         self.is_program = is_program(before.behaviour)
         self.is_paxos = is_paxos(before.behaviour)
@@ -47,10 +50,6 @@ class ServerStep:
     def fact(self, kind: str, **data: object) -> Fact:
         """Return a fact about this server. `kind` is a key in wording.toml, and `data` fills the gaps in its text."""
         return Fact(kind, self.name, data)
-
-    def led_this_term_before(self) -> bool:
-        """Return whether the server was leader before the step, and its term has not changed."""
-        return self.old.is_leader and self.old.current_term == self.new.current_term
 
     def state_is_unchanged(self) -> bool:
         """Return whether nothing changed, except for what waits for the disk."""

@@ -15,12 +15,12 @@ from raft_lab.sim.wording import Entries, Fact, counted
 
 
 def changes(step: ServerStep) -> list[Fact]:
-    """Compare the server's states, and return the changes in the order in which they happened."""
+    """Return the server's changes in the order in which they happened."""
     role = [*_new_term(step), *_end_of_role(step), *_start_of_role(step)]
     log = _log_changes(step)
     committed = commits(step)
     consequences = [*compaction(step), *_answered_reads(step), *_handovers(step)]
-    if not step.led_this_term_before():
+    if not step.diff.led_this_term_before:
         return [*role, *log, *(commit.fact for commit in committed), *consequences]
     # A leader that commits an entry may then append others, commit those, and finally step down.
     before_append = [commit.fact for commit in committed if not commit.follows_append]
@@ -33,23 +33,21 @@ def changes(step: ServerStep) -> list[Fact]:
 
 def _has_campaigned(step: ServerStep) -> bool:
     """Return whether the server has started a new term itself, and did not learn of it from another server."""
-    old, new = step.old, step.new
-    votes_for_itself = isinstance(new.role, Candidate | Leader) and new.voted_for == step.name
-    return votes_for_itself and new.current_term != old.current_term
+    diff = step.diff
+    return diff.changes_term and diff.vote_cast == step.name and isinstance(step.new.role, Candidate | Leader)
 
 
 def _new_term(step: ServerStep) -> Iterator[Fact]:
-    if step.new.current_term != step.old.current_term and not _has_campaigned(step):
+    if step.diff.changes_term and not _has_campaigned(step):
         yield step.fact("new_term", term=step.new.current_term)
 
 
 def _end_of_role(step: ServerStep) -> Iterator[Fact]:
-    old, new = step.old, step.new
-    if old.is_leader and not new.is_leader:
+    old, new, diff = step.old, step.new, step.diff
+    if diff.steps_down:
         yield step.fact("steps_down", term=old.current_term)
         yield from meets_rival(step)
-        has_committed = step.led_this_term_before() and new.commit_index > old.commit_index
-        if has_committed and not new.configuration.is_voter(step.name):
+        if diff.led_this_term_before and diff.committed and not new.configuration.is_voter(step.name):
             yield step.fact("is_removed")
     elif isinstance(old.role, Candidate) and isinstance(new.role, Follower):
         yield step.fact("gives_up")
@@ -62,7 +60,7 @@ def _start_of_role(step: ServerStep) -> Iterator[Fact]:
     match step.new.role:
         case Leader() if not step.old.is_leader:
             yield _election_result(step)
-        case Leader() if term != step.old.current_term:
+        case Leader() if step.diff.changes_term:
             yield step.fact("keeps_leading", term=term)
         case Candidate() if _has_campaigned(step):
             yield step.fact("campaigns", term=term)
@@ -120,7 +118,7 @@ def _votes_received(step: ServerStep) -> frozenset[str]:
     """Return the servers whose votes a new leader has received in its term."""
     term, message = step.new.current_term, step.message
     votes: set[str] = set()
-    if isinstance(step.old.role, Candidate) and step.old.current_term == term:
+    if isinstance(step.old.role, Candidate) and not step.diff.changes_term:
         votes |= step.old.role.votes
     if isinstance(message, rpc.RequestVoteReply) and message.vote_granted and message.term == term:
         votes.add(message.src)
@@ -144,10 +142,10 @@ def _has_later_snapshot(step: ServerStep) -> bool:
 
 
 def _log_changes(step: ServerStep) -> list[Fact]:
-    old, new, message = step.old.log, step.new.log, step.message
-    if step.is_paxos and new.first_index == 1:  # Paxos has no snapshots, unless a subclass takes one
+    message = step.message
+    if step.is_paxos and step.new.log.first_index == 1:  # Paxos has no snapshots, unless a subclass takes one
         return paxos_log_changes(step)
-    if new == old:
+    if not step.diff.changes_log:
         return []
     if isinstance(message, rpc.InstallSnapshot) and _has_later_snapshot(step):
         return list(_installed_snapshot(step, message.src))
@@ -156,18 +154,16 @@ def _log_changes(step: ServerStep) -> list[Fact]:
 
 def _deleted_and_appended(step: ServerStep) -> list[Fact]:
     """Say which entries the server has deleted from the end of its log, and which it has appended."""
-    old, new, message = step.old.log, step.new.log, step.message
+    message = step.message
     leader = message.src if isinstance(message, rpc.AppendEntries | rpc.InstallSnapshot) else ""
-    last_kept = new.common_with(old)
-    has_deleted = last_kept < old.last_index
-    has_appended = last_kept < new.last_index
+    deleted, appended = step.diff.deleted, step.diff.appended
     facts = []
-    if has_deleted:
+    if deleted:
         # A follower needs to delete entries only to replace them with the leader's.
-        kind = "deletes_needlessly" if leader and not has_appended else "deletes"
-        facts.append(step.fact(kind, entries=Entries(last_kept + 1, old.last_index)))
-    if has_appended:
-        facts.append(_appended(step, Entries(last_kept + 1, new.last_index), leader))
+        kind = "deletes_needlessly" if leader and not appended else "deletes"
+        facts.append(step.fact(kind, entries=Entries(deleted[0], deleted[-1])))
+    if appended:
+        facts.append(_appended(step, Entries(appended[0], appended[-1]), leader))
     return facts
 
 

@@ -15,6 +15,7 @@ from raft_lab.sim import Step, actions
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.harms import harms
 from raft_lab.sim.shop.orders import ANY, FREE, SOLD, Order, owners
+from raft_lab.sim.state_diff import StateDiff
 from raft_lab.view.lab import frames
 from raft_lab.view.payload import Json
 
@@ -65,7 +66,7 @@ def _importance(step: Step) -> tuple[bool, bool, bool]:
     is_loss = isinstance(step.action, actions.Drop)
     if was is None or now is None:
         return False, False, is_loss
-    return not set(was.log) <= set(now.log), was.is_leader and not now.is_leader, is_loss
+    return not set(was.log) <= set(now.log), StateDiff(was, now).steps_down, is_loss
 
 
 def _frame(level: Level, step: Step) -> Json:

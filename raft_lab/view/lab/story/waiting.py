@@ -10,6 +10,7 @@ from raft_lab.raft.state import Answer, Applied, ReadDone
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.external import REFUSED
 from raft_lab.sim.machine_words import words_of
+from raft_lab.sim.state_diff import StateDiff
 from raft_lab.view.lab.answers import content_in_one_line
 from raft_lab.view.lab.slips import opens_session, shortened
 from raft_lab.view.lab.story.requests import Request, Status
@@ -89,7 +90,7 @@ def _with_fate_of_entry(request: Request, old: State, new: State, step: Step) ->
         return replace(request, is_committed=True, is_overwritten=False, configuration=old.configuration)
     if new.log is not old.log and request.is_in(old.log) and not request.is_in(new.log):
         return replace(request, is_overwritten=True)
-    if request.may_get_new_term and new.is_leader and not old.is_leader and request.is_in(new.log):
+    if request.may_get_new_term and StateDiff(old, new).becomes(Leader) and request.is_in(new.log):
         return replace(request, is_overwritten=False)
     return request
 
