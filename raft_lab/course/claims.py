@@ -177,6 +177,7 @@ def _shop_that_shows(harm: _Harm | None) -> type[Shop]:
 
 SHOPS = tuple(map(_shop_that_shows, _HARMS))
 """The classes of the claims' servers."""
+TheosShop0, TheosShop1, TheosShop2, TheosShop3, TheosShop4, TheosShop5 = SHOPS  # their names in saved runs
 
 
 def _start(situation: Callable[[type[Shop]], Cluster], harm: _Harm | None = None) -> Callable[[], Cluster]:

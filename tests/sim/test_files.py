@@ -16,7 +16,7 @@ from raft_lab import Cluster
 from raft_lab.base.errors import TraceError
 from raft_lab.base.files import write_whole
 from raft_lab.kv import KVServer
-from raft_lab.sim.saved.our_classes import SERVERS, our_server
+from raft_lab.sim.saved.class_table import SERVERS, load_class
 
 
 def saved(folder: Path) -> Path:
@@ -74,12 +74,12 @@ def test_a_file_is_replaced_once_no_other_program_has_it_open(monkeypatch, tmp_p
 @pytest.mark.parametrize("name", SERVERS)
 def test_a_run_of_our_own_server_classes_opens_by_itself(name, tmp_path):
     if name == "PrimaryAndBackup":  # it has two servers, and none of Raft's rules
-        cluster = Cluster(2, server=our_server(name))
+        cluster = Cluster(2, server=load_class(name))
         cluster.timeout("S2")
     else:
-        cluster = Cluster(3, server=our_server(name), rules=["pre-vote"])
+        cluster = Cluster(3, server=load_class(name), rules=["pre-vote"])
         rule = "log consistency check" if "Paxos" in name else "durable vote"  # Paxos need not remember its vote
-        cluster.swap(our_server(name), without=[rule])
+        cluster.swap(load_class(name), without=[rule])
     cluster.save(tmp_path / "run.json")
     for again in (Cluster.load(tmp_path / "run.json"), Cluster.from_share(cluster.share())):
         assert again.world == cluster.world

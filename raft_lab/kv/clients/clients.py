@@ -13,6 +13,7 @@ from raft_lab.raft import Command
 from raft_lab.sim import ActionRefused, Cluster, Step
 from raft_lab.sim.actions import Action, Arguments, Instruct, Wait
 from raft_lab.sim.invariants.promised import may_change_terms
+from raft_lab.sim.saved.class_table import load_class
 
 if TYPE_CHECKING:
     from raft_lab.histories.history import History
@@ -226,9 +227,8 @@ class Clients(Processes):
                 request, server = arguments
                 return self.add_watch(request, server, handle)
             case "elect":
-                from raft_lab.kube.pods.electors import Electors
-
-                self.elections[name] = handle or Electors.joining(self, name)
+                # Only a saved run has no electors yet.
+                self.elections[name] = handle or load_class("Electors").joining(self, name)
                 self.elections[name].begin(*arguments)
                 return self.elections[name]
         return None

@@ -13,8 +13,8 @@ from raft_lab.sim.cluster.clock import Clock
 from raft_lab.sim.cluster.history import TimeTravel
 from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.saved import links, share, trace
+from raft_lab.sim.saved.class_table import load_class
 from raft_lab.sim.saved.limits import OF_LINES, Limits
-from raft_lab.sim.saved.our_classes import attach_clients
 from raft_lab.sim.saved.recorded import Reader, perform
 from raft_lab.sim.saved.server_classes import servers_by_name
 from raft_lab.sim.saved.share import Part
@@ -104,7 +104,7 @@ class Saving(Clock, TimeTravel):
 
         if content["version"] == trace.WITH_CLIENTS:
             self.was_live = True  # the file does not say whether it was, so assume it
-            attach_clients(self)
+            load_class("Clients")(self)  # they attach themselves to the cluster
 
     def _repeat_steps(self, content: dict[str, Any], known: dict[str, type[Server]]) -> str:
         """Add the steps of a file, as far as possible. Return why one could not be repeated, or '' if all could."""

@@ -11,7 +11,7 @@ from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.recording import Arrive, Record
-from raft_lab.sim.saved.our_classes import attach_clients
+from raft_lab.sim.saved.class_table import load_class
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.shop.harms import TOLD_FREE
 from raft_lab.sim.tape import Step, Tape, Violation
@@ -290,7 +290,7 @@ class Simulation:
         """Do `action` at `now_us`. If it was done from here before, go to that step instead of adding another one."""
         with self.lock:
             if isinstance(action, actions.Instruct) and self.clients is None:
-                attach_clients(self)
+                load_class("Clients")(self)  # they attach themselves to the cluster
             if refusal := self._refusal(action):
                 raise ActionRefused(refusal)
             if known := self.tape.visited(self.now, action, timed):

@@ -12,5 +12,5 @@ pasted.py           finds a share line in an e-mail or a chat message
 action_text.py      one action as text, for files and lines
 values.py           values as JSON
 server_classes.py   the names of server classes
-our_classes.py      the classes of higher folders that a saved run can need
+class_table.py      the classes that a saved run can need, with their modules
 """

@@ -16,8 +16,8 @@ from raft_lab.base.files import Unreadable
 from raft_lab.raft import Server
 from raft_lab.raft.messages import Envelope, Message
 from raft_lab.sim.actions import ACTIONS, Action, Instruct, Swap
+from raft_lab.sim.saved.class_table import load_class
 from raft_lab.sim.saved.limits import OF_LINES, Limits
-from raft_lab.sim.saved.our_classes import register_instructions
 from raft_lab.sim.saved.server_classes import ServerClasses
 from raft_lab.sim.saved.share_settings import escape, read_handlers, read_names, write_handlers, write_names
 from raft_lab.sim.saved.values import decode, encode
@@ -107,7 +107,7 @@ def read_action(text: str, known: ServerClasses, limits: Limits = OF_LINES) -> F
         swap = _read_swap(text, field_texts, known, limits)
         return lambda _: swap
     if kind is Instruct:
-        register_instructions()
+        load_class("Electors")  # importing them registers the types that instructions can contain
     fields = dataclasses.fields(kind)
     required = [field for field in fields if field.default is dataclasses.MISSING]
     if not len(required) <= len(field_texts) <= len(fields):

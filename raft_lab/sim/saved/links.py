@@ -21,8 +21,8 @@ from raft_lab.raft.switching import without_quorums
 from raft_lab.sim.actions import Swap
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.saved import share, situation
+from raft_lab.sim.saved.class_table import SERVERS, load_class
 from raft_lab.sim.saved.limits import OF_LINKS, Limits
-from raft_lab.sim.saved.our_classes import SERVERS, our_server
 from raft_lab.sim.saved.pasted import line_in
 from raft_lab.sim.saved.server_classes import name_without_quorums, saved_name
 from raft_lab.sim.saved.share_settings import escape
@@ -122,7 +122,7 @@ def _why_not_named(behaviour: Behaviour) -> str:
     if getattr(behaviour, "is_recorded", False):
         return "This run was read from logs, so it has no link. Share those logs instead."
     server, name = without_quorums(base(behaviour)), name_without_quorums(saved_name(behaviour))
-    if server is Server or (name in SERVERS and server is our_server(name)):
+    if server is Server or (name in SERVERS and server is load_class(name)):
         return ""
     return f"This run needs the class {behaviour_name(behaviour)}, and a link never contains code."
 

@@ -9,7 +9,7 @@ from raft_lab.raft import Server, base
 from raft_lab.raft.switching import without_quorums
 from raft_lab.relatives.flexible import with_quorums
 from raft_lab.sim.behaviour import Behaviour, behaviour_name, quorums_of
-from raft_lab.sim.saved.our_classes import SERVERS, absent_program, our_server
+from raft_lab.sim.saved.class_table import SERVERS, load_class
 
 ServerClasses = dict[str, type[Server]]  # the classes that a saved run may use, by name
 
@@ -70,9 +70,9 @@ def _plain_server(name: str, known: ServerClasses) -> type[Server]:
     if name in known:
         return known[name]
     if name in SERVERS:
-        known[name] = our_server(name)
+        known[name] = load_class(name)
     elif name.startswith("program("):  # never run a command that a file names
-        known[name] = absent_program(name)
+        known[name] = load_class("Program").of(None, name)
     else:
         class_name = name.split()[-1]  # without "your"
         calls = f"Cluster.load(path, {class_name}) or Cluster.from_share(text, {class_name})"

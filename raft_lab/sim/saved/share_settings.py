@@ -16,8 +16,8 @@ from raft_lab.base.files import Unreadable
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Server, base, switched
 from raft_lab.sim.saved import situation
+from raft_lab.sim.saved.class_table import SERVERS
 from raft_lab.sim.saved.limits import Limits
-from raft_lab.sim.saved.our_classes import SERVERS
 from raft_lab.sim.saved.server_classes import ServerClasses, name_without_quorums, saved_name, server_named
 from raft_lab.sim.saved.situation import Situation
 from raft_lab.sim.schedule import Schedule

@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 from raft_lab.base.errors import TraceError
 from raft_lab.base.values import NEVER, Chain, FrozenMap, extend
 from raft_lab.raft import AppendEntries, Entry, Log, Snapshot, State
-from raft_lab.sim.saved.our_classes import message_of_a_program
+from raft_lab.sim.saved.class_table import load_class
 
 LATER = {"later": True}
 """Metadata for a field that is added to a saved dataclass. Files leave it out while it is empty, as older files do."""
@@ -204,7 +204,7 @@ def _choose(data: Any, hints: Sequence[Any]) -> Any:
     """Return the member of a union of types that `data` claims to be."""
     # The messages of a separate program have classes of their own, with one more field: the line that it wrote.
     if isinstance(data, dict) and "line" in data and AppendEntries in hints:  # only `Message` has this member
-        return message_of_a_program(data["is"])
+        return load_class("KINDS")[data["is"]]
     for hint in hints:
         if _looks_like(data, hint):
             return hint

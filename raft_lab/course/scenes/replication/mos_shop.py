@@ -64,6 +64,9 @@ def shop_with(copies: int) -> type[MosShop]:
     return type(f"MosShop{copies}", (MosShop,), {"copies_for_a_ticket": copies, "__module__": __name__})
 
 
+MosShop1, MosShop2, MosShop3, MosShop4, MosShop5 = map(shop_with, range(1, SERVERS + 1))  # for saved runs
+
+
 def before_bens_order(copies: int) -> Cluster:
     """Return Mo's shop for this number of copies. S1 leads, and nothing has been sold."""
     world = Director(led_by_s1(SERVERS, shop_with(copies))).heartbeat("S1").cluster.world

@@ -1,0 +1,57 @@
+"""The fixed table of the classes that a saved run can need, with their modules.
+
+A file contains only the names of classes. The user who opens it need not have imported etcd's store, Kubernetes or the
+course, so a class is imported when a file asks for it. A file cannot import any module that is not listed here.
+"""
+
+from importlib import import_module
+from typing import Any
+
+SERVERS = {
+    "Paxos": "raft_lab.relatives.paxos",
+    "OwnTerms": "raft_lab.relatives.paxos",
+    "Copy": "raft_lab.sim.copies",
+    "SwitchesAtOnce": "raft_lab.sim.scenarios.membership",
+    "PrimaryAndBackup": "raft_lab.sim.shop.backup",
+    "PaxosShop": "raft_lab.sim.shop.paxos",
+    "Shop": "raft_lab.sim.shop.server",
+    "KVServer": "raft_lab.kv.server",
+    "TheosShop0": "raft_lab.course.claims",
+    "TheosShop1": "raft_lab.course.claims",
+    "TheosShop2": "raft_lab.course.claims",
+    "TheosShop3": "raft_lab.course.claims",
+    "TheosShop4": "raft_lab.course.claims",
+    "TheosShop5": "raft_lab.course.claims",
+    "RaftWithOrders": "raft_lab.course.exercises.with_orders",
+    "Suspect1": "raft_lab.course.lessons.lesson_08.suspects",
+    "Suspect2": "raft_lab.course.lessons.lesson_08.suspects",
+    "Suspect3": "raft_lab.course.lessons.lesson_08.suspects",
+    "SuspectShop1": "raft_lab.course.lessons.lesson_08.suspects",
+    "SuspectShop2": "raft_lab.course.lessons.lesson_08.suspects",
+    "SuspectShop3": "raft_lab.course.lessons.lesson_08.suspects",
+    "ForgetsSessions": "raft_lab.course.runs.lesson_03",
+    "MosShop": "raft_lab.course.scenes.compaction",
+    "ShopOnCall": "raft_lab.course.scenes.compaction",
+    "ShopWithoutADisk": "raft_lab.course.scenes.compaction",
+    "JonasShop": "raft_lab.course.scenes.membership",
+    "MosShop1": "raft_lab.course.scenes.replication.mos_shop",
+    "MosShop2": "raft_lab.course.scenes.replication.mos_shop",
+    "MosShop3": "raft_lab.course.scenes.replication.mos_shop",
+    "MosShop4": "raft_lab.course.scenes.replication.mos_shop",
+    "MosShop5": "raft_lab.course.scenes.replication.mos_shop",
+}
+"""Our subclasses of `Server` whose runs people save. Files and links contain these names, so they must never change."""
+
+MODULES = {
+    **SERVERS,
+    "Clients": "raft_lab.kv.clients.clients",  # they repeat what users asked of the store
+    "Electors": "raft_lab.kube.pods.electors",  # they repeat what users asked of pods
+    "Program": "raft_lab.programs.server",  # it stands for a server that was a separate program
+    "KINDS": "raft_lab.programs.protocol",  # the classes of such a program's messages, by name
+}
+"""For each name, the module that defines it."""
+
+
+def load_class(name: str) -> Any:
+    """Import and return what a name in `MODULES` stands for."""
+    return getattr(import_module(MODULES[name]), name)
