@@ -10,6 +10,18 @@ def names(servers: Sequence[str]) -> str:
     return f"{', '.join(servers[:-1])} and {servers[-1]}"
 
 
+def inflected(count: float, singular: str, plural: str = "") -> str:
+    """Return the words that agree with a count: `step` or `steps`, `is` or `are`. The default plural adds an s."""
+    if count == 1:
+        return singular
+    return plural or f"{singular}s"
+
+
+def counted(count: int, singular: str, plural: str = "") -> str:
+    """Return a count with the words that agree with it: `1 copy`, `2 copies`, `1,000 steps`."""
+    return f"{count:,} {inflected(count, singular, plural)}"
+
+
 def printable(text: str) -> str:
     """Replace control characters, and characters that cannot be printed."""
     if text.isprintable():

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Unpack
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.values import Value
+from raft_lab.base.words import inflected
 from raft_lab.sim import Action, Cluster, Timing, Violation, World
 from raft_lab.sim.external import is_program
 
@@ -72,7 +73,7 @@ def as_wrapping_html(text: str) -> str:
 
 def _count_actions(count: int) -> str:
     """Return "1 action", "2 actions" and so on."""
-    return "1 action" if count == 1 else f"{count} actions"
+    return f"{count} {inflected(count, 'action')}"
 
 
 class Run(Replayable, Value):

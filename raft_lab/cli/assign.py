@@ -6,6 +6,7 @@ from pathlib import Path
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.base.terminal import own_command
+from raft_lab.base.words import inflected
 from raft_lab.cli.argument_types import Commands, add_tasks_option, lesson_numbers
 from raft_lab.cli.output import refuse_to_overwrite, say
 
@@ -54,7 +55,7 @@ def run(options: argparse.Namespace) -> int:
         return _assign_quiz(options)
     files = assign(original_lessons(), options.out, options.lessons, options.seed, tasks=options.tasks, say=say)
     count = sum(file.is_relative_to(options.out / "source") for file in files if file.suffix == ".ipynb")
-    lessons = "lessons" if count > 1 else "lesson"
+    lessons = inflected(count, "lesson")
     for_students = options.out / "students"
     say(f"{count} {lessons} with exercises: students' copies in {for_students}, nbgrader's in {options.out}.")
     say(f"To grade the submissions: {_grade_command(options)}")
@@ -80,7 +81,7 @@ def _assign_quiz(options: argparse.Namespace) -> int:
         raise KeyboardInterrupt("; finished sheets are kept, and the same command continues from there") from None
 
     new = sum(sheet.is_new for sheet in sheets)
-    say(f"Sheets in {out / SHEETS}: {len(sheets)}, of which {new} {'is' if new == 1 else 'are'} new.")
+    say(f"Sheets in {out / SHEETS}: {len(sheets)}, of which {new} {inflected(new, 'is', 'are')} new.")
     if others := sheets_of_others(sheets, out):
         say(
             f"These sheets belong to nobody on this class list, so {HANDOUT} and {KEY} leave them out: "

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterator
 
+from raft_lab.base.words import inflected
 from raft_lab.grading.deadlines import has_uncounted_files
 from raft_lab.grading.results import TOO_LATE, Mark, Results
 from raft_lab.grading.similar import BY_CHANCE, equal_to_published
@@ -18,7 +19,7 @@ def summary(results: Results, unmatched: bool = False, lost: Collection[str] = (
     """
     count = sum(result.has_submission for result in results.results)
     lines = [
-        "1 submission." if count == 1 else f"{count} submissions.",
+        f"{count} {inflected(count, 'submission')}.",
         *_about_uncounted_work(results),
         *_about_missing_work(results, unmatched, lost),
         *_about_empty_sheets(results),

@@ -6,6 +6,7 @@ from pathlib import Path
 
 from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.base.terminal import shell_command
+from raft_lab.base.words import inflected
 from raft_lab.cli.argument_types import Commands, lesson_numbers
 from raft_lab.cli.output import complain, say
 
@@ -55,7 +56,7 @@ def run(options: argparse.Namespace) -> int:
     notebooks = publish(source, options.folder, options.lessons, options.pyodide, options.repository)
     if options.pyodide and (warning := version_warning(options.pyodide)):
         complain(warning)
-    lessons = "lessons" if len(notebooks) > 1 else "lesson"
+    lessons = inflected(len(notebooks), "lesson")
     say(f"{options.folder} has a site with {len(notebooks)} {lessons}. To view it:")
     say(shell_command(sys.executable, "-m", "http.server", "--bind", "127.0.0.1", "--directory", options.folder))
     return 0

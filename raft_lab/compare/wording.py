@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from itertools import groupby
 
-from raft_lab.base.words import names
+from raft_lab.base.words import counted, names
 from raft_lab.compare.situations.situation import Crash, Situation
 from raft_lab.raft import Command, Log, messages as rpc, state as raft
 
@@ -102,7 +102,7 @@ def role_in_words(role: raft.Role, term: int | None = None) -> str:
 def _votes_in_words(votes: frozenset[str]) -> str:
     if not votes:
         return "no votes"
-    count = "1 vote" if len(votes) == 1 else f"{len(votes)} votes"
+    count = counted(len(votes), "vote")
     return f"{count} (from {', '.join(sorted(votes))})"
 
 

@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
+from raft_lab.base.words import counted
 from raft_lab.view.palette import hue_of
 
 # Lengths in pixels
@@ -103,7 +104,7 @@ def _walk(y: int, label: str, walk: Walk, columns: int) -> list[str]:
         x = _middle(next_index)
         sign = _CROSS if number < walk.refusals else _TICK
         parts.append(f'<circle cx="{x}" cy="{y}" r="{_RADIUS}" {_LINE}/><path d="M{x} {y}{sign}" {_LINE}/>')
-    count = f"{walk.refusals} refusal{'' if walk.refusals == 1 else 's'}"
+    count = counted(walk.refusals, "refusal")
     return [*parts, _text(_middle(columns + 1) - 12, y, count, "text-anchor:start;font-weight:700;font-size:15px")]
 
 

@@ -14,6 +14,7 @@ from math import log2
 from typing import NamedTuple
 
 from raft_lab.base.values import Value
+from raft_lab.base.words import counted, inflected
 from raft_lab.grading.answer_cells import solved
 from raft_lab.grading.drafts import earlier, handed_out
 from raft_lab.grading.register import OURS, Course
@@ -60,13 +61,11 @@ class Equal(Value):
         """The length of the published solution in words. Short answers are often equal by chance."""
         lines = [line.strip() for line in self.course.tasks[self.task].solution.splitlines()]
         count = sum(1 for line in lines if line and not line.startswith("#"))
-        return "1 line" if count == 1 else f"{count} lines"
+        return f"{count} {inflected(count, 'line')}"
 
     def __str__(self) -> str:
         solution = "the published one" if self.is_published else MODEL
-        if self.equal == 1:
-            return f"1 answer equals {solution} ({self.length})"
-        return f"{self.equal} answers equal {solution} ({self.length})"
+        return f"{counted(self.equal, 'answer equals', 'answers equal')} {solution} ({self.length})"
 
 
 def same_answers(results: Results) -> list[SameAnswers]:

@@ -11,10 +11,11 @@ from typing import Any
 
 from raft_lab.base.slips import warns_on_instances
 from raft_lab.base.values import Value
+from raft_lab.base.words import inflected
 from raft_lab.histories.errors import HistoryError, WrongFile
 from raft_lab.histories.formats import history_files, own_json
 from raft_lab.histories.operation import Mark, Operation
-from raft_lab.histories.texts import noun_for, value_text
+from raft_lab.histories.texts import value_text
 from raft_lab.sim.saved.values import LATER
 
 __all__ = ["History", "HistoryError", "Mark", "Operation", "WrongFile", "value_text"]
@@ -147,7 +148,7 @@ class History(Value):
         clients = len({operation.client for operation in self.operations})
         answered = sum(not operation.failed and not operation.unknown for operation in self.operations)
         refused = sum(operation.failed for operation in self.operations)
-        title = f"{count} {noun_for(count, 'operation')} of {clients} {noun_for(clients, 'client')}"
+        title = f"{count} {inflected(count, 'operation')} of {clients} {inflected(clients, 'client')}"
         if self.source:
             title += f" ({self.source})"
         return f"{title}: {answered} answered, {refused} refused, {count - answered - refused} without an answer"

@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.slips import warn
 from raft_lab.base.values import Value
+from raft_lab.base.words import counted
 from raft_lab.histories.errors import HistoryError
 from raft_lab.histories.groups import independent_groups
 from raft_lab.histories.growing_sets import SetOrder
@@ -23,7 +24,6 @@ from raft_lab.histories.operation import Operation
 from raft_lab.histories.reasons import LONGEST, explain_failure
 from raft_lab.histories.recorder import history_of
 from raft_lab.histories.search import Search
-from raft_lab.histories.texts import noun_for
 from raft_lab.raft import Server
 from raft_lab.sim.cluster.cluster import Cluster
 
@@ -75,9 +75,9 @@ class Linearizability(Value):
 
     def __str__(self) -> str:
         if self.linearizable is None:
-            placed = _count(len(self.order), "operation")
+            placed = counted(len(self.order), "operation")
             return f"Unknown within the budget of {self.budget:,} steps: the search had placed {placed} by then."
-        effort = f"{_count(len(self.history.operations), 'operation')}, {_count(self.steps, 'step')} of the search"
+        effort = f"{counted(len(self.history.operations), 'operation')}, {counted(self.steps, 'step')} of the search"
         if not self.linearizable:
             return f"Not linearizable: {self.reason} ({effort}.)"
         return f"Linearizable: one order explains every answer of this {self.model} ({effort}). {self.reason}".rstrip()
@@ -145,10 +145,6 @@ def check_linearizable(
     if model.only_grows:
         return _verdict(history, model, [SetOrder(group, model) for group in groups], budget)
     return _verdict(history, model, _search_all(groups, model, budget), budget)
-
-
-def _count(number: int, noun: str) -> str:
-    return f"{number:,} {noun_for(number, noun)}"
 
 
 def _server_class(cluster: Cluster) -> type[Server]:

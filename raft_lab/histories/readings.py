@@ -6,6 +6,7 @@ If the history is only linearizable for an unusual object or first value, an err
 from dataclasses import replace
 from typing import Any, NamedTuple
 
+from raft_lab.base.words import inflected
 from raft_lab.histories.errors import HistoryError
 from raft_lab.histories.first_values import values_observed, with_unknown_first_values
 from raft_lab.histories.formats.edn import atom
@@ -15,7 +16,7 @@ from raft_lab.histories.models.catalog import MODELS
 from raft_lab.histories.models.choosing import model_for
 from raft_lab.histories.models.model import Model
 from raft_lab.histories.operation import Operation
-from raft_lab.histories.texts import noun_for, value_text
+from raft_lab.histories.texts import value_text
 
 _VERSIONED = "versioned register"
 _MODELS_WITH_FIRST_VALUES = ("register", "key-value store", "counter", _VERSIONED)
@@ -96,7 +97,7 @@ def _with_remark_on_nil(verdict: Linearizability, model: Model) -> Linearizabili
     strict_verdict = check_linearizable(replace(history, nil_is_unknown=False), model, budget=verdict.budget)
     if strict_verdict.linearizable is not False:
         return verdict
-    reads = f"{ignored} {noun_for(ignored, 'read')}"
+    reads = f"{ignored} {inflected(ignored, 'read')}"
     return replace(
         verdict,
         reason=f"This leaves out {reads} of nil: in Jepsen's histories, nil means that the result is unknown. If it "

@@ -24,8 +24,3 @@ def value_text(value: Any, quotes: bool = False) -> str:
         case tuple():
             return "[" + " ".join(value_text(item, quotes) for item in value) + "]"
     return str(value)
-
-
-def noun_for(count: int, noun: str) -> str:
-    """Return the form of a noun that fits a count: "step" for 1, otherwise "steps"."""
-    return noun if count == 1 else f"{noun}s"

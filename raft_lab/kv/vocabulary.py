@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from raft_lab.base.words import inflected
 from raft_lab.kv.protocol import requests as etcd, responses
 from raft_lab.kv.protocol.etcdctl import parse_request
 from raft_lab.kv.protocol.keys import shown
@@ -29,9 +30,9 @@ class EtcdVocabulary(Vocabulary):
             case responses.RangeResponse(kvs=(only,)):
                 return str(only)
             case responses.RangeResponse(count=count):
-                return _counted(count, "key")
+                return _number_or_no(count, "key")
             case responses.DeleteRangeResponse(deleted=count):
-                return f"{_counted(count, 'key')} deleted"
+                return f"{_number_or_no(count, 'key')} deleted"
             case responses.TxnResponse(succeeded=succeeded):
                 return "SUCCESS" if succeeded else "FAILURE"
             case responses.LeaseGrantResponse(id=id):
@@ -39,9 +40,9 @@ class EtcdVocabulary(Vocabulary):
             case responses.LeaseKeepAliveResponse(ttl=ttl) | responses.LeaseTimeToLiveResponse(ttl=ttl):
                 return f"{ttl} s left" if ttl > 0 else "no time left"
             case responses.LeaseLeasesResponse(leases=leases):
-                return _counted(len(leases), "lease")
+                return _number_or_no(len(leases), "lease")
             case responses.LeaseExpireResponse(expired=expired):
-                return f"{_counted(len(expired), 'lease')} ended"
+                return f"{_number_or_no(len(expired), 'lease')} ended"
             case responses.Response():
                 return "OK"
         return super().answer(op, reply)
@@ -63,5 +64,5 @@ def _first_key(txn: etcd.Txn) -> str:
     return next((shown(part.key) for part in parts if not isinstance(part, etcd.Txn | None)), "")
 
 
-def _counted(count: int, noun: str) -> str:
-    return f"1 {noun}" if count == 1 else f"{count or 'no'} {noun}s"
+def _number_or_no(count: int, noun: str) -> str:
+    return f"{count or 'no'} {inflected(count, noun)}"

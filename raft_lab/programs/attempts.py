@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from raft_lab.base.values import Value
+from raft_lab.base.words import inflected
 from raft_lab.check.counterexample import Counterexample, as_wrapping_html
 from raft_lab.programs.level_mixes import Level
 from raft_lab.programs.reporting.cost import Cost
@@ -72,7 +73,7 @@ class Attempt(Value):
             return self.failure
         if self.counterexample:
             return verdict_of(self.counterexample)
-        return f"nothing went wrong in {self.runs} {'run' if self.runs == 1 else 'runs'}."
+        return f"nothing went wrong in {self.runs} {inflected(self.runs, 'run')}."
 
     def _origin(self, run: Counterexample) -> list[str]:
         """Say which scenario the run comes from, and what that scenario is about."""

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterable
 
 from raft_lab.base.values import Value
+from raft_lab.base.words import counted
 from raft_lab.raft.membership import Configuration
 
 
@@ -39,18 +40,12 @@ class Quorums(Value):
         return _reach(self.commit, configuration, servers)
 
     def __str__(self) -> str:
-        votes = _counted(self.elect, "vote", "votes")
-        copies = _counted(self.commit, "copy", "copies")
+        votes = "a majority" if self.elect is None else counted(self.elect, "vote")
+        copies = "a majority" if self.commit is None else counted(self.commit, "copy", "copies")
         return f"{votes} to elect, {copies} to commit"
 
 
 MAJORITIES = Quorums()
-
-
-def _counted(size: int | None, one: str, several: str) -> str:
-    if size is None:
-        return "a majority"
-    return f"{size} {one if size == 1 else several}"
 
 
 def _majority_of(voters: Collection[str]) -> int:

@@ -2,8 +2,9 @@
 
 from dataclasses import replace
 
+from raft_lab.base.words import counted
 from raft_lab.sim.behaviour import Behaviour, is_paxos, quorums_of
-from raft_lab.sim.wording import Sentence, counted, main_wording
+from raft_lab.sim.wording import Sentence, main_wording
 
 
 def with_rule_of(behaviour: Behaviour, sentence: Sentence) -> Sentence:
@@ -23,4 +24,4 @@ def with_rule_of(behaviour: Behaviour, sentence: Sentence) -> Sentence:
 
 
 def _quorum_text(size: int | None) -> str:
-    return "a majority" if size is None else counted(size, "server", "servers")
+    return "a majority" if size is None else counted(size, "server")

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.showing import Shown
 from raft_lab.base.values import Value
-from raft_lab.base.words import names
+from raft_lab.base.words import counted, inflected, names  # noqa: F401
 from raft_lab.raft import messages as rpc
 
 
@@ -190,14 +190,9 @@ def _sentence(facts: list[Fact]) -> str:
     return f"{facts[0].server} {names(phrases)}."
 
 
-def counted(count: int, singular: str, plural: str) -> str:
-    """Return `1 copy`, `2 copies`."""
-    return f"1 {singular}" if count == 1 else f"{count} {plural}"
-
-
 def entries_text(count: int) -> str:
     """Return `1 entry`, `2 entries`."""
-    return counted(count, "entry", "entries")
+    return f"{count} {inflected(count, 'entry', 'entries')}"
 
 
 def shortened(text: str) -> str:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from itertools import product
 from typing import NamedTuple, cast
 
-from raft_lab.base.words import names
+from raft_lab.base.words import inflected, names
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.raft import Accepted, Candidate, Configuration, Leader, Server, State
 from raft_lab.raft.messages import AppendEntries, InstallSnapshot
@@ -326,7 +326,7 @@ class _QuietPeriod:
             if self._stepper.world.ghosts.committed.configuration.is_joint:
                 return "the joint configuration never ends"
             if behind := self._members_without(self._entry):
-                return f"{names(behind)} never {'learns' if len(behind) == 1 else 'learn'} what is committed"
+                return f"{names(behind)} never {inflected(len(behind), 'learns', 'learn')} what is committed"
         if self._asked is not None:
             return f"the leader, {self._asked.leader}, commits nothing new"
         return "no leader is elected"

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Unpack
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
+from raft_lab.base.words import counted
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.extent import extent_in_words
 from raft_lab.check.fuzz.external import FuzzableProgram
@@ -62,7 +63,7 @@ class Finding(Value):
         return self.counterexample.lab(**options)
 
     def __str__(self) -> str:
-        length = "1 action" if self.actions == 1 else f"{self.actions:,} actions"
+        length = counted(self.actions, "action")
         if self.counterexample is not None:
             length += f", but {len(self.counterexample.actions)} would do"
         return f"seed {self.seed}: {self.violation} It took {length}. To repeat: {self.code}"
@@ -159,7 +160,7 @@ class FuzzReport(Value):
 
     def _outcome(self) -> str:
         """Say how many runs were made, and how many went wrong. An interrupted campaign never gives the all-clear."""
-        runs = "1 run" if self.runs == 1 else f"{self.runs:,} runs"
+        runs = counted(self.runs, "run")
         tried = f"{runs}, {self.actions:,} actions"
         if self.interrupted:
             tried += " (interrupted)"
@@ -205,7 +206,7 @@ def _lead_in_words(plan: Plan, results: Sequence[RunResult]) -> str:
     count = sum(plan.lead_of(result.seed) is not None for result in results)
     if plan.lead is None or count == 0:
         return ""
-    runs = "1 run" if count == 1 else f"{count:,} runs"
+    runs = counted(count, "run")
     effort = f"To find out whether the differing step does harm, {runs} concentrated on {plan.lead.subject}"
     if any(result.found is not None or CONTINUED in result.seen for result in results):
         return f"{effort}."

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
+from raft_lab.base.words import counted
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, evidence
@@ -82,7 +83,7 @@ class FunctionExercise:
 
     def _cases_text(self, count: int) -> str:
         """Say what a right answer has passed, given the number of cases."""
-        return "1 case" if count == 1 else f"{count:,} cases"
+        return counted(count, "case")
 
     def _mistake_in(self, case: Case, watched: "_WatchedAnswer") -> str:
         """Try one case. Return what is wrong, or ''."""

@@ -5,6 +5,7 @@ from html import escape
 from itertools import groupby
 
 from raft_lab.base.browser import on_a_page
+from raft_lab.base.words import inflected
 from raft_lab.course.progress import look, places
 from raft_lab.course.progress.rehearsal import Handler
 
@@ -36,7 +37,7 @@ def _headline(handlers: Sequence[Handler]) -> str:
         return f"All {yours} handlers are yours."
     if yours == 0:
         return f"None of the {len(handlers)} handlers is yours yet."
-    return f"{yours} of the {len(handlers)} handlers {'is' if yours == 1 else 'are'} yours."
+    return f"{yours} of the {len(handlers)} handlers {inflected(yours, 'is', 'are')} yours."
 
 
 def _whose(handler: Handler) -> str:

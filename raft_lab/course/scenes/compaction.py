@@ -5,7 +5,7 @@ from typing import ClassVar
 
 from raft_lab import Cluster, Log, Shop
 from raft_lab.base.values import FrozenMap
-from raft_lab.base.words import names
+from raft_lab.base.words import inflected, names
 from raft_lab.course.questions import question
 from raft_lab.sim import World, scenarios
 from raft_lab.sim.scenarios import Director
@@ -124,7 +124,7 @@ def _reopening(cluster: Cluster) -> Progress:
     elif cluster.leader in lacking:
         summary = f"{cluster.leader} has won an election without Ben's order. {_TRY_AGAIN}"
     elif world.crashed:
-        verb = "is" if len(world.crashed) == 1 else "are"
+        verb = inflected(len(world.crashed), "is", "are")
         summary = f"{names(sorted(world.crashed))} {verb} still off."
     elif not is_open:
         summary = "All servers are running. Press Next event."

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from html import escape
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.words import inflected
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.puzzle import Puzzle
 from raft_lab.course.homework import Homework
@@ -79,7 +80,7 @@ def _cleaned(cell: Json, number: int) -> Json:
 def _cells_of(task: OwnTask, module: str, points: float) -> list[Json]:
     """Return the cells of a task: its text, and then its draft, its lab, or the place for a question's answer."""
     declared, check = task.declared, task.declared.check
-    worth = "1 point" if points == 1 else f"{points:g} points"
+    worth = f"{points:g} {inflected(points, 'point')}"
     paragraphs = [f"## {declared.title} ({worth})", declared.text]
     importing = f"from {module} import {task.called}"
     if isinstance(check, Puzzle):

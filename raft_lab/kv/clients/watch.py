@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from raft_lab.base.words import inflected
 from raft_lab.kv.protocol.keys import FIRST_KEY, span
 from raft_lab.kv.protocol.requests import WatchCreate
 from raft_lab.kv.protocol.responses import Event, WatchResponse
@@ -92,7 +93,7 @@ class BaseWatch:
         return responses
 
     def __str__(self) -> str:
-        events = "1 event" if len(self) == 1 else f"{len(self)} events"
+        events = f"{len(self)} {inflected(len(self), 'event')}"
         connection = f"at {self.server}" if self.server else "not connected"
         if self.responses and self.responses[-1].compact_revision > 0:
             connection = f"canceled: revisions before {self.responses[-1].compact_revision} are compacted"

@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from raft_lab.base.words import names
+from raft_lab.base.words import inflected, names
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.liveness import ANSWERS, GOALS, healthy_servers, recover
 from raft_lab.check.fuzz.stepper import Stepper
@@ -151,4 +151,4 @@ def _who_is_stuck(states: list[State], goal: str) -> tuple[frozenset[str], str]:
 
 
 def _stuck(servers: list[str], how: str) -> tuple[frozenset[str], str]:
-    return frozenset(servers), f"{names(servers)} {'is' if len(servers) == 1 else 'are'} stuck: {how}."
+    return frozenset(servers), f"{names(servers)} {inflected(len(servers), 'is', 'are')} stuck: {how}."

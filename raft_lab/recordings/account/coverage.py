@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from raft_lab.base.values import Value
-from raft_lab.base.words import names, printable
+from raft_lab.base.words import counted, inflected, names, printable
 from raft_lab.recordings.account.levels import Level
 from raft_lab.recordings.files.logs import Unread
 from raft_lab.recordings.seen import Source
@@ -66,7 +66,7 @@ class FileCoverage(Value):
     def __str__(self) -> str:
         classes = ("used", "harmless", "unexplained", "damaged", "other")
         counts = [f"{getattr(self, name):,} {name}" for name in classes if getattr(self, name)]
-        return f"{self.name}: {_counted(self.lines, 'line')} ({', '.join(counts) or 'empty'})"
+        return f"{self.name}: {counted(self.lines, 'line')} ({', '.join(counts) or 'empty'})"
 
 
 class Coverage(Value, repr=False):
@@ -120,14 +120,14 @@ class Coverage(Value, repr=False):
         """Return a short clause for each thing that stands in the way of an all-clear."""
         gaps = []
         if count := sum(file.unexplained for file in self.files):
-            gaps.append(f"{self._unexplained_in_words()} {'is' if count == 1 else 'are'} unexplained")
+            gaps.append(f"{self._unexplained_in_words()} {inflected(count, 'is', 'are')} unexplained")
         if missed := list(dict.fromkeys(unread.name for unread in self._missed)):
             in_part = " completely" if any(file.name in missed for file in self.files) else ""
             gaps.append(f"{_files_in_words(missed)} could not be read{in_part}")
         if self._unused:
             gaps.append(f"no line of {_files_in_words([file.name for file in self._unused])} could be used")
         if count := sum(file.damaged for file in self._partly_damaged):
-            gaps.append(f"{_counted(count, 'line')} {'is' if count == 1 else 'are'} damaged")
+            gaps.append(f"{counted(count, 'line')} {inflected(count, 'is', 'are')} damaged")
         return gaps
 
     def _account(self, *, lists_unused: bool = True) -> Iterator[str]:
@@ -137,7 +137,7 @@ class Coverage(Value, repr=False):
             quoted = _worth_quoting(self.unexplained)
             yield from _indented([*map(str, quoted)])
             if left_out := len(self.unexplained) - len(quoted):
-                yield f"  … and {_counted(left_out, 'more kind')}. To see more, add --coverage or print run.coverage."
+                yield f"  … and {counted(left_out, 'more kind')}. To see more, add --coverage or print run.coverage."
             if self.has_own_program and self.unexplained[0].level < Level.FATAL:
                 yield "  If such lines are routine in your program, give them the level INFO."
         yield from _at_most(_MOST_FILES, [f"Not read: {unread}" for unread in self._missed], "file")
@@ -156,7 +156,7 @@ class Coverage(Value, repr=False):
             return f"{total:,} warnings or errors"
         warnings = sum(wording.count for wording in self.unexplained if wording.level is Level.WARNING)
         counts = {"error": total - warnings, "warning": warnings}
-        return names([_counted(count, noun) for noun, count in counts.items() if count])
+        return names([counted(count, noun) for noun, count in counts.items() if count])
 
 
 def _worth_quoting(wordings: Sequence[Wording]) -> list[Wording]:
@@ -183,12 +183,8 @@ def _files_in_words(files: Sequence[str]) -> str:
 def _at_most(most: int, lines: list[str], noun: str) -> list[str]:
     if len(lines) <= most:
         return lines
-    return [*lines[:most], f"… and {_counted(len(lines) - most, f'more {noun}')}."]
+    return [*lines[:most], f"… and {counted(len(lines) - most, f'more {noun}')}."]
 
 
 def _indented(lines: list[str]) -> list[str]:
     return [f"  {line}" for line in lines]
-
-
-def _counted(count: int, noun: str) -> str:
-    return f"1 {noun}" if count == 1 else f"{count:,} {noun}s"

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import NamedTuple
 
-from raft_lab.base.words import names
+from raft_lab.base.words import inflected, names
 from raft_lab.recordings.seen import Clue, LoggedRole, Seen
 from raft_lab.recordings.trouble.lost_majority import lost_majority
 from raft_lab.recordings.trouble.sign_kinds import SignKind
@@ -282,7 +282,7 @@ def _outages(lines: Sequence[Seen]) -> Iterator[_Outage]:
 
 def _describe(time: _LeaderlessTime, servers: _Servers) -> Iterator[str]:
     """Yield sentences about a time without a leader, and about its likely causes."""
-    elections = "1 election" if time.elections == 1 else f"{time.elections} elections"
+    elections = f"{time.elections} {inflected(time.elections, 'election')}"
     if split_votes := _split_votes(time, servers):
         elections += f", and {split_votes}"
     if time.length_us:

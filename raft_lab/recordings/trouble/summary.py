@@ -2,7 +2,7 @@
 
 from collections.abc import Container, Iterator, Sequence
 
-from raft_lab.base.words import names
+from raft_lab.base.words import inflected, names
 from raft_lab.recordings.seen import Seen
 from raft_lab.recordings.trouble.ending import Ending, Outage
 from raft_lab.recordings.trouble.etcd_reigns import Reign
@@ -139,7 +139,7 @@ class Summary:
         if dead:
             yield f"{self._phrases.names(dead)} died"
         if shut_down:
-            yield f"{self._phrases.names(shut_down)} {'was' if len(shut_down) == 1 else 'were'} shut down"
+            yield f"{self._phrases.names(shut_down)} {inflected(len(shut_down), 'was', 'were')} shut down"
         if set(silent) & set(outage.minority.left):
             yield f"{self._phrases.names(silent)} could not reach each other"
         elif silent:
@@ -226,7 +226,7 @@ class Summary:
         when = self._phrases.time(shutdowns[-1].line)
         if not all(is_member(sign.writer) for sign in shutdowns):
             return f"The last shutdown was at {when}{_no_restart(shutdowns)}. Not every line names its member."
-        verb = "was" if len(shutdowns) == 1 else "were"
+        verb = inflected(len(shutdowns), "was", "were")
         return as_sentence(f"{members} {verb} shut down by {when}{_no_restart(shutdowns)}.")
 
 

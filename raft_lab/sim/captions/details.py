@@ -7,7 +7,7 @@ used.
 from collections.abc import Sequence
 from functools import cached_property
 
-from raft_lab.base.words import names
+from raft_lab.base.words import counted, names
 from raft_lab.raft import AppendEntries, Candidate, Configuration, Entry, Leader, Log, Noop, messages as rpc
 from raft_lab.sim.actions import Action, Partition, Propose
 from raft_lab.sim.copies import Copy
@@ -16,7 +16,7 @@ from raft_lab.sim.facts.paxos_state import has_created
 from raft_lab.sim.facts.server_step import ServerStep, entry_at
 from raft_lab.sim.machine_words import MachineWords
 from raft_lab.sim.shop.orders import SOLD_OUT, key_of, shop_order_of
-from raft_lab.sim.wording import Entries, Fact, counted, message_name
+from raft_lab.sim.wording import Entries, Fact, message_name
 from raft_lab.sim.world import World
 
 _NUMBERS = ("no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten")

@@ -1,10 +1,10 @@
 """Facts about steps in which no server handles an event: the network, time, clients, and new servers."""
 
-from raft_lab.base.words import names
+from raft_lab.base.words import counted, names
 from raft_lab.raft.messages import Message
 from raft_lab.sim import actions
 from raft_lab.sim.behaviour import quorums_of
-from raft_lab.sim.wording import Fact, counted, message_name
+from raft_lab.sim.wording import Fact, message_name
 from raft_lab.sim.world import World
 
 _INSTRUCTIONS = {  # the fact for each thing that a user can ask of a client. Everything else is asked of pods.
@@ -87,7 +87,7 @@ def _partition(before: World, groups: tuple[frozenset[str], ...]) -> Fact:
     quorums, voters = quorums_of(before.behaviour), next(iter(before.servers.values())).configuration.voters
     if not quorums.are_majorities:
         votes, copies = quorums.votes_needed(voters), quorums.copies_needed(voters)
-        needs = {"votes": counted(votes, "running server", "running servers"), "copies": copies}
+        needs = {"votes": counted(votes, "running server"), "copies": copies}
         able = {"electing": _sides_with(votes, before, groups), "committing": _sides_with(copies, before, groups)}
         return Fact("partition_with_quorums", data={"sides": sides, **needs, **able})
     with_majority = [group for group in groups if _can_form_majority(before, group)]

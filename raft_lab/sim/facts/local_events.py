@@ -1,6 +1,6 @@
 """Facts about what happens inside one server: its timers, its disk, crashes and restarts."""
 
-from raft_lab.base.words import names
+from raft_lab.base.words import inflected, names
 from raft_lab.raft.state import Leader
 from raft_lab.sim import actions
 from raft_lab.sim.copies import Copy
@@ -60,7 +60,7 @@ def _quorum_check(step: ServerStep) -> list[Fact]:
 def _disk_written(step: ServerStep) -> list[Fact]:
     facts = [step.fact("disk_written"), *changes(step)]
     if waiting := len(step.old.waiting):
-        facts.append(step.fact("sends_waiting", count="1 message" if waiting == 1 else f"{waiting} messages"))
+        facts.append(step.fact("sends_waiting", count=f"{waiting} {inflected(waiting, 'message')}"))
     return facts
 
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection
 
+from raft_lab.base.words import inflected
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.invariants.of_raft import RAFT_INVARIANTS
 from raft_lab.sim.invariants.promised import not_promised_by, promised_by
@@ -20,7 +21,7 @@ def what_was_checked(behaviour: Behaviour, checked: Collection[Invariant]) -> st
     if not any(invariant.name in _RAFT_NAMES for invariant in promised_by(behaviour)):
         not_checked = f"Not checked: Raft's invariants, because {server} promises none of them."
     else:
-        them = "it" if len(left_out) == 1 else "them"
+        them = inflected(len(left_out), "it", "them")
         not_checked = f"Not checked, because {server} does not promise {them}: {_listed(left_out)}."
     return f"Checked: {_listed([invariant.name for invariant in checked])}.\n{not_checked}"
 

@@ -2,6 +2,7 @@
 
 from typing import NamedTuple
 
+from raft_lab.base.words import counted
 from raft_lab.game.level import Level
 from raft_lab.game.play import Play
 from raft_lab.game.rematch import Rematch
@@ -64,17 +65,13 @@ def after_move(play: Play, *, is_new: bool = False) -> Act:
 def _about_par(level: Level) -> str:
     if level.par is None:
         return "You can undo any move."
-    return f"The shortest win takes {_moves(level.par)}. You can undo any move."
+    return f"The shortest win takes {counted(level.par, 'move')}. You can undo any move."
 
 
 def ending(play: Play) -> Act:
     """Return the end of the level that cannot be won."""
-    survived = f"After your {_moves(len(play.made))}, no customer has been cheated. " if play.made else ""
+    survived = f"After your {counted(len(play.made), 'move')}, no customer has been cheated. " if play.made else ""
     return Act("ending", [scenes.still(play.level, play.step)], "Raft wins.", survived + play.level.words.moral)
-
-
-def _moves(count: int) -> str:
-    return "1 move" if count == 1 else f"{count} moves"
 
 
 def replay(win: Play) -> Act:
@@ -85,7 +82,7 @@ def replay(win: Play) -> Act:
         made = win.made[number]
         words = f"Move {number + 1}: {tell(win, made)[0]}"
         film += [{**scene, "move": number, "words": words} for scene in scenes.film(win.level, made)]
-    return Act("watching", film, f"Your friend won in {_moves(len(win.made))}.", win.level.words.moral)
+    return Act("watching", film, f"Your friend won in {counted(len(win.made), 'move')}.", win.level.words.moral)
 
 
 def until_turning_point(rematch: Rematch, missing_rule: str) -> Act:

@@ -1,5 +1,6 @@
 """Which of Raft's relatives the servers run, as JSON for the browser."""
 
+from raft_lab.base.words import counted
 from raft_lab.sim import World
 from raft_lab.sim.behaviour import is_paxos, quorums_of
 from raft_lab.view.payload import Json
@@ -23,7 +24,7 @@ def name_of_relative(world: World) -> str:
     names = ["Paxos"] if is_paxos(world.behaviour) else []
     if not quorums.are_majorities:
         votes, copies = quorums.votes_needed(world.servers), quorums.copies_needed(world.servers)
-        elect = "1 vote elects" if votes == 1 else f"{votes} votes elect"
-        commit = "1 copy commits" if copies == 1 else f"{copies} copies commit"
+        elect = counted(votes, "vote elects", "votes elect")
+        commit = counted(copies, "copy commits", "copies commit")
         names.append(f"{elect}, {commit}")
     return ": ".join(names)

@@ -3,6 +3,7 @@
 import zlib
 from collections.abc import Mapping
 
+from raft_lab.base.words import counted
 from raft_lab.raft import Command, Configuration, Entry, Log, Noop, Server, Snapshot
 from raft_lab.sim.behaviour import Behaviour, is_paxos, is_shop
 from raft_lab.sim.machine_words import words_of
@@ -97,7 +98,7 @@ def encode_snapshot(snapshot: Snapshot, behaviour: Behaviour) -> Json:
 def _sold_seats(owner_by_seat: Mapping[str, str]) -> list[str]:
     if not owner_by_seat:
         return ["no seats"]
-    count = "1 seat sold" if len(owner_by_seat) == 1 else f"{len(owner_by_seat)} seats sold"
+    count = f"{counted(len(owner_by_seat), 'seat')} sold"
     if len(owner_by_seat) > MOST_IN_SNAPSHOT:
         return [count]
     seats = sorted(owner_by_seat, key=lambda seat: (len(seat), seat))  # 7 comes before 14

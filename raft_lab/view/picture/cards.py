@@ -2,6 +2,7 @@
 
 from itertools import takewhile
 
+from raft_lab.base.words import inflected
 from raft_lab.view.palette import ALARM, INK, OFF, PAPER, SOFT, hue_of
 from raft_lab.view.payload import Json
 from raft_lab.view.picture.pen import BOLD, CROWN, HOURGLASS, PLAIN, QUIET, TICK, Font, box, element, label, placed
@@ -100,7 +101,7 @@ def _window(frame: Json, server: Json) -> str:
     if server["role"] in ("candidate", "precandidate") and not server["crashed"] and "votes" not in unknown:
         count = len(server["votes"])
         noun = "vote" if server["role"] == "candidate" else "pre-vote"
-        return label(0, 56, f"1 {noun}" if count == 1 else f"{count} {noun}s", 112, BOLD, "middle")
+        return label(0, 56, f"{count} {inflected(count, noun)}", 112, BOLD, "middle")
     if "log" in unknown:
         return _remark("log not recorded")
     kinds = ("command",) if "shop" in frame else ("command", "configuration")

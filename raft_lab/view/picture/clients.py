@@ -1,5 +1,6 @@
 """The clients below the floor: who asked what, how far each request is from a majority, and who has a ticket."""
 
+from raft_lab.base.words import counted
 from raft_lab.view.palette import ALARM, INK, LINE, PAPER, SOFT, TICKET, hue_of
 from raft_lab.view.payload import Json
 from raft_lab.view.picture.cards import short_name
@@ -52,7 +53,7 @@ def clients(frame: Json) -> Block:
     names = sorted(everyone, key=lambda name: order.get(everyone[name]["server"], len(order)))
     rows = [_row(frame, names[start : start + _PER_ROW]) for start in range(0, len(names), _PER_ROW)]
     if more := frame.get("more_clients"):
-        words = "1 more client waits." if more == 1 else f"{more} more clients wait."
+        words = f"{counted(more, 'more client waits', 'more clients wait')}."
         rows.append(paragraph(MARGIN, words, INNER_WIDTH, QUIET))
     return stacked(*rows, gap=_GAP)
 

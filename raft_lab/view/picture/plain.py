@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from raft_lab.base.words import inflected
 from raft_lab.raft import State
 from raft_lab.sim import Cluster, Step
 from raft_lab.view.lab.badge import YOUR_CODE, badge_of
@@ -40,7 +41,7 @@ def _log_text(state: State) -> str:
 
 def _network_notes(cluster: Cluster) -> Iterator[str]:
     count = len(cluster.schedule.flights)
-    yield "1 message in flight" if count == 1 else f"{count} messages in flight"
+    yield f"{count} {inflected(count, 'message')} in flight"
     if cuts := sorted(cluster.world.cuts):
         yield "links cut: " + ", ".join(f"{src}→{dst}" for src, dst in cuts)
     if latencies := sorted(cluster.schedule.latencies.items()):

@@ -3,6 +3,7 @@
 It is drawn from the same frame as the lab. It brings its own white paper, so it is readable on light and dark pages.
 """
 
+from raft_lab.base.words import inflected
 from raft_lab.sim import Cluster, Step
 from raft_lab.view.lab import frames
 from raft_lab.view.lab.situation import caption_in_lab
@@ -103,7 +104,7 @@ def _network_words(frame: Json) -> str:
     """Say what the floor does not show: how many messages are in flight, and which links are cut within a group."""
     sentences = []
     if count := len(frame["messages"]):
-        sentences.append("1 message is in flight." if count == 1 else f"{count} messages are in flight.")
+        sentences.append(f"{count} {inflected(count, 'message is', 'messages are')} in flight.")
     links = [(src, dst) for group in partition_of(frame) for src in group for dst in group]
     if cuts := [f"{src}→{dst}" for src, dst in links if f"{src}>{dst}" in frame["cuts"]]:
         sentences.append(f"Links cut: {', '.join(cuts)}.")

@@ -7,6 +7,7 @@ from typing import Any
 
 from raft_lab.base.showing import Words, shortened, shown_fields, text_of
 from raft_lab.base.values import ShownValue
+from raft_lab.base.words import inflected
 from raft_lab.raft import Accepted, Configuration, Entry, Log, Machine, Rejected, State
 from raft_lab.raft.messages import Envelope
 from raft_lab.raft.state import Progress
@@ -38,7 +39,7 @@ def card_of(value: object) -> str:
         case ShownValue():
             return card(title, in_a_column(_fields(shown_fields(value))), _other_fields(value))
         case list() if _are_all(value, Envelope):
-            return card(bold("1 message" if len(value) == 1 else f"{len(value)} messages"), _messages(value))
+            return card(bold(f"{len(value)} {inflected(len(value), 'message')}"), _messages(value))
         case Mapping() if _are_all(list(value.values()), Progress):
             return card(bold("Progress"), _progress(value))
     return ""

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 from raft_lab import ActionRefused, Bounds, Cluster, Counterexample, HandlerError, Server
+from raft_lab.base.words import counted
 from raft_lab.compare.differences import Difference, compare_in, departure, differences, needs_own_runs
 from raft_lab.compare.purity import refuse_impure
 from raft_lab.compare.situations.drawn import drawn_situations
@@ -87,7 +88,7 @@ class HideABug(Exercise):
             harm, difference = _in_larger_situations(answer, difference)
         if harm is not None:
             difference = next(filter(None, map(mistake_in, harm.cluster().history)), difference)
-            steps = "1 step" if len(harm.actions) == 1 else f"{len(harm.actions)} steps"
+            steps = counted(len(harm.actions), "step")
             summary = (
                 "Well hidden: your servers work on a good day, and pass Ravi's tests. "
                 f"But a run of {steps} breaks {harm.violation.invariant}."
