@@ -18,6 +18,7 @@ from packaging.requirements import Requirement
 from browser import busy_kernel
 from browser.jupyter import await_answer, free_port, own_env, stop
 from environments import new_environment, uv
+from manual.links import pages_of_the_manual
 from raft_lab.website.wheel import build_wheel
 
 ROOT = Path(__file__).parents[1]
@@ -58,7 +59,7 @@ def test_the_wheel_holds_everything_that_is_not_python(wheel: Path) -> None:
 
 def test_the_wheel_has_the_manual_and_what_jupyterlab_needs_to_show_it(wheel: Path) -> None:
     inside = set(zipfile.ZipFile(wheel).namelist())
-    pages = {f"raft_lab/_lessons/manual/{path.name}" for path in (ROOT / "lessons" / "manual").glob("*.md")}
+    pages = {f"raft_lab/_lessons/manual/{page}" for page in pages_of_the_manual()}
     extension = {path.relative_to(ROOT).as_posix() for path in (ROOT / "raft_lab" / "labextensions").rglob("*.js*")}
     assert "raft_lab/_lessons/manual/README.md" in pages
     assert len(extension) == 2

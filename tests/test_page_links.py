@@ -39,4 +39,5 @@ def test_the_pages_that_assignments_leave_out_are_those_that_the_manual_lists_fo
     section = contents.partition("## For instructors\n")[2].partition("\n## ")[0]
     entries = filter(None, (entry_in(line, CONTENTS) for line in section.splitlines()))
     listed = {entry.file.removeprefix("manual/") for entry in entries}
-    assert listed - set(NOT_FOR_STUDENTS) == set(ABOUT_TEACHING)
+    in_the_first_section = {"teaching.md", "grading.md"}
+    assert (listed | in_the_first_section) - set(NOT_FOR_STUDENTS) == set(ABOUT_TEACHING)

@@ -9,6 +9,7 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 from packaging.requirements import Requirement
 
+from manual.links import pages_of_the_manual
 from raft_lab.game import LEVELS
 from raft_lab.programs.level_mixes import LEVELS as LEVELS_FOR_PROGRAMS
 
@@ -77,9 +78,8 @@ def test_the_table_lists_every_lesson_in_order() -> None:
 
 
 def test_the_table_lists_every_page_of_the_manual() -> None:
-    listed = set(re.findall(r"\(lessons/manual/([\w-]+\.md)", section("The manual")))
-    parts_of_the_reference = {page.name for page in MANUAL.glob("python-*.md")}
-    assert listed == {page.name for page in MANUAL.glob("*.md")} - parts_of_the_reference
+    listed = set(re.findall(r"\(lessons/manual/([\w/-]+\.md)", section("The manual")))
+    assert listed == {page for page in pages_of_the_manual() if not page.startswith("reference/python-")}
 
 
 def test_the_counts_are_those_of_the_course() -> None:

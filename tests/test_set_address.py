@@ -102,5 +102,5 @@ def test_a_wrong_name_changes_nothing(checkout: Path, name: str) -> None:
 def test_no_address_is_in_a_text_that_the_step_skips_or_that_is_generated() -> None:
     skipped = [file for suffix in ("md", "toml", "html") for file in (ROOT / "raft_lab").rglob(f"*.{suffix}")]
     skipped += (ROOT / "lessons").glob("*.ipynb")
-    generated = [*(ROOT / "lessons" / "manual").glob("python*.md"), ROOT / "lessons" / "manual" / "commands.md"]
+    generated = list(ROOT.glob("lessons/manual/reference/*.md"))
     assert [file for file in skipped + generated if ADDRESS.search(file.read_text("utf-8"))] == []

@@ -7,6 +7,8 @@ MANUAL = "manual"
 """The manual's folder among the lessons."""
 CONTENTS = f"{MANUAL}/README.md"
 """The manual's first page."""
+REFERENCE = f"{MANUAL}/reference"
+"""The folder with the manual's generated pages."""
 
 
 def is_checkout() -> bool:

@@ -175,7 +175,8 @@ def test_students_get_their_part_of_the_manual_without_dead_links(tmp_path):
     students = tmp_path / "students"
     pages = {path.name for path in (students / "manual").iterdir()}
 
-    assert {"README.md", "course.md", "python.md", "write-your-own-raft.md"} <= pages
+    assert {"README.md", "course.md", "write-your-own-raft.md"} <= pages
+    assert (students / "manual/reference/python.md").is_file()
     assert not pages & {"lecture-notes.md", "your-own-tasks.md", "teaching.md", "exams.md"}
     assert (students / "skeletons/raft.go").is_file()
     assert "## For instructors" not in (students / "manual/README.md").read_text(encoding="utf-8")

@@ -81,6 +81,14 @@ def _texts_of(path: Path) -> list[str]:
 page_at = cache(Page)
 
 
+def pages_of_the_manual() -> list[str]:
+    """Return the paths in lessons/manual of the guides and of the reference, without the signposts to the reference."""
+    manual = Path(__file__).parents[2] / "lessons" / "manual"
+    reference = sorted(page.name for page in manual.glob("reference/*.md"))
+    guides = sorted(page.name for page in manual.glob("*.md") if page.name not in reference)
+    return [*guides, *(f"reference/{name}" for name in reference)]
+
+
 def broken_links(path: Path, root: Path, folder: Path | None = None) -> list[str]:
     """Describe each broken link of a page. Its links start from `folder`, which is by default the page's own."""
     page = page_at(path)

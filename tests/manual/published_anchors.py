@@ -6,7 +6,7 @@ The generated pages are listed without anchors. These follow public names, which
 import json
 from pathlib import Path
 
-from manual.links import page_at
+from manual.links import page_at, pages_of_the_manual
 from manual.reference.pages import stored_pages
 
 FILE = Path(__file__).with_suffix(".json")
@@ -14,7 +14,8 @@ ROOT = FILE.parents[2]
 
 if __name__ == "__main__":
     published = json.loads(FILE.read_text(encoding="utf-8"))
-    for page in [ROOT / "README.md", *sorted(ROOT.glob("lessons/*.md")), *sorted(ROOT.glob("lessons/manual/*.md"))]:
+    manual = [ROOT / "lessons" / "manual" / page for page in pages_of_the_manual()]
+    for page in [ROOT / "README.md", *sorted(ROOT.glob("lessons/*.md")), *manual]:
         name = page.relative_to(ROOT).as_posix()
         anchors = set() if page.name in stored_pages() else page_at(page).anchors
         published[name] = sorted(anchors.union(published.get(name, ())))

@@ -8,9 +8,10 @@ from pathlib import Path
 import pytest
 
 from manual.examples import ExampleError, examples_of, missing_line
+from manual.links import pages_of_the_manual
 from manual.running import ROOT, check_page
 
-PAGES = sorted((ROOT / "lessons" / "manual").glob("*.md"))
+PAGES = [ROOT / "lessons" / "manual" / page for page in pages_of_the_manual()]
 LONGEST_LINE = 88
 REPOSITORY = re.compile(r"(?<=github\.com/)[\w-]+/[\w.-]+|[\w-]+\.github\.io/[\w.-]*")  # a publisher's may be long
 

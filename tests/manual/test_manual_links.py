@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from manual.links import broken_links, page_at, problem_with
+from manual.links import broken_links, page_at, pages_of_the_manual, problem_with
 
 ROOT = Path(__file__).parents[2]
 LESSONS = ROOT / "lessons"
@@ -17,6 +17,7 @@ TEMPLATES = ROOT / "raft_lab" / "website" / "templates"  # tests/website follows
 OLD_LESSONS = ROOT / "tests" / "browser" / "saved"
 MOVED = ("for-instructors", "write-your-own-raft", "your-own-raft", "your-own-tasks")
 SIGNPOSTS = [f"lessons/{name}.md" for name in MOVED]
+SIGNPOSTS += [f"lessons/manual/{page.name}" for page in MANUAL.glob("reference/*.md")]
 NOT_OURS = {"my_raft", ".ipynb_checkpoints", "__pycache__", "node_modules", "compatibility"}
 
 
@@ -66,7 +67,7 @@ def test_the_pages_that_the_source_names_exist() -> None:
 
 def test_the_contents_list_every_page_of_the_manual() -> None:
     listed = {address.partition("#")[0] for address in page_at(MANUAL / "README.md").addresses}
-    assert {page.name for page in MANUAL.glob("*.md")} - listed - {"README.md"} == set()
+    assert set(pages_of_the_manual()) - listed - {"README.md"} == set()
 
 
 PUBLISHED = json.loads((Path(__file__).parent / "published_anchors.json").read_text(encoding="utf-8"))

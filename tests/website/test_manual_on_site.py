@@ -29,6 +29,11 @@ def test_each_page_lists_itself_and_the_guides_and_has_no_anchor_twice_and_no_co
         assert not re.search(r"<!--|&lt;!--(?![^<]*</(code|span)>)", html), name
 
 
+def test_a_signpost_does_not_replace_its_page_of_the_reference(live_site):
+    assert "This page is now" in (live_site / "files/manual/rules.md").read_text(encoding="utf-8")
+    assert "This page is now" not in (live_site / "manual-rules.html").read_text(encoding="utf-8")
+
+
 def test_the_copy_for_the_full_notebook_has_no_dead_link(live_site):
     assert dead_links(live_site / "files/manual") == []
 
@@ -66,6 +71,8 @@ def test_an_instructors_own_pages_keep_their_addresses(tmp_path):
         "manual/README.md": "manual.html",
         "manual/teaching.md": "manual-teaching.html",
         "manual/grading.md": "manual-grading.html",
+        "manual/rules.md": "manual-rules.html",
+        "manual/reference/rules.md": "manual-rules.html",
     }
     assert expected.items() <= addresses_in(tmp_path).items()
 

@@ -9,7 +9,7 @@ import shutil
 from pathlib import Path, PurePosixPath
 
 from raft_lab.base.instructors_pages import NOT_FOR_STUDENTS
-from raft_lab.base.lessons_folder import MANUAL, original_lessons
+from raft_lab.base.lessons_folder import MANUAL, REFERENCE, original_lessons
 from raft_lab.base.page_links import Link, links_in, with_links
 from raft_lab.website.github import address_on_github_pages
 
@@ -20,8 +20,9 @@ _LINK_WITH_PLACEHOLDER = re.compile(r"\[([^\[\]]*)\]\(https://[^)\s]*\bOWNER\b[^
 
 def public_pages() -> list[str]:
     """Return the paths of the manual's pages that give no answer away."""
-    paths = sorted((original_lessons() / MANUAL).glob("*.md"))
-    return [f"{MANUAL}/{path.name}" for path in paths if path.name not in NOT_FOR_STUDENTS]
+    lessons = original_lessons()
+    paths = [path for folder in (MANUAL, REFERENCE) for path in sorted((lessons / folder).glob("*.md"))]
+    return [path.relative_to(lessons).as_posix() for path in paths if path.name not in NOT_FOR_STUDENTS]
 
 
 def copy_manual(target: Path, repository: str) -> None:
@@ -44,7 +45,7 @@ def copy_manual(target: Path, repository: str) -> None:
         is_there = link.file in texts or (not is_outside and (target / link.file).is_file())
         return link.markdown if is_there else _instead_of(link, repository)
 
-    (target / MANUAL).mkdir(exist_ok=True)
+    (target / REFERENCE).mkdir(parents=True, exist_ok=True)
     for page, text in texts.items():
         if not (target / page).exists():
             (target / page).write_text(_with_address(with_links(text, page, rewritten), repository), encoding="utf-8")

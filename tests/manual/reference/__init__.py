@@ -1,4 +1,4 @@
-"""Generate the manual's reference from the code. In the folder tests, run `python -m manual.reference`.
+"""Generate lessons/manual/reference from the code. In the folder tests, run `python -m manual.reference`.
 
     contents.toml    which names each page of the Python interface has; a new public name goes here
     entries.py       the classes, functions and members that these names stand for

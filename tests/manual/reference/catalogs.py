@@ -25,7 +25,7 @@ RULES_OPENING = """\
 # Rules
 
 You can turn off each rule that Raft needs, to see what it is for. You can also turn on optional rules. Pass a rule's
-name exactly as it is written below. The guide to [handlers](handlers.md) shows how to find a run in which a rule
+name exactly as it is written below. The guide to [handlers](../handlers.md) shows how to find a run in which a rule
 matters.
 
 ```python
@@ -61,8 +61,8 @@ Election Safety is broken: S1 and S3 both became leader of term 1.
 
 Not all of them are checked for all servers:
 
-- A [program](write-your-own-raft.md) and a [replayed log](logs.md) show only a part of a server's state. They get only
-  the invariants that this part can decide.
+- A [program](../write-your-own-raft.md) and a [replayed log](../logs.md) show only a part of a server's state. They get
+  only the invariants that this part can decide.
 - If a class has the attribute `promises`, only Raft's invariants that it lists there are checked.
 - If a class overrides the property `configuration`, "Configuration in Use" does not notice that. The other invariants
   then also accept majorities of an earlier configuration, as etcd uses them."""
@@ -166,7 +166,7 @@ def invariants_page() -> list[str]:
         "`fuzz` and the exercises' random runs report these like invariants.",
         md.table(["Name", "Statement"], starmap(_check, other_checks.OF_RANDOM_RUNS.items())),
         "## What the levels also check in a program",
-        "These apply to [a Raft that you write in any language](write-your-own-raft.md).",
+        "These apply to [a Raft that you write in any language](../write-your-own-raft.md).",
         md.table(["Name", "Statement"], starmap(_check, other_checks.OF_PROGRAMS.items())),
     ]
 

@@ -22,8 +22,8 @@ def address(entry: Entry, page: str) -> str:
 
 
 def address_of_page(file: str) -> str | None:
-    """Return the address of a page of the manual, or None if students do not get that page."""
-    return None if any(path.endswith(file) for path in NOT_FOR_STUDENTS) else file
+    """Return the address of one of the manual's guides, or None if students do not get that page."""
+    return None if any(path.endswith(file) for path in NOT_FOR_STUDENTS) else f"../{file}"
 
 
 def links_on(page: str, about: Entry | None = None) -> Link:

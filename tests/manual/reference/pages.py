@@ -5,7 +5,7 @@ from pathlib import Path
 
 from manual.reference import catalogs, commands, python
 
-MANUAL = Path(__file__).parents[3] / "lessons" / "manual"
+REFERENCE = Path(__file__).parents[3] / "lessons" / "manual" / "reference"
 COMMAND = "cd tests && python -m manual.reference"
 NOTICE = f"<!-- This page is generated from the code. Do not edit it, but run: {COMMAND} -->"
 
@@ -24,5 +24,5 @@ def generated_pages() -> dict[str, str]:
 
 def stored_pages() -> dict[str, str]:
     """Return the generated pages that are in the manual."""
-    texts = {path.name: path.read_text(encoding="utf-8") for path in sorted(MANUAL.glob("*.md"))}
+    texts = {path.name: path.read_text(encoding="utf-8") for path in sorted(REFERENCE.glob("*.md"))}
     return {name: text for name, text in texts.items() if NOTICE in text}
