@@ -8,7 +8,7 @@ from raft_lab.base.errors import HandlerError
 from raft_lab.base.values import Value
 from raft_lab.base.words import inflected
 from raft_lab.sim import Action, Cluster, Timing, Violation, World
-from raft_lab.sim.external import is_program
+from raft_lab.sim.traits import ServerTraits
 
 if TYPE_CHECKING:
     from raft_lab.view.lab.options import LabOptions
@@ -127,8 +127,8 @@ class Counterexample(Replayable, Value):
     ending: str = ""
 
     def __str__(self) -> str:
-        if is_program(server := self.start.behaviour):
-            return server.describe_run(self)
+        if program := ServerTraits(self.start.behaviour).program:
+            return program.describe_run(self)
         lines = [str(self.violation), self._introduction(), *self._beginning(), *self.sentences()]
         return "\n".join([*lines, *self.ending.splitlines()])
 

@@ -26,6 +26,7 @@ from raft_lab.sim.invariants.summary import what_was_checked
 from raft_lab.sim.questions import why_no_answer
 from raft_lab.sim.shop.orders import REGULARS
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.violations import broken_by, broken_in, check_promised, known_names, promised_by
 from raft_lab.sim.world import World
 
@@ -296,7 +297,7 @@ def _check_symmetry(symmetry: object, world: World) -> None:
             f"symmetry works with at most {MOST_RENAMED} servers, because it tries every renaming; "
             f"this cluster has {len(world.servers)}. Leave symmetry out"
         )
-    if getattr(world.behaviour, "next_election_term", Server.next_election_term) is not Server.next_election_term:
+    if ServerTraits(world.behaviour).chooses_own_terms:
         raise ValueError(
             f"symmetry renames servers, but {behaviour_name(world.behaviour)} chooses its own terms, "
             "which may depend on a server's name: leave symmetry out"

@@ -35,9 +35,9 @@ from raft_lab.raft.guard.checks import mistake
 from raft_lab.raft.guard.step import explained
 from raft_lab.raft.state import ElectionTimeout, Event, Outcome, Receive, State
 from raft_lab.sim import Action, World
-from raft_lab.sim.behaviour import is_paxos, is_shop, quorums_of
 from raft_lab.sim.shop.server import Shop
 from raft_lab.sim.tape import Step
+from raft_lab.sim.traits import ServerTraits
 
 MaybeRaft = type[Server] | None
 
@@ -185,7 +185,7 @@ def single_step_difference(server: Any) -> Difference | None:
     """
     if not _is_server_class(server) or base(server) is Server or server.another_machine:
         return None
-    if is_paxos(server) or not quorums_of(server).are_majorities:
+    if ServerTraits(server).is_relative:
         return None
     try:
         server.initial("S1", Log(Snapshot(THREE)))
@@ -224,7 +224,8 @@ def difference(server: type[Server], situation: Situation, raft: MaybeRaft = Non
 
 
 def _compare_step(server: type[Server], situation: Situation, raft: MaybeRaft) -> Comparison:
-    reference = raft or plain_raft(server.rules_on, server.compact_above, Shop if is_shop(server) else Server)
+    standard = Shop if ServerTraits(server).sells_tickets else Server
+    reference = raft or plain_raft(server.rules_on, server.compact_above, standard)
     expected = _expected_outcome(reference, situation)
     event_before = _fingerprint(situation.event)
     try:
@@ -351,13 +352,13 @@ def _announced(server: type[Server], situations: Iterator[Situation]) -> Iterato
 
     The grader's classes have a method `foresee` for that. It saves them a round trip for each step.
     """
-    foresee = getattr(server, "foresee", None)
-    if foresee is None:
+    prefetch = ServerTraits(server).prefetch
+    if prefetch is None:
         yield from situations
         return
     while batch := list(itertools.islice(situations, AHEAD)):
         steps = [_with_initial_own_fields(server, situation) for situation in batch]
-        foresee([(step.state, step.event, step.now) for step in steps if not isinstance(step.event, Crash)])
+        prefetch([(step.state, step.event, step.now) for step in steps if not isinstance(step.event, Crash)])
         yield from batch
 
 

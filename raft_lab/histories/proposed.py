@@ -5,15 +5,16 @@ A new Paxos leader gives old commands its own term. With unsafe quorums, two Raf
 
 from raft_lab.raft import Command, Entry
 from raft_lab.sim import World
-from raft_lab.sim.behaviour import Behaviour, quorums_of
+from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.invariants.promised import may_change_terms
+from raft_lab.sim.traits import ServerTraits
 
 _BEFORE_THE_RUN = ""  # in place of a leader's name
 
 
 def terms_identify_commands(behaviour: Behaviour) -> bool:
     """Return whether an index and a term are enough to recognize a command of these servers."""
-    return quorums_of(behaviour).are_majorities and not may_change_terms(behaviour)
+    return ServerTraits(behaviour).quorums.are_majorities and not may_change_terms(behaviour)
 
 
 class ProposedEntries:

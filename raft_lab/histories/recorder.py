@@ -17,6 +17,7 @@ from raft_lab.sim import Cluster, Transition, World
 from raft_lab.sim.actions import Action, Crash, Cut, Heal, Mend, Partition, Propose, Read, Restart
 from raft_lab.sim.shop.orders import Order, look, question_of, shop_order_of
 from raft_lab.sim.state_diff import StateDiff
+from raft_lab.sim.traits import ServerTraits
 
 _LOCAL_READ = "read all (local)"
 
@@ -70,7 +71,8 @@ def history_of(cluster: Cluster) -> History:
 
 def recorder_for(start: World) -> "Recorder":
     """Return a recorder for a run that begins in this world. Servers that are programs bring their own."""
-    kind: type[Recorder] = getattr(start.behaviour, "recorder", Recorder)
+    program = ServerTraits(start.behaviour).program
+    kind: type[Recorder] = program.recorder if program else Recorder
     return kind(start)
 
 

@@ -10,7 +10,8 @@ from raft_lab.raft import Command, Configuration
 from raft_lab.raft.state import Follower, State
 from raft_lab.search import shoppers
 from raft_lab.sim import actions as act
-from raft_lab.sim.behaviour import Behaviour, has_fixed_members, has_snapshots
+from raft_lab.sim.behaviour import Behaviour
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 
@@ -98,8 +99,8 @@ class Bounds(Value):
 
 def refused_bounds(bounds: Bounds, behaviour: Behaviour) -> tuple[str, ...]:
     """Return the names of the bounds that allow actions which these servers always refuse, such as snapshots."""
-    refused = [] if has_snapshots(behaviour) else ["compactions"]
-    if has_fixed_members(behaviour):
+    refused = [] if ServerTraits(behaviour).has_snapshots else ["compactions"]
+    if ServerTraits(behaviour).has_fixed_members:
         refused += ["reconfigurations", "single_changes"]
     return tuple(name for name in refused if getattr(bounds, name))
 
@@ -186,7 +187,7 @@ class Moves:
     def _next_commands(self, so_far: int) -> list[str]:
         if self.start.is_shop:
             return shoppers.orders(self.start.customers, so_far)
-        if getattr(self.start.behaviour, "takes_orders", False):
+        if ServerTraits(self.start.behaviour).takes_orders:
             return [shoppers.order_without_a_shop(so_far)]
         return [f"set x {so_far + 1}"]
 

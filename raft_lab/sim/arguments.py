@@ -9,10 +9,10 @@ from raft_lab.base.slips import warn
 from raft_lab.raft import Server
 from raft_lab.sim.actions.requests import MOST_SERVERS, misnamed
 from raft_lab.sim.errors import ActionRefused
-from raft_lab.sim.external import is_program
 from raft_lab.sim.shop.orders import shop_order_of
 from raft_lab.sim.shop.server import Shop
 from raft_lab.sim.timing import Timing
+from raft_lab.sim.traits import ServerTraits
 
 _LONGEST_SHOWN = 100  # characters of a wrong argument in an error message
 _LONGEST_DURATION_MS = 1e9
@@ -167,7 +167,8 @@ def check_command(op: object, server: object) -> None:
 
     Other texts are fine: lessons use words such as "first" to tell entries apart.
     """
-    has_standard_machine = getattr(server, "apply", None) is Server.apply and not is_program(server)
+    traits = ServerTraits(server)
+    has_standard_machine = traits.has_machine_of(Server) and not traits.program
     if not isinstance(op, str) or not has_standard_machine:
         return
     match op.split(maxsplit=2):
@@ -182,7 +183,7 @@ def check_command(op: object, server: object) -> None:
 
 def check_order(op: object, server: object) -> None:
     """Warn about a command that a shop does not know."""
-    if getattr(server, "apply", None) is Shop.apply and shop_order_of(op) is None:
+    if ServerTraits(server).has_machine_of(Shop) and shop_order_of(op) is None:
         warn(
             f"The shop does not know the command {shown(op)}, so it sells nothing. Its commands are 'buy 14 Ben', "
             "'buy any Ben' and 'show 14 Ben'. You can also write cluster.order('Ben', seat=14), and "

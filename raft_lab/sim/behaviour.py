@@ -1,10 +1,8 @@
-"""What the simulator needs to know about a class of servers."""
+"""The methods that the simulator calls on a class of servers. `ServerTraits` answers questions about the class."""
 
 from typing import Protocol
 
 from raft_lab.raft import Event, Log, Outcome, State
-from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, SNAPSHOTS, why_left_out
-from raft_lab.raft.quorums import MAJORITIES, Quorums
 
 
 class Behaviour(Protocol):
@@ -21,40 +19,6 @@ class Behaviour(Protocol):
 
     def timers(self, state: State) -> tuple[str, ...]:
         """Return the names of the timers that run on a server in this state."""
-
-
-def is_shop(behaviour: object) -> bool:
-    """Return whether these servers are a `Shop`."""
-    server = getattr(behaviour, "behaviour", behaviour)  # searches and saved runs wrap the class in another object
-    return getattr(server, "is_shop", False) is True
-
-
-def is_paxos(behaviour: object) -> bool:
-    """Return whether these servers are `Paxos`, whose leaders give old entries a new term."""
-    server = getattr(behaviour, "behaviour", behaviour)
-    return getattr(server, "is_paxos", False) is True
-
-
-def quorums_of(behaviour: object) -> Quorums:
-    """Return how many of these servers elect a leader, and how many commit an entry."""
-    server = getattr(behaviour, "behaviour", behaviour)
-    quorums = getattr(server, "quorums", None)
-    return quorums if isinstance(quorums, Quorums) else MAJORITIES
-
-
-def why_without(behaviour: object, name: str) -> str:
-    """Return why these servers leave out the thing with this `name`, or ''; see `raft/omissions.py`."""
-    return why_left_out(getattr(behaviour, "behaviour", behaviour), name)
-
-
-def has_snapshots(behaviour: object) -> bool:
-    """Return whether these servers can compact their logs. `Paxos` cannot."""
-    return not why_without(behaviour, SNAPSHOTS)
-
-
-def has_fixed_members(behaviour: object) -> bool:
-    """Return whether these servers refuse all changes of members, as `Paxos` and flexible quorums do."""
-    return bool(why_without(behaviour, CHANGES_OF_MEMBERS))
 
 
 def behaviour_name(behaviour: Behaviour) -> str:

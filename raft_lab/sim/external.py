@@ -1,6 +1,7 @@
-"""Distinguish servers that are separate programs from servers that are Python classes."""
+"""What the simulator asks of servers that are separate programs."""
 
-from typing import TYPE_CHECKING, Any, TypeGuard
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Any, ClassVar
 
 from raft_lab.raft import Server, State
 
@@ -15,7 +16,24 @@ class ExternalServer(Server):
     """The base class of servers that are processes (`raft_lab.programs`).
 
     We know only what such a server reports about itself. Its states cannot be made up, and each step is slow.
+
+    Attributes:
+        supports: the optional features that the program has announced.
+        recorder: the subclass of `Recorder` that turns its runs into histories.
     """
+
+    supports: ClassVar[frozenset[str]]
+    recorder: ClassVar[type[Any]]
+
+    @classmethod
+    def client_of(cls, state: State) -> str:
+        """Return the name of the client that sends the next request to this server."""
+        raise NotImplementedError
+
+    @classmethod
+    def broken_by(cls, before: Any, action: Any, done: Any) -> Iterator[Any]:
+        """Yield a `Violation` for each rule that a step broke, among those that `Server` keeps for its subclasses."""
+        raise NotImplementedError
 
     @classmethod
     def reports_the_same(cls, old: State, new: State) -> bool:
@@ -31,8 +49,3 @@ class ExternalServer(Server):
     def describe_run(cls, run: Any) -> str:
         """Return the text of a `Counterexample`."""
         raise NotImplementedError
-
-
-def is_program(behaviour: object) -> TypeGuard[type[ExternalServer]]:
-    """Return whether servers with this behaviour are separate programs."""
-    return isinstance(behaviour, type) and issubclass(behaviour, ExternalServer)

@@ -3,9 +3,9 @@
 from raft_lab.raft import Configuration, Message, Server, State
 from raft_lab.raft.messages import AppendEntries, InstallSnapshot, VoteWithEntries
 from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, SNAPSHOTS, why_left_out
-from raft_lab.sim.behaviour import behaviour_name, is_paxos, quorums_of
-from raft_lab.sim.external import is_program
+from raft_lab.sim.behaviour import behaviour_name
 from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 
@@ -18,18 +18,19 @@ def why_unfit(server: type[Server], world: World) -> str:
 
 def why_no_swap(server: type[Server], world: World) -> str:
     """Return why the class `server` cannot take over the running servers of this `world`, or ''."""
-    if is_paxos(server) != is_paxos(world.behaviour):
+    new, old = ServerTraits(server), ServerTraits(world.behaviour)
+    if new.algorithm != old.algorithm:
         return "terms mean different things in Raft and Paxos, so one cannot take over the other: start a new cluster"
-    if quorums_of(server) != quorums_of(world.behaviour):
+    if new.quorums != old.quorums:
         return "other quorums might miss what the present ones have decided, so the sizes stay: start a new cluster"
     return why_unfit(server, world)
 
 
 def _why_sizes_do_not_fit(server: type[Server], world: World) -> str:
-    quorums = quorums_of(server)
+    quorums = ServerTraits(server).quorums
     if quorums.are_majorities:
         return ""
-    if has_backup(server) or is_program(server):
+    if has_backup(server) or ServerTraits(server).program:
         return f"{behaviour_name(server)} does not use the lab's quorums, so their sizes cannot be chosen"
     if server.has_quorum is Server.has_quorum and server.quorum_min is Server.quorum_min:
         return f"{behaviour_name(server)} sets quorums, but still counts majorities: use with_quorums to choose sizes"
@@ -68,7 +69,9 @@ def _why_snapshots_do_not_fit(server: type[Server], world: World) -> str:
 
 
 def _why_votes_do_not_fit(server: type[Server], world: World) -> str:
-    if not is_paxos(server) and any(isinstance(message, VoteWithEntries) for message in _all_messages(world)):
+    if ServerTraits(server).votes_carry_entries:
+        return ""
+    if any(isinstance(message, VoteWithEntries) for message in _all_messages(world)):
         return f"a vote carries entries, but {behaviour_name(server)} is not Paxos"
     return ""
 

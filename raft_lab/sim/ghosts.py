@@ -18,6 +18,7 @@ from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.growing_map import with_new_item
 from raft_lab.sim.saved.values import LATER
 from raft_lab.sim.shop.customers import NO_CUSTOMERS, Customers
+from raft_lab.sim.traits import ServerTraits
 
 MOST_COMMITTED = 20_000
 """How many committed entries a long run keeps for the invariants when it deletes steps."""
@@ -81,7 +82,7 @@ class Ghosts(ShownValue):
 
     def _server_that_applied(self, index: int, behaviour: Behaviour) -> Server:
         """Return a server that has applied the first `index` committed entries, to apply the next ones."""
-        server: Any = getattr(behaviour, "behaviour", behaviour)  # a search wraps the class, to remember its steps
+        server = ServerTraits(behaviour).server
         is_class = isinstance(server, type) and issubclass(server, Server)
         reference = _with_standard_sessions(server) if is_class else Server
         # It only applies commands, so its name, term and vote do not matter.

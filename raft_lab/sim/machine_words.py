@@ -7,6 +7,7 @@ from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.words import printable
 from raft_lab.raft.vocabulary import Vocabulary
 from raft_lab.sim.shop.words import SeatVocabulary
+from raft_lab.sim.traits import ServerTraits
 
 STANDARD = Vocabulary()
 _WITH_SEATS = SeatVocabulary()
@@ -78,7 +79,7 @@ def _is_slip(lines: object) -> bool:
 
 def vocabulary_of(behaviour: object) -> Vocabulary:
     """Return the vocabulary that a class of servers names, or the standard one if it names something else."""
-    vocabulary = getattr(behaviour, "vocabulary", None)
+    vocabulary = ServerTraits(behaviour).declared_vocabulary
     if isinstance(vocabulary, type) and issubclass(vocabulary, Vocabulary):  # `vocabulary = Diary`, without ()
         return object.__new__(vocabulary)
     return vocabulary if isinstance(vocabulary, Vocabulary) else STANDARD

@@ -3,22 +3,24 @@
 from dataclasses import replace
 
 from raft_lab.base.words import counted
-from raft_lab.sim.behaviour import Behaviour, is_paxos, quorums_of
+from raft_lab.sim.behaviour import Behaviour
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.wording import Sentence, main_wording
 
 
 def with_rule_of(behaviour: Behaviour, sentence: Sentence) -> Sentence:
     """Return the sentence with the rule that these servers follow. Only a rule of Raft names a section."""
-    quorums = quorums_of(behaviour)
+    traits = ServerTraits(behaviour)
+    quorums = traits.quorums
     wording = main_wording(sentence.facts)
     if wording is None:
         return sentence
-    if is_paxos(behaviour) and wording.in_paxos is not None:
+    if traits.algorithm == "Paxos" and wording.in_paxos is not None:
         rule = wording.in_paxos
     elif not quorums.are_majorities and wording.with_quorums is not None:
         rule = wording.with_quorums
     else:
-        return replace(sentence, section="") if is_paxos(behaviour) else sentence
+        return replace(sentence, section="") if traits.algorithm == "Paxos" else sentence
     rule = rule.format(electors=_quorum_text(quorums.elect), holders=_quorum_text(quorums.commit))
     return replace(sentence, rule=rule, section="")
 

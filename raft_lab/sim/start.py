@@ -8,15 +8,14 @@ from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Command, Configuration, Entry, Log, Machine, Noop, Server, Snapshot, base
 from raft_lab.sim.actions.requests import can_be_written
-from raft_lab.sim.behaviour import is_paxos, is_shop
 from raft_lab.sim.errors import UnknownName
-from raft_lab.sim.external import is_program
 from raft_lab.sim.fitting import why_unfit
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.invariants.promised import promises_of
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.shop.backup import PrimaryAndBackup, has_backup
 from raft_lab.sim.shop.customers import NO_CUSTOMERS, new_diary
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 EntryLike = Entry | tuple[int, Any]  # an entry in `Cluster(logs=…)`: an `Entry`, or a term and a command
@@ -44,16 +43,16 @@ def first_world(names: tuple[str, ...], server: type[Server], logs: Mapping[str,
     for name in names:
         entries = [_as_entry(entry, server) for entry in logs.get(name, ())]
         first_logs[name] = empty.append(*entries)
-    if is_paxos(server):
+    if ServerTraits(server).rewrites_terms:
         _check_one_proposal_per_term(first_logs)
     else:
         _check_terms_never_decrease(first_logs)
         _check_log_matching(first_logs)
     term = max((entry.term for log in first_logs.values() for _, entry in log), default=0)
     states = {name: server.initial(name, log, term) for name, log in first_logs.items()}
-    customers = new_diary(states.values()) if is_shop(server) else NO_CUSTOMERS
+    customers = new_diary(states.values()) if ServerTraits(server).sells_tickets else NO_CUSTOMERS
     ghosts = Ghosts(empty, customers=customers)
-    if is_program(server):  # it may start with committed entries, which are the same on all servers
+    if ServerTraits(server).program:  # it may start with committed entries, which are the same on all servers
         ghosts = ghosts.observe(states[names[0]], server)
     world = World(FrozenMap(states), ghosts, behaviour=server)
     if why := why_unfit(server, world):
@@ -139,7 +138,7 @@ def servers_argument(world: World) -> int | tuple[str, ...]:
 
 def logs_argument(world: World) -> dict[str, list[tuple[int, Any]]]:
     """Return the argument `logs` for this world. It leaves out the empty logs."""
-    if is_program(world.behaviour):  # a program makes its first entries itself
+    if ServerTraits(world.behaviour).program:  # a program makes its first entries itself
         return {}
     logs = {}
     for name, state in world.servers.items():

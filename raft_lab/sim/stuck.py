@@ -9,9 +9,10 @@ from collections.abc import Callable, Collection
 from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.words import names
 from raft_lab.raft import Candidate, Configuration, Leader, State, messages as rpc
-from raft_lab.sim.behaviour import Behaviour, is_paxos, quorums_of
+from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.schedule import Flight
 from raft_lab.sim.tape import Step
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 _NEVER_US = 10**18  # how long a message takes if it cannot arrive
@@ -41,7 +42,7 @@ def why_waiting(step: Step, leader: State) -> str:
     counted = {peer for peer in leader.configuration.members if _round_trip_us(step, leader.id, peer) < _NEVER_US}
     if index is not None and isinstance(leader.role, Leader):  # a server that has already stored the entry counts, too
         counted |= {peer for peer, progress in leader.role.progress.items() if progress.match_index >= index}
-    quorums = quorums_of(step.world.behaviour)
+    quorums = ServerTraits(step.world.behaviour).quorums
     if quorums.can_commit(leader.configuration, counted):
         return ""
     missing = _missing_servers(step.world, leader.configuration, quorums.copies_needed, counted, leader.id)
@@ -62,7 +63,7 @@ def _can_judge(world: World, running: list[State]) -> bool:
     if not _needs_quorums(world.behaviour):
         return False
     running_names = [state.id for state in running]
-    quorums = quorums_of(world.behaviour)
+    quorums = ServerTraits(world.behaviour).quorums
     is_a_quorum_running = any(
         quorums.can_elect(state.configuration, running_names) or quorums.can_commit(state.configuration, running_names)
         for state in running
@@ -71,15 +72,15 @@ def _can_judge(world: World, running: list[State]) -> bool:
 
 
 def _needs_quorums(behaviour: Behaviour) -> bool:
-    """Return whether these servers need the quorums that `quorums_of` asks for."""
-    promises_nothing = getattr(behaviour, "promises", None) == frozenset()  # such as `Copy`, which is not Raft
-    return not promises_nothing and "separate majorities" not in getattr(behaviour, "rules_off", ())
+    """Return whether these servers need the quorums that their class declares."""
+    promises_nothing = ServerTraits(behaviour).declared_promises == frozenset()  # such as `Copy`, which is not Raft
+    return not promises_nothing and "separate majorities" not in ServerTraits(behaviour).rules_off
 
 
 def _is_unchanged(behaviour: Behaviour) -> bool:
     """Return whether this is one of our own classes, with all of its rules."""
     is_our_class = isinstance(behaviour, type) and is_all_ours(behaviour)
-    return is_our_class and not getattr(behaviour, "rules_off", ())
+    return is_our_class and not ServerTraits(behaviour).rules_off
 
 
 def _longest_timeout_us(step: Step, running: list[State]) -> int:
@@ -108,9 +109,9 @@ def _next_entry_to_commit(leader: State) -> int | None:
 def _why_no_election(step: Step, running: list[State]) -> str:
     """Say why none of the servers with the best chances can win an election."""
     behaviour = step.world.behaviour
-    quorums = quorums_of(behaviour)
+    quorums = ServerTraits(behaviour).quorums
     candidates = running or list(step.world.servers.values())
-    if not is_paxos(behaviour):  # in Paxos, a candidate's log does not matter
+    if not ServerTraits(behaviour).votes_carry_entries:  # in Paxos, a candidate's log does not matter
         best_rank = max(map(_log_rank, candidates))
         candidates = [state for state in candidates if _log_rank(state) == best_rank]
     configuration = candidates[0].configuration
@@ -119,7 +120,7 @@ def _why_no_election(step: Step, running: list[State]) -> str:
         return f"An election needs {_missing_servers(step.world, configuration, quorums.votes_needed, running_names)}."
     trip_us = min(_round_trip_to_quorum_us(step, candidate.id, configuration) for candidate in candidates)
     if trip_us == _NEVER_US:
-        no_server = "No server" if is_paxos(behaviour) else "No server with the latest entries"
+        no_server = "No server" if ServerTraits(behaviour).votes_carry_entries else "No server with the latest entries"
         voters = "a majority" if quorums.are_majorities else "enough voters"
         return f"{no_server} can exchange messages with {voters}, so none can win an election."
     timeout_us = _longest_timeout_us(step, running)
@@ -207,7 +208,7 @@ class _Outlook:
         self, server: State, configuration: Configuration, supporters: list[str], hears_a_leader: bool
     ) -> bool:
         """Return whether the server can make progress with these supporters. With majorities, all cases are alike."""
-        quorums = quorums_of(self._step.world.behaviour)
+        quorums = ServerTraits(self._step.world.behaviour).quorums
         can_elect = quorums.can_elect(configuration, supporters)
         can_commit = quorums.can_commit(configuration, supporters)
         if server.is_leader:
@@ -225,7 +226,7 @@ class _Outlook:
             return False
         if hears_a_leader:  # it leads itself, or a leader can bring its log up to date
             return True
-        if is_paxos(self._step.world.behaviour):
+        if ServerTraits(self._step.world.behaviour).votes_carry_entries:
             return True
         return _log_rank(server) >= _log_rank(self._step.world.servers[peer])  # the election restriction
 
@@ -283,7 +284,7 @@ def _reply_due_us(step: Step, request: Flight) -> int:
 
 def _round_trip_to_quorum_us(step: Step, server: str, configuration: Configuration) -> int:
     """Return the shortest time in which a server can get answers from enough voters to be elected."""
-    quorums = quorums_of(step.world.behaviour)
+    quorums = ServerTraits(step.world.behaviour).quorums
     trips_us = {peer: _round_trip_us(step, server, peer) for peer in configuration.members}
     for limit_us in sorted(trips_us.values()):
         if quorums.can_elect(configuration, [peer for peer, trip_us in trips_us.items() if trip_us <= limit_us]):

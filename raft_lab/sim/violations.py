@@ -4,8 +4,7 @@ from collections.abc import Collection, Iterable
 
 from raft_lab.raft import State
 from raft_lab.sim.actions import Action
-from raft_lab.sim.behaviour import is_paxos
-from raft_lab.sim.external import ExternalServer, is_program
+from raft_lab.sim.external import ExternalServer
 from raft_lab.sim.invariants.promised import (
     ByScope,
     by_scope,
@@ -16,6 +15,7 @@ from raft_lab.sim.invariants.promised import (
 )
 from raft_lab.sim.invariants.registry import INVARIANTS, Change, Invariant, Scope
 from raft_lab.sim.tape import Violation
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
 
 __all__ = ["INVARIANTS", "broken_by", "broken_in", "by_scope", "check_promised", "known_names", "promised_by"]
@@ -43,9 +43,10 @@ def broken_by(before: World, action: Action, done: Transition, also: Collection[
     violations = []
     if _concerns_servers(before, done):
         changed = [state for state in after.servers.values() if state is not before.servers.get(state.id)]
-        if is_program(after.behaviour):  # its state changes with each line, even if it reports nothing new
-            changed = _with_new_report(changed, before, after.behaviour)
-        violations += _broken_by_program(before, action, done)
+        if program := ServerTraits(after.behaviour).program:
+            # Its state changes with each line, even if it reports nothing new.
+            changed = _with_new_report(changed, before, program)
+            violations += program.broken_by(before, action, done)
         violations += _broken_by_step(scopes, changed, before, action, done)
         for state in changed:
             violations += _broken_by_state(scopes, state, after)
@@ -71,12 +72,6 @@ def broken_in(world: World, also: Collection[str] = ()) -> list[Violation]:
             violations += _check(scopes[Scope.PAIR], state, other)
     violations += _check(scopes[Scope.SERVERS] + scopes[Scope.WORLD], world)
     return _with_note_on_lost_disks(violations, world)
-
-
-def _broken_by_program(before: World, action: Action, done: Transition) -> list[Violation]:
-    """Return what the extra checks for separate programs find. They cover what `Server` does for its subclasses."""
-    check = getattr(done.world.behaviour, "broken_by", None)
-    return list(check(before, action, done)) if check else []
 
 
 def _with_new_report(states: list[State], before: World, program: type[ExternalServer]) -> list[State]:
@@ -148,7 +143,7 @@ def _with_note_on_lost_disks(violations: list[Violation], world: World) -> list[
     if not world.ghosts.wiped:
         return violations
     wiped = " and ".join(sorted(world.ghosts.wiped))
-    algorithm = "Paxos" if is_paxos(world.behaviour) else "Raft"
+    algorithm = ServerTraits(world.behaviour).algorithm
     note = f"{algorithm} keeps its promises only if no server loses its disk, but {wiped} did."
     # Reverse the order: violations that concern all servers are found last, but explain such a run best.
     return [Violation(violation.invariant, f"{violation.reason} {note}") for violation in reversed(violations)]

@@ -13,11 +13,12 @@ from raft_lab.base.values import FrozenMap, ShownValue
 from raft_lab.raft import Message, Server
 from raft_lab.raft.messages import ReadIndex
 from raft_lab.raft.state import Accepted, Answer, Event, Leader, Outcome, Rejected, State
-from raft_lab.sim.behaviour import Behaviour, is_shop
+from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.errors import UnknownName
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.saved.values import LATER
 from raft_lab.sim.shop.customers import Customers
+from raft_lab.sim.traits import ServerTraits
 
 
 class World(ShownValue):
@@ -50,12 +51,12 @@ class World(ShownValue):
     @property
     def lacks(self) -> frozenset[str]:
         """The verbs of the actions that these servers do not support. Only programs lack some."""
-        return getattr(self.behaviour, "lacks", frozenset())
+        return ServerTraits(self.behaviour).unsupported_verbs
 
     @property
     def is_shop(self) -> bool:
         """Whether the servers are a `Shop`."""
-        return is_shop(self.behaviour)
+        return ServerTraits(self.behaviour).sells_tickets
 
     @property
     def customers(self) -> Customers:

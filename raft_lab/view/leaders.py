@@ -6,8 +6,8 @@ from typing import NamedTuple
 
 from raft_lab.raft import State
 from raft_lab.sim import Step, World
-from raft_lab.sim.behaviour import quorums_of
 from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.traits import ServerTraits
 
 _NOBODY = "nobody"
 
@@ -54,4 +54,4 @@ def _can_work(leader: State, world: World) -> bool:
         is_connected = world.cuts.isdisjoint({(leader.id, name), (name, leader.id)})
         if is_connected and state.current_term <= leader.current_term and not world.standstill(name):
             supporters.append(name)
-    return quorums_of(world.behaviour).can_commit(leader.configuration, supporters)
+    return ServerTraits(world.behaviour).quorums.can_commit(leader.configuration, supporters)

@@ -10,8 +10,8 @@ from raft_lab.histories.history import History, Operation
 from raft_lab.raft import Accepted, Log, State
 from raft_lab.sim import Cluster, Step
 from raft_lab.sim.actions import Drop, Propose
-from raft_lab.sim.behaviour import is_paxos
 from raft_lab.sim.schedule import Flight
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.wording import message_text
 from raft_lab.view.lab.answers import content_by_key
 from raft_lab.view.lab.story.proposed_again import is_committed_in
@@ -375,7 +375,8 @@ def _when_committed(entry: Accepted, log: Log, steps: Sequence[Step]) -> int | N
         committed = step.world.ghosts.committed
         if committed.last_index < entry.index:
             continue
-        is_proposed_again = is_paxos(step.world.behaviour) and is_committed_in(step.world, log, entry.index)
+        rewrites_terms = ServerTraits(step.world.behaviour).rewrites_terms
+        is_proposed_again = rewrites_terms and is_committed_in(step.world, log, entry.index)
         if is_proposed_again or (is_new_index and _has_entry(committed, entry, log)):
             return step.schedule.now_us
         # After lost disks, or without a rule, a server can commit a second entry at the same index.

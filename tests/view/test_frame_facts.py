@@ -15,7 +15,7 @@ from raft_lab.course import figure_8
 from raft_lab.raft import Command, Entry, Leader, Log
 from raft_lab.raft.state import Accepted, Applied, ReadDone, Rejected
 from raft_lab.sim import Step, World, actions
-from raft_lab.sim.behaviour import is_paxos, quorums_of
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab import frames
 from view.random_runs import random_runs
 from view.test_lab import merged
@@ -47,7 +47,9 @@ class Asked:
         """Return whether an entry at the request's index is its own. Paxos gives it new terms."""
         if entry is None or self.entry is None:
             return False
-        return entry.value == self.entry.value if is_paxos(self.step.world.behaviour) else entry == self.entry
+        if ServerTraits(self.step.world.behaviour).rewrites_terms:
+            return entry.value == self.entry.value
+        return entry == self.entry
 
     def newest_term(self, world: World) -> int:
         terms = [state.log.term(self.index) for state in world.servers.values() if in_log(self, state.log)]
@@ -237,7 +239,7 @@ def shown_as_committed(name: str, step: Step) -> int:
 
 def kept(old: Log, new: Log, world: World) -> int:
     """Return the index up to which a log still has the same entries or, in Paxos, the same commands."""
-    if not is_paxos(world.behaviour):
+    if not ServerTraits(world.behaviour).rewrites_terms:
         return new.common_with(old)
     changed = [index for (index, was), (_, now) in zip(old, new, strict=False) if was.value != now.value]
     return changed[0] - 1 if changed else min(old.last_index, new.last_index)
@@ -334,7 +336,8 @@ def counted(copies: dict[str, Any], world: World) -> tuple[set[str], set[str]]:
     for count in copies["counts"]:
         marks = [member["counts"] for member in count["members"]]
         assert marks == sorted(marks, reverse=True)
-        assert (count["have"], count["need"]) == (sum(marks), quorums_of(world.behaviour).commit or len(marks) // 2 + 1)
+        needed = ServerTraits(world.behaviour).quorums.commit or len(marks) // 2 + 1
+        assert (count["have"], count["need"]) == (sum(marks), needed)
     members = [member for count in copies["counts"] for member in count["members"]]
     return {member["id"] for member in members}, {member["id"] for member in members if member["counts"]}
 
@@ -395,7 +398,7 @@ def test_reasons_for_waiting_are_true():
                 assert server.id in world.paused
             elif "heard back" in why:
                 counter = world.servers[why.split()[0]]
-                assert counter is server or is_paxos(world.behaviour)
+                assert counter is server or ServerTraits(world.behaviour).rewrites_terms
                 assert counter.is_leader
                 assert counter.commit_index < client["index"]
             elif "stopped leading" in why:

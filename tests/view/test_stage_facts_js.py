@@ -14,8 +14,8 @@ from raft_lab import Cluster, Shop
 from raft_lab.raft import Command, Entry, Noop
 from raft_lab.raft.state import Applied
 from raft_lab.sim import Step, World, scenarios
-from raft_lab.sim.behaviour import is_paxos, quorums_of
 from raft_lab.sim.shop.orders import order_of
+from raft_lab.sim.traits import ServerTraits
 from repetitions import repetitions
 from view.random_runs import random_runs
 from view.stage_page import StagePage
@@ -49,7 +49,7 @@ def test_every_drawn_fact_is_a_fact_of_the_run(stage: StagePage, runs: list[Clus
             drawn = drawings[step.id]
             check_servers(drawn, step)
             check_network(drawn, step)
-            if drawn["torn"] and is_paxos(step.world.behaviour):
+            if drawn["torn"] and ServerTraits(step.world.behaviour).rewrites_terms:
                 assert has_lost_a_command(step)
             check_clients(drawn, step.world, answered)
             seen.update(steps=1, stamps=bool(drawn["stamp"]), tears=len(drawn["pieces"]) > 1)
@@ -92,7 +92,7 @@ def check_servers(drawn: dict[str, Any], step: Step) -> None:
         if state.current_term and name not in world.crashed:
             assert card["head"] == f"term {state.current_term}"
         for row in card["votes"]:
-            assert row["need"] == (quorums_of(world.behaviour).elect or row["all"] // 2 + 1)
+            assert row["need"] == (ServerTraits(world.behaviour).quorums.elect or row["all"] // 2 + 1)
         if card["hat"] == "candidate":
             assert {voter for row in card["votes"] for voter in row["filled"]} <= state.role.votes
             assert card["votes"][-1]["filled"] == sorted(state.role.votes & state.configuration.voters)
@@ -145,7 +145,7 @@ def check_clients(drawn: dict[str, Any], world: World, answered: set[tuple[str, 
 def check_count(count: dict[str, Any], world: World) -> None:
     have = len(count["filled"])
     assert count["number"].endswith(f"{have} of {count['all']}"), count
-    assert count["need"] == (quorums_of(world.behaviour).commit or count["all"] // 2 + 1)
+    assert count["need"] == (ServerTraits(world.behaviour).quorums.commit or count["all"] // 2 + 1)
     assert (count["verdict"] == f"needs {count['need']}") == (have < count["need"])
 
 
@@ -153,7 +153,8 @@ def check_copies(counts: list[dict[str, Any]], world: World, visits: Any) -> Non
     """Check that a customer's sockets show the logs with one of his orders. For snapshots, see test_frame_facts.py."""
     if not counts or not all(visit.index for visit in visits):  # a question has no entry
         return
-    if is_paxos(world.behaviour):  # a visit has only its first term; test_frame_facts.py follows the later ones
+    # A visit has only its first term; test_frame_facts.py follows the later ones.
+    if ServerTraits(world.behaviour).rewrites_terms:
         logs = [world.servers[name].log for name in counts[0]["filled"]]
         assert any(
             all(str(visit.order) == str(dict(log).get(visit.index, NOTHING).value) for log in logs) for visit in visits

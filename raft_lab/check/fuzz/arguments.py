@@ -9,14 +9,14 @@ from raft_lab.check.fuzz.leads import Lead, lead_of
 from raft_lab.check.fuzz.liveness import GOALS
 from raft_lab.check.fuzz.mixes import LEAD, MIXES, Mix
 from raft_lab.check.fuzz.plan import Plan
-from raft_lab.check.fuzz.relatives import RELATIVES_MIXES, fewest_servers, is_relative
+from raft_lab.check.fuzz.relatives import RELATIVES_MIXES, fewest_servers
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY, NO_HANDLER_FAILS
 from raft_lab.compare.differences import single_step_difference
 from raft_lab.raft import Server
 from raft_lab.sim.actions.requests import MOST_SERVERS
-from raft_lab.sim.external import is_program
 from raft_lab.sim.invariants.registry import INVARIANTS
 from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.violations import check_promised, known_names
 
 # Programs have other defaults.
@@ -44,14 +44,14 @@ def make_plan(
     names = None if invariants is None else known_names(invariants, *GOALS, LINEARIZABILITY, NO_HANDLER_FAILS)
     check_promised(names or (), server)
     users_own = tuple(invariant for invariant in INVARIANTS if invariant.scope == "world")
-    is_fast = not is_program(server)
+    is_fast = ServerTraits(server).can_be_searched
     return Plan(server, int(actions), chosen_mix, names, users_own, lead, explains_standstills=is_fast, size=size)
 
 
 def _check_size(server: type[Server], size: int | None) -> None:
     if size is None:
         return
-    if is_program(server):
+    if ServerTraits(server).program:
         raise ValueError("size is for classes; the levels of a program choose their own numbers of servers")
     check_number("size", size, least=fewest_servers(server))
     if size > MOST_SERVERS:
@@ -67,7 +67,7 @@ def refuse_level(server: type[Server], level: int | None, seed: int | None) -> N
     """Refuse `level` and `seed` in a call of `fuzz` that does not test a program at its levels."""
     if level is None and seed is None:
         return
-    if is_program(server):
+    if ServerTraits(server).program:
         raise ValueError(
             "a level chooses its own runs: with level or seed, leave out actions, mix and invariants, and give seeds "
             "only as a number of runs"
@@ -116,9 +116,9 @@ def _given_seeds(seeds: int | Iterable[int]) -> Sequence[int]:
 
 
 def _find_lead(server: type[Server]) -> Lead:
-    if is_relative(server):
+    if ServerTraits(server).is_relative:
         raise ValueError(f"the mix {LEAD!r} needs a comparison with Raft, but {server.__name__} differs on purpose")
-    lead = None if is_program(server) else lead_of(single_step_difference(server))
+    lead = lead_of(single_step_difference(server)) if ServerTraits(server).can_be_searched else None
     if lead is None:
         raise ValueError(f"the mix {LEAD!r} follows a step that differs from Raft, but {server.__name__} shows none")
     return lead
@@ -138,4 +138,4 @@ def _find_mix(mix: object, server: type[Server]) -> Mix | None:
 def _mixes_for(server: type[Server]) -> Mapping[str, Mix]:
     if issubclass(server, FuzzableProgram):
         return {mix.name: mix for mix in server.supported_mixes()}
-    return {**RELATIVES_MIXES, **MIXES} if is_relative(server) else MIXES
+    return {**RELATIVES_MIXES, **MIXES} if ServerTraits(server).is_relative else MIXES

@@ -2,13 +2,12 @@
 
 from collections.abc import Iterator
 
-from raft_lab.check.fuzz.relatives import is_relative
 from raft_lab.raft import Command, Server, messages as rpc, with_rules
 from raft_lab.raft.clients import EXPIRED
 from raft_lab.raft.state import Applied, Candidate, Leader, PreCandidate, ReadDone, State
 from raft_lab.sim import Action, Transition, World, actions as act
-from raft_lab.sim.behaviour import is_paxos
 from raft_lab.sim.state_diff import StateDiff
+from raft_lab.sim.traits import ServerTraits
 
 
 def events_of(before: World, action: Action, done: Transition) -> Iterator[str]:
@@ -22,7 +21,10 @@ def events_of(before: World, action: Action, done: Transition) -> Iterator[str]:
     if new is not old:
         diff = StateDiff(old, new)
         yield from _changes_of_leadership(diff)
-        yield from _rewritten_entries(diff) if is_paxos(before.behaviour) else _changes_of_the_log(diff)
+        if ServerTraits(before.behaviour).rewrites_terms:
+            yield from _rewritten_entries(diff)
+        else:
+            yield from _changes_of_the_log(diff)
     for answer in done.answers:
         if isinstance(answer, ReadDone):
             yield "read answered"
@@ -110,7 +112,7 @@ def _delivered(message: rpc.Message, old: State, new: State, done: Transition) -
             yield "snapshot ignored" if new.log.snapshot is old.log.snapshot else "snapshot installed"
         case rpc.AppendEntries():
             yield from _entries_arrived(message, old, done)
-        case rpc.AppendEntriesReply(success=True) if not is_relative(done.world.behaviour):
+        case rpc.AppendEntriesReply(success=True) if not ServerTraits(done.world.behaviour).is_relative:
             if _leaves_a_majority_uncommitted(old, new):
                 yield "majority of an older entry not committed"
     for reply in done.sent:

@@ -5,18 +5,18 @@ from collections.abc import Iterable
 from raft_lab.base.words import names
 from raft_lab.check.fuzz.mixes import Mix
 from raft_lab.check.fuzz.plan import Plan
-from raft_lab.check.fuzz.relatives import has_own_quorums, is_relative
+from raft_lab.check.fuzz.relatives import has_own_quorums
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY
-from raft_lab.sim.external import is_program
 from raft_lab.sim.invariants.promised import not_promised_by
 from raft_lab.sim.invariants.summary import what_was_checked
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.violations import promised_by
 
 
 def extent_in_words(plan: Plan, mixes: Iterable[Mix]) -> str:
     """Return the sentences about a class whose runs came from these `mixes`. If it is plain Raft, return ''."""
     mixes = list(mixes)
-    if not mixes or not (is_relative(plan.server) or _promises_less(plan)):
+    if not mixes or not (ServerTraits(plan.server).is_relative or _promises_less(plan)):
         return ""
     lines = [_invariants(plan), _at_the_end(plan, mixes)]
     if has_own_quorums(plan.server):
@@ -26,7 +26,7 @@ def extent_in_words(plan: Plan, mixes: Iterable[Mix]) -> str:
 
 def _promises_less(plan: Plan) -> bool:
     """Return whether a class leaves out some of Raft's invariants. A program has checks of its own for them."""
-    return not is_program(plan.server) and bool(not_promised_by(plan.server))
+    return not ServerTraits(plan.server).program and bool(not_promised_by(plan.server))
 
 
 def _invariants(plan: Plan) -> str:

@@ -13,10 +13,9 @@ from raft_lab.raft import Accepted, Candidate, Configuration, Leader, Server, St
 from raft_lab.raft.messages import AppendEntries, InstallSnapshot
 from raft_lab.sim import Violation, World
 from raft_lab.sim.actions import Action, Crash, Heal, Heartbeat, Partition, Propose, Restart, Stall, Timeout
-from raft_lab.sim.behaviour import quorums_of
-from raft_lab.sim.external import is_program
 from raft_lab.sim.schedule import Schedule, draw
 from raft_lab.sim.timing import Timing
+from raft_lab.sim.traits import ServerTraits
 
 # The goals that healed servers must reach, the easiest first. Each is also the name of its violation.
 ELECTION = "A Leader Is Elected"
@@ -37,7 +36,7 @@ def can_make_progress(world: World, up: frozenset[str]) -> bool:
     Without check-quorum, a leader that cannot reach a quorum stays leader forever. A configuration in flight takes
     effect when it arrives (dissertation 4.1), so it must not need any other server.
     """
-    quorums = quorums_of(world.behaviour)
+    quorums = ServerTraits(world.behaviour).quorums
     servers = [world.servers[name] for name in sorted(up)]
     if not quorums.are_majorities:  # the members are fixed, and the server with the latest log gets every vote
         return any(quorums.can_elect(s.configuration, up) and quorums.can_commit(s.configuration, up) for s in servers)
@@ -80,7 +79,7 @@ def _would_win(world: World, candidate: State, voters: list[State]) -> bool:
 def _is_outsider(world: World, server: State) -> bool:
     """Return whether this is a program that need not campaign. A timeout only tells it that its leader is silent."""
     server_class = cast("type[Server]", world.behaviour)
-    if not is_program(server_class):
+    if not ServerTraits(server_class).program:
         return False
     if server.configuration != server.log.configuration:  # it waits until its latest configuration is committed
         return not server.configuration.is_voter(server.id)
@@ -236,7 +235,7 @@ class _QuietPeriod:
 
     def _allowed_timers(self) -> int:
         world = self._stepper.world
-        if not is_program(world.behaviour):
+        if not ServerTraits(world.behaviour).program:
             return STEPS
         longest_log = max(state.log.last_index for state in world.servers.values())
         return PROGRAM_TIMERS + PROGRAM_TIMERS_PER_ENTRY * longest_log

@@ -10,9 +10,9 @@ from raft_lab.check.fuzz.leads import Lead
 from raft_lab.check.fuzz.mixes import LEASES, LEASES_AND_CHANGES, SWARM, Mix
 from raft_lab.raft import Server, base
 from raft_lab.sim import Violation
-from raft_lab.sim.external import is_program
 from raft_lab.sim.invariants.registry import Invariant
 from raft_lab.sim.schedule import draw
+from raft_lab.sim.traits import ServerTraits
 
 _DEFAULT_MIXES = (LEASES, LEASES_AND_CHANGES, *[SWARM] * 6)  # a seed draws one of these eight
 
@@ -46,7 +46,7 @@ class Plan(Value):
     @property
     def is_program(self) -> bool:
         """Whether the servers are processes. Their states cannot be made up, and searches are too slow for them."""
-        return is_program(self.server)
+        return ServerTraits(self.server).program is not None
 
     def lead_of(self, seed: int) -> Lead | None:
         """Return the lead that the run of this `seed` follows, or None."""
@@ -68,7 +68,7 @@ class Plan(Value):
         if issubclass(self.server, FuzzableProgram):
             mixes = self.server.supported_mixes()
             return mixes[seed % len(mixes)]
-        defaults = relatives.DEFAULT_MIXES if relatives.is_relative(self.server) else _DEFAULT_MIXES
+        defaults = relatives.DEFAULT_MIXES if ServerTraits(self.server).is_relative else _DEFAULT_MIXES
         return defaults[draw(seed, "mix") % len(defaults)]
 
     def counts(self, broken: Iterable[Violation]) -> list[Violation]:

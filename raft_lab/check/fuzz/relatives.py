@@ -12,7 +12,7 @@ from raft_lab.check.fuzz.mixes import LEASES, MIXES, SWARM, Mix
 from raft_lab.raft import Server
 from raft_lab.raft.rules import rule
 from raft_lab.sim.actions.requests import MOST_SERVERS
-from raft_lab.sim.behaviour import has_snapshots, is_paxos, quorums_of
+from raft_lab.sim.traits import ServerTraits
 
 _CHANGES_OF_MEMBERS = ("boot", "learner", "joint", "single")
 
@@ -71,25 +71,20 @@ RELATIVES_MIXES: Mapping[str, Mix] = {
 DEFAULT_MIXES = (LEASES, *[FIXED_MEMBERS, SHORT_REIGNS] * 2, *[HALF_DONE, CHANGING_QUORUMS] * 3)  # a seed draws one
 
 
-def is_relative(server: object) -> bool:
-    """Return whether these servers differ from Raft on purpose, so that a comparison with Raft says nothing."""
-    return is_paxos(server) or has_own_quorums(server)
-
-
 def has_own_quorums(server: object) -> bool:
     """Return whether these servers have quorums of fixed sizes, which mean something else in another cluster."""
-    return not quorums_of(server).are_majorities
+    return not ServerTraits(server).quorums.are_majorities
 
 
 def fewest_servers(server: object) -> int:
     """Return the size of the smallest cluster that has both quorums."""
-    quorums = quorums_of(server)
+    quorums = ServerTraits(server).quorums
     return max(quorums.elect or 1, quorums.commit or 1)
 
 
 def usual_size(server: object) -> int:
     """Return the largest cluster in which every election quorum overlaps every commit quorum. For majorities, 3."""
-    quorums = quorums_of(server)
+    quorums = ServerTraits(server).quorums
     if quorums.elect is None or quorums.commit is None:
         return max(3, fewest_servers(server))
     return min(quorums.elect + quorums.commit - 1, MOST_SERVERS)
@@ -103,9 +98,9 @@ def applicable(rules: tuple[str, ...], server: type[Server]) -> tuple[str, ...]:
 @functools.lru_cache(maxsize=64)
 def fitted(mix: Mix, server: type[Server]) -> Mix:
     """Return the mix without what a relative cannot do. For Raft, return the mix itself."""
-    if not is_relative(server):
+    if not ServerTraits(server).is_relative:
         return mix
-    left_out = _CHANGES_OF_MEMBERS if has_snapshots(server) else (*_CHANGES_OF_MEMBERS, "compact")
+    left_out = _CHANGES_OF_MEMBERS if ServerTraits(server).has_snapshots else (*_CHANGES_OF_MEMBERS, "compact")
     return replace(
         mix,
         weights={kind: weight for kind, weight in mix.weights.items() if kind not in left_out},
@@ -132,4 +127,4 @@ def _expected_events(mix: Mix, server: type[Server]) -> tuple[str, ...]:
     if not _is_built_in(mix):
         return mix.must
     events = mix.must if mix.name in RELATIVES_MIXES else _BASICS
-    return (*events, *_OF_PAXOS) if is_paxos(server) else events
+    return (*events, *_OF_PAXOS) if ServerTraits(server).algorithm == "Paxos" else events

@@ -20,6 +20,7 @@ from raft_lab.check.fuzz.shrink import REPLAYS, shrink
 from raft_lab.check.fuzz.standstill import explain_standstill
 from raft_lab.compare.differences import Difference
 from raft_lab.sim import Violation
+from raft_lab.sim.traits import ServerTraits
 
 if TYPE_CHECKING:
     from raft_lab.view.lab.options import LabOptions
@@ -177,7 +178,7 @@ class FuzzReport(Value):
 
 def _about_rules(run: Counterexample | None) -> list[str]:
     """Name a run's optional rules, if it has any. Runs turn them on by themselves, and the harm may need them."""
-    rules = getattr(run.start.behaviour, "rules_on", ()) if run is not None else ()
+    rules = ServerTraits(run.start.behaviour).rules_on if run is not None else ()
     return [f"Optional rules in this run: {', '.join(rules)}."] if rules else []
 
 
@@ -244,7 +245,7 @@ def make_small(plan: Plan, run: Counterexample) -> Counterexample:
     if run.violation.invariant in GOALS and plan.explains_standstills and not ignores_others:
         return explain_standstill(run, plan.server)
     small = shrink(run, replays=_affordable_replays(plan, run), alone=ignores_others)
-    return small if plan.is_program else search_for_shorter(small)
+    return search_for_shorter(small) if ServerTraits(plan.server).can_be_searched else small
 
 
 def _affordable_replays(plan: Plan, run: Counterexample) -> int:

@@ -25,12 +25,12 @@ from raft_lab.check.fuzz.leads import lead_of
 from raft_lab.check.fuzz.mixes import Mix
 from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.playing import RunResult, play
-from raft_lab.check.fuzz.relatives import is_relative
 from raft_lab.check.fuzz.report import Finding, FuzzReport, make_report
 from raft_lab.check.fuzz.short_search import search_briefly
 from raft_lab.compare.differences import single_step_difference
 from raft_lab.compare.purity import impurity
 from raft_lab.raft import Server, base
+from raft_lab.sim.traits import ServerTraits
 
 __all__ = ["AHEAD", "TASK", "Finding", "FuzzReport", "fuzz"]
 
@@ -130,7 +130,7 @@ def _quick_checks(plan: Plan, progress: bool) -> FuzzReport:
 
     difference = None
     try:
-        difference = None if is_relative(plan.server) else single_step_difference(plan.server)
+        difference = None if ServerTraits(plan.server).is_relative else single_step_difference(plan.server)
         if difference and progress:
             tqdm.write(difference.in_a_report())
         return replace(_NO_RUNS, difference=difference, search=search_briefly(plan.server, plan.size))

@@ -10,16 +10,16 @@ from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.explore import Report, explore
 from raft_lab.check.fuzz.mixes import SCENARIOS
 from raft_lab.check.fuzz.random_run import scenario
-from raft_lab.check.fuzz.relatives import applicable, is_relative, usual_size
+from raft_lab.check.fuzz.relatives import applicable, usual_size
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.compare.differences import OPTIONAL
 from raft_lab.raft import Server, with_rules
 from raft_lab.search.moves import Bounds
 from raft_lab.sim import Action, Cluster, Violation, World, actions as act
-from raft_lab.sim.behaviour import is_paxos
 from raft_lab.sim.invariants.of_consensus import CONSENSUS_INVARIANTS
 from raft_lab.sim.invariants.of_the_shop import SHOP_INVARIANTS
 from raft_lab.sim.invariants.registry import INVARIANTS
+from raft_lab.sim.traits import ServerTraits
 
 STATES = 1_000  # the limit for each starting point
 SHORTER_STATES = 15_000  # the limit for finding a shorter counterexample
@@ -86,7 +86,8 @@ def _starting_worlds(server: type[Server], size: int | None) -> list[World]:
     no_rules: tuple[str, ...] = ()
     variants = [with_rules(server, *applicable(rules, server)) for rules in (no_rules, *OPTIONAL)]
     worlds = [Cluster(size or usual_size(server), server=variant).world for variant in variants]
-    if size is not None or is_relative(server):  # the scenarios are stories about Raft, each with its own size
+    # The scenarios are stories about Raft, each with its own size.
+    if size is not None or ServerTraits(server).is_relative:
         return worlds
     if server.another_machine:  # the scenarios' clients speak to the lab's own state machine
         return worlds
@@ -108,7 +109,7 @@ def _bounds_just_beyond(world: World) -> Bounds:
 
 def _term_after(world: World, elections: int) -> int:
     """Return the highest term that this many more elections can reach. In Paxos, a candidate skips others' terms."""
-    terms_per_election = len(world.servers) if is_paxos(world.behaviour) else 1
+    terms_per_election = len(world.servers) if ServerTraits(world.behaviour).algorithm == "Paxos" else 1
     return max(state.current_term for state in world.servers.values()) + elections * terms_per_election
 
 

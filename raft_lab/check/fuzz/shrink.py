@@ -16,10 +16,10 @@ from raft_lab.check.fuzz.relatives import has_own_quorums
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY, Stepper
 from raft_lab.sim import Transition, Violation, World, actions as act
 from raft_lab.sim.actions import Action, OnMessage
-from raft_lab.sim.external import is_program
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.orders import order_of
 from raft_lab.sim.start import first_world
+from raft_lab.sim.traits import ServerTraits
 
 REPLAYS = 3000  # how many candidates to replay by default
 PLAIN = "x"  # the command that replaces others, where it does not matter what a client asks for
@@ -232,7 +232,7 @@ def _without_server(world: World, name: str) -> World | None:
     behaviour: Any = world.behaviour
     if has_own_quorums(behaviour):  # the same two sizes would be another question in a smaller cluster
         return None
-    fewest = 3 if is_program(behaviour) else 1  # no level asks programs to work with fewer
+    fewest = 3 if ServerTraits(behaviour).program else 1  # no level asks programs to work with fewer
     if len(names) <= fewest or has_backup(behaviour) or world != first_world(names, behaviour, logs={}):
         return None
     return first_world(tuple(other for other in names if other != name), behaviour, logs={})

@@ -4,7 +4,7 @@ import sys
 
 from raft_lab.compare.purity import OUTSIDE
 from raft_lab.raft.guard.student_code import global_names, imports_in, outside_values, package_of, student_code
-from raft_lab.sim.behaviour import is_paxos, quorums_of
+from raft_lab.sim.traits import ServerTraits
 
 NOT_ALLOWED = "an answer may use raft_lab, numpy, pandas and Python's standard library, but not {}"
 LIBRARIES = frozenset({"raft_lab", "numpy", "pandas", "IPython", *sys.stdlib_module_names})
@@ -29,11 +29,12 @@ def not_allowed(answer: object) -> str:
 
 def changes_the_checks(answer: type, base: type) -> str:
     """Return why a class would be checked differently from the `base` that its exercise gives it, or ''."""
-    if is_paxos(answer) != is_paxos(base):
+    given, expected = ServerTraits(answer), ServerTraits(base)
+    if given.algorithm != expected.algorithm:
         return f"{answer.__name__} runs Paxos, but this exercise is about Raft."
-    if quorums_of(answer) != quorums_of(base):
+    if given.quorums != expected.quorums:
         return f"{answer.__name__} has its own quorum sizes, but this exercise uses majorities."
-    if getattr(answer, "promises", None) != getattr(base, "promises", None):
+    if given.declared_promises != expected.declared_promises:
         return f"{answer.__name__} defines promises, which chooses what the lab checks. Please remove or rename it."
     return ""
 

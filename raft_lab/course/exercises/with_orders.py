@@ -16,6 +16,7 @@ from raft_lab.check.fuzz.report import Finding
 from raft_lab.check.fuzz.runs import random_runs
 from raft_lab.check.fuzz.short_search import explore_from
 from raft_lab.sim import actions
+from raft_lab.sim.traits import ServerTraits
 
 # The standard state machine never refuses an order, so each is for a seat of its own.
 _RANDOM_ORDERS = ("set seat{number} Ben", "set seat{number} Cleo")
@@ -29,7 +30,7 @@ class RaftWithOrders(Server):
 
 def begun_by_raft(begin: Callable[..., Cluster], answer: type[Server]) -> Cluster:
     """Call `begin` with Raft's own servers. If it has a parameter `server`, they take orders if the answer does."""
-    if getattr(answer, "takes_orders", False) and "server" in inspect.signature(begin).parameters:
+    if ServerTraits(answer).takes_orders and "server" in inspect.signature(begin).parameters:
         return begin(server=RaftWithOrders)
     return begin()
 

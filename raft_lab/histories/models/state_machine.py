@@ -7,6 +7,7 @@ from raft_lab.histories.operation import Operation
 from raft_lab.histories.shop_operations import KINDS, QUESTION, order_in
 from raft_lab.raft import Configuration, Log, Server, Snapshot, State
 from raft_lab.sim.shop.orders import look
+from raft_lab.sim.traits import ServerTraits
 
 _READS_OF_ALL_DATA = ("read all", "read all (lease)", "read all (local)")
 
@@ -24,7 +25,7 @@ def machine(server: type[Server] = Server, start: Any = None) -> Model:
     # `apply` is a method, so it needs a server. This one belongs to no cluster.
     executor = server(State("", 0, None, Log(Snapshot(Configuration(frozenset())))))
     has_own_commands = server.apply is not Server.apply
-    shop_kinds = KINDS.values() if getattr(server, "is_shop", False) else ()
+    shop_kinds = KINDS.values() if ServerTraits(server).sells_tickets else ()
 
     def apply(data: Any, operation: Operation) -> tuple[Any, Any]:
         if operation.kind in _READS_OF_ALL_DATA:

@@ -8,6 +8,7 @@ from raft_lab.programs.checks.snapshot_data import wrong_data
 from raft_lab.raft import AppendEntries, Log, Message, State
 from raft_lab.raft.messages import InstallSnapshot
 from raft_lab.sim import Action, Transition, Violation, World, actions
+from raft_lab.sim.traits import ServerTraits
 
 _DISK = "Crash Keeps the Disk"
 _HEARTBEATS = "Heartbeats"
@@ -78,7 +79,8 @@ def _after_heartbeat(leader: State, done: Transition) -> Iterator[Violation]:
     receivers = {message.dst for message in done.sent}
     if left_out := sorted(set(leader.configuration.members) - receivers - {leader.id}):
         reason = f"It was time for {leader.id}'s heartbeats, but it sent nothing to {names(left_out)}."
-        if "members" in getattr(done.world.behaviour, "supports", ()):
+        program = ServerTraits(done.world.behaviour).program
+        if program and "members" in program.supports:
             # It may still use members whose entry it has deleted.
             reason += f" According to its own log, the members are {names(leader.configuration.members)}."
         yield Violation(_HEARTBEATS, reason)

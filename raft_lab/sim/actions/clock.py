@@ -5,7 +5,7 @@ from typing import Any, ClassVar
 
 from raft_lab.raft import Event, State, state as events
 from raft_lab.sim.actions.action import Action, OnServer
-from raft_lab.sim.external import is_program
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
 
 LONGEST_SPAN_US = 10**15  # how far the clock can move at once: some thirty years, in microseconds
@@ -22,7 +22,7 @@ class Timeout(OnServer):
         state = world.servers[self.server]
         if state.is_leader:
             return f"{state.id} is the leader of term {state.current_term}; a leader has no election timer"
-        if is_program(world.behaviour) and isinstance(state.role, events.Follower):
+        if ServerTraits(world.behaviour).program and isinstance(state.role, events.Follower):
             return None  # even if it is no member: it has no other way to learn that its leader is silent
         if "election" not in world.behaviour.timers(state):
             return f"{state.id} is not a voting member of {state.configuration}, so it never starts an election"

@@ -3,15 +3,14 @@
 from dataclasses import replace
 from typing import Any, ClassVar
 
-from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Configuration, Event, Log, Machine, Server, Snapshot, State, base, state as events
 from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, SNAPSHOTS
 from raft_lab.sim.actions.action import Action, Braces, OnServer
-from raft_lab.sim.behaviour import Behaviour, behaviour_name, is_shop, why_without
-from raft_lab.sim.external import is_program
+from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.fitting import why_no_swap
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.customers import NO_CUSTOMERS, new_diary
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
 
 MOST_SERVERS = 25
@@ -37,8 +36,7 @@ class Propose(OnServer):
         return f"cluster.propose({self.op!r}, {self.server!r}{session})"
 
     def refusal(self, world: World) -> str | None:
-        server = getattr(world.behaviour, "behaviour", world.behaviour)  # searches wrap the class in another object
-        command_types: tuple[type, ...] = getattr(server, "commands", (str,))
+        command_types = ServerTraits(world.behaviour).command_types
         if isinstance(self.op, command_types):
             return super().refusal(world)
         if command_types == (str,):
@@ -108,7 +106,7 @@ class Reconfigure(OnServer):
     def refusal(self, world: World) -> str | None:
         for name in sorted(self.voters | self.learners):
             world.server(name)  # raises if there is no such server
-        return why_without(world.behaviour, CHANGES_OF_MEMBERS) or super().refusal(world)
+        return ServerTraits(world.behaviour).why_without(CHANGES_OF_MEMBERS) or super().refusal(world)
 
 
 class TransferLeadership(OnServer):
@@ -135,7 +133,7 @@ class Compact(OnServer):
     causes: ClassVar[type[Event]] = events.Compact
 
     def refusal(self, world: World) -> str | None:
-        return why_without(world.behaviour, SNAPSHOTS) or super().refusal(world)
+        return ServerTraits(world.behaviour).why_without(SNAPSHOTS) or super().refusal(world)
 
     def refused_by(self, state: State) -> str | None:
         if state.last_applied > state.log.last_index:  # only without one of Raft's rules
@@ -159,7 +157,7 @@ class Boot(Action):
         return self.server
 
     def refusal(self, world: World) -> str | None:
-        if why := misnamed(self.server) or why_without(world.behaviour, CHANGES_OF_MEMBERS):
+        if why := misnamed(self.server) or ServerTraits(world.behaviour).why_without(CHANGES_OF_MEMBERS):
             return why
         if has_backup(world.behaviour):
             return "a primary has exactly one backup; for more servers, use Raft: Cluster(3, server=Shop)"
@@ -170,10 +168,10 @@ class Boot(Action):
     def perform(self, world: World, now: int = 0) -> Transition:
         beginning = world.ghosts.committed.snapshot
         has_first_configuration = beginning.last_included_index == 0  # a long run deletes it with its old entries
-        if is_program(world.behaviour):  # it may have started with a snapshot of its own
+        if ServerTraits(world.behaviour).program:  # it may have started with a snapshot of its own
             beginning = Snapshot(beginning.configuration)
         elif not has_first_configuration:  # the server starts without any configuration
-            data = getattr(world.behaviour, "first_data", FrozenMap())
+            data = ServerTraits(world.behaviour).first_data
             beginning = Snapshot(Configuration(frozenset()), machine=Machine(data))
         state = world.behaviour.initial(self.server, Log(beginning))
         return Transition(replace(world, servers=world.servers.with_item(self.server, state)))
@@ -213,7 +211,8 @@ class Swap(Action):
 
     def perform(self, world: World, now: int = 0) -> Transition:
         ghosts = world.ghosts
-        if is_shop(self.behaviour) != world.is_shop:  # a shop opens, or it closes and its promises end
+        # A shop opens, or it closes and its promises end.
+        if ServerTraits(self.behaviour).sells_tickets != world.is_shop:
             ghosts = ghosts.with_customers(NO_CUSTOMERS if world.is_shop else new_diary(world.servers.values()))
         return Transition(replace(world, ghosts=ghosts, behaviour=self.behaviour))
 

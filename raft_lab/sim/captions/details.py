@@ -375,7 +375,7 @@ class ServerDetails(Details):
     @property
     def instead_at_sender(self) -> str:
         """What the sender has in place of the entry, under the same term. Unsafe quorums allow that."""
-        if not (self._step.is_relative and self._index and self.sender in self._after.servers):
+        if not (self._step.traits.is_relative and self._index and self.sender in self._after.servers):
             return ""
         own, theirs = self._step.new.log.entry(self._index), entry_at(self._after.servers[self.sender].log, self._index)
         if theirs is None or theirs.term != own.term or theirs.value == own.value:

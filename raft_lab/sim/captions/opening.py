@@ -7,6 +7,7 @@ from raft_lab.sim.copies import Copy
 from raft_lab.sim.machine_words import words_of
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.orders import REGULARS, WANTED_SEAT
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.wording import OPENING, Fact, entries_text
 from raft_lab.sim.world import World
 
@@ -16,7 +17,7 @@ def opening_fact(world: World) -> Fact:
     count = len(world.servers)
     servers = f"{number_in_words(count)} servers" if count > 1 else "one server"
     behaviour = world.behaviour
-    if getattr(behaviour, "is_recorded", False):
+    if ServerTraits(behaviour).is_read_from_logs:
         return Fact("opens_recorded", data={"servers": servers})
     if has_backup(behaviour):
         return _primary_and_backup(world)

@@ -7,9 +7,7 @@ from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.errors import RaftLabError
 from raft_lab.raft import AppendEntries, Entry, State
 from raft_lab.sim.actions import Deliver
-from raft_lab.sim.behaviour import is_paxos, quorums_of
 from raft_lab.sim.captions.details import command_name, share_of
-from raft_lab.sim.external import is_program
 from raft_lab.sim.facts.commands import operation_of
 from raft_lab.sim.facts.paxos_state import has_created
 from raft_lab.sim.facts.server_step import holders_of
@@ -17,6 +15,7 @@ from raft_lab.sim.machine_words import MachineWords, has_own_words
 from raft_lab.sim.shop.customers import Status
 from raft_lab.sim.shop.orders import ANY, Order, order_of
 from raft_lab.sim.shop.words import SeatVocabulary
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.wording import Fact
 from raft_lab.sim.world import World
 
@@ -94,7 +93,7 @@ def _two_leaders(world: World, words: MachineWords) -> Fact | None:
     pending, committed = next(_pending(world, earlier), None), next(_committed(world, later), None)
     if pending is None or committed is None:
         return None
-    quorums = quorums_of(world.behaviour)
+    quorums = ServerTraits(world.behaviour).quorums
     if quorums.can_commit(earlier.configuration, _within_reach(world, earlier.id)):
         return None
     has_quorum = quorums.can_commit(later.configuration, _within_reach(world, later.id))
@@ -174,7 +173,8 @@ def _rival_on_its_way(world: World, retry: Fact, words: MachineWords) -> Fact | 
                 continue
             kept = peer.log.entry(index)
             sent_op, kept_op = operation_of(sent.value), operation_of(kept.value)
-            is_rival = sent.value != kept.value if is_paxos(world.behaviour) else sent.term != kept.term
+            rewrites_terms = ServerTraits(world.behaviour).rewrites_terms
+            is_rival = sent.value != kept.value if rewrites_terms else sent.term != kept.term
             if is_rival and sent_op is not None and kept_op is not None:
                 named = {"sent": command_name(sent_op, words), "kept": command_name(kept_op, words)}
                 terms = {"sent_term": sent.term, "kept_term": kept.term}
@@ -186,7 +186,7 @@ def _rival_on_its_way(world: World, retry: Fact, words: MachineWords) -> Fact | 
 def _would_store(world: World, m: AppendEntries, index: int, entry: Entry) -> bool:
     """Try out whether a message, if it arrived now, would put an entry into its receiver's log."""
     behaviour, delivery = world.behaviour, Deliver(m)
-    is_safe_to_try = isinstance(behaviour, type) and is_all_ours(behaviour) and not is_program(behaviour)
+    is_safe_to_try = isinstance(behaviour, type) and is_all_ours(behaviour) and ServerTraits(behaviour).can_be_searched
     if not is_safe_to_try or delivery.refusal(world) is not None:
         return False
     try:

@@ -8,11 +8,11 @@ from raft_lab.raft import AppendEntries, Command, Entry, Log, State
 from raft_lab.raft.messages import VoteWithEntries
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import shown
-from raft_lab.sim.behaviour import is_paxos, quorums_of
 from raft_lab.sim.cluster.handles import Proposal
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.questions import condition_of
 from raft_lab.sim.stuck import why_stuck, why_waiting
+from raft_lab.sim.traits import ServerTraits
 
 _NEEDS_A_CHANGE = "this will not happen until you change something."
 _SEARCH_LOGS_EVERY = 100  # steps
@@ -121,7 +121,7 @@ class _Led(Goal):
         if self._is_a_quorum_running():
             return ""  # they may still hear of this leader, or elect another
         why = self._why_stuck()
-        quorum = "majority" if quorums_of(self.cluster.world.behaviour).are_majorities else "quorum"
+        quorum = "majority" if ServerTraits(self.cluster.world.behaviour).quorums.are_majorities else "quorum"
         return f"{_NEEDS_A_CHANGE} {leader} leads, but no {quorum} knows it. {why}" if why else ""
 
     def why_late(self) -> str:
@@ -136,7 +136,7 @@ class _Led(Goal):
 
     def _is_a_quorum(self, names: Collection[str], seen_by: State) -> bool:
         """Return whether these servers are a quorum. With flexible quorums, the smaller one is enough."""
-        quorums = quorums_of(self.cluster.world.behaviour)
+        quorums = ServerTraits(self.cluster.world.behaviour).quorums
         return quorums.can_elect(seen_by.configuration, names) or quorums.can_commit(seen_by.configuration, names)
 
 
@@ -145,7 +145,7 @@ class _Committed(Goal):
 
     def __init__(self, cluster: Simulation, op: Any) -> None:
         super().__init__(cluster)
-        if not isinstance(op, getattr(cluster.world.behaviour, "commands", object)):
+        if not isinstance(op, ServerTraits(cluster.world.behaviour).command_types):
             raise ValueError(
                 f"committed is the command itself, such as 'set x 1', not {shown(op)}. "
                 "To wait for a proposal, use run_until(lambda: proposal.status == 'committed')"
@@ -192,7 +192,7 @@ class _Committed(Goal):
     def _may_hide_it(self, state: State) -> bool:
         """Return whether a subclass may keep the command in a field of its own. We know the fields of our Paxos."""
         server: Any = self.cluster.world.behaviour
-        if not (is_paxos(server) and is_all_ours(server)):
+        if not (ServerTraits(server).votes_carry_entries and is_all_ours(server)):
             return bool(state.extra)
         votes = [message.entries for message in state.waiting if isinstance(message, VoteWithEntries)]
         return any(self._has_the_command(entry) for log in (*state.extra["reported"], *votes) for entry in log)

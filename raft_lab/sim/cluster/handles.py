@@ -10,9 +10,9 @@ from raft_lab.raft.state import Accepted, Applied, Leader, ReadDone, Rejected
 from raft_lab.sim.actions import Crash
 from raft_lab.sim.cluster.descent import comes_from
 from raft_lab.sim.cluster.simulation import Simulation
-from raft_lab.sim.external import is_program
 from raft_lab.sim.invariants.promised import may_change_terms
 from raft_lab.sim.tape import Step
+from raft_lab.sim.traits import ServerTraits
 
 
 @dataclass(eq=False, repr=False)
@@ -93,7 +93,7 @@ class Proposal(Handle):
         return "pending" if self._leads(reply.term) else "unknown"
 
     def _was_carried_out_at_once(self) -> bool:
-        if is_program(self.step.world.behaviour):  # its answer may belong to an earlier command
+        if ServerTraits(self.step.world.behaviour).program:  # its answer may belong to an earlier command
             return False
         return any(isinstance(answer, Applied) for answer in self.step.transition.answers)
 

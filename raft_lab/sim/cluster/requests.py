@@ -8,13 +8,13 @@ from raft_lab.raft.server import Server
 from raft_lab.raft.switching import switched, turned
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import check_command, check_order, rule_names, server_set
-from raft_lab.sim.behaviour import why_without
 from raft_lab.sim.cluster.handles import Proposal, ReadHandle, Transfer
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.shop.arguments import check_numbered, checked_order
 from raft_lab.sim.start import check_handlers
 from raft_lab.sim.tape import Step
+from raft_lab.sim.traits import ServerTraits
 
 
 class Requests(Simulation):
@@ -203,7 +203,7 @@ class Requests(Simulation):
             ['S1', 'S2', 'S3', 'S4']
         """
         with self.lock:
-            if why := why_without(self.world.behaviour, CHANGES_OF_MEMBERS):
+            if why := ServerTraits(self.world.behaviour).why_without(CHANGES_OF_MEMBERS):
                 raise ActionRefused(why)
             target = server or self._the_leader("reconfigure")
             present = self[target].configuration

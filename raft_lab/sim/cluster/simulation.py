@@ -16,6 +16,7 @@ from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.shop.harms import TOLD_FREE
 from raft_lab.sim.tape import Step, Tape, Violation
 from raft_lab.sim.timing import Timing
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.violations import broken_by
 from raft_lab.sim.world import Transition, World
 
@@ -300,7 +301,7 @@ class Simulation:
 
     def _refusal(self, action: Action) -> str | None:
         """Return why the action is impossible in this run, or None."""
-        if getattr(self.world.behaviour, "is_recorded", False) and not isinstance(action, Arrive | Record):
+        if ServerTraits(self.world.behaviour).is_read_from_logs and not isinstance(action, Arrive | Record):
             return "this run was recorded elsewhere: you can look at every step, but you cannot add new ones"
         if action.verb in self.world.lacks:
             return f"this program does not support {action.verb}; see lessons/manual/write-your-own-raft.md"
@@ -311,7 +312,7 @@ class Simulation:
         return None
 
     def _why_leases_are_unsafe(self) -> str | None:
-        lease_us = getattr(self.world.behaviour, "lease_us", 0)
+        lease_us = ServerTraits(self.world.behaviour).lease_us
         shortest_timeout_us, _ = self.schedule.timing.election_timeout_us
         if lease_us < shortest_timeout_us:
             return None

@@ -132,7 +132,7 @@ def _holders_to_name(step: ServerStep, index: int, configuration: Configuration)
     known = frozenset(name for name in holders if _known_match_index(step, name) >= index)
     if step.quorums.can_commit(configuration, known):
         return known
-    if step.is_paxos:  # a copy that still has an earlier term does not count
+    if step.traits.rewrites_terms:  # a copy that still has an earlier term does not count
         servers, log = step.done.world.servers, step.new.log
         return known | {name for name in holders if log_on_disk(servers[name]).term(index) >= log.term(index)}
     return holders

@@ -3,7 +3,7 @@
 from raft_lab.base.words import counted, names
 from raft_lab.raft.messages import Message
 from raft_lab.sim import actions
-from raft_lab.sim.behaviour import quorums_of
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.wording import Fact, message_name
 from raft_lab.sim.world import World
 
@@ -84,7 +84,7 @@ def _link(before: World, action: actions.OnLink) -> Fact:
 
 def _partition(before: World, groups: tuple[frozenset[str], ...]) -> Fact:
     sides = names([_in_braces(group) for group in groups])
-    quorums, voters = quorums_of(before.behaviour), next(iter(before.servers.values())).configuration.voters
+    quorums, voters = ServerTraits(before.behaviour).quorums, next(iter(before.servers.values())).configuration.voters
     if not quorums.are_majorities:
         votes, copies = quorums.votes_needed(voters), quorums.copies_needed(voters)
         needs = {"votes": counted(votes, "running server"), "copies": copies}

@@ -66,7 +66,7 @@ def _disk_written(step: ServerStep) -> list[Fact]:
 
 def _crash(step: ServerStep) -> Fact:
     old, new = step.old, step.new
-    if step.is_program:  # only its restart shows what it has saved
+    if step.traits.reports_own_state:  # only its restart shows what it has saved
         return step.fact("is_killed")
     if step.changes_data_without_log():
         return step.fact("loses_data")

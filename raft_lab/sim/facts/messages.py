@@ -1,6 +1,6 @@
 """Facts about a message that arrives. Requests are explained here, and replies in replies.py."""
 
-from raft_lab.raft import Server, messages as rpc
+from raft_lab.raft import messages as rpc
 from raft_lab.raft.state import Follower, Leader
 from raft_lab.sim.facts.paxos_elections import vote_is_sent
 from raft_lab.sim.facts.replies import reply_arrives
@@ -22,7 +22,7 @@ def message_arrives(step: ServerStep, m: rpc.Message) -> list[Fact]:
     if m.term < step.old.current_term and not isinstance(m, rpc.PreVote | rpc.TimeoutNow):
         return [_old_term(step, m), *changes(step)]
     match m:
-        case rpc.RequestVote() if step.is_paxos:
+        case rpc.RequestVote() if step.traits.votes_carry_entries:
             return [*changes(step), _vote(step, m), *vote_is_sent(step, m)]
         case rpc.RequestVote():
             return [*changes(step), _vote(step, m)]
@@ -101,8 +101,7 @@ def _granted_vote(step: ServerStep, candidate: str, term: int) -> Fact:
 def _refused_vote(step: ServerStep, m: rpc.RequestVote) -> Fact:
     voted_for, log = step.new.voted_for, step.old.log
     # A class with another voting rule may not mind its earlier vote. Then its newer log is the surer reason.
-    may_vote_for = getattr(step.before.behaviour, "may_vote_for", Server.may_vote_for)
-    is_log_surer = may_vote_for is not Server.may_vote_for and _has_newer_log(step, m)
+    is_log_surer = step.traits.has_own_voting_rule and _has_newer_log(step, m)
     if voted_for not in (None, m.src) and not is_log_surer:
         other = "itself" if voted_for == step.name else voted_for
         return step.fact("voted_already", candidate=m.src, other=other, term=step.new.current_term)

@@ -17,7 +17,7 @@ _MOST_TOLD = 3  # more entries are only counted, and more choices are told only 
 def term_ownership(step: ServerStep) -> Iterator[Fact]:
     """Say whose term a candidate has started, and which terms it has skipped, if the servers own their terms."""
     behaviour = step.before.behaviour
-    owns_terms = step.is_paxos or (isinstance(behaviour, type) and issubclass(behaviour, OwnTerms))
+    owns_terms = step.traits.algorithm == "Paxos" or (isinstance(behaviour, type) and issubclass(behaviour, OwnTerms))
     members, term = step.old.configuration.members, step.new.current_term
     if not owns_terms or step.name not in members:
         return

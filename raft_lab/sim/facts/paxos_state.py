@@ -1,7 +1,7 @@
 """What a server of Paxos remembers besides Raft's state. A student's subclass may keep anything in these fields."""
 
 from raft_lab.raft import Entry, State
-from raft_lab.sim.behaviour import is_paxos
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 
@@ -21,6 +21,6 @@ def noop_index(leader: State) -> int:
 
 def has_created(world: World, leader: State, index: int) -> bool:
     """Return whether a leader has created an entry of its log itself. In Paxos, older entries have its term, too."""
-    if is_paxos(world.behaviour) and index < noop_index(leader):
+    if ServerTraits(world.behaviour).rewrites_terms and index < noop_index(leader):
         return False
     return leader.log.term(index) == leader.current_term

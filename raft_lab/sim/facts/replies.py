@@ -114,7 +114,7 @@ def _why_not_committed(step: ServerStep, confirmed_index: int) -> list[Fact]:
         return []
     if index <= leader.commit_index or index <= log.snapshot.last_included_index:
         return []  # the entry is already committed
-    counts_old_terms = step.is_paxos or "current-term commit" in getattr(step.done.world.behaviour, "rules_off", ())
+    counts_old_terms = step.traits.rewrites_terms or "current-term commit" in step.traits.rules_off
     is_held_back = log.term(index) != leader.current_term and not counts_old_terms
     if is_held_back and step.quorums.can_commit(leader.configuration, step.holders(index)):
         kind = "majority_of_old_term" if step.quorums.are_majorities else "quorum_of_old_term"

@@ -79,7 +79,7 @@ def _command(step: ServerStep, op: str) -> list[Fact]:
 
 def _waits_for_batch(step: ServerStep) -> bool:
     """Return whether a leader keeps a new entry back because of the rule "batching"."""
-    batches = "batching" in getattr(step.before.behaviour, "rules_on", ())
+    batches = "batching" in step.traits.rules_on
     has_followers = len(step.new.configuration.members) > 1
     return batches and has_followers and not step.done.sent
 
@@ -112,7 +112,7 @@ def _waiting_read(step: ServerStep, how: str) -> list[Fact]:
     has_read_index = bool(reads) and reads[-1].index != 0  # a leader without the rule takes one too early
     if has_read_index:
         return facts
-    if step.is_paxos and old.commit_index < noop_index(old):
+    if step.traits.rewrites_terms and old.commit_index < noop_index(old):
         facts.append(step.fact("read_waits_for_noop", index=noop_index(old)))
     elif old.commit_index > old.log.last_index:
         return facts  # it has lost entries that it had committed, as unsafe quorums allow

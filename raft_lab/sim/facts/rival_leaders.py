@@ -8,14 +8,14 @@ from raft_lab.sim.wording import Entries, Fact
 def meets_rival(step: ServerStep) -> list[Fact]:
     """Say that a leader steps down for another leader of its own term, if it does."""
     m = step.message
-    if step.is_relative and isinstance(m, rpc.AppendEntries) and m.term == step.old.current_term:
+    if step.traits.is_relative and isinstance(m, rpc.AppendEntries) and m.term == step.old.current_term:
         return [step.fact("because_rival", rival=m.src)]
     return []
 
 
 def unstored_entry(step: ServerStep, m: rpc.AppendEntries) -> Fact | None:
     """Name the first entry of an accepted message that is not in the follower's log, if there is one."""
-    if not step.is_relative:
+    if not step.traits.is_relative:
         return None
     log = step.new.log
     for index, sent in enumerate(m.entries, start=m.prev_log_index + 1):
@@ -29,7 +29,7 @@ def unstored_entry(step: ServerStep, m: rpc.AppendEntries) -> Fact | None:
 def misread_commit(step: ServerStep, m: rpc.AppendEntries, entries: Entries) -> Fact | None:
     """Name the first of these committed entries that is something else in the leader's log, if there is one."""
     leader = step.before.servers.get(m.src)
-    if not step.is_relative or leader is None or not leader.is_leader or leader.current_term != m.term:
+    if not step.traits.is_relative or leader is None or not leader.is_leader or leader.current_term != m.term:
         return None
     for index in range(entries.first, entries.last + 1):
         own, theirs = entry_at(step.new.log, index), entry_at(leader.log, index)

@@ -5,9 +5,8 @@ from dataclasses import replace
 from raft_lab.raft import Entry, Log, State
 from raft_lab.raft.messages import Message
 from raft_lab.sim.actions import Action, Deliver
-from raft_lab.sim.behaviour import is_paxos, quorums_of
-from raft_lab.sim.external import is_program
 from raft_lab.sim.state_diff import StateDiff
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.wording import Fact
 from raft_lab.sim.world import Transition, World
 
@@ -24,8 +23,7 @@ class ServerStep:
         new: its state after the step.
         diff: what changed between these two states.
         message: the message that it receives, or None.
-        is_program: whether the server is a program. Then we know only what it reports about itself.
-        is_paxos: whether it runs Paxos.
+        traits: the traits of its class.
         quorums: how many votes make it leader, and how many copies commit an entry.
     """
 
@@ -38,14 +36,8 @@ class ServerStep:
         self.new = done.world.servers[self.name]
         self.diff = StateDiff(self.old, self.new)
         self.message = action.message if isinstance(action, Deliver) else None
-        self.is_program = is_program(before.behaviour)
-        self.is_paxos = is_paxos(before.behaviour)
-        self.quorums = quorums_of(before.behaviour)
-
-    @property
-    def is_relative(self) -> bool:
-        """Whether the server runs one of Raft's relatives: Paxos, or flexible quorums."""
-        return self.is_paxos or not self.quorums.are_majorities
+        self.traits = ServerTraits(before.behaviour)
+        self.quorums = self.traits.quorums
 
     def fact(self, kind: str, **data: object) -> Fact:
         """Return a fact about this server. `kind` is a key in wording.toml, and `data` fills the gaps in its text."""
@@ -54,7 +46,7 @@ class ServerStep:
     def state_is_unchanged(self) -> bool:
         """Return whether nothing changed, except for what waits for the disk."""
         new = replace(self.new, waiting=self.old.waiting, disk=self.old.disk)
-        if self.is_program:  # its extra state grows with every line that it reads
+        if self.traits.reports_own_state:  # its extra state grows with every line that it reads
             new = replace(new, extra=self.old.extra)
         return new == self.old
 
@@ -85,7 +77,7 @@ def holders_of(world: World, name: str, index: int) -> frozenset[str]:
     if index > log.last_index:
         return frozenset()
     states = world.servers.values()
-    if is_paxos(world.behaviour):
+    if ServerTraits(world.behaviour).rewrites_terms:
         return frozenset(state.id for state in states if _has_same_commands(log_on_disk(state), log, index))
     return frozenset(state.id for state in states if state.durable_index >= index and state.log.same_prefix(log, index))
 

@@ -143,7 +143,8 @@ def _has_later_snapshot(step: ServerStep) -> bool:
 
 def _log_changes(step: ServerStep) -> list[Fact]:
     message = step.message
-    if step.is_paxos and step.new.log.first_index == 1:  # Paxos has no snapshots, unless a subclass takes one
+    # Paxos has no snapshots, unless a subclass takes one.
+    if step.traits.rewrites_terms and step.new.log.first_index == 1:
         return paxos_log_changes(step)
     if not step.diff.changes_log:
         return []

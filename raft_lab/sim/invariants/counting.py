@@ -2,12 +2,12 @@
 
 from collections.abc import Callable, Collection
 
-from raft_lab.raft import Configuration, Log, Server
+from raft_lab.raft import Configuration, Log
 from raft_lab.raft.quorums import Quorums
 from raft_lab.raft.state import MEMBERS_IN_USE, State
-from raft_lab.sim.behaviour import quorums_of
 from raft_lab.sim.invariants.reading import commits
 from raft_lab.sim.invariants.registry import Change, Reasons
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 
@@ -21,11 +21,6 @@ def has_durable_vote(world: World, voter: str, term: int, candidate: str) -> boo
     return disk.current_term > term or (disk.current_term == term and disk.voted_for == candidate)
 
 
-def uses_latest_configuration(change: Change) -> bool:
-    """Return whether the class always uses the latest configuration in its log, as `Server` does."""
-    return getattr(change.behaviour, "configuration", Server.configuration) is Server.configuration
-
-
 def waits_for_commit(state: State) -> bool:
     """Return whether a program reports that it does not use its latest configuration yet."""
     return MEMBERS_IN_USE in state.extra
@@ -37,14 +32,14 @@ def _deciding(change: Change, latest: Configuration, earlier: Configuration) -> 
     In Raft, that is only the `latest` one. But a class can override `configuration`, to use a configuration only once
     it is committed, as etcd does. Then the committed one or an `earlier` one may decide, too.
     """
-    if uses_latest_configuration(change):
+    if ServerTraits(change.behaviour).uses_latest_configuration:
         return [latest]
     return [latest, change.new.log.configuration_at(change.old.commit_index), earlier]
 
 
 def too_few_votes(change: Change, after: World) -> Reasons:
     """Yield why the votes for a new leader are not enough."""
-    leader, term, quorums = change.new, change.new.current_term, quorums_of(change.behaviour)
+    leader, term, quorums = change.new, change.new.current_term, ServerTraits(change.behaviour).quorums
     voters = [name for name in after.servers if has_durable_vote(after, name, term, leader.id)]
     deciding = _deciding(change, latest=leader.configuration, earlier=leader.log.snapshot.configuration)
     if any(quorums.can_elect(configuration, voters) for configuration in deciding):
@@ -58,7 +53,7 @@ def too_few_votes(change: Change, after: World) -> Reasons:
 
 def electing_group(world: World, servers: Collection[str]) -> str:
     """Return words for these servers if their votes are enough to elect a leader, and '' otherwise."""
-    quorums = quorums_of(world.behaviour)
+    quorums = ServerTraits(world.behaviour).quorums
     if not quorums.can_elect(world.ghosts.committed.configuration, servers):
         return ""
     return "a majority" if quorums.elect is None else "a group that can elect a leader"
@@ -79,7 +74,7 @@ def too_few_copies(change: Change, after: World, stores: Callable[[State, Log, i
         after: the world after it.
         stores: returns whether a server counts as a copy of a log up to an index.
     """
-    leader, log, quorums = change.new, change.new.log, quorums_of(change.behaviour)
+    leader, log, quorums = change.new, change.new.log, ServerTraits(change.behaviour).quorums
     for index, latest in _quorums_needed(change).items():
         holders = [state.id for state in after.servers.values() if stores(state, log, index)]
         deciding = _deciding(change, latest, earlier=log.configuration_at(index - 1))

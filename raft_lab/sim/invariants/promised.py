@@ -6,12 +6,12 @@ from dataclasses import replace
 from functools import cache
 from typing import NamedTuple
 
-from raft_lab.sim.behaviour import Behaviour, behaviour_name, is_paxos, is_shop, quorums_of
-from raft_lab.sim.external import is_program
+from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.invariants.of_consensus import CONSENSUS_INVARIANTS
 from raft_lab.sim.invariants.of_raft import RAFT_INVARIANTS
 from raft_lab.sim.invariants.of_the_shop import SHOP_INVARIANTS
 from raft_lab.sim.invariants.registry import INVARIANTS, Invariant, Scope
+from raft_lab.sim.traits import ServerTraits
 
 ByScope = dict[str, tuple[Invariant, ...]]  # the keys are the values of `Scope`
 
@@ -31,7 +31,7 @@ class _Choice(NamedTuple):
 
     promises: frozenset[str] | None
     also: frozenset[str]
-    is_shop: bool
+    sells_tickets: bool
     has_majorities: bool
 
 
@@ -47,11 +47,11 @@ def promises_of(behaviour: Behaviour) -> frozenset[str] | None:
         TypeError: the attribute is not a collection of names.
         ValueError: there is no invariant with one of these names.
     """
-    server = getattr(behaviour, "behaviour", behaviour)  # searches and saved runs wrap the class in another object
-    promises = getattr(server, "promises", None)
+    traits = ServerTraits(behaviour)
+    promises = traits.declared_promises
     if promises is None or (isinstance(promises, frozenset) and promises <= _OUR_NAMES):
         return promises
-    where = f"{behaviour_name(server)}.promises"
+    where = f"{behaviour_name(traits.server)}.promises"
     is_collection = isinstance(promises, set | frozenset | list | tuple)
     if not is_collection or not all(isinstance(name, str) for name in promises):
         raise TypeError(f'{where} must be a set of names, such as {{"Same Commands"}}, not {promises!r:.100}')
@@ -117,7 +117,8 @@ def is_users_own(invariant: Invariant) -> bool:
 def may_change_terms(behaviour: Behaviour) -> bool:
     """Return whether these servers may commit a command with another term than the one in which it was proposed."""
     promises = promises_of(behaviour) or frozenset()
-    return is_paxos(behaviour) or ("Same Commands" in promises and "State Machine Safety" not in promises)
+    promises_only_commands = "Same Commands" in promises and "State Machine Safety" not in promises
+    return ServerTraits(behaviour).rewrites_terms or promises_only_commands
 
 
 def check_promised(names: Collection[str], behaviour: Behaviour) -> None:
@@ -130,7 +131,7 @@ def check_promised(names: Collection[str], behaviour: Behaviour) -> None:
     for invariant in SHOP_INVARIANTS:
         if invariant.name in names and invariant.name not in available:
             raise ValueError(f"only a shop promises {invariant.name!r}: use Shop in place of Server")
-    if is_program(behaviour):  # it has checks of its own, in addition to its `promises`
+    if ServerTraits(behaviour).program:  # it has checks of its own, in addition to its `promises`
         return
     for name in not_promised_by(behaviour):
         if name in names:
@@ -139,9 +140,9 @@ def check_promised(names: Collection[str], behaviour: Behaviour) -> None:
 
 def _why_not_promised(name: str, behaviour: Behaviour) -> str:
     server = behaviour_name(behaviour)
-    if name == _BY_MAJORITY and not quorums_of(behaviour).are_majorities:
+    if name == _BY_MAJORITY and not ServerTraits(behaviour).quorums.are_majorities:
         return f"this {server} has quorums of its own, so it does not promise {name!r}: ask for {_BY_QUORUM!r}"
-    if is_paxos(behaviour) or not promises_of(behaviour):
+    if ServerTraits(behaviour).algorithm != "Raft" or not promises_of(behaviour):
         return f"{server} is not Raft, so it does not promise {name!r}"
     return f"{server} does not promise {name!r}: add that name to its promises"
 
@@ -155,7 +156,8 @@ _cached_invariants: list[Invariant] = []  # what `INVARIANTS` contained when `_c
 
 
 def _choice_for(behaviour: Behaviour, also: Collection[str]) -> _Choice:
-    return _Choice(promises_of(behaviour), frozenset(also), is_shop(behaviour), quorums_of(behaviour).are_majorities)
+    traits = ServerTraits(behaviour)
+    return _Choice(promises_of(behaviour), frozenset(also), traits.sells_tickets, traits.quorums.are_majorities)
 
 
 def _chosen(choice: _Choice) -> list[Invariant]:
@@ -168,7 +170,7 @@ def _chosen(choice: _Choice) -> list[Invariant]:
             chosen.append(known)
         elif known.name in promises:
             chosen.append(known if choice.has_majorities else _for_other_quorums(known))
-    return [*chosen, *SHOP_INVARIANTS] if choice.is_shop else chosen
+    return [*chosen, *SHOP_INVARIANTS] if choice.sells_tickets else chosen
 
 
 def _for_other_quorums(invariant: Invariant) -> Invariant:

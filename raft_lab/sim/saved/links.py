@@ -27,6 +27,7 @@ from raft_lab.sim.saved.pasted import line_in
 from raft_lab.sim.saved.server_classes import name_without_quorums, saved_name
 from raft_lab.sim.saved.share_settings import escape
 from raft_lab.sim.tape import Step
+from raft_lab.sim.traits import ServerTraits
 
 PLAYGROUND = "play.html"
 
@@ -119,7 +120,7 @@ def _check_size(step: Step) -> None:
 
 def _why_not_named(behaviour: Behaviour) -> str:
     """Say why a link cannot name this class of servers, or return ''."""
-    if getattr(behaviour, "is_recorded", False):
+    if ServerTraits(behaviour).is_read_from_logs:
         return "This run was read from logs, so it has no link. Share those logs instead."
     server, name = without_quorums(base(behaviour)), name_without_quorums(saved_name(behaviour))
     if server is Server or (name in SERVERS and server is load_class(name)):

@@ -8,8 +8,9 @@ from raft_lab.base.files import Unreadable
 from raft_lab.raft import Server, base
 from raft_lab.raft.switching import without_quorums
 from raft_lab.relatives.flexible import with_quorums
-from raft_lab.sim.behaviour import Behaviour, behaviour_name, quorums_of
+from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.saved.class_table import SERVERS, load_class
+from raft_lab.sim.traits import ServerTraits
 
 ServerClasses = dict[str, type[Server]]  # the classes that a saved run may use, by name
 
@@ -21,7 +22,7 @@ def saved_name(server: Behaviour) -> str:
     """Return the name by which saved runs know a class. A user's class may be called like one of ours."""
     unsized = without_quorums(base(server))
     if unsized is not base(server):
-        quorums = quorums_of(server)
+        quorums = ServerTraits(server).quorums
         return f"{saved_name(unsized)}-elect-{quorums.elect}-commit-{quorums.commit}"
     name = behaviour_name(server)
     is_users_class = isinstance(server, type) and not is_all_ours(base(server))

@@ -30,6 +30,7 @@ from raft_lab.sim.saved.share_settings import is_new_cluster, read_start, write_
 from raft_lab.sim.saved.situation import Situation
 from raft_lab.sim.saved.values import fingerprint
 from raft_lab.sim.tape import Step
+from raft_lab.sim.traits import ServerTraits
 
 VERSION = 2  # the latest version
 OF_WAYS = replace(OF_LINES, most_steps=100_000)  # fewer, because the grader repeats every way that students hand in
@@ -104,7 +105,7 @@ def part(step: Step) -> str | None:
     if step.parent is not None:
         return action_text(step)
     try:
-        return "" if getattr(step.world.behaviour, "is_recorded", False) else beginning(step)
+        return "" if ServerTraits(step.world.behaviour).is_read_from_logs else beginning(step)
     except TraceError:
         return ""
 

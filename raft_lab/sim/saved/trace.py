@@ -29,6 +29,7 @@ from raft_lab.sim.saved.values import decode, encode, fingerprint
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.tape import Step, Tape, Violation
 from raft_lab.sim.timing import Timing
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 FORMAT = "raft_lab trace"
@@ -114,8 +115,8 @@ def _numbers_in_file(tape: Tape, kept: list[Step]) -> dict[int, int]:
 def _encode_behaviour(behaviour: Behaviour) -> dict[str, Any]:
     return {
         "class": saved_name(behaviour),
-        "rules": list(getattr(behaviour, "rules_on", ())),
-        "without": list(getattr(behaviour, "rules_off", ())),
+        "rules": list(ServerTraits(behaviour).rules_on),
+        "without": list(ServerTraits(behaviour).rules_off),
     }
 
 

@@ -9,6 +9,7 @@ from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, committed, led_by_s1, order_for, starting_point
 from raft_lab.sim.scenarios.elections import led
 from raft_lab.sim.timing import Timing
+from raft_lab.sim.traits import ServerTraits
 
 
 def _first_order(cluster: Cluster) -> str:
@@ -32,7 +33,7 @@ def _session_of(cluster: Cluster) -> tuple[str, str]:
     """Return the name of a session, and a command of it that does harm if it is applied twice."""
     if cluster.world.is_shop:
         return "Dan", "buy any Dan"
-    if getattr(cluster.world.behaviour, "takes_orders", False):
+    if ServerTraits(cluster.world.behaviour).takes_orders:
         return "Dan", "add bill +€40"  # the standard state machine has no "buy", and "set" can be repeated safely
     return "alice", "add x 1"
 

@@ -10,6 +10,7 @@ from raft_lab.raft.messages import is_of_kind
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.shop.orders import Order
+from raft_lab.sim.traits import ServerTraits
 
 _P = ParamSpec("_P")
 
@@ -158,7 +159,7 @@ def order_for(cluster: Cluster, customer: str, seat: int | str, *, otherwise: st
     """
     if cluster.world.is_shop:
         return str(Order("buy", str(seat), customer))
-    if otherwise and not getattr(cluster.world.behaviour, "takes_orders", False):
+    if otherwise and not ServerTraits(cluster.world.behaviour).takes_orders:
         return otherwise
     return str(Order("set", str(seat), customer))
 

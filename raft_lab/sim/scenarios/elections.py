@@ -6,6 +6,7 @@ from raft_lab.raft import Server, with_rules
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, committed, continued_by, led_by_s1, order_for, starting_point
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.traits import ServerTraits
 
 
 @starting_point
@@ -247,6 +248,6 @@ def _standard_raft_for(server: type[Server]) -> type[Server]:
 
 def _command_for(server: type[Server], customer: str, seat: int, *, otherwise: str) -> str:
     """Return what `order_for` would return for a cluster of this class, without running any of its handlers."""
-    if getattr(server, "takes_orders", False):
+    if ServerTraits(server).takes_orders:
         otherwise = ""
     return order_for(Cluster(1, server=_standard_raft_for(server)), customer, seat, otherwise=otherwise)

@@ -9,10 +9,10 @@ of the standard state machine: "set seat14 Ben".
 
 from raft_lab.raft import Server, with_rules
 from raft_lab.sim.actions import Drop
-from raft_lab.sim.behaviour import quorums_of
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, led_by_s1, order_for
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.traits import ServerTraits
 
 _ONE_ENTRY = "one entry a message"
 _MS_BETWEEN_ORDERS = 100
@@ -148,7 +148,7 @@ def ben_loses_his_seat(server: type[Server], servers: int = 4) -> Cluster:
         servers: the number of servers.
     """
     names = Cluster(servers, server=server).servers
-    quorums = quorums_of(server)
+    quorums = ServerTraits(server).quorums
     elect, commit = quorums.votes_needed(names), quorums.copies_needed(names)
     elections_meet_commits = elect + commit > servers
     elections_meet_elections = 2 * elect > servers

@@ -8,6 +8,7 @@ from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.scenarios.director import Director, led_by_s1
 from raft_lab.sim.shop.backup import PrimaryAndBackup
 from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.traits import ServerTraits
 
 _ONE_ENTRY = "one entry a message"
 
@@ -117,7 +118,7 @@ def _learn_of_later_term(director: Director, leader: str) -> None:
 def _copy_old_entries_only(director: Director) -> None:
     """Let S1 win term 4, and give S3 its entries of term 2. One message with all entries would bring the no-op, too."""
     cluster = director.cluster
-    needs_rule = _ONE_ENTRY not in getattr(cluster.world.behaviour, "rules_on", ())
+    needs_rule = _ONE_ENTRY not in ServerTraits(cluster.world.behaviour).rules_on
     if needs_rule:
         cluster.switch(_ONE_ENTRY, on=True)
     director.elect("S1", "S2", "S3").lose_all(lambda m: m.dst != "S3")

@@ -2,7 +2,7 @@
 
 from raft_lab.base.authorship import is_all_ours
 from raft_lab.sim import Step
-from raft_lab.sim.behaviour import quorums_of
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.relatives import name_of_relative
 
 YOUR_CODE = "your code"
@@ -18,7 +18,7 @@ _PLAIN_WORDS = {
 def badge_of(step: Step) -> str:
     """Return `step.modified` in the reader's words. The name of a relative has a badge of its own."""
     is_relative = bool(name_of_relative(step.world))
-    if not is_relative and getattr(step.world.behaviour, "promises", None) is not None:
+    if not is_relative and ServerTraits(step.world.behaviour).declared_promises is not None:
         return ""  # such servers do not claim to be Raft
     modified = _without_name_of_relative(step) if is_relative else step.modified
     parts = modified.split(", ")
@@ -30,7 +30,7 @@ def badge_of(step: Step) -> str:
 def _without_name_of_relative(step: Step) -> str:
     """Return how the servers differ from our own version of their algorithm, now and at earlier steps."""
     behaviour = step.world.behaviour
-    names = {getattr(behaviour, "known_as", ""), *str(quorums_of(behaviour)).split(", ")}
+    names = {ServerTraits(behaviour).known_as, *str(ServerTraits(behaviour).quorums).split(", ")}
     periods = []
     for period in step.modified.split("; "):
         changes, until, last_step = period.partition(" until step ")
@@ -41,4 +41,4 @@ def _without_name_of_relative(step: Step) -> str:
 
 def is_the_readers(behaviour: object) -> bool:
     """Return whether the reader wrote a class. In the grader, a class with a `sandbox` stands in for the reader's."""
-    return isinstance(behaviour, type) and (hasattr(behaviour, "sandbox") or not is_all_ours(behaviour))
+    return isinstance(behaviour, type) and (ServerTraits(behaviour).is_sandboxed or not is_all_ours(behaviour))

@@ -2,11 +2,10 @@
 
 from collections.abc import Collection
 
-from raft_lab.raft import Configuration, Leader, Server, State
+from raft_lab.raft import Configuration, Leader, State
 from raft_lab.sim import World
-from raft_lab.sim.behaviour import is_paxos, quorums_of
-from raft_lab.sim.external import is_program
 from raft_lab.sim.shop.orders import FREE, look
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.slips import is_retry
 from raft_lab.view.lab.story.requests import Request, Status
 from raft_lab.view.payload import Json
@@ -27,7 +26,7 @@ def encode_copies(request: Request, world: World) -> Json | None:
     counts = _counts(configuration, supporters, world)
     if request.may_get_new_term:
         counts = [_with_terms(count, request.index, world) for count in counts]
-    if request.entry is not None and (plan := _copies_for_a_ticket(world)):
+    if request.entry is not None and (plan := ServerTraits(world.behaviour).copies_for_a_ticket):
         counts = [count | {"plan": plan} for count in counts]
     needs_reason = request.is_open and all(count["have"] >= count.get("plan", count["need"]) for count in counts)
     why = _why_waiting(request, world) if needs_reason else ""
@@ -57,12 +56,6 @@ def _with_terms(count: Json, index: int, world: World) -> Json:
         for member in count["members"]
     ]
     return count | {"members": members}
-
-
-def _copies_for_a_ticket(world: World) -> int:
-    """Return how many copies a shop waits for if it has a number of its own, or 0 if it waits for a majority."""
-    number = 0 if is_program(world.behaviour) else getattr(world.behaviour, "copies_for_a_ticket", 0)
-    return number if isinstance(number, int) else 0
 
 
 def _noun(request: Request, world: World) -> str:
@@ -104,7 +97,7 @@ def _count(name: str, voters: frozenset[str], supporters: Collection[str], world
         "name": name,
         "members": [{"id": voter, "counts": voter in supporters} for voter in members],
         "have": len(voters.intersection(supporters)),
-        "need": quorums_of(world.behaviour).copies_needed(voters),
+        "need": ServerTraits(world.behaviour).quorums.copies_needed(voters),
     }
 
 
@@ -143,7 +136,7 @@ def _why_not_committed(request: Request, world: World) -> str:
     if leader := _later_leader(request, world):
         if request.is_in(leader.log):  # readers of lesson 02 work out the commit rule, so this does not state it
             return f"{leader.id} may not commit it yet."
-        enough = "A majority" if quorums_of(world.behaviour).are_majorities else "Enough copies"
+        enough = "A majority" if ServerTraits(world.behaviour).quorums.are_majorities else "Enough copies"
         return f"{enough}, but not committed. {leader.id} leads without it."
     if request.entry is not None and request.term_in(world) != request.entry.term:
         return "It was proposed again, but is not committed yet."
@@ -166,20 +159,19 @@ def _lacks_acknowledgements(server: State, request: Request, world: World) -> bo
     role = server.role
     if not isinstance(role, Leader) or request.entry is None:
         return False
-    counts_old_terms = "current-term commit" in getattr(world.behaviour, "rules_off", ())
+    traits = ServerTraits(world.behaviour)
+    counts_old_terms = "current-term commit" in traits.rules_off
     if request.term_in(world) != server.current_term and not (counts_old_terms and request.is_in(server.log)):
         return False
-    if is_program(world.behaviour) and not role.progress:  # a program need not report what it knows
+    if traits.reports_own_state and not role.progress:  # a program need not report what it knows
         return False
     known = {peer for peer, progress in role.progress.items() if progress.match_index >= request.index}
-    return not quorums_of(world.behaviour).can_commit(server.configuration, known | {server.id})
+    return not traits.quorums.can_commit(server.configuration, known | {server.id})
 
 
 def _later_leader(request: Request, world: World) -> State | None:
     """Return the newest leader of a later term, which must not count the entry's copies, or None."""
-    behaviour = world.behaviour
-    keeps_rule = not is_program(behaviour) and getattr(behaviour, "may_commit", None) is Server.may_commit
-    if request.entry is None or not keeps_rule:
+    if request.entry is None or not ServerTraits(world.behaviour).has_standard_commit_rule:
         return None
     leaders = (state for state in world.servers.values() if state.is_leader and state.current_term > request.entry.term)
     return max(leaders, key=lambda state: state.current_term, default=None)
@@ -196,6 +188,6 @@ def _why_read_waits(request: Request, world: World) -> str:
     role = world.servers[name].role
     reads = role.reads if isinstance(role, Leader) else ()
     if any(read.id == request.address and read.index == 0 for read in reads):
-        awaited = "its no-op" if is_paxos(world.behaviour) else "an entry of its own term"
+        awaited = "its no-op" if ServerTraits(world.behaviour).rewrites_terms else "an entry of its own term"
         return f"{name} must first commit {awaited}."
     return f"{name} has not answered yet."

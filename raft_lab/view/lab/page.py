@@ -8,7 +8,7 @@ from string import Template
 
 from raft_lab.base.files import write_whole
 from raft_lab.sim import Cluster
-from raft_lab.sim.behaviour import is_paxos
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.view import picture
 from raft_lab.view.assets import STATIC, bundle
 from raft_lab.view.lab import frames
@@ -106,5 +106,5 @@ def save(
     if name_of_relative(cluster.world):
         options["rules"] = frames.rule_book(cluster.world)
     tapes = [recording(cluster, title=title)]
-    usual_title = "A run of Paxos" if is_paxos(cluster.world.behaviour) else "A run of Raft"
+    usual_title = f"A run of {ServerTraits(cluster.world.behaviour).algorithm}"
     return write_whole(path, with_runs(title or usual_title, body, tapes, options=options))

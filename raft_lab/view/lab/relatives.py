@@ -2,7 +2,7 @@
 
 from raft_lab.base.words import counted
 from raft_lab.sim import World
-from raft_lab.sim.behaviour import is_paxos, quorums_of
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.payload import Json
 
 
@@ -11,8 +11,8 @@ def encode_relative(world: World) -> Json:
     name = name_of_relative(world)
     if not name:
         return {}
-    quorums, voters = quorums_of(world.behaviour), world.servers
-    relative: Json = {"name": name, "is_paxos": is_paxos(world.behaviour)}
+    quorums, voters = ServerTraits(world.behaviour).quorums, world.servers
+    relative: Json = {"name": name, "is_paxos": ServerTraits(world.behaviour).algorithm == "Paxos"}
     if not quorums.are_majorities:
         relative |= {"elect": quorums.votes_needed(voters), "commit": quorums.copies_needed(voters)}
     return {"relative": relative}
@@ -20,8 +20,8 @@ def encode_relative(world: World) -> Json:
 
 def name_of_relative(world: World) -> str:
     """Return words such as "Paxos" or "4 votes elect, 2 copies commit", or "" for Raft with majorities."""
-    quorums = quorums_of(world.behaviour)
-    names = ["Paxos"] if is_paxos(world.behaviour) else []
+    quorums = ServerTraits(world.behaviour).quorums
+    names = ["Paxos"] if ServerTraits(world.behaviour).algorithm == "Paxos" else []
     if not quorums.are_majorities:
         votes, copies = quorums.votes_needed(world.servers), quorums.copies_needed(world.servers)
         elect = counted(votes, "vote elects", "votes elect")

@@ -6,10 +6,10 @@ from typing import Any
 
 from raft_lab.raft import Command, Log, state as raft
 from raft_lab.sim import Step, World, actions
-from raft_lab.sim.behaviour import has_snapshots
 from raft_lab.sim.copies import Copy
 from raft_lab.sim.schedule import TIMERS, Schedule
 from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.answers import content_by_key
 from raft_lab.view.lab.backups import encode_backup_fields
 from raft_lab.view.lab.slips import encode_entry, encode_snapshot, is_retry
@@ -130,7 +130,7 @@ def _refusals(server: str, world: World) -> dict[str, str]:
     """Return why each action that the lab offers for a server is impossible now, or "" if it is possible."""
     # The command and the id of the read are placeholders. These actions are only examined, never performed.
     offered = [actions.Propose(server, "set x 1"), actions.Read(server, "r"), *(kind(server) for kind in _ON_SERVER)]
-    lacking = world.lacks if has_snapshots(world.behaviour) else {*world.lacks, actions.Compact.verb}
+    lacking = world.lacks if ServerTraits(world.behaviour).has_snapshots else {*world.lacks, actions.Compact.verb}
     return {action.verb: action.refusal(world) or "" for action in offered if action.verb not in lacking}
 
 

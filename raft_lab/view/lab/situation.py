@@ -12,8 +12,8 @@ from raft_lab.sim.captions.opening import opening_fact
 from raft_lab.sim.captions.situations import running_leaders, situation
 from raft_lab.sim.machine_words import words_of
 from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.wording import Sentence
-from raft_lab.view.lab.slips import is_recorded
 from raft_lab.view.lab.story.story import story_of
 
 _MOST_LEADERS = 3  # if there are more, the headline only counts them
@@ -26,7 +26,7 @@ def caption_in_lab(step: Step, sentence: Sentence) -> Caption:
     is_beginning = step.parent is None
     if not (is_beginning or isinstance(step.action, actions.Wait)):
         return own
-    if is_recorded(world.behaviour) or situation(world, None, words_of(world.behaviour)):
+    if ServerTraits(world.behaviour).is_read_from_logs or situation(world, None, words_of(world.behaviour)):
         return own  # it is all that is known, or it already describes the situation
     troubles = " ".join(_troubles(step))
     if is_beginning:

@@ -5,9 +5,10 @@ from collections.abc import Mapping
 
 from raft_lab.base.words import counted
 from raft_lab.raft import Command, Configuration, Entry, Log, Noop, Server, Snapshot
-from raft_lab.sim.behaviour import Behaviour, is_paxos, is_shop
+from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.machine_words import words_of
 from raft_lab.sim.shop.orders import UNKNOWN_TICKET, Order, order_of, owners
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.answers import content_by_key
 from raft_lab.view.payload import Json, cut
 
@@ -19,11 +20,6 @@ MOST_IN_SNAPSHOT = 4  # how many seats or keys a snapshot's slip names
 _LONGEST_SEARCH = 20  # how many entries before an order are searched for its first try
 _SHORT_OUTCOMES = {UNKNOWN_TICKET: "refused"}  # a slip has room for one word
 _ENTRY_KINDS: dict[type, str] = {Noop: "no-op", Configuration: "configuration"}  # all other entries are commands
-
-
-def is_recorded(behaviour: Behaviour) -> bool:
-    """Return whether the run happened elsewhere, so that nothing is known about its clients."""
-    return getattr(behaviour, "is_recorded", False)
 
 
 def opens_session(command: Command) -> bool:
@@ -41,11 +37,12 @@ def order_in(command: object, behaviour: Behaviour) -> Order | None:
     if not isinstance(command, Command) or opens_session(command):
         return None
     order = order_of(command.op)
-    if order is None or is_recorded(behaviour):
+    traits = ServerTraits(behaviour)
+    if order is None or traits.is_read_from_logs:
         return None
     if order.kind == "set":
-        return order if getattr(behaviour, "apply", None) is Server.apply else None
-    return order if is_shop(behaviour) else None
+        return order if traits.has_machine_of(Server) else None
+    return order if traits.sells_tickets else None
 
 
 def is_retry(log: Log, index: int) -> bool:
@@ -72,7 +69,7 @@ def encode_entry(entry: Entry, behaviour: Behaviour, outcome: str = "") -> Json:
         encoded["customer"] = shortened(order.customer)
         if order.kind == "show":
             encoded["noun"] = "ticket check"
-    if is_paxos(behaviour):  # the term does not tell which entry it is, and the text may be cut
+    if ServerTraits(behaviour).rewrites_terms:  # the term does not tell which entry it is, and the text may be cut
         encoded["identity"] = f"{zlib.crc32(repr(value).encode()):08x}"
     if outcome:
         encoded["outcome"] = _SHORT_OUTCOMES.get(outcome, outcome)
@@ -86,10 +83,13 @@ def encode_snapshot(snapshot: Snapshot, behaviour: Behaviour) -> Json:
         "term": snapshot.last_included_term,
         "configuration": str(snapshot.configuration),
     }
-    if snapshot.last_included_index == 0 or is_recorded(behaviour):
+    if snapshot.last_included_index == 0 or ServerTraits(behaviour).is_read_from_logs:
         return encoded
     data = snapshot.machine.data
-    contents = _sold_seats(owners(data)) if is_shop(behaviour) and isinstance(data, Mapping) else _keys_and_values(data)
+    if ServerTraits(behaviour).sells_tickets and isinstance(data, Mapping):
+        contents = _sold_seats(owners(data))
+    else:
+        contents = _keys_and_values(data)
     if contents:
         encoded["contents"] = [cut(line) for line in contents]
     return encoded

@@ -18,6 +18,7 @@ from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.lessons.lesson_08.ravis_tests import RAVIS_TESTS
 from raft_lab.raft.guard.student_code import student_code
 from raft_lab.sim import Step, scenarios
+from raft_lab.sim.behaviour import behaviour_name
 
 _STARTING_POINTS: tuple[StartingPoint, ...] = (
     (new_cluster(3), Bounds(term=1, crashes=1, states=3_000)),
@@ -160,7 +161,7 @@ class FindTheStep:
         is_after_a_mistake = any(mistake_in(earlier) for earlier in step.parent.path())
         difference = mistake_in(step)
         if difference and not is_after_a_mistake:
-            name = getattr(cluster.world.behaviour, "__name__", "this class")
+            name = behaviour_name(cluster.world.behaviour)
             summary = f"Yes, step {number}: here {name} breaks a rule of Raft."
             difference = replace(difference, found=difference.found.replace("your code", name))
             return Verdict(True, summary, difference, points=self.points)

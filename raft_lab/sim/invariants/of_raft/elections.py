@@ -4,11 +4,11 @@ from raft_lab.raft.messages import PreVote, PreVoteReply
 from raft_lab.raft.state import Candidate, Follower, PreCandidate, State
 from raft_lab.relatives.paxos import OwnTerms
 from raft_lab.sim.actions import Crash
-from raft_lab.sim.behaviour import quorums_of
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.invariants.counting import has_durable_vote, too_few_votes
 from raft_lab.sim.invariants.reading import begins_to_lead
 from raft_lab.sim.invariants.registry import Change, Reasons, Scope, raft_invariant
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 
@@ -134,7 +134,7 @@ def candidates_term_is_unused(world: World) -> Reasons:
             continue
         term = candidate.current_term
         voters = [name for name in world.servers if world.ghosts.votes.get((name, term)) == candidate.id]
-        if not quorums_of(world.behaviour).can_elect(candidate.configuration, voters):
+        if not ServerTraits(world.behaviour).quorums.can_elect(candidate.configuration, voters):
             continue
         for other in world.servers.values():
             index = other.log.last_index_of_term(term)

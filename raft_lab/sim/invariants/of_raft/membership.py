@@ -5,9 +5,10 @@ from typing import NamedTuple, cast
 from raft_lab.raft import Configuration, Log, Server
 from raft_lab.raft.state import State
 from raft_lab.sim.actions import Crash
-from raft_lab.sim.invariants.counting import uses_latest_configuration, waits_for_commit
+from raft_lab.sim.invariants.counting import waits_for_commit
 from raft_lab.sim.invariants.reading import begins_to_lead, still_leads
 from raft_lab.sim.invariants.registry import Change, Reasons, Scope, raft_invariant
+from raft_lab.sim.traits import ServerTraits
 
 
 @raft_invariant("Configuration in Use", Scope.SERVER, "§6; dissertation 4.1")
@@ -45,7 +46,7 @@ def only_voters_lead(change: Change) -> Reasons:
         return
     old, leader = change.old, change.new
     # A class with its own `configuration` may still use any earlier one.
-    oldest_in_use = old.last_applied if uses_latest_configuration(change) else 0
+    oldest_in_use = old.last_applied if ServerTraits(change.behaviour).uses_latest_configuration else 0
     if any(configuration.is_voter(leader.id) for configuration in _configurations_from(old.log, oldest_in_use)):
         return
     what = "only a learner in" if leader.id in old.configuration.learners else "not a member of"
@@ -56,7 +57,7 @@ def only_voters_lead(change: Change) -> Reasons:
 def configuration_rolls_back(change: Change) -> Reasons:
     """A server that deletes the entry of a configuration stops using that configuration."""
     old, new = change.old, change.new
-    if new.log is old.log or uses_latest_configuration(change):
+    if new.log is old.log or ServerTraits(change.behaviour).uses_latest_configuration:
         return
     if isinstance(change.action, Crash):
         return  # with a slow disk, the class's own durable fields can outlast the entry

@@ -7,9 +7,9 @@ from dataclasses import replace
 from raft_lab.raft import Command
 from raft_lab.raft.state import Accepted, Rejected
 from raft_lab.sim import Step, World, actions
-from raft_lab.sim.behaviour import is_paxos
 from raft_lab.sim.machine_words import words_of
 from raft_lab.sim.shop.orders import question_of
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.slips import OPEN_SESSION, client_name, opens_session, order_in, shortened
 from raft_lab.view.lab.story.callers import Callers, announced_request, with_caller
 from raft_lab.view.lab.story.requests import Request, Status
@@ -39,7 +39,7 @@ def _new_command(action: actions.Propose, before: World, number: int) -> Request
     behaviour = before.behaviour
     command = Command(action.op, action.client, action.seq)
     order = order_in(command, behaviour)
-    client_of = getattr(behaviour, "client_of", None)  # only programs have it
+    traits = ServerTraits(behaviour)
     return Request(
         number,
         client=shortened(order.customer) if order else client_name(action.client),
@@ -49,8 +49,8 @@ def _new_command(action: actions.Propose, before: World, number: int) -> Request
         text=OPEN_SESSION if opens_session(command) else shortened(words_of(behaviour).request(action.op)),
         command=command,
         order=order,
-        may_get_new_term=is_paxos(behaviour),
-        address=client_of(before.servers[action.server]) if client_of else "",
+        may_get_new_term=traits.rewrites_terms,
+        address=traits.program.client_of(before.servers[action.server]) if traits.program else "",
     )
 
 

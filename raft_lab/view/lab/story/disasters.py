@@ -9,10 +9,10 @@ from typing import NamedTuple
 
 from raft_lab.relatives.promises import NOTHING_LOST
 from raft_lab.sim import Step, World, actions
-from raft_lab.sim.behaviour import is_paxos
 from raft_lab.sim.invariants.registry import INVARIANTS, Scope
 from raft_lab.sim.shop.harms import TOLD_FREE, TWO_TICKETS, Harm, harms
 from raft_lab.sim.tape import Violation
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.slips import shortened
 from raft_lab.view.lab.story.requests import Request
 from raft_lab.view.lab.story.tickets import Sale
@@ -77,7 +77,7 @@ def disaster_after(
 
 def _of_own_promises(world: World) -> list[Disaster]:
     """Return the disasters that the servers' class finds itself, if it promises more than Raft does."""
-    find = getattr(world.behaviour, "own_disasters", None)
+    find = ServerTraits(world.behaviour).own_disasters
     return list(find(world)) if find else []
 
 
@@ -108,9 +108,9 @@ def _of_violation(violation: Violation, world: World, answered: Sequence[Request
         texts = _TEXTS["wrong_read"]
     reads = [request for request in answered if request.command is None]
     victims = (reads[0].client,) if name == "Fresh Reads" and len(reads) == 1 else ()
-    algorithm, stakes = "Raft", _TEXTS["stakes"]
-    if is_paxos(world.behaviour):
-        algorithm, stakes = "Paxos", stakes | _TEXTS["stakes_in_paxos"]
+    algorithm, stakes = ServerTraits(world.behaviour).algorithm, _TEXTS["stakes"]
+    if algorithm == "Paxos":
+        stakes = stakes | _TEXTS["stakes_in_paxos"]
     stake = "" if victims or gravity is Gravity.USERS_OWN else stakes[texts.get("stake", "any")]
     return Disaster(
         gravity,

@@ -5,13 +5,13 @@ from collections.abc import Iterator
 from raft_lab.raft import AppendEntries, Entry, Log
 from raft_lab.raft.messages import Message
 from raft_lab.sim import World
-from raft_lab.sim.behaviour import is_paxos
+from raft_lab.sim.traits import ServerTraits
 
 
 def last_kept_index(log: Log, other: Log, world: World) -> int:
     """Return the last index up to which two logs agree. In Paxos, an entry stays the same under a new term."""
     index = log.common_with(other)
-    if not is_paxos(world.behaviour):
+    if not ServerTraits(world.behaviour).rewrites_terms:
         return index
     end = min(log.last_index, other.last_index)
     while index < end and log.entry(index + 1).value == other.entry(index + 1).value:
@@ -24,7 +24,7 @@ def is_committed_in(world: World, log: Log, index: int) -> bool:
     committed = world.ghosts.committed
     if index > committed.last_index:
         return False
-    if is_paxos(world.behaviour):
+    if ServerTraits(world.behaviour).rewrites_terms:
         return committed.entry(index).value == log.entry(index).value
     return committed.term(index) == log.term(index)
 

@@ -9,7 +9,8 @@ from raft_lab.raft import Leader, State
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.orders import ANY, REGULARS, WANTED_SEAT, Order
-from raft_lab.view.lab.slips import is_recorded, order_in, shortened
+from raft_lab.sim.traits import ServerTraits
+from raft_lab.view.lab.slips import order_in, shortened
 from raft_lab.view.lab.story.applied import NO_WORK, Work, work_after, work_at_start
 from raft_lab.view.lab.story.asking import new_request
 from raft_lab.view.lab.story.callers import Callers, callers_after
@@ -143,7 +144,9 @@ def _idle_after(story: Story, order: Order, world: World) -> tuple[str, ...]:
 
 def _continued(story: Story, before: World, step: Step) -> Story:
     world, number = step.world, story.length + 1
-    asked = None if is_recorded(world.behaviour) else new_request(before, step, number, story.requests, story.callers)
+    asked = None
+    if not ServerTraits(world.behaviour).is_read_from_logs:
+        asked = new_request(before, step, number, story.requests, story.callers)
     earlier = _with_new_request(story.requests, asked) if asked else story.requests
     positions = open_positions(earlier) if asked else story.open_positions
     requests = followed(earlier, positions, before, step, number)

@@ -4,9 +4,8 @@ from collections.abc import Mapping
 
 from raft_lab.raft.state import Candidate, PreCandidate
 from raft_lab.sim import Step, World, actions
-from raft_lab.sim.external import is_program
 from raft_lab.sim.recording import UNKNOWABLE, Record, RecordedMessage
-from raft_lab.view.lab.slips import is_recorded
+from raft_lab.sim.traits import ServerTraits
 
 Unknown = Mapping[str, tuple[str, ...]]  # by server, which of `UNKNOWABLE` it is
 
@@ -15,7 +14,7 @@ def unknown_at_start(step: Step) -> Unknown:
     """Return what is unknown at a first step. A recording has told nothing before its first line."""
     if isinstance(step.action, Record):
         return step.action.unknown
-    return dict.fromkeys(step.world.servers, UNKNOWABLE) if is_recorded(step.world.behaviour) else {}
+    return dict.fromkeys(step.world.servers, UNKNOWABLE) if ServerTraits(step.world.behaviour).is_read_from_logs else {}
 
 
 def unknown_after(earlier: Unknown, before: World, step: Step) -> Unknown:
@@ -23,7 +22,7 @@ def unknown_after(earlier: Unknown, before: World, step: Step) -> Unknown:
     action, world = step.action, step.world
     if isinstance(action, Record):
         return action.unknown
-    if not is_program(world.behaviour):
+    if not ServerTraits(world.behaviour).reports_own_state:
         return earlier
     # A program does not report its votes. They follow from its messages, but only if the lab can read these.
     in_doubt = [name for name in earlier if world.servers[name].current_term == before.servers[name].current_term]

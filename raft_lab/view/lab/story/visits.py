@@ -4,10 +4,10 @@ from dataclasses import replace
 
 from raft_lab.raft import Command, Entry, Log
 from raft_lab.sim import World
-from raft_lab.sim.behaviour import is_paxos
 from raft_lab.sim.machine_words import words_of
 from raft_lab.sim.shop import customers as diary
 from raft_lab.sim.shop.orders import COME_IN
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.slips import shortened
 from raft_lab.view.lab.story.requests import Request, Status
 
@@ -73,7 +73,7 @@ def _request_of(visit: diary.Visit, position: int, world: World) -> Request:
         address=visit.read,
         index=visit.index,
         entry=_entry_of(visit, command, world) if visit.index and command else None,
-        may_get_new_term=is_paxos(world.behaviour),
+        may_get_new_term=ServerTraits(world.behaviour).rewrites_terms,
     )
     return replace(request, is_committed=_is_committed(request, visit, world.ghosts.committed))
 
@@ -93,7 +93,7 @@ def _entry_of(visit: diary.Visit, command: Command, world: World) -> Entry:
         log = state.log
         if log.first_index <= visit.index <= log.last_index and log.term(visit.index) == visit.term:
             return log.entry(visit.index)
-    if is_paxos(world.behaviour):  # all copies may have a later term by now
+    if ServerTraits(world.behaviour).rewrites_terms:  # all copies may have a later term by now
         for log in (state.log for state in world.servers.values() if visit.index <= state.log.last_index):
             value = log.entry(visit.index).value
             if isinstance(value, Command) and replace(value, time_us=command.time_us) == command:

@@ -1,0 +1,193 @@
+"""What the lab needs to know about a class of servers, derived from the attributes that the class declares."""
+
+from collections.abc import Callable, Iterable
+from typing import Any, Literal
+
+from raft_lab.raft import Event, Server, State
+from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, SNAPSHOTS, why_left_out
+from raft_lab.raft.quorums import MAJORITIES, Quorums
+from raft_lab.sim.external import ExternalServer
+
+
+class ServerTraits:
+    """A typed view of a `Behaviour`. Ask it, instead of probing the behaviour with `getattr`.
+
+    A view is cheap to create and caches nothing, because students set attributes on classes that are already in use.
+
+    Attributes:
+        server: the class itself, even if a search or a saved run has wrapped it in another object.
+    """
+
+    __slots__ = ("server",)
+
+    def __init__(self, behaviour: object) -> None:
+        self.server: Any = behaviour if isinstance(behaviour, type) else getattr(behaviour, "behaviour", behaviour)
+
+    # The algorithm
+
+    @property
+    def algorithm(self) -> Literal["Raft", "Paxos"]:
+        """The algorithm by which the lab explains and checks these servers."""
+        return "Paxos" if getattr(self.server, "is_paxos", False) is True else "Raft"
+
+    @property
+    def rewrites_terms(self) -> bool:
+        """Whether a new leader gives old entries its own term. Then an index and a term do not identify an entry."""
+        return self.algorithm == "Paxos"
+
+    @property
+    def votes_carry_entries(self) -> bool:
+        """Whether voters send their entries to the candidate, which can therefore win with any log."""
+        return self.algorithm == "Paxos"
+
+    @property
+    def quorums(self) -> Quorums:
+        """How many servers elect a leader, and how many commit an entry."""
+        quorums = getattr(self.server, "quorums", None)
+        return quorums if isinstance(quorums, Quorums) else MAJORITIES
+
+    @property
+    def is_relative(self) -> bool:
+        """Whether the servers differ from Raft on purpose, as Paxos and flexible quorums do."""
+        return self.algorithm != "Raft" or not self.quorums.are_majorities
+
+    @property
+    def known_as(self) -> str:
+        """The name that a relative of Raft gives itself, or ''."""
+        return getattr(self.server, "known_as", "")
+
+    @property
+    def declared_promises(self) -> Any:
+        """The attribute `promises` as its author wrote it, or None. `promises_of` validates it."""
+        return getattr(self.server, "promises", None)
+
+    def why_without(self, name: str) -> str:
+        """Return why the servers leave out the thing with this `name`, or ''; see `raft/omissions.py`."""
+        return why_left_out(self.server, name)
+
+    @property
+    def has_snapshots(self) -> bool:
+        """Whether the servers can compact their logs. `Paxos` cannot."""
+        return not self.why_without(SNAPSHOTS)
+
+    @property
+    def has_fixed_members(self) -> bool:
+        """Whether the servers refuse all changes of members, as `Paxos` and flexible quorums do."""
+        return bool(self.why_without(CHANGES_OF_MEMBERS))
+
+    # Rules that are switched or overridden
+
+    @property
+    def rules_on(self) -> tuple[str, ...]:
+        """The names of the optional rules that are turned on."""
+        return getattr(self.server, "rules_on", ())
+
+    @property
+    def rules_off(self) -> tuple[str, ...]:
+        """The names of the rules that are turned off."""
+        return getattr(self.server, "rules_off", ())
+
+    @property
+    def lease_us(self) -> int:
+        """How long a leader's lease lasts."""
+        return getattr(self.server, "lease_us", 0)
+
+    @property
+    def chooses_own_terms(self) -> bool:
+        """Whether a candidate may choose another term than the next one."""
+        return getattr(self.server, "next_election_term", Server.next_election_term) is not Server.next_election_term
+
+    @property
+    def has_own_voting_rule(self) -> bool:
+        """Whether the class overrides `may_vote_for`."""
+        return getattr(self.server, "may_vote_for", Server.may_vote_for) is not Server.may_vote_for
+
+    @property
+    def has_standard_commit_rule(self) -> bool:
+        """Whether `Server.may_commit` decides what a leader commits."""
+        return self.program is None and getattr(self.server, "may_commit", None) is Server.may_commit
+
+    @property
+    def uses_latest_configuration(self) -> bool:
+        """Whether a server always uses the latest configuration in its log, as `Server` does."""
+        return getattr(self.server, "configuration", Server.configuration) is Server.configuration
+
+    # The state machine and its clients
+
+    def has_machine_of(self, other: type[Server]) -> bool:
+        """Return whether the servers apply commands with the same method as the class `other`."""
+        return getattr(self.server, "apply", None) is other.apply
+
+    @property
+    def command_types(self) -> tuple[type, ...]:
+        """The types of `Command.op` that the state machine accepts."""
+        return getattr(self.server, "commands", Server.commands)
+
+    @property
+    def first_data(self) -> object:
+        """The state machine's data before the first command."""
+        return getattr(self.server, "first_data", Server.first_data)
+
+    @property
+    def declared_vocabulary(self) -> object:
+        """The attribute `vocabulary` as its author wrote it, or None. `vocabulary_of` validates it."""
+        return getattr(self.server, "vocabulary", None)
+
+    @property
+    def sells_tickets(self) -> bool:
+        """Whether the servers are a `Shop`. Their cluster keeps the customers' diary and checks the shop's promises."""
+        return getattr(self.server, "is_shop", False) is True
+
+    @property
+    def takes_orders(self) -> bool:
+        """Whether scenarios and searches send customers' orders, even if the servers are not a `Shop`."""
+        return getattr(self.server, "takes_orders", False)
+
+    @property
+    def copies_for_a_ticket(self) -> int:
+        """How many copies a shop waits for if it has a number of its own, or 0 if it waits for a majority."""
+        number = getattr(self.server, "copies_for_a_ticket", 0)
+        return number if isinstance(number, int) and self.program is None else 0
+
+    @property
+    def own_disasters(self) -> Callable[..., Iterable[Any]] | None:
+        """The function that finds the `Disaster`s in a world if the class promises more than Raft does, or None."""
+        return getattr(self.server, "own_disasters", None)
+
+    # Servers that run elsewhere
+
+    @property
+    def program(self) -> type[ExternalServer] | None:
+        """The class if its servers are separate programs, or None."""
+        server = self.server
+        return server if isinstance(server, type) and issubclass(server, ExternalServer) else None
+
+    @property
+    def can_be_searched(self) -> bool:
+        """Whether the lab can try out steps. A program is too slow for that, and its states cannot be made up."""
+        return self.program is None
+
+    @property
+    def reports_own_state(self) -> bool:
+        """Whether we know only what a server reports about itself."""
+        return self.program is not None
+
+    @property
+    def unsupported_verbs(self) -> frozenset[str]:
+        """The verbs of the actions that the servers do not support."""
+        return getattr(self.server, "lacks", frozenset())
+
+    @property
+    def is_read_from_logs(self) -> bool:
+        """Whether the run happened elsewhere. It takes no new actions, and nothing is known about its clients."""
+        return getattr(self.server, "is_recorded", False)
+
+    @property
+    def is_sandboxed(self) -> bool:
+        """Whether the class is the grader's proxy for a student's class in another process."""
+        return hasattr(self.server, "sandbox")
+
+    @property
+    def prefetch(self) -> Callable[[Iterable[tuple[State, Event, int]]], None] | None:
+        """The function that announces coming steps to a sandboxed class, which saves round trips, or None."""
+        return getattr(self.server, "foresee", None)
