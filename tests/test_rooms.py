@@ -30,9 +30,6 @@ UPWARDS = {
     # A saved run names the classes that it needs
     "raft_lab.sim.saved.our_classes": {"kv", "kube", "programs", "course"},
     "raft_lab.kv.clients.clients": {"kube"},
-    # A check in a notebook tries whether the grader will agree
-    "raft_lab.course.exercises.checking": {"grading"},
-    "raft_lab.course.exercises.puzzle": {"grading"},
 }
 """The only modules that call rooms above their own. They import them inside the function that needs them."""
 

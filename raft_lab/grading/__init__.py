@@ -46,7 +46,6 @@ Grading
     partial_credit.py   points for the scenarios of a failed level
     shown.py            the results that a notebook's saved output shows
     skipped_answers.py  answers in files that are not graded
-    records/            how a check in a notebook records the answer that passed
 
 Quizzes
 

@@ -11,16 +11,16 @@ from raft_lab.compare.purity import as_bag
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
+from raft_lab.course.proxies.asking import NO_ANSWER, Ended
+from raft_lab.course.proxies.protocol import TOO_LONG, Description, Request, StepInput
+from raft_lab.course.proxies.proxy import verdict_on
 from raft_lab.grading.drafts import is_the_draft, names_to_assign
 from raft_lab.grading.forms import Cell
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import OURS, Course
 from raft_lab.grading.results import LONGEST_CODE, UNTESTED, Mark
-from raft_lab.grading.sandbox.asking import NO_ANSWER, Ended
 from raft_lab.grading.sandbox.fork_server import JUDGES, REPEATS
 from raft_lab.grading.sandbox.obstacles import OUT_OF_WORK, UNDEFINED
-from raft_lab.grading.sandbox.protocol import TOO_LONG, Description, Request, StepInput
-from raft_lab.grading.sandbox.proxy import verdict_on
 from raft_lab.grading.sandbox.sandbox import LOST, SILENT, Sandbox
 from raft_lab.programs.machine import MachineFault, refuse_shortage
 from raft_lab.raft import Outcome

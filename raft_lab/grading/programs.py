@@ -6,11 +6,11 @@ from typing import Any
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.proxies.encoding import DAMAGE
 from raft_lab.grading.checking import playable
 from raft_lab.grading.confined import RESTRICTIONS, confined_copy, mentions_a_refusal
 from raft_lab.grading.register import LEVEL_OF, POINTS
 from raft_lab.grading.results import FAILED, NOT_REACHED, PASSED, ScenarioMark
-from raft_lab.grading.sandbox.encoding import DAMAGE
 from raft_lab.programs import levels, lives, process, server
 from raft_lab.programs.attempts import Attempt
 from raft_lab.programs.machine import MachineFault

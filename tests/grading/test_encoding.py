@@ -7,7 +7,7 @@ from fractions import Fraction
 
 import pytest
 
-from raft_lab.grading.sandbox import encoding
+from raft_lab.course.proxies import encoding
 
 
 class Tokens(list):

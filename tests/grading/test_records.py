@@ -15,11 +15,11 @@ from grading.handed_in import notebook
 from grading.kernel import Kernel
 from raft_lab import Log
 from raft_lab.course.exercises.record import Record, records_in
+from raft_lab.course.records.program import program_of, run_program
+from raft_lab.course.records.recording import MAY_GET_NO_POINTS
 from raft_lab.grading.forms import code_cells
 from raft_lab.grading.marking import FROM_THE_RECORD, grade_answer
 from raft_lab.grading.notebooks import Notebook
-from raft_lab.grading.records.program import program_of, run_program
-from raft_lab.grading.records.recording import MAY_GET_NO_POINTS
 from raft_lab.grading.register import GRADED, called
 from raft_lab.grading.reports import class_page, student_page
 from raft_lab.grading.results import Mark, Result, Results
@@ -317,7 +317,7 @@ def test_a_record_has_no_more_rights_than_a_cell(tmp_path):
 
 
 def test_a_record_cannot_stop_the_grading_by_claiming_to_have_several_answers():
-    claims = "from raft_lab.grading.sandbox.answer import Answerer\nAnswerer.describe = lambda *_: {'answers': 2}\n1"
+    claims = "from raft_lab.course.proxies.answer import Answerer\nAnswerer.describe = lambda *_: {'answers': 2}\n1"
     output = {"data": {"text/html": Record("may-write", claims).html()}}
     assert graded("may-write", {"cell_type": "code", "source": "", "outputs": [output]}).points == 0
 

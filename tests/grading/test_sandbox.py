@@ -20,6 +20,9 @@ from course import answer_cells
 from course.wrong import WRONG
 from grading.handed_in import RIGHT, SETUP, VOTE, submission
 from raft_lab.compare.situations.small import small_situations
+from raft_lab.course.proxies import encoding
+from raft_lab.course.proxies.protocol import TOO_LONG, Request, StepInput
+from raft_lab.course.proxies.proxy import for_class
 from raft_lab.grading.assign import split
 from raft_lab.grading.checking import NOT_THE_SAME, AnswerChecker, mark_of
 from raft_lab.grading.forms import Cell
@@ -27,10 +30,8 @@ from raft_lab.grading.marking import MOST_ANSWERS, THE_BEST, TOO_MANY, grade_ans
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import GRADED
 from raft_lab.grading.results import UNTESTED
-from raft_lab.grading.sandbox import confinement, encoding, fork_server, seccomp, worker
+from raft_lab.grading.sandbox import confinement, fork_server, seccomp, worker
 from raft_lab.grading.sandbox.fork_server import ForkServer
-from raft_lab.grading.sandbox.protocol import TOO_LONG, Request, StepInput
-from raft_lab.grading.sandbox.proxy import for_class
 from raft_lab.grading.sandbox.sandbox import LOST, Sandbox, _ending
 from raft_lab.grading.submission import Submission
 from raft_lab.raft.state import Disk

@@ -11,7 +11,7 @@ from IPython.core.formatters import DisplayFormatter
 import raft_lab
 from raft_lab import AppendEntriesReply, Cluster, Entry, PaxosShop, Server, Shop, Timing
 from raft_lab.base.values import NEVER
-from raft_lab.grading.sandbox.encoding import pack, unpack
+from raft_lab.course.proxies.encoding import pack, unpack
 from raft_lab.kv import KV, KVServer
 
 MARKUP = "<i>$x$"

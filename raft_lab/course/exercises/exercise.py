@@ -26,7 +26,8 @@ from raft_lab.compare.situations.small import small_situations
 from raft_lab.compare.situations.topics import Topic, topics_of
 from raft_lab.compare.wording import extent_in_words
 from raft_lab.course.exercises.allowed import changes_the_checks, not_allowed
-from raft_lab.course.exercises.checking import checks_an_answer, is_brief
+from raft_lab.course.exercises.check_modes import is_brief
+from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.harmful_runs import SAFETY as SAFETY, harm_after_a_mistake, preferring_safety
 from raft_lab.course.exercises.harms import harm_of, what_went_wrong
 from raft_lab.course.exercises.missing_methods import borrowed_methods, server_without

@@ -11,7 +11,7 @@ from raft_lab.compare.situations.drawn import possible_in, sample_runs
 from raft_lab.compare.situations.situation import Situation, kind_of, size
 from raft_lab.compare.situations.small import handmade_situations
 from raft_lab.compare.situations.topics import Topic, topics_of
-from raft_lab.course.exercises.checking import is_brief
+from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.own_methods import replaces_only
 from raft_lab.course.exercises.verdict import Verdict
@@ -36,7 +36,7 @@ class LessonExercise(Exercise):
         """Compare the answer with Raft. Search only if it makes other choices, or does more than it was asked to."""
         if not self._keeps_to_the_task(answer):
             return super()._judge(answer, seed)
-        refuse_impure(answer, sample_for_purity(self, answer))
+        refuse_impure(answer, self._sample_for_purity(answer))
         handmade = _handmade(self.kinds, self.taught)
         situations = sorted([*(drawn.situation for drawn in self._drawn(answer, seed)), *handmade], key=size)
         if is_brief():
@@ -59,15 +59,14 @@ class LessonExercise(Exercise):
         """Return whether an answer changes only the missing methods, and handles only what has been taught."""
         return replaces_only(self.missing, answer, self.base) and self._topics_for(answer) == self.taught
 
-
-def sample_for_purity(exercise: object, answer: type[Server]) -> list[Situation] | None:
-    """Return the situations that are enough for `refuse_impure`, or None if it must try every kind of event."""
-    if not (isinstance(exercise, LessonExercise) and replaces_only(exercise.missing, answer, exercise.base)):
-        return None
-    kinds = tuple(kind for kind in exercise.kinds if kind != "Crash")
-    from_runs = [drawn.situation for run in sample_runs() for drawn in possible_in(run, kinds)]
-    taught = [situation for situation in from_runs if topics_of(situation) <= exercise.taught]
-    return [*_handmade(kinds, exercise.taught), *taught[:: max(1, len(taught) // _SAMPLE)]]
+    def _sample_for_purity(self, answer: type[Server]) -> list[Situation] | None:
+        """Return the situations that are enough for `refuse_impure`, or None if it must try every kind of event."""
+        if not replaces_only(self.missing, answer, self.base):
+            return None
+        kinds = tuple(kind for kind in self.kinds if kind != "Crash")
+        from_runs = [drawn.situation for run in sample_runs() for drawn in possible_in(run, kinds)]
+        taught = [situation for situation in from_runs if topics_of(situation) <= self.taught]
+        return [*_handmade(kinds, self.taught), *taught[:: max(1, len(taught) // _SAMPLE)]]
 
 
 def _handmade(kinds: tuple[str, ...], taught: frozenset[Topic]) -> list[Situation]:

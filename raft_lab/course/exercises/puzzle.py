@@ -7,7 +7,8 @@ from typing import TYPE_CHECKING, NamedTuple, TypeAlias, TypedDict, Unpack
 from raft_lab import Cluster, RaftLabError
 from raft_lab.base.browser import on_a_page
 from raft_lab.base.values import Value
-from raft_lab.course.exercises.checking import checks_an_answer, is_recording
+from raft_lab.course.exercises.check_modes import is_recording
+from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import task_of
@@ -170,9 +171,17 @@ class Puzzle(Value):
             cluster: a cluster from `begin()`.
             **options: `title`, `speed`, `ask`, `show` and `play`, as for `cluster.lab()`.
         """
+        return self._lab(cluster, shows_the_line=not self.is_practice, **options)
+
+    def _lab(self, cluster: Cluster, shows_the_line: bool, **options: Unpack[PlayOptions]) -> "Lab":
+        """Return the puzzle's lab. In a notebook, that of a graded puzzle begins with the saved solution."""
         from raft_lab.course.exercises.puzzle_lab import PuzzleLab
 
-        return PuzzleLab(self, cluster, shows_the_line=not self.is_practice, **options)
+        task = task_of(self) if is_recording() else None
+        saved_line = ""
+        if task and isinstance(task.exercise, RunExercise):
+            saved_line = task.exercise.saved_solution()  # running the cell again has cleared its output
+        return PuzzleLab(self, cluster, shows_the_line, task, saved_line, **options)
 
     def progress(self, cluster: Cluster) -> Progress:
         """Return how much is solved at the current step of `cluster`, in the form that a lab shows."""
@@ -189,7 +198,7 @@ class Puzzle(Value):
         """
         standing = self._standing(cluster)
         if is_recording() and (record := standing._record()):
-            from raft_lab.grading.records.recording import show_after_the_cell
+            from raft_lab.course.records.recording import show_after_the_cell
 
             show_after_the_cell(record)
         return standing
@@ -272,10 +281,8 @@ class RunExercise:
         Args:
             **options: `title`, `speed`, `ask`, `show` and `play`, as for `cluster.lab()`.
         """
-        from raft_lab.course.exercises.puzzle_lab import PuzzleLab
-
         is_recorded = task_of(self) is not None  # a puzzle that no lesson declares is handed in as a line
-        return PuzzleLab(self.puzzle, self.puzzle.begin(), shows_the_line=not is_recorded, **options)
+        return self.puzzle._lab(self.puzzle.begin(), shows_the_line=not is_recorded, **options)
 
     def saved_solution(self) -> str:
         """Return the line with which you have solved the puzzle, even on an earlier day. Return '' if there is none."""

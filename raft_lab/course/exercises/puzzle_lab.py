@@ -1,20 +1,21 @@
 """The lab of a puzzle. It remembers a solution, and puts it into its cell's output, where the grader finds it."""
 
 from dataclasses import replace
-from typing import Unpack
+from typing import TYPE_CHECKING, Unpack
 
 from raft_lab.base.browser import on_a_page
-from raft_lab.course.exercises.checking import is_recording
-from raft_lab.course.exercises.puzzle import PlayOptions, Puzzle, RunExercise
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.record_keeper import RecordKeeper
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.catalog import imported_name_of
-from raft_lab.course.lessons.declaration import task_of
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.progress.answers import remember
 from raft_lab.sim import Cluster
 from raft_lab.view.lab.widget import Lab
 from raft_lab.view.questions import Progress
+
+if TYPE_CHECKING:
+    from raft_lab.course.exercises.puzzle import PlayOptions, Puzzle
 
 _IS_KEPT = "Save the notebook to keep your solution."
 _IS_KEPT_ON_A_PAGE = "“Download my work” includes your solution."
@@ -28,16 +29,25 @@ class PuzzleLab(RecordKeeper, Lab):
         puzzle: that puzzle.
         cluster: a cluster from its `begin()`.
         shows_the_line: whether a solved lab offers its run as a line to hand in.
+        task: the task for which it records a solution, or None.
+        saved_line: an earlier solution of that task, or ''.
         **options: as for `cluster.lab()`.
     """
 
-    def __init__(self, puzzle: Puzzle, cluster: Cluster, shows_the_line: bool, **options: Unpack[PlayOptions]) -> None:
+    def __init__(
+        self,
+        puzzle: "Puzzle",
+        cluster: Cluster,
+        shows_the_line: bool,
+        task: Task | None,
+        saved_line: str,
+        **options: "Unpack[PlayOptions]",
+    ) -> None:
         self._puzzle = puzzle
         self._shows_the_line = shows_the_line
-        self._task = task_of(puzzle) if is_recording() else None
-        self._line = ""
-        if self._task and isinstance(self._task.exercise, RunExercise):
-            self._line = self._task.exercise.saved_solution()  # running the cell again has cleared its output
+        self._task = task
+        self._line = saved_line
+        if task:
             self._add_invisible_output()
         super().__init__(cluster, goal=self._judge, **options)
         if name := imported_name_of(puzzle):  # so that its link opens as a puzzle

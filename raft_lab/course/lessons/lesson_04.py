@@ -5,7 +5,7 @@ from itertools import pairwise
 from raft_lab import Bounds, Cluster, Command, Server, Shop, with_rules
 from raft_lab.compare.differences import Difference
 from raft_lab.compare.situations.topics import Topic
-from raft_lab.course.exercises.checking import is_brief
+from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.exercise import Goal, opened_by_raft
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever

@@ -8,7 +8,7 @@ import copy
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
-from raft_lab.course.exercises.checking import briefly, without_records
+from raft_lab.course.exercises.check_modes import briefly, without_records
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.grading.answer_cells import between, split
 from raft_lab.grading.results import Mark

@@ -12,7 +12,7 @@ from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import inflected
-from raft_lab.course.exercises.checking import without_records
+from raft_lab.course.exercises.check_modes import without_records
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.function import Case, FunctionExercise

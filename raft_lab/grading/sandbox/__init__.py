@@ -1,25 +1,21 @@
 """Run a student's code in a process that has almost no rights.
 
 The check itself runs in the grader. It works with a proxy, which asks the answer's process for each step or call.
+The proxies, requests and replies are in `course/proxies/`, because a notebook's check also needs them.
 
 In the grader:
 
     sandbox.py           one answer in a process of its own; start here
-    asking.py            asks the answer for steps and calls, and distrusts its replies
-    proxy.py             classes and functions that a check uses in place of the student's
     fork_server.py       starts and reuses the processes that fork a child for each answer
 
 On both sides:
 
-    protocol.py          the requests and the replies
-    encoding.py          how the values in replies are written as JSON
     limits.py            how much an answer may use, and what is protected from it
 
 In the answer's process:
 
     worker.py            the fork server's program
     answer_process.py    loads the answer, and serves the grader's requests
-    answer.py            describes the answer, and runs its steps and calls
     definitions.py       finds the answer in a notebook's cells
     slicing.py           chooses the statements on which the answer depends
     running.py           runs these statements, as a notebook would

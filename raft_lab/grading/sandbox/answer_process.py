@@ -18,16 +18,16 @@ import raft_lab
 from raft_lab import HandlerError, Server, course, kv
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
+from raft_lab.course.proxies.answer import Answerer, error_message
+from raft_lab.course.proxies.protocol import REPLY_LENGTH, Description, Request
+from raft_lab.course.records.program import run_program
 from raft_lab.grading.forms import Cell
 from raft_lab.grading.own.modules import run_as_module
-from raft_lab.grading.records.program import run_program
 from raft_lab.grading.register import GRADED
-from raft_lab.grading.sandbox.answer import Answerer, error_message
 from raft_lab.grading.sandbox.definitions import NoAnswer, find
 from raft_lab.grading.sandbox.fingerprint import fingerprint
 from raft_lab.grading.sandbox.limits import Protection
 from raft_lab.grading.sandbox.obstacles import OUT_OF_WORK, obstacle_behind, silent_obstacle
-from raft_lab.grading.sandbox.protocol import REPLY_LENGTH, Description, Request
 from raft_lab.grading.sandbox.running import run_answer
 from raft_lab.grading.sandbox.slicing import Statement
 from raft_lab.raft.guard.work_limit import work_done

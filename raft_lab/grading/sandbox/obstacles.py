@@ -4,7 +4,7 @@ import builtins
 import traceback
 from collections.abc import Mapping, Sequence
 
-from raft_lab.grading.sandbox.encoding import CannotBeSent
+from raft_lab.course.proxies.encoding import CannotBeSent
 from raft_lab.grading.sandbox.slicing import Statement
 
 OUT_OF_WORK = "It reached the grader's limit on loop iterations and calls."

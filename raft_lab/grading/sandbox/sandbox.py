@@ -1,6 +1,6 @@
 """Run a student's answer in a process of its own, which has almost no rights.
 
-`asking.py` says what the grader asks that process, and `answer.py` how it replies. If it is gone, `Ended` says why.
+`course/proxies/` says what the grader asks that process, and how it replies. If it is gone, `Ended` says why.
 """
 
 import pickle
@@ -9,11 +9,11 @@ from contextlib import AbstractContextManager
 from types import SimpleNamespace
 from typing import Any
 
-from raft_lab.grading.sandbox import encoding
-from raft_lab.grading.sandbox.asking import NO_ANSWER, SAMPLED as SAMPLED, Asker, Ended, Here as Here
+from raft_lab.course.proxies import encoding
+from raft_lab.course.proxies.asking import NO_ANSWER, SAMPLED as SAMPLED, Asker, Ended, Here as Here
+from raft_lab.course.proxies.protocol import REPLY_LENGTH, Request
 from raft_lab.grading.sandbox.fork_server import JUDGES, give_back, take
 from raft_lab.grading.sandbox.limits import PROCESSOR_S, missing_protections
-from raft_lab.grading.sandbox.protocol import REPLY_LENGTH, Request
 
 SILENCE_S = 60.0  # how long to wait for a reply; this is a safety net, since instructions are counted first
 LARGEST = 16 << 20  # the most bytes in one reply

@@ -9,7 +9,8 @@ from raft_lab.compare.purity import refuse_impure
 from raft_lab.compare.situations.drawn import drawn_situations
 from raft_lab.compare.situations.topics import Topic
 from raft_lab.course.exercises.allowed import changes_the_checks, not_allowed
-from raft_lab.course.exercises.checking import checks_an_answer, is_brief
+from raft_lab.course.exercises.check_modes import is_brief
+from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.exercise import Exercise, StartingPoint, new_cluster
 from raft_lab.course.exercises.harmful_runs import harm_after_a_mistake
 from raft_lab.course.exercises.harms import what_went_wrong

@@ -11,8 +11,8 @@ from itertools import islice
 from typing import Any
 
 from raft_lab import HandlerError, TraceError
-from raft_lab.grading.sandbox import encoding
-from raft_lab.grading.sandbox.protocol import BATCH, Request, Rules, StepInput
+from raft_lab.course.proxies import encoding
+from raft_lab.course.proxies.protocol import BATCH, Request, Rules, StepInput
 from raft_lab.raft import Event, Outcome, State
 from raft_lab.sim.saved import outcomes
 

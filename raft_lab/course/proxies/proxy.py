@@ -20,12 +20,12 @@ from raft_lab import TraceError
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.values import FrozenMap
 from raft_lab.compare.situations.situation import Crash
-from raft_lab.course.exercises.checking import without_records
+from raft_lab.course.exercises.check_modes import without_records
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.grading.sandbox import encoding
-from raft_lab.grading.sandbox.asking import Asker, Here
-from raft_lab.grading.sandbox.protocol import Description, Request, Rules, StepInput, with_rules
+from raft_lab.course.proxies import encoding
+from raft_lab.course.proxies.asking import Asker, Here
+from raft_lab.course.proxies.protocol import Description, Request, Rules, StepInput, with_rules
 from raft_lab.raft import Event, Outcome, Server, State
 
 if TYPE_CHECKING:  # the check of a function need not load the searches

@@ -14,14 +14,14 @@ from collections.abc import Iterator
 from typing import Any
 
 from raft_lab import HandlerError
-from raft_lab.course.exercises.checking import briefly
+from raft_lab.course.exercises.check_modes import briefly
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.grading.records.program import run_program
-from raft_lab.grading.sandbox import encoding
-from raft_lab.grading.sandbox.answer import Answerer
-from raft_lab.grading.sandbox.asking import Asker, Ended
-from raft_lab.grading.sandbox.proxy import verdict_on
+from raft_lab.course.proxies import encoding
+from raft_lab.course.proxies.answer import Answerer
+from raft_lab.course.proxies.asking import Asker, Ended
+from raft_lab.course.proxies.proxy import verdict_on
+from raft_lab.course.records.program import run_program
 
 
 class _InThisProcess(Asker):

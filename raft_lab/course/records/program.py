@@ -31,9 +31,9 @@ from typing import Any, NamedTuple
 
 from raft_lab.course.exercises.allowed import LIBRARIES, RECORDED
 from raft_lab.course.exercises.record import MOST_CHARACTERS
-from raft_lab.grading.records import classes
-from raft_lab.grading.records.libraries import import_of
-from raft_lab.grading.records.sources import CannotRecord, Definition, definition_of, rename, spell_out_super
+from raft_lab.course.records import classes
+from raft_lab.course.records.libraries import import_of
+from raft_lab.course.records.sources import CannotRecord, Definition, definition_of, rename, spell_out_super
 from raft_lab.raft.guard.numpy_values import without_numpy
 from raft_lab.raft.guard.student_code import enclosing_variables, global_names
 

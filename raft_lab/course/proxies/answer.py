@@ -9,8 +9,8 @@ from raft_lab.compare.purity import refuse_impure
 from raft_lab.compare.situations.situation import Situation
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.own_methods import is_plain, own_methods
-from raft_lab.grading.sandbox import encoding
-from raft_lab.grading.sandbox.protocol import (
+from raft_lab.course.proxies import encoding
+from raft_lab.course.proxies.protocol import (
     TOO_LONG,
     Description,
     Failure,
@@ -158,15 +158,14 @@ def _describe_value(answer: Any) -> Description:
 
 
 def _describe_class(answer: type, exercise: Any) -> Description:
-    from raft_lab.course.exercises.lesson_exercise import sample_for_purity  # a function need not wait for this
-
     base = getattr(exercise, "base", Server)
     if not issubclass(answer, base) or not issubclass(answer, Server):
         return Description(kind="class", name=answer.__name__, is_subclass=False)
     try:
         durable = encoding.pack(dict(answer.durable))
         volatile = encoding.pack(dict(answer.volatile))
-        refuse_impure(answer, sample_for_purity(exercise, answer))
+        has_a_sample = hasattr(exercise, "_sample_for_purity")  # only a `LessonExercise` has one
+        refuse_impure(answer, exercise._sample_for_purity(answer) if has_a_sample else None)
         impure = ""
     except HandlerError as error:  # the answer is refused, so its fields do not matter
         durable = volatile = encoding.pack({})

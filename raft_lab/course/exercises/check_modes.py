@@ -1,0 +1,45 @@
+"""How the running check works: whether it records its answer, and whether it is brief."""
+
+import contextlib
+import sys
+from collections.abc import Iterator
+from contextvars import ContextVar
+
+_may_record = ContextVar("may_record", default=True)
+_is_brief = ContextVar("is_brief", default=False)
+
+
+@contextlib.contextmanager
+def without_records() -> Iterator[None]:
+    """Let checks record nothing, because another check or the grader calls them."""
+    token = _may_record.set(False)
+    try:
+        yield
+    finally:
+        _may_record.reset(token)
+
+
+@contextlib.contextmanager
+def briefly() -> Iterator[None]:
+    """Let checks of handlers leave out their searches and some situations. A ✗ is still certain then, but no ✓."""
+    token = _is_brief.set(True)
+    try:
+        yield
+    finally:
+        _is_brief.reset(token)
+
+
+def is_brief() -> bool:
+    """Return whether this check runs inside `briefly`."""
+    return _is_brief.get()
+
+
+def may_record() -> bool:
+    """Return whether this check runs outside `without_records`."""
+    return _may_record.get()
+
+
+def is_recording() -> bool:
+    """Return whether a check should record its answer: in a notebook, if a student's cell has called it."""
+    ipython = sys.modules.get("IPython")
+    return may_record() and ipython is not None and ipython.get_ipython() is not None
