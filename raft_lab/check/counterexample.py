@@ -11,8 +11,7 @@ from raft_lab.sim import Action, Cluster, Timing, Violation, World
 from raft_lab.sim.traits import ServerTraits
 
 if TYPE_CHECKING:
-    from raft_lab.view.lab.options import LabOptions
-    from raft_lab.view.lab.widget import Lab
+    from raft_lab.base.showing import Lab, LabOptions
 
 
 class Replayable:

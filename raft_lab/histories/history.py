@@ -9,6 +9,7 @@ from dataclasses import field, replace
 from os import PathLike
 from typing import Any
 
+from raft_lab.base.showing import history_picture
 from raft_lab.base.slips import warns_on_instances
 from raft_lab.base.values import Value
 from raft_lab.base.words import inflected
@@ -157,9 +158,7 @@ class History(Value):
         return f"<History of {self}>"
 
     def _repr_mimebundle_(self, **_: Any) -> Any:
-        from raft_lab.view.histories.picture import mimebundle
-
-        return mimebundle(self)
+        return history_picture(self)
 
 
 def _check_that_moments_are_listed(history: History) -> None:

@@ -10,6 +10,7 @@ from dataclasses import replace
 from math import inf
 from typing import Any, NamedTuple
 
+from raft_lab.base.showing import history_picture
 from raft_lab.base.slips import warn
 from raft_lab.base.values import Value
 from raft_lab.base.words import counted
@@ -85,9 +86,7 @@ class Linearizability(Value):
     __repr__ = __str__
 
     def _repr_mimebundle_(self, **_: Any) -> Any:
-        from raft_lab.view.histories.picture import mimebundle
-
-        return mimebundle(self.history, self)
+        return history_picture(self.history, self)
 
 
 def check_linearizable(

@@ -23,8 +23,7 @@ from raft_lab.sim import Violation
 from raft_lab.sim.traits import ServerTraits
 
 if TYPE_CHECKING:
-    from raft_lab.view.lab.options import LabOptions
-    from raft_lab.view.lab.widget import Lab
+    from raft_lab.base.showing import Lab, LabOptions
 
 PROGRESS_REPLAYS = 100  # how many candidates to replay for a run without progress: each may take thousands of steps
 PROGRAM_REPLAYS = 400  # the same for programs, whose processes must start again for each

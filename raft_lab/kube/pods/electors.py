@@ -24,6 +24,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import TYPE_CHECKING, Unpack
 
+from raft_lab.base.showing import election_lab, election_picture
 from raft_lab.base.values import FrozenMap
 from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.api.kinds import SYSTEM_NAMESPACES
@@ -40,7 +41,7 @@ from raft_lab.sim.questions import condition_of
 from raft_lab.sim.saved import values
 
 if TYPE_CHECKING:
-    from raft_lab.view.elections.widget import ElectorsLab
+    from raft_lab.base.showing import ElectorsLab
 
 
 class Electors(PodActions):
@@ -215,14 +216,10 @@ class Electors(PodActions):
             >>> lab.electors is electors
             True
         """
-        from raft_lab.view.elections.widget import ElectorsLab
-
-        return ElectorsLab(self, title=title)
+        return election_lab(self, title=title)
 
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
-        from raft_lab.view.elections.still import mimebundle
-
-        return mimebundle(self)
+        return election_picture(self)
 
     def on_change(self, listener: Callable[[], None]) -> Callable[[], None]:
         """Call a function whenever time has passed or a pod has changed.

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from raft_lab.base.showing import cluster_lab, cluster_operations, cluster_picture, cluster_tables, cluster_timeline
 from raft_lab.base.slips import warn
 from raft_lab.raft import Server, switched
 from raft_lab.sim.arguments import check_timing, plain_number, rule_names, server_names
@@ -17,11 +18,7 @@ from raft_lab.sim.timing import Timing
 if TYPE_CHECKING:
     from plotly.graph_objects import Figure
 
-    from raft_lab.histories.history import History
-    from raft_lab.view.lab.widget import Lab
-    from raft_lab.view.questions import Progress, Question
-    from raft_lab.view.tables import Tables
-    from raft_lab.view.tours import Tour
+    from raft_lab.base.showing import History, Lab, Progress, Question, Tables, Tour
 
 _NOT_OFFERED = frozenset({
     # For the lab, the clients and the servers of real protocols
@@ -117,8 +114,6 @@ class Cluster(Requests, Faults, Saving):
         """Offer only what users need when they press Tab. The other names still work."""
         return [name for name in super().__dir__() if name not in _NOT_OFFERED]
 
-    # These import what they need when they are called: a cluster runs without Jupyter, pandas and plotly.
-
     def lab(
         self,
         *,
@@ -181,10 +176,8 @@ class Cluster(Requests, Faults, Saving):
             >>> cluster = Cluster(3)
             >>> lab = cluster.lab(title="Who wins?", show=["logs", "space-time"])
         """
-        from raft_lab.view.lab.widget import Lab
-
         height = plain_number(height)
-        return Lab(self, title=title, speed=speed, ask=ask, show=show, play=play, goal=goal, height=height)
+        return cluster_lab(self, title=title, speed=speed, ask=ask, show=show, play=play, goal=goal, height=height)
 
     @property
     def tables(self) -> "Tables":
@@ -203,9 +196,7 @@ class Cluster(Requests, Faults, Saving):
             S2      follower             1
             S3        leader             1
         """
-        from raft_lab.view.tables import Tables
-
-        return Tables(self)
+        return cluster_tables(self)
 
     @property
     def operations(self) -> "History":
@@ -220,9 +211,7 @@ class Cluster(Requests, Faults, Saving):
             >>> cluster.operations.operations[0].result
             '1'
         """
-        from raft_lab.histories.recorder import history_of
-
-        return history_of(self)
+        return cluster_operations(self)
 
     def timeline(self) -> "Figure":
         """Draw the role and term of each server over time, as a plotly figure.
@@ -233,14 +222,10 @@ class Cluster(Requests, Faults, Saving):
             >>> _ = cluster.run(1000)
             >>> figure = cluster.timeline()
         """
-        from raft_lab.view.charts import timeline
-
-        return timeline(self)
+        return cluster_timeline(self)
 
     def _repr_mimebundle_(self, **_: Any) -> dict[str, Any]:
-        from raft_lab.view.picture import mimebundle
-
-        return mimebundle(self)
+        return cluster_picture(self)
 
     def _who_leads(self) -> str:
         if not has_backup(self.world.behaviour):
