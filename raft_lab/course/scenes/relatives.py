@@ -19,6 +19,9 @@ from raft_lab.view.tours import Move, Tour
 from raft_lab.view.widget import Picture
 
 SHOPS: dict[str, type[Shop]] = {"Raft": Shop, "Paxos": PaxosShop}
+AttackedShop = judged_by_customers(Shop, saved_as="AttackedShop")
+AttackedPaxosShop = judged_by_customers(PaxosShop, saved_as="AttackedPaxosShop")
+_ATTACKED_SHOPS = {"Raft": AttackedShop, "Paxos": AttackedPaxosShop}
 SERVERS_WITH_QUORUMS = 4
 _BENS_INDEX = 2  # the first leader's no-op comes before his order
 
@@ -125,7 +128,7 @@ def attack(algorithm: str, *, elect: int, commit: int, servers: int = SERVERS_WI
     """
     if algorithm not in tuple(SHOPS):
         raise ValueError(f'the algorithm is "Raft" or "Paxos", not {algorithm!r}')
-    result = search_pair(judged_by_customers(SHOPS[algorithm]), servers, elect, commit)
+    result = search_pair(_ATTACKED_SHOPS[algorithm], servers, elect, commit)
     if result.counterexample is None:
         return Verdict(
             passed=True,

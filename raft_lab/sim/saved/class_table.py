@@ -34,6 +34,8 @@ SERVERS = {
     "ShopOnCall": "raft_lab.course.scenes.compaction",
     "ShopWithoutADisk": "raft_lab.course.scenes.compaction",
     "JonasShop": "raft_lab.course.scenes.membership",
+    "AttackedShop": "raft_lab.course.scenes.relatives",
+    "AttackedPaxosShop": "raft_lab.course.scenes.relatives",
     "MosShop1": "raft_lab.course.scenes.replication.mos_shop",
     "MosShop2": "raft_lab.course.scenes.replication.mos_shop",
     "MosShop3": "raft_lab.course.scenes.replication.mos_shop",
