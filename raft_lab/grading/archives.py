@@ -1,17 +1,19 @@
-"""Read the files in zip and tar archives. They stay in memory: nothing is written anywhere, and no link is followed."""
+"""Read a student's own archive into memory, within its limits, and leave out the files that are no homework."""
 
-import bz2
-import gzip
 import io
-import lzma
 import re
-import stat
-import tarfile
-import zipfile
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from pathlib import PureWindowsPath
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
+from raft_lab.archives.byte_stream import ByteStream, chunks_of
+from raft_lab.archives.compressions import DECOMPRESSORS, decompressed
+from raft_lab.archives.members import Member
+from raft_lab.archives.obstacles import Obstacle
+from raft_lab.archives.tar_archives import tar_members
+from raft_lab.archives.zip_archives import zip_entries
+from raft_lab.base.file_kinds import TAR, ZIP, packing_of
 from raft_lab.base.files import Unreadable
 
 MOST_FILES = 2_000  # the most files in an archive
@@ -21,12 +23,9 @@ CHECKPOINTS = ".ipynb_checkpoints"  # the folder in which Jupyter keeps a copy o
 # What the notebooks keep for a student; see `course/progress/saving.py`. A student's program may be in my_raft, too.
 _PROGRESS = re.compile(r"(?:^|/)my_raft/(?:README\.md|lesson_\d\d_\w+\.py|(?:ticks|__pycache__)(?:/.*)?)$")
 
-# The marks by which the formats are recognized
-_COMPRESSIONS: dict[bytes, Any] = {b"\x1f\x8b\x08": gzip, b"BZh": bz2, b"\xfd7z": lzma}
-_ZIP_STARTS = (b"PK\3\4", b"PK\5\6")  # the second is that of an empty zip file
+# Each file in an archive has one of these marks in its header
 _ZIP_ENTRY = b"PK\1\2"
 _TAR_ENTRY = b"ustar"
-_TAR_ENTRY_OFFSET = 257
 
 
 class NamedBytes(NamedTuple):
@@ -48,11 +47,11 @@ def unpacked(name: str, data: bytes, with_checkpoints: bool = False) -> Iterator
         Unreadable: the archive is damaged, too large, or needs a password.
     """
     try:
-        if compression := _COMPRESSIONS.get(data[:3]):
-            data = compression.open(io.BytesIO(data)).read(LARGEST_BYTES + 1)
-        if data.startswith(_ZIP_STARTS):
+        if packing_of(data) in DECOMPRESSORS:
+            data = _decompressed(data)
+        if packing_of(data) == ZIP:
             files = _files_in_zip(data)
-        elif data.startswith(_TAR_ENTRY, _TAR_ENTRY_OFFSET):
+        elif packing_of(data) == TAR:
             files = _files_in_tar(data)
         else:
             yield NamedBytes(name, data)
@@ -63,8 +62,8 @@ def unpacked(name: str, data: bytes, with_checkpoints: bool = False) -> Iterator
             is_hidden = any(part.startswith((".", "__MACOSX")) for part in names)
             if not (is_hidden or is_progress(parts)):
                 yield NamedBytes("/".join((name, *parts)), file.data)
-    except Exception as error:  # zipfile and tarfile raise a dozen kinds, depending on the damage
-        raise Unreadable(f"the archive cannot be unpacked: {error}"[:200]) from None
+    except Obstacle as obstacle:
+        raise Unreadable(f"the archive cannot be unpacked: {obstacle.detail}"[:200]) from None
 
 
 def is_progress(parts: Sequence[str]) -> bool:
@@ -85,30 +84,44 @@ def _refuse_too_large(data: bytes) -> None:
     """
     file_count = max(data.count(_ZIP_ENTRY), data.count(_TAR_ENTRY))
     if len(data) > LARGEST_BYTES or file_count > MOST_FILES:
-        raise ValueError(f"more than {MOST_FILES:,} files or {LARGEST_BYTES >> 20} MiB")
+        raise _too_large()
+
+
+def _too_large() -> Obstacle:
+    return Obstacle(f"more than {MOST_FILES:,} files or {LARGEST_BYTES >> 20} MiB")
+
+
+def _decompressed(data: bytes) -> bytes:
+    content = io.BytesIO()
+    for chunk in decompressed(ByteStream(chunks_of(io.BytesIO(data)))):
+        content.write(chunk)
+        if content.tell() > LARGEST_BYTES:
+            raise _too_large()
+    return content.getvalue()
 
 
 def _files_in_zip(data: bytes) -> Iterator[NamedBytes]:
     _refuse_too_large(data)
-    with zipfile.ZipFile(io.BytesIO(data)) as archive:
-        if sum(entry.file_size for entry in archive.infolist()) > LARGEST_BYTES:
-            raise ValueError(f"more than {LARGEST_BYTES >> 20} MiB")
-        for entry in archive.infolist():
-            if not entry.is_dir() and not is_link(entry):
-                content = archive.open(entry).read(entry.file_size)  # with a limit, because the size may be a lie
-                yield NamedBytes(entry.filename, content)
-
-
-def is_link(entry: zipfile.ZipInfo) -> bool:
-    """Return whether an entry of a zip file is a symbolic link."""
-    unix_mode = entry.external_attr >> 16
-    return stat.S_ISLNK(unix_mode)
+    entries = zip_entries(io.BytesIO(data))
+    if sum(entry.size for entry in entries) > LARGEST_BYTES:
+        raise Obstacle(f"more than {LARGEST_BYTES >> 20} MiB")
+    for entry in entries:
+        if not entry.is_dir() and not entry.is_symlink():
+            yield NamedBytes(entry.name, b"".join(entry.chunks()))
 
 
 def _files_in_tar(data: bytes) -> Iterator[NamedBytes]:
     _refuse_too_large(data)
-    with tarfile.open(fileobj=io.BytesIO(data), mode="r:") as archive:
-        for entry in archive:
-            is_ordinary_file = entry.isreg() and not entry.issparse()  # a sparse file can be huge once it is unpacked
-            if is_ordinary_file and (content := archive.extractfile(entry)):
-                yield NamedBytes(entry.name, content.read())
+    for count, member in enumerate(_listed_in_tar(data), start=1):
+        if count > MOST_FILES:
+            raise _too_large()
+        if member.content is not None and member.is_ordinary:
+            yield NamedBytes("/".join(member.path), b"".join(member.content))
+
+
+def _listed_in_tar(data: bytes) -> Iterator[Member]:
+    """Yield the members of a tar archive. Whole files still count if the archive does not end properly after them."""
+    members = tar_members(ByteStream(chunks_of(io.BytesIO(data))))
+    yield next(members)
+    with suppress(Obstacle):
+        yield from members

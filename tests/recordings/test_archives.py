@@ -50,7 +50,7 @@ def test_text_after_compressed_data_is_not_dropped_silently(compress, beside_s3)
 
 
 def test_a_sound_xz_file_that_needs_too_much_memory_is_not_called_damaged(beside_s3, monkeypatch):
-    monkeypatch.setattr("raft_lab.recordings.files.compressions._MOST_MEMORY_FOR_XZ_BYTES", 1000)
+    monkeypatch.setattr("raft_lab.archives.compressions._MOST_MEMORY_FOR_XZ_BYTES", 1000)
     assert beside_s3(lzma.compress(S1)) == ({}, {"packed": "unpacking it needs too much memory"})
 
 

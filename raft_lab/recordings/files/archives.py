@@ -1,29 +1,11 @@
-"""What tar and zip archives have in common. Nothing is written to disk, and no link is followed."""
+"""Report an archive of logs that has too many files, or members without content."""
 
-import posixpath
 from collections.abc import Iterator
-from typing import IO, Any, NamedTuple
 
-from raft_lab.recordings.files.byte_stream import ByteStream
+from raft_lab.archives.members import Member
+from raft_lab.archives.obstacles import Gap, Obstacle, Place
 from raft_lab.recordings.files.formats import EMPTY_FOLDER
-from raft_lab.recordings.files.limits import MIB, MOST_FILES
-from raft_lab.recordings.files.obstacles import ONLY_LOGS, Gap, Obstacle, Place
-
-_LARGEST_LISTING_BYTES = 4 * MIB  # enough for a zip's list of `MOST_FILES` files, or for any header in a tar
-
-
-class Member(NamedTuple):
-    """An entry of an archive.
-
-    Attributes:
-        path: its path within the archive.
-        content: the bytes of a file. Read them before you ask for the next member. None for a folder or a link.
-        target: the path that a link points to. None for a file or a folder.
-    """
-
-    path: Place
-    content: Iterator[bytes] | None = None
-    target: Place | None = None
+from raft_lab.recordings.files.limits import MOST_FILES, ONLY_LOGS
 
 
 def too_many_files() -> Obstacle:
@@ -44,28 +26,3 @@ def gaps_without_content(members: list[Member], archive: Place) -> Iterator[Gap]
             yield Gap(archive + member.path, EMPTY_FOLDER)
     if not members:
         yield Gap(archive, "it is an empty archive")
-
-
-def parts_of(name: str) -> Place:
-    """Split a path. Some zip programs on Windows write backslashes."""
-    return tuple(part for part in posixpath.normpath(name.replace("\\", "/")).split("/") if part not in ("", "."))
-
-
-def symbolic_link(name: str, target: str) -> Member:
-    """Return a link whose target is relative to its folder."""
-    return Member(parts_of(name), target=parts_of(posixpath.join(posixpath.dirname(name), target)))
-
-
-class WithSmallReads:
-    """A file for `tarfile` and `zipfile`, which would otherwise load a header or a list of files of any size."""
-
-    def __init__(self, file: ByteStream | IO[bytes]) -> None:
-        self._file = file
-
-    def read(self, size: int = _LARGEST_LISTING_BYTES) -> bytes:
-        if size > _LARGEST_LISTING_BYTES:
-            raise too_many_files()
-        return self._file.read(size)
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._file, name)

@@ -5,8 +5,8 @@ import re
 from collections.abc import Iterator
 from itertools import chain
 
+from raft_lab.archives.obstacles import Obstacle
 from raft_lab.recordings.files.limits import LONGEST_LINE_BYTES
-from raft_lab.recordings.files.obstacles import Obstacle
 
 HOLE = "\0" * 8
 """A run of NUL bytes is at least this long in the text, if it stands for data that a crash has lost."""

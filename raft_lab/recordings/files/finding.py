@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 from functools import partial
 from pathlib import Path
 
+from raft_lab.archives.obstacles import Gap
 from raft_lab.recordings.files.arguments import paths_in
 from raft_lab.recordings.files.copies import originals_of_copies
 from raft_lab.recordings.files.cut_off_lines import without_cut_off_numbers
@@ -13,7 +14,6 @@ from raft_lab.recordings.files.folders import files_under
 from raft_lab.recordings.files.indented_json import with_json_joined
 from raft_lab.recordings.files.logs import Line, Log, Unread
 from raft_lab.recordings.files.names import numbered, short_names
-from raft_lab.recordings.files.obstacles import Gap
 from raft_lab.recordings.files.rotation import series_in
 from raft_lab.recordings.files.texts import Text
 from raft_lab.recordings.files.unpacking import STANDARD_INPUT, Unpacker

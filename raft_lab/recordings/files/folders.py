@@ -5,10 +5,10 @@ import re
 from itertools import islice
 from pathlib import Path
 
+from raft_lab.archives.obstacles import SPECIAL_FILE, Gap, obstacle_for
 from raft_lab.recordings.files.archives import too_many_files
-from raft_lab.recordings.files.formats import CLUTTER, EMPTY_FOLDER, SPECIAL_FILE, clutter_in
+from raft_lab.recordings.files.formats import CLUTTER, EMPTY_FOLDER, clutter_in
 from raft_lab.recordings.files.limits import MOST_FILES
-from raft_lab.recordings.files.obstacles import Gap, obstacle_for
 
 _OF_A_PROJECT = re.compile(r".+\.(?:py|pyc|go|java|class|rs|c|h|cpp|hpp)|go\.mod|go\.sum|Makefile|README(?:\.\w+)?")
 """Files that lie beside the logs of a student's own Raft. They are read only if they are passed by name."""

@@ -2,13 +2,12 @@
 
 import re
 
+from raft_lab.archives.obstacles import Obstacle, Place
 from raft_lab.base.file_kinds import ZSTD, kind_of, packing_of, why_not_text
-from raft_lab.recordings.files.obstacles import Obstacle, Place
 
 BEGINNING_BYTES = 4096  # this much of a file shows its format
 
 EMPTY_FOLDER = "it is an empty folder"
-SPECIAL_FILE = "it is a device, a socket or a pipe"
 
 _OUR_PAGE = '<meta name="generator" content="raft_lab">'
 

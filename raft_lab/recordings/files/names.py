@@ -4,8 +4,8 @@ from collections import Counter
 from collections.abc import Iterable
 from pathlib import PurePath
 
+from raft_lab.archives.obstacles import Place
 from raft_lab.base.words import printable
-from raft_lab.recordings.files.obstacles import Place
 
 _LONGEST_NAME = 200  # characters
 

@@ -10,10 +10,10 @@ import zlib
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from raft_lab.archives.obstacles import Gap, Obstacle, Place
 from raft_lab.recordings.files.decoding import HOLE, LONG_LINE
 from raft_lab.recordings.files.limits import LONGEST_LINE_BYTES, MIB
 from raft_lab.recordings.files.logs import Line
-from raft_lab.recordings.files.obstacles import Gap, Obstacle, Place
 
 _LINE_END = re.compile(r"\r{1,3}\n")  # each copy in text mode on Windows adds a carriage return
 _CONTROL = re.compile(r"[\x01-\x06\x0e-\x1a\x1c-\x1f]")  # without those that programs send to terminals

@@ -7,10 +7,13 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import IO
 
+from raft_lab.archives.byte_stream import ByteStream, chunks_of
+from raft_lab.archives.compressions import DECOMPRESSORS, decompressed
+from raft_lab.archives.members import Member
+from raft_lab.archives.obstacles import SPECIAL_FILE, Corrupt, Gap, Obstacle, Place, obstacle_for
+from raft_lab.archives.tar_archives import tar_members
 from raft_lab.base.file_kinds import TAR, ZIP, packing_of
 from raft_lab.recordings.files import archives, formats
-from raft_lab.recordings.files.byte_stream import ByteStream, chunks_of
-from raft_lab.recordings.files.compressions import DECOMPRESSORS, decompressed
 from raft_lab.recordings.files.decoding import blocks_of_text
 from raft_lab.recordings.files.limits import (
     MIB,
@@ -19,9 +22,8 @@ from raft_lab.recordings.files.limits import (
     MOST_LINES,
     MOST_TEXT_BYTES,
     MOST_UNPACKED_BYTES,
+    ONLY_LOGS,
 )
-from raft_lab.recordings.files.obstacles import ONLY_LOGS, Corrupt, Gap, Obstacle, Place, obstacle_for
-from raft_lab.recordings.files.tar_archives import tar_members
 from raft_lab.recordings.files.texts import Text
 from raft_lab.recordings.files.zip_archives import in_memory, zip_members
 
@@ -67,7 +69,7 @@ class Unpacker:
                 with path.open("rb") as file:
                     self._read_file(ByteStream(chunks_of(file)), place, on_disk=file)
             else:
-                self.found.append(Gap(whole_path, formats.SPECIAL_FILE))
+                self.found.append(Gap(whole_path, SPECIAL_FILE))
         except Obstacle as obstacle:
             self.found.append(obstacle.at(place))
         except OSError as error:
@@ -102,7 +104,7 @@ class Unpacker:
                 self._check_room(os.fstat(on_disk.fileno()).st_size, line_count=0)
             self._read_text(stream, place)
 
-    def _read_members(self, members: Iterator[archives.Member], place: Place, layers: int, is_compressed: bool) -> None:
+    def _read_members(self, members: Iterator[Member], place: Place, layers: int, is_compressed: bool) -> None:
         listed = []
         clutter = set()
         for member in members:

@@ -1,24 +1,23 @@
-"""List the files in a zip archive."""
+"""List the files in a zip archive of logs, and salvage those of a damaged one."""
 
 import io
-import stat
 import struct
 import zipfile
 import zlib
 from collections.abc import Iterator
 from typing import IO, Any
 
-from raft_lab.recordings.files.archives import Member, WithSmallReads, parts_of, symbolic_link, too_many_files
-from raft_lab.recordings.files.byte_stream import CHUNK_BYTES, ByteStream, chunks_of
-from raft_lab.recordings.files.compressions import one_compressed_part
+from raft_lab.archives.byte_stream import CHUNK_BYTES, ByteStream, chunks_of
+from raft_lab.archives.compressions import one_compressed_part
+from raft_lab.archives.members import Member, WithSmallReads, parts_of, symbolic_link
+from raft_lab.archives.obstacles import Corrupt, ListingTooLong, Obstacle
+from raft_lab.archives.zip_archives import IS_ENCRYPTED, ZipEntry, zip_entries
+from raft_lab.recordings.files.archives import too_many_files
 from raft_lab.recordings.files.limits import LARGEST_ZIP_IN_MEMORY_BYTES, MIB, MOST_FILES
-from raft_lab.recordings.files.obstacles import Corrupt, Obstacle
 
 _LONGEST_LINK_BYTES = 4096
-_IS_ENCRYPTED = 0x1  # a flag of a file in a zip
 _HEADER_MARK = b"PK\3\4"
 _HEADER = struct.Struct("<6xHH4xI8xHH")  # flags, method, checksum, and the sizes of the name and of further fields
-_DAMAGE = (zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError, ValueError, OSError, OverflowError)
 
 
 def in_memory(stream: ByteStream) -> IO[bytes]:
@@ -42,36 +41,32 @@ def zip_members(file: IO[bytes]) -> Iterator[Member]:
     """
     careful_file: Any = WithSmallReads(file)
     try:
-        archive = zipfile.ZipFile(careful_file)
-    except _DAMAGE:
+        entries = zip_entries(careful_file)
+    except ListingTooLong:
+        raise too_many_files() from None
+    except Corrupt:
         file.seek(0)
         yield from _salvaged_members(ByteStream(chunks_of(file)))
         raise Obstacle("it is cut short or damaged", "Copy it again.") from None
-    with archive:
-        if len(archive.infolist()) > MOST_FILES:
-            raise too_many_files()
-        for entry in archive.infolist():
-            if entry.filename.endswith(("/", "\\")):
-                yield Member(parts_of(entry.filename))
-            elif stat.S_ISLNK(entry.external_attr >> 16):
-                target = ByteStream(_zip_content(archive, entry)).read(_LONGEST_LINK_BYTES)
-                yield symbolic_link(entry.filename, target.decode(errors="replace"))
-            else:
-                yield Member(parts_of(entry.filename), _zip_content(archive, entry))
+    if len(entries) > MOST_FILES:
+        raise too_many_files()
+    for entry in entries:
+        if entry.is_dir():
+            yield Member(parts_of(entry.name))
+        elif entry.is_symlink():
+            target = ByteStream(_zip_content(entry)).read(_LONGEST_LINK_BYTES)
+            yield symbolic_link(entry.name, target.decode(errors="replace"))
+        else:
+            yield Member(parts_of(entry.name), _zip_content(entry))
 
 
-def _zip_content(archive: zipfile.ZipFile, entry: zipfile.ZipInfo) -> Iterator[bytes]:
-    if entry.flag_bits & _IS_ENCRYPTED:
+def _zip_content(entry: ZipEntry) -> Iterator[bytes]:
+    if entry.is_encrypted():
         raise Obstacle("it is encrypted", "Unpack the archive with its password first.")
-    if entry.compress_type not in (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED):
+    if entry.header.compress_type not in (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED):
         # zipfile knows two more methods, but does not limit the memory that they use.
         raise Obstacle("the zip archive uses an unusual compression for it", "Unpack the archive first.")
-    try:
-        with archive.open(entry) as file:
-            while chunk := file.read(CHUNK_BYTES):
-                yield chunk
-    except _DAMAGE:
-        raise Corrupt from None
+    yield from entry.chunks()
 
 
 def _salvaged_members(stream: ByteStream) -> Iterator[Member]:
@@ -80,7 +75,7 @@ def _salvaged_members(stream: ByteStream) -> Iterator[Member]:
         flags, method, checksum, name_size, extra_size = _HEADER.unpack(stream.read(_HEADER.size))
         name = stream.read(name_size).decode(errors="replace")
         stream.read(extra_size)
-        if method == zipfile.ZIP_DEFLATED and not flags & _IS_ENCRYPTED and not name.endswith("/"):
+        if method == zipfile.ZIP_DEFLATED and not flags & IS_ENCRYPTED and not name.endswith("/"):
             yield Member(parts_of(name), _salvaged_content(stream, checksum))
 
 

@@ -3,10 +3,9 @@
 from collections.abc import Iterator
 from typing import IO
 
-from raft_lab.recordings.files.limits import MIB
-from raft_lab.recordings.files.obstacles import CutShort, Obstacle, obstacle_for
+from raft_lab.archives.obstacles import CutShort, Obstacle, obstacle_for
 
-CHUNK_BYTES = MIB // 4
+CHUNK_BYTES = 2**18
 
 
 class ByteStream:

@@ -8,16 +8,16 @@ import zlib
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from raft_lab.archives.byte_stream import CHUNK_BYTES, ByteStream
+from raft_lab.archives.obstacles import Corrupt, CutShort, Obstacle
 from raft_lab.base.file_kinds import BZIP2, GZIP, XZ, packing_of
-from raft_lab.recordings.files.byte_stream import CHUNK_BYTES, ByteStream
-from raft_lab.recordings.files.limits import MIB
-from raft_lab.recordings.files.obstacles import Corrupt, CutShort, Obstacle
 
+_MIB = 2**20
 _INPUT_BYTES = 2**14  # at a time
 _LONGEST_MARK_BYTES = 10
 _SIZE_FIELD_BYTES = 4
 _WITH_GZIP_HEADER = 16 + zlib.MAX_WBITS
-_MOST_MEMORY_FOR_XZ_BYTES = 256 * MIB  # xz -9 needs 65 MiB
+_MOST_MEMORY_FOR_XZ_BYTES = 256 * _MIB  # xz -9 needs 65 MiB
 _OVER_THE_MEMORY_LIMIT = "Memory usage limit"  # lzma has one class for all its errors, so only the words tell
 
 
@@ -72,7 +72,7 @@ def one_compressed_part(stream: ByteStream, decompressor: Any) -> Iterator[bytes
         except Exception as error:  # each decompressor has its own kind
             if _OVER_THE_MEMORY_LIMIT in str(error):
                 raise Obstacle("unpacking it needs too much memory", "Unpack it first.") from None
-            raise Corrupt from None
+            raise Corrupt from error
         if not (data or output or decompressor.eof or stream.peek(1)):
             raise Corrupt() if _is_end_of_gzip(last_bytes, output_size) else CutShort()
         output_size += len(output)
@@ -86,7 +86,7 @@ def _is_end_of_gzip(last_bytes: bytes, output_size: int) -> bool:
     Damage can hide the end of the data from the decompressor, which then asks for more, as if the file were cut short.
     """
     stated_size = int.from_bytes(last_bytes, "little")
-    return 0 < output_size / 2 < stated_size < output_size + MIB
+    return 0 < output_size / 2 < stated_size < output_size + _MIB
 
 
 def _next_input(stream: ByteStream, decompressor: Any) -> bytes:

@@ -5,17 +5,28 @@ from typing import NamedTuple
 Place = tuple[str, ...]
 """Where a file is: the parts of its path, followed by those of its path within each archive."""
 
-ONLY_LOGS = "Pass only the logs of the servers."
+SPECIAL_FILE = "it is a device, a socket or a pipe"
 
 
 class Obstacle(Exception):
-    """Reading cannot go on. The lines that came before can be trusted. The arguments are those of `Unread`."""
+    """Reading cannot go on. The data that came before can be trusted.
+
+    Attributes:
+        reason: what is wrong with the file, such as "it is cut short".
+        advice: a sentence on what the user can do, or ''.
+        is_harmless: whether the file cannot contain anything that matters.
+    """
 
     def __init__(self, reason: str, advice: str = "", is_harmless: bool = False) -> None:
         super().__init__(reason)
         self.reason = reason
         self.advice = advice
         self.is_harmless = is_harmless
+
+    @property
+    def detail(self) -> str:
+        """The words of the library that found the damage, or else the reason."""
+        return str(self.__cause__ or self.reason)
 
     def at(self, place: Place) -> "Gap":
         """Return the gap that this obstacle leaves in a file."""
@@ -39,8 +50,15 @@ class Corrupt(Obstacle):
         )
 
 
+class ListingTooLong(Obstacle):
+    """A header or the list of an archive's files is too long to be loaded."""
+
+    def __init__(self) -> None:
+        super().__init__("its list of files is too long")
+
+
 class Gap(NamedTuple):
-    """An `Unread` that has no short name yet. The short name depends on the names of all other files."""
+    """A file that was not read to its end: its place, and the attributes of its `Obstacle`."""
 
     place: Place
     reason: str

@@ -4,10 +4,9 @@ import tarfile
 from collections.abc import Iterator
 from typing import Any
 
-from raft_lab.recordings.files.archives import Member, WithSmallReads, parts_of, symbolic_link
-from raft_lab.recordings.files.byte_stream import ByteStream
-from raft_lab.recordings.files.formats import SPECIAL_FILE
-from raft_lab.recordings.files.obstacles import CutShort, Obstacle
+from raft_lab.archives.byte_stream import ByteStream
+from raft_lab.archives.members import Member, WithSmallReads, parts_of, symbolic_link
+from raft_lab.archives.obstacles import SPECIAL_FILE, CutShort, Obstacle
 
 
 def tar_members(stream: ByteStream) -> Iterator[Member]:
@@ -20,7 +19,7 @@ def tar_members(stream: ByteStream) -> Iterator[Member]:
         entry = _next_tar_entry(stream)
         end = stream.tell() + _stored_size(entry)
         if entry.isreg():
-            yield Member(parts_of(entry.name), stream.up_to(end))
+            yield Member(parts_of(entry.name), stream.up_to(end), is_ordinary=not entry.issparse())
         else:
             yield _tar_member_without_content(entry)
         for _ in stream.up_to(end):
@@ -63,7 +62,7 @@ def _tar_member_without_content(entry: tarfile.TarInfo) -> Member:
         return symbolic_link(entry.name, entry.linkname)
     if entry.islnk():
         return Member(parts_of(entry.name), target=parts_of(entry.linkname))
-    return Member(parts_of(entry.name), _refused(Obstacle(SPECIAL_FILE, is_harmless=True)))
+    return Member(parts_of(entry.name), _refused(Obstacle(SPECIAL_FILE, is_harmless=True)), is_ordinary=False)
 
 
 def _refused(obstacle: Obstacle) -> Iterator[bytes]:
