@@ -1,6 +1,5 @@
 """Reading files with clear errors, and writing them atomically."""
 
-import codecs
 import contextlib
 import glob
 import io
@@ -11,6 +10,7 @@ import time
 from os import PathLike
 from pathlib import Path
 
+from raft_lab.base.decoding import decode_text
 from raft_lab.base.errors import TraceError
 from raft_lab.base.file_kinds import SHARE_LINE, kind_of, why_not_text
 
@@ -45,8 +45,16 @@ def file_named(path: object) -> Path:
 
 
 def read_whole(path: str | PathLike[str]) -> str:
-    """Return the text in a file. It raises the same errors as `read_bytes` and `as_text`."""
-    return as_text(read_bytes(path))
+    """Return the text in a file.
+
+    Raises:
+        FileNotFoundError: there is no such file.
+        Unreadable: `read_bytes` refuses it, or its encoding could only be guessed.
+    """
+    try:
+        return decode_text(read_bytes(path))
+    except UnicodeDecodeError:
+        raise Unreadable("it is not text in UTF-8") from None
 
 
 def read_bytes(path: str | PathLike[str], pipes: bool = False) -> bytes:
@@ -101,25 +109,6 @@ def _read_pipe(file: Path) -> bytes:
 def _refuse_large(size: int) -> None:
     if size > LARGEST:
         raise Unreadable(f"it is larger than {LARGEST // 2**20} MiB")
-
-
-def as_text(data: bytes, encoding: str = "") -> str:
-    """Return a file's content as text, with Unix line ends.
-
-    Args:
-        data: the content.
-        encoding: its encoding. By default, it is UTF-8, or UTF-16 if it begins with a byte order mark.
-
-    Raises:
-        Unreadable: it is not text in that encoding.
-    """
-    if not encoding:
-        is_utf_16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))  # PowerShell's > writes it
-        encoding = "utf-16" if is_utf_16 else "utf-8-sig"
-    try:
-        return io.TextIOWrapper(io.BytesIO(data), encoding).read()
-    except UnicodeDecodeError:
-        raise Unreadable("it is not text in UTF-8") from None
 
 
 def write_whole(path: str | PathLike[str], text: str | bytes) -> Path:

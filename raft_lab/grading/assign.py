@@ -18,6 +18,7 @@ from os import PathLike
 from pathlib import Path
 from typing import Any
 
+from raft_lab.base.decoding import decode_text
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import file_named, refuse_unwritable, write_whole
 from raft_lab.base.instructors_pages import FORMER_INSTRUCTORS_PAGE, LINK
@@ -162,7 +163,7 @@ def _differs(path: Path, content: str | bytes) -> bool:
 def _notebook(path: Path) -> dict[str, Any]:
     """Read a lesson."""
     try:
-        notebook: dict[str, Any] = json.loads(path.read_text(encoding="utf-8"))
+        notebook: dict[str, Any] = json.loads(decode_text(path.read_bytes()))
     except (OSError, ValueError) as error:
         raise RaftLabError(f"the lesson {path} cannot be read: {error}") from None
     return notebook
@@ -170,7 +171,7 @@ def _notebook(path: Path) -> dict[str, Any]:
 
 def _present_text(path: Path) -> str:
     """Return the text of a file in the course folder, whichever line ends Git or an editor gave it."""
-    return path.read_text(encoding="utf-8-sig", errors="replace")
+    return decode_text(path.read_bytes(), if_invalid="replace")
 
 
 def _refuse_another_seed(source: Path, seed: int) -> None:

@@ -14,6 +14,7 @@ from itertools import pairwise
 from pathlib import PurePath
 from typing import Any
 
+from raft_lab.base.decoding import decode_text
 from raft_lab.base.files import Unreadable
 from raft_lab.base.values import Value
 from raft_lab.course.exercises.record import Record, records_in
@@ -60,7 +61,7 @@ def stem_of(name: str) -> str:
 def code_cells(name: str, data: bytes) -> tuple[Cell, ...]:
     """Return the code cells of a file. If there are none that can be read, raise an `Unreadable`."""
     _refuse_other_formats(name, data)
-    text = _decoded(data)
+    text = decode_text(data, if_invalid="cp1252")
     is_page = re.match(r"\s*<[!a-zA-Z]", text)
     try:
         if name.lower().endswith(".py"):
@@ -81,7 +82,7 @@ def code_cells(name: str, data: bytes) -> tuple[Cell, ...]:
 def text_cells(data: bytes) -> tuple[Cell, ...]:
     """Return a notebook's Markdown and raw cells in which a line starts a function or class. Other files have none."""
     try:
-        cells = map(_mapping, _all_cells(_read_json(_decoded(data))))
+        cells = map(_mapping, _all_cells(_read_json(decode_text(data, if_invalid="cp1252"))))
         texts = [_source_of(cell)[:_LONGEST_TEXT] for cell in cells if cell.get("cell_type") != "code"]
     except (Unreadable, ValueError, TypeError, KeyError, RecursionError):
         return ()
@@ -98,13 +99,6 @@ def _refuse_other_formats(name: str, data: bytes) -> None:
         raise Unreadable("it is empty")
     if data.startswith(b"PK"):
         raise Unreadable("it is an archive inside an archive; unpack it")
-
-
-def _decoded(data: bytes) -> str:
-    try:
-        return data.decode(json.detect_encoding(data))
-    except UnicodeDecodeError:
-        return data.decode("cp1252", "replace")  # older editors on Windows write it
 
 
 def _of_script(text: str) -> Iterator[Cell]:

@@ -6,6 +6,7 @@ from itertools import product
 from pathlib import Path
 from unicodedata import normalize
 
+from raft_lab.base.decoding import decode_text
 from raft_lab.base.errors import RaftLabError
 from raft_lab.grading.archives import is_progress
 from raft_lab.grading.downloads import Zipped, entries
@@ -110,7 +111,7 @@ def _with_renamed_folders(
 
 def _read_gradescopes_list(path: Path | Zipped) -> Iterator[tuple[str, list[str]]]:
     """Yield each folder of Gradescope's export, with a name for each of its students that also tells the time."""
-    text = path.read_bytes().decode("utf-8", "replace").replace("\r\n", "\n")
+    text = decode_text(path.read_bytes(), if_invalid="replace")
     for folder, details in _SUBMISSION.findall(text):
         time = "".join(_CREATED_AT.findall(details))
         names = []

@@ -88,4 +88,4 @@ def _files_in(folder: PurePosixPath, beside: File) -> dict[str, Path | Zipped]:
 
 def _path_of(file: File) -> PurePosixPath:
     """Return where a file is on the disk, or in the zip file of its class."""
-    return PurePosixPath(file.path.entry.filename if isinstance(file.path, Zipped) else file.path.as_posix())
+    return PurePosixPath(file.path.name if isinstance(file.path, Zipped) else file.path.as_posix())

@@ -6,8 +6,9 @@ import re
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
+from raft_lab.base.decoding import decode_text
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.files import Unreadable, as_text, read_bytes
+from raft_lab.base.files import Unreadable, read_bytes
 
 _DELIMITERS = ",;\t|"
 _WORKBOOKS = (b"PK\3\4", b"\xd0\xcf\x11\xe0")  # how .xlsx and .ods files begin, and .xls files
@@ -49,10 +50,7 @@ def _read_text(path: Path) -> str:
         data = read_bytes(path)
     except Unreadable as why:
         raise RaftLabError(f"{path} cannot be read: {why}") from None
-    try:
-        text = as_text(data)
-    except Unreadable:  # older versions of Excel do not write UTF-8
-        text = data.decode("cp1252", "replace").replace("\r\n", "\n").replace("\r", "\n")
+    text = decode_text(data, if_invalid="cp1252")
     if not text.strip():
         raise RaftLabError(f"{path} is not a table: save it as CSV")
     return re.sub(r"^sep=.\s*\n", "", text)  # Excel may name the delimiter in the first line

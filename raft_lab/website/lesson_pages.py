@@ -8,6 +8,7 @@ from pathlib import Path
 
 import nbformat
 
+from raft_lab.base.decoding import decode_text
 from raft_lab.course.progress.outline import Stop, stops
 from raft_lab.website.cells import cell_on_page, check_recorded_cells, recorded_with
 from raft_lab.website.prose import Heading, Prose, coloured
@@ -110,4 +111,4 @@ def write_lessons(site: Site, lessons: Sequence[Lesson], folder: Path) -> None:
 def _home_files(folder: Path) -> dict[str, str]:
     """Return what a reader's folder has at first: an empty file for each lesson's page, and the lessons' modules."""
     pages = {f"{path.stem}.html": "" for path in sorted(folder.glob("*.ipynb"))}
-    return pages | {path.name: path.read_text(encoding="utf-8-sig") for path in sorted(folder.glob("*.py"))}
+    return pages | {path.name: decode_text(path.read_bytes()) for path in sorted(folder.glob("*.py"))}

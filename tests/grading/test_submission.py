@@ -298,6 +298,16 @@ def test_an_archive_that_holds_too_much_is_refused_quickly(tmp_path, name):
     assert time.process_time() - began < 5
 
 
+def test_a_tar_archive_needs_no_end_mark(tmp_path):
+    (tmp_path / "alice.tar").write_bytes(tarred({"a.ipynb": SAVED.encode()}, "w").rstrip(b"\0"))
+    assert read_notebook(tmp_path / "alice.tar").trouble == ""
+
+
+def test_names_in_a_students_archive_may_be_unmarked_utf_8(tmp_path):
+    (tmp_path / "alice.zip").write_bytes(zipped({"??bung.ipynb": SAVED}).replace(b"??bung", "Übung".encode()))
+    assert read_notebook(tmp_path / "alice.zip").name == "alice.zip/Übung.ipynb"
+
+
 def test_a_damaged_archive_is_told(tmp_path):
     (tmp_path / "alice.zip").write_bytes(zipped({"a.ipynb": SAVED})[:-30])
     assert "the archive cannot be unpacked" in read_notebook(tmp_path / "alice.zip").trouble

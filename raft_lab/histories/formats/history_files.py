@@ -6,13 +6,13 @@ from contextlib import contextmanager
 from os import PathLike
 from typing import NamedTuple
 
+from raft_lab.base.decoding import decode_text
 from raft_lab.base.file_kinds import kind_of
-from raft_lab.base.files import Unreadable, as_text, file_named, read_bytes
+from raft_lab.base.files import Unreadable, file_named, read_bytes
 from raft_lab.histories.errors import HistoryError, WrongFile
 from raft_lab.histories.formats import edn, jepsen, own_json, porcupine
 from raft_lab.histories.formats.records import Contents, Record, fields_of
 
-_BYTE_ORDER_MARK = "\ufeff"  # some editors begin a file with it
 _FIRST_CHARACTER = re.compile(r"^\s*([^\s;])", flags=re.MULTILINE)  # in EDN, a semicolon begins a comment
 _START_OF_JSON = re.compile(r"\s*\[?\s*\{\s*(\"|$)")  # `{"` or `[{"`; in EDN, a map's keys are not in quotes
 _STARTS_OF_EDN = ("{", "[", "(", "#")
@@ -36,7 +36,7 @@ def opened(path: str | PathLike[str]) -> Iterator[OpenedFile]:
         source = "standard input" if is_input else file.name
         if remark:
             source += f" ({remark})"
-        yield OpenedFile(text.removeprefix(_BYTE_ORDER_MARK), source)
+        yield OpenedFile(text, source)
     except FileNotFoundError:
         raise HistoryError(f"there is no file {path}") from None
     except (Unreadable, HistoryError) as error:
@@ -71,15 +71,12 @@ def read_other_format(text: str) -> Contents:
 
 def _decode(data: bytes) -> tuple[str, str]:
     """Return the text of a file, and a remark if its encoding was only guessed."""
-    if b"\0" in data[:2]:  # UTF-16 without a byte order mark
-        encoding = "utf-16-be" if data[0] == 0 else "utf-16-le"
-        return as_text(data, encoding), ""
     try:
-        return as_text(data), ""
-    except Unreadable:
+        return decode_text(data), ""
+    except UnicodeDecodeError:
         if b"\0" in data:
             raise Unreadable("it is not text") from None
-        return as_text(data, "latin-1"), "not text in UTF-8, so read as Latin-1"
+        return decode_text(data, if_invalid="latin-1"), "not text in UTF-8, so read as Latin-1"
 
 
 def _is_json(text: str) -> bool:

@@ -1,12 +1,12 @@
 """Get lines out of whatever a user passes: the text itself, the name of a file, an open file, or bytes."""
 
-import codecs
 import os
 import re
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 
+from raft_lab.base.decoding import decode_text
 from raft_lab.kube.pasted.objects import LONGEST_TEXT
 from raft_lab.kube.records import BadRecord
 from raft_lab.recordings.files.finding import logs_in
@@ -34,7 +34,7 @@ def texts_in(given: object) -> tuple[list[Log], list[Unread]]:
             raise BadRecord(f"there is no file {str(given)!r}")
         return logs_in([given])
     content = given.read() if hasattr(given, "read") else given
-    text = _decoded(content) if isinstance(content, bytes) else str(content)
+    text = decode_text(content, if_invalid="replace") if isinstance(content, bytes) else str(content)
     return [Log(PASTED, PASTED, partial(_lines, text))], []
 
 
@@ -53,11 +53,6 @@ def beginning_of(log: Log) -> str:
 def _names_a_file(text: str) -> bool:
     exists = os.path.exists(text)  # noqa: PTH110  unlike Path.exists, it accepts text of any length
     return exists or _LIKE_A_FILE_NAME.fullmatch(text) is not None
-
-
-def _decoded(data: bytes) -> str:
-    is_utf_16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    return data.decode("utf-16" if is_utf_16 else "utf-8", errors="replace")
 
 
 def _lines(text: str) -> Iterator[Line]:

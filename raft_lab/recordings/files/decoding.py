@@ -1,4 +1,8 @@
-"""Turn bytes into text, even if the encoding changes within a file, as after `>>` in Windows PowerShell."""
+"""Turn a log into lines while it is read. It may have gigabytes, and holes that a crash has left.
+
+Its encoding can even change, as after `>>` in Windows PowerShell. All other files are read whole and have one
+encoding; use `base/decoding.py` for them.
+"""
 
 import codecs
 import re
