@@ -11,8 +11,8 @@ import pytest
 
 HOUSE = Path(__file__).parents[1] / "raft_lab"
 ROOMS = (
-    "_moved", "base", "raft", "relatives", "sim", "histories", "search", "compare", "check", "kv", "recordings", "kube",
-    "programs", "game", "view", "course", "grading", "website", "serve", "cli", "__main__",
+    "_moved", "base", "raft", "relatives", "sim", "histories", "search", "compare", "check", "kv", "archives",
+    "recordings", "kube", "programs", "game", "view", "course", "grading", "website", "serve", "cli", "__main__",
 )  # fmt: skip
 """From the ground floor up."""
 

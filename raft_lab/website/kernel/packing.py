@@ -53,6 +53,7 @@ ADVANCED = (
 LOADED_LATER = (
     "kv/",
     "kube/",
+    "archives/",
     "recordings/",
     "grading/",
     "view/elections/",
@@ -89,7 +90,6 @@ USED_FIRST = (
     "raft_lab.view.game.widget",
     "raft_lab.course.scenes.start",
     "raft_lab.course.scenes.election",
-    "encodings.utf_8_sig",
 )
 """The first pack has all libraries that these modules import."""
 USED_BY_ADVANCED = ("statistics",)
