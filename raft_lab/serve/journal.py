@@ -219,7 +219,7 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
             else:
                 log = Log(snapshots[row.snapshot_index], (entries[key] for key in self._read_log_keys(row.name)))
                 state = behaviour.initial(row.name, log, row.term, row.vote)
-                saved[row.name] = _disk_of(state)
+                saved[row.name] = state.on_disk
             states[row.name] = state
 
         not_members = _not_members(states)  # they stay down
@@ -278,12 +278,7 @@ def _disks_in(world: World) -> Iterator[tuple[str, Disk | None]]:
     members = world.ghosts.committed.configuration.members
     for name, state in world.servers.items():
         is_removed = name in world.crashed and name not in members
-        yield name, None if is_removed else _disk_of(state)
-
-
-def _disk_of(state: State) -> Disk:
-    """Return what is on a server's simulated disk. `state.disk` is set only while the disk lags behind the state."""
-    return state.disk or Disk(state.current_term, state.voted_for, state.log)
+        yield name, None if is_removed else state.on_disk
 
 
 def _identity(path: Path) -> tuple[int, int] | None:

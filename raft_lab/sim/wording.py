@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.showing import Shown
 from raft_lab.base.values import Value
-from raft_lab.base.words import counted, inflected, names  # noqa: F401
+from raft_lab.base.words import inflected, names
 from raft_lab.raft import messages as rpc
 
 

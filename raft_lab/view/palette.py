@@ -6,7 +6,6 @@ Vermilion (`ALARM` and its relatives) is only for broken promises, and yellow (`
 from typing import NamedTuple
 
 FONT = "Inter, system-ui, sans-serif"
-CODE_FONT = 'ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace'
 
 PAPER = "#ffffff"
 INK = "#22252b"
@@ -19,7 +18,6 @@ WIRE = "#8f8672"
 ACCENT = "#00629c"  # "look here"
 TICKET = "#f7e659"
 ALARM = "#c24400"  # under white text
-ALARM_INK = "#a73a00"  # as text
 ALARM_WASH = "#fff1e6"
 ALARM_GROUND = "#ffdcc2"
 

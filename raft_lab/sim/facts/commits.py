@@ -4,11 +4,12 @@ from collections.abc import Iterator
 from functools import partial
 from typing import NamedTuple
 
+from raft_lab.base.words import counted
 from raft_lab.raft import Configuration, Leader, messages as rpc
 from raft_lab.sim.actions import Reconfigure
 from raft_lab.sim.facts.rival_leaders import misread_commit
 from raft_lab.sim.facts.server_step import ServerStep, log_on_disk
-from raft_lab.sim.wording import Entries, Fact, counted
+from raft_lab.sim.wording import Entries, Fact
 
 
 class Commit(NamedTuple):

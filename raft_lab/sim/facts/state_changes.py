@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from raft_lab.base.words import counted
 from raft_lab.raft import messages as rpc
 from raft_lab.raft.log import Noop
 from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate, ReadDone
@@ -11,7 +12,7 @@ from raft_lab.sim.facts.paxos_elections import term_ownership
 from raft_lab.sim.facts.paxos_logs import paxos_log_changes
 from raft_lab.sim.facts.rival_leaders import meets_rival
 from raft_lab.sim.facts.server_step import ServerStep
-from raft_lab.sim.wording import Entries, Fact, counted
+from raft_lab.sim.wording import Entries, Fact
 
 
 def changes(step: ServerStep) -> list[Fact]:
@@ -98,7 +99,7 @@ def _election_result(step: ServerStep) -> Fact:
 def _result_with_quorums(step: ServerStep, votes: frozenset[str]) -> Fact:
     """Say how the votes of a new leader compare with the number that its class needs."""
     term, configuration = step.new.current_term, step.old.configuration
-    needed = counted(step.quorums.votes_needed(configuration.voters), "vote", "votes")
+    needed = counted(step.quorums.votes_needed(configuration.voters), "vote")
     if not step.quorums.can_elect(configuration, votes):
         return step.fact("leads_without_quorum", term=term, votes=votes, needed=needed)
     voted_twice = _voted_twice(step, votes)
