@@ -4,15 +4,19 @@ import json
 import tomllib
 from collections.abc import Mapping
 from html import escape
+from importlib import import_module
 from pathlib import Path
 from typing import TypeAlias
 
 from raft_lab.base.values import Value
 from raft_lab.kube.pasted.objects import HOW_TO_PRINT, PastedLock, locks_in, locks_in_text
+from raft_lab.kube.pasted.texts import is_text, lines_in, names_a_file
 from raft_lab.kube.records import TRANSITIONS_IN_ANNOTATION, TRANSITIONS_IN_SPEC, BadRecord, LeaderElectionRecord
 
 Row: TypeAlias = tuple[str, str, str]
 
+_FILE_READER = "raft_lab.kube.lease.texts"
+"""For files, `explain` is a lazy entry point of the lease tool, like `lease_report`. Objects and texts need no tool."""
 _WORDS: dict[str, str] = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
 
 
@@ -70,18 +74,15 @@ def explain(given: object) -> Explanation:
 
 
 def _locks_in(given: object) -> list[PastedLock]:
-    # Every import of `kube` loads this module, and few need the readers of files.
-    from raft_lab.kube.pasted.texts import beginning_of, is_text, texts_in
-
     if isinstance(given, Mapping | list):
         return locks_in([given])
     if not is_text(given):
         raise BadRecord(f"explain takes an annotation or a Kubernetes object, not {given!r}"[:200])
-    texts, unread = texts_in(given)
-    locks = [lock for text in texts for lock in locks_in_text(beginning_of(text))]
-    for file in unread:
-        if not file.is_harmless:
-            raise BadRecord(str(file))
+    locks: list[PastedLock]
+    if names_a_file(given):
+        locks = import_module(_FILE_READER).locks_in_files(given)
+    else:
+        locks = locks_in_text("\n".join(lines_in(given)))
     if not locks:
         raise BadRecord(f"the text holds no record of an election, in JSON or in YAML. {HOW_TO_PRINT}")
     return locks

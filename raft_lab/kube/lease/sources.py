@@ -13,9 +13,10 @@ from raft_lab.kube.lease.configuration import configuration_in, logged_in
 from raft_lab.kube.lease.durations import NAMES, listed_in, seconds_of, written
 from raft_lab.kube.lease.guesses import completed
 from raft_lab.kube.lease.story import ElectorLog, Numbered, split_by_pod
+from raft_lab.kube.lease.texts import PASTED, texts_in
 from raft_lab.kube.pasted.documents import Pasted
 from raft_lab.kube.pasted.objects import HOW_TO_PRINT, LONGEST_TEXT, PastedLock, locks_among, locks_in, parts_in
-from raft_lab.kube.pasted.texts import PASTED, is_text, texts_in
+from raft_lab.kube.pasted.texts import is_text
 from raft_lab.kube.records import BadRecord
 from raft_lab.recordings.files.logs import Log
 from raft_lab.recordings.readers.lease_lines import Kind, lease_line
