@@ -18,11 +18,9 @@ class ExternalServer(Server):
     We know only what such a server reports about itself. Its states cannot be made up, and each step is slow.
 
     Attributes:
-        supports: the optional features that the program has announced.
         recorder: the subclass of `Recorder` that turns its runs into histories.
     """
 
-    supports: ClassVar[frozenset[str]]
     recorder: ClassVar[type[Any]]
 
     @classmethod

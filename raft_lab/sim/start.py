@@ -66,7 +66,7 @@ def check_handlers(server: type[Server]) -> None:
         from raft_lab.raft.guard.overrides import check_overrides  # it is slow to import, and seldom needed
 
         check_overrides(server)
-        promises_of(server)  # raises if the class promises an invariant that does not exist
+        promises_of(ServerTraits(server))  # raises if the class promises an invariant that does not exist
 
 
 def _check_form(logs: object, names: tuple[str, ...]) -> None:

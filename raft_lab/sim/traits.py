@@ -173,6 +173,11 @@ class ServerTraits:
         return self.program is not None
 
     @property
+    def announced_features(self) -> frozenset[str]:
+        """The optional features that a program says it supports, such as "members"."""
+        return getattr(self.server, "supports", frozenset())
+
+    @property
     def unsupported_verbs(self) -> frozenset[str]:
         """The verbs of the actions that the servers do not support."""
         return getattr(self.server, "lacks", frozenset())

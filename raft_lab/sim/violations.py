@@ -40,7 +40,7 @@ def broken_by(before: World, action: Action, done: Transition, also: Collection[
     """
     after = done.world
     scopes = promised_by_scope(after.behaviour, also)
-    violations = []
+    violations: list[Violation] = []
     if _concerns_servers(before, done):
         changed = [state for state in after.servers.values() if state is not before.servers.get(state.id)]
         if program := ServerTraits(after.behaviour).program:

@@ -79,8 +79,7 @@ def _after_heartbeat(leader: State, done: Transition) -> Iterator[Violation]:
     receivers = {message.dst for message in done.sent}
     if left_out := sorted(set(leader.configuration.members) - receivers - {leader.id}):
         reason = f"It was time for {leader.id}'s heartbeats, but it sent nothing to {names(left_out)}."
-        program = ServerTraits(done.world.behaviour).program
-        if program and "members" in program.supports:
+        if "members" in ServerTraits(done.world.behaviour).announced_features:
             # It may still use members whose entry it has deleted.
             reason += f" According to its own log, the members are {names(leader.configuration.members)}."
         yield Violation(_HEARTBEATS, reason)

@@ -301,9 +301,10 @@ class Simulation:
 
     def _refusal(self, action: Action) -> str | None:
         """Return why the action is impossible in this run, or None."""
-        if ServerTraits(self.world.behaviour).is_read_from_logs and not isinstance(action, Arrive | Record):
+        traits = ServerTraits(self.world.behaviour)
+        if traits.is_read_from_logs and not isinstance(action, Arrive | Record):
             return "this run was recorded elsewhere: you can look at every step, but you cannot add new ones"
-        if action.verb in self.world.lacks:
+        if action.verb in traits.unsupported_verbs:
             return f"this program does not support {action.verb}; see lessons/manual/write-your-own-raft.md"
         if refusal := action.refusal(self.world):
             return refusal

@@ -40,14 +40,13 @@ def by_scope(invariants: Collection[Invariant]) -> ByScope:
     return {scope: tuple(invariant for invariant in invariants if invariant.scope == scope) for scope in Scope}
 
 
-def promises_of(behaviour: Behaviour) -> frozenset[str] | None:
+def promises_of(traits: ServerTraits) -> frozenset[str] | None:
     """Return the names in a class's attribute `promises`. None means that it makes Raft's promises.
 
     Raises:
         TypeError: the attribute is not a collection of names.
         ValueError: there is no invariant with one of these names.
     """
-    traits = ServerTraits(behaviour)
     promises = traits.declared_promises
     if promises is None or (isinstance(promises, frozenset) and promises <= _OUR_NAMES):
         return promises
@@ -116,9 +115,10 @@ def is_users_own(invariant: Invariant) -> bool:
 
 def may_change_terms(behaviour: Behaviour) -> bool:
     """Return whether these servers may commit a command with another term than the one in which it was proposed."""
-    promises = promises_of(behaviour) or frozenset()
+    traits = ServerTraits(behaviour)
+    promises = promises_of(traits) or frozenset()
     promises_only_commands = "Same Commands" in promises and "State Machine Safety" not in promises
-    return ServerTraits(behaviour).rewrites_terms or promises_only_commands
+    return traits.rewrites_terms or promises_only_commands
 
 
 def check_promised(names: Collection[str], behaviour: Behaviour) -> None:
@@ -140,9 +140,10 @@ def check_promised(names: Collection[str], behaviour: Behaviour) -> None:
 
 def _why_not_promised(name: str, behaviour: Behaviour) -> str:
     server = behaviour_name(behaviour)
-    if name == _BY_MAJORITY and not ServerTraits(behaviour).quorums.are_majorities:
+    traits = ServerTraits(behaviour)
+    if name == _BY_MAJORITY and not traits.quorums.are_majorities:
         return f"this {server} has quorums of its own, so it does not promise {name!r}: ask for {_BY_QUORUM!r}"
-    if ServerTraits(behaviour).algorithm != "Raft" or not promises_of(behaviour):
+    if traits.algorithm != "Raft" or not promises_of(traits):
         return f"{server} is not Raft, so it does not promise {name!r}"
     return f"{server} does not promise {name!r}: add that name to its promises"
 
@@ -157,7 +158,7 @@ _cached_invariants: list[Invariant] = []  # what `INVARIANTS` contained when `_c
 
 def _choice_for(behaviour: Behaviour, also: Collection[str]) -> _Choice:
     traits = ServerTraits(behaviour)
-    return _Choice(promises_of(behaviour), frozenset(also), traits.sells_tickets, traits.quorums.are_majorities)
+    return _Choice(promises_of(traits), frozenset(also), traits.sells_tickets, traits.quorums.are_majorities)
 
 
 def _chosen(choice: _Choice) -> list[Invariant]:
