@@ -16,22 +16,14 @@ ROOMS = (
 )  # fmt: skip
 """From the ground floor up."""
 
-UPWARDS = {
-    # Things that can show themselves
-    "raft_lab.base.showing": {"view"},
-    "raft_lab.sim.cluster.cluster": {"view", "histories"},
-    "raft_lab.histories.history": {"view"},
-    "raft_lab.histories.linearizability": {"view"},
-    "raft_lab.kv.clients.watch": {"view"},
-    "raft_lab.kv.protocol.responses": {"view"},
-    "raft_lab.kube.records": {"view"},
-    "raft_lab.kube.pods.electors": {"view"},
-    "raft_lab.kube.search.answer": {"view"},
-    # A saved run names the classes that it needs
-    "raft_lab.sim.saved.our_classes": {"kv", "kube", "programs", "course"},
-    "raft_lab.kv.clients.clients": {"kube"},
-}
-"""The only modules that call rooms above their own. They import them inside the function that needs them."""
+UPWARDS = {"raft_lab.base.showing": {"histories", "kube", "kv", "sim", "view"}}
+"""The only module that imports from rooms above its own: types, and each view inside the function that needs it.
+The other declared crossing, `sim/saved/class_table.py`, has the names of modules as data."""
+
+TOOLS = tuple(
+    f"raft_lab.{name}"
+    for name in ("recordings", "kube.lease", "programs", "grading", "website", "serve", "cli", "__main__")
+)
 
 LATE_LIBRARIES = {"tqdm", "IPython"}
 """What the lower rooms may import when they show a progress bar, or run in a browser tab."""
@@ -88,13 +80,20 @@ def test_a_room_imports_only_from_rooms_below_it():
     for module in in_rooms(*ROOMS):
         above = ROOMS[ROOMS.index(room_of(module)) + 1 :]
         for imported, when in imports(module):
-            names_a_picture = when == FOR_TYPES and room_of(imported) == "view"  # the type that a `lab()` returns
-            if room_of(imported) in above and not names_a_picture:
+            if room_of(imported) in above:
                 assert when != AT_ONCE, f"{module} imports {imported}"
                 upwards.setdefault(module, set()).add(room_of(imported))
 
     assert upwards == UPWARDS
     assert {room_of(module) for module in MODULES} == {"", *ROOMS}
+
+
+def test_the_core_imports_no_tool():
+    core = [module for module in MODULES if not module.startswith(TOOLS)]
+
+    assert [
+        (module, imported) for module in core for imported, _ in imports(module) if imported.startswith(TOOLS)
+    ] == []
 
 
 @pytest.mark.parametrize("room", ROOMS[: ROOMS.index("kv")])
@@ -155,6 +154,8 @@ def test_modules_are_imported_by_text_only_where_their_names_are_data():
         "raft_lab.course.questions",  # the runs of the lesson that asks a question
         "raft_lab.grading.register",  # every lesson in the folder
         "raft_lab.grading.sandbox.worker",  # everything that an answer might import
+        "raft_lab.kube.explain",  # the lease tool, for a file
+        "raft_lab.sim.saved.class_table",  # the classes that a saved run names
         "raft_lab.website.kernel.packing",  # everything that a page might import
         "raft_lab.website.runtime",  # the packages that a page needs
         "raft_lab.website.static_files",  # every module that may have a widget

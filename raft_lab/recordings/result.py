@@ -22,9 +22,7 @@ from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.recording import Arrive, Record, Recorded
 
 if TYPE_CHECKING:
-    from raft_lab.view.lab.options import LabOptions
-    from raft_lab.view.lab.widget import Lab
-    from raft_lab.view.tables import Tables
+    from raft_lab.base.showing import Lab, LabOptions, Tables
 
 Reigns = dict[tuple[int, str], str]
 """For each term and its leader, the source of a line that shows it."""
