@@ -42,5 +42,5 @@ class Machine(ShownValue):
     def __post_init__(self) -> None:
         if type(self.data) is dict:
             object.__setattr__(self, "data", freeze(self.data))
-        if type(self.sessions) is not FrozenMap:
+        if not isinstance(self.sessions, FrozenMap):
             object.__setattr__(self, "sessions", FrozenMap(self.sessions))

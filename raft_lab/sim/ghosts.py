@@ -8,14 +8,13 @@ from __future__ import annotations
 
 import functools
 from bisect import bisect_right
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable
 from dataclasses import field, replace
 from typing import Any
 
 from raft_lab.base.values import Chain, FrozenMap, ShownValue, T, extend
 from raft_lab.raft import Command, Entry, Log, Machine, Server, Snapshot, State
 from raft_lab.sim.behaviour import Behaviour
-from raft_lab.sim.growing_map import with_new_item
 from raft_lab.sim.saved.values import LATER
 from raft_lab.sim.shop.customers import NO_CUSTOMERS, Customers
 from raft_lab.sim.traits import ServerTraits
@@ -41,9 +40,9 @@ class Ghosts(ShownValue):
     committed: Log
     commit_terms: Chain[int] | None = None
     machines: Chain[Machine] | None = None
-    leader_of: Mapping[int, str] = field(default_factory=FrozenMap)
-    votes: Mapping[tuple[str, int], str] = field(default_factory=FrozenMap)
-    reads: Mapping[str, int] = field(default_factory=FrozenMap)
+    leader_of: FrozenMap[int, str] = field(default_factory=FrozenMap)
+    votes: FrozenMap[tuple[str, int], str] = field(default_factory=FrozenMap)
+    reads: FrozenMap[str, int] = field(default_factory=FrozenMap)
     wiped: frozenset[str] = field(default=frozenset(), metadata=LATER)
     customers: Customers = field(default=NO_CUSTOMERS, metadata=LATER)
 
@@ -117,9 +116,9 @@ class Ghosts(ShownValue):
         """Remember a server's vote and its leadership, if they are the first in its term."""
         ghosts, term = self, state.current_term
         if state.voted_for is not None and (state.id, term) not in self.votes:
-            ghosts = replace(ghosts, votes=with_new_item(self.votes, (state.id, term), state.voted_for))
+            ghosts = replace(ghosts, votes=self.votes.with_item((state.id, term), state.voted_for))
         if state.is_leader and term not in self.leader_of:
-            ghosts = replace(ghosts, leader_of=with_new_item(self.leader_of, term, state.id))
+            ghosts = replace(ghosts, leader_of=self.leader_of.with_item(term, state.id))
         return ghosts
 
     def _note_snapshot(self, snapshot: Snapshot, term: int, behaviour: Behaviour, logs: Iterable[Log]) -> Ghosts:
@@ -145,7 +144,7 @@ class Ghosts(ShownValue):
 
     def begin_read(self, name: str) -> Ghosts:
         """Return the ghosts after a client has begun a read that must see everything that is committed now."""
-        return replace(self, reads=with_new_item(self.reads, name, self.committed.last_index))
+        return replace(self, reads=self.reads.with_item(name, self.committed.last_index))
 
     def with_customers(self, customers: Customers) -> Ghosts:
         """Return the ghosts with another diary of the shop's customers."""

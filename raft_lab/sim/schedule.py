@@ -6,13 +6,14 @@ numbers elsewhere as they were.
 """
 
 import hashlib
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import field, replace
 from typing import Any, NamedTuple
 
 from raft_lab.base.values import FrozenMap, ShownValue, Value
 from raft_lab.raft.messages import ANSWERS, Message
 from raft_lab.sim import actions as act
+from raft_lab.sim.flights import Flight, on_link, on_open_links, with_replaced, with_sent
 from raft_lab.sim.regions import one_way_us
 from raft_lab.sim.saved.values import LATER
 from raft_lab.sim.timing import Timing
@@ -47,28 +48,6 @@ class Draws:
     def happens(self, purpose: str, probability: float) -> bool:
         """Return True with this probability. If that is 0, no random number is drawn."""
         return probability > 0 and self.draw(purpose) < probability * DRAWS
-
-
-class Flight(ShownValue):
-    """One copy of a message in flight.
-
-    Attributes:
-        serial: a number that no other copy in this run has.
-        message: the message.
-        sent_us: when it was sent.
-        due_us: when it will arrive.
-        held: whether it waits until it is released.
-        lost: whether the network will lose it when it is due.
-        twin: whether the network will duplicate it when it is due.
-    """
-
-    serial: int
-    message: Message
-    sent_us: int
-    due_us: int
-    held: bool = False
-    lost: bool = False
-    twin: bool = False
 
 
 class Timer(Value):
@@ -118,7 +97,7 @@ class Schedule(ShownValue):
     seed: int
     timing: Timing = Timing()
     now_us: int = 0
-    flights: tuple[Flight, ...] = ()
+    flights: Sequence[Flight] = ()
     timers: FrozenMap[TimerName, Timer] = field(default_factory=FrozenMap)
     drawn: FrozenMap[str, int] = field(default_factory=FrozenMap)
     serials: int = 0
@@ -132,7 +111,7 @@ class Schedule(ShownValue):
             draft.send([message] * copies)
         for name in world.servers:
             draft.update_timers(world, name, restarted=())
-        return draft.done()
+        return draft.done(world)
 
     def follow(self, before: World, action: act.Action, done: Transition, now_us: int) -> "Schedule":
         """Return the schedule after `action` at `now_us`, which turned `before` into `done.world`."""
@@ -146,7 +125,7 @@ class Schedule(ShownValue):
             has_changed = state is not before.servers.get(name) or after.crashed is not before.crashed
             if has_changed or restarted or action.verb in TIMERS:
                 draft.update_timers(after, name, restarted)
-        return draft.done()
+        return draft.done(after)
 
     def latency_us(self, src: str, dst: str) -> int | None:
         """Return how long messages from `src` to `dst` take, or None if it is a random time, as on most links."""
@@ -159,7 +138,8 @@ class Schedule(ShownValue):
 
     def first_flight(self, message: Message) -> Flight:
         """Return the copy of `message` that will arrive first. The message must be in flight."""
-        return min((flight for flight in self.flights if flight.message == message), key=_order_of_arrival)
+        flights = on_link(self.flights, message.src, message.dst)
+        return min((flight for flight in flights if flight.message == message), key=_order_of_arrival)
 
     def next(self, world: World) -> Due | None:
         """Return what is due next in `world`, or None if nothing is. Nothing is due at a paused server.
@@ -175,7 +155,10 @@ class Schedule(ShownValue):
         return None
 
     def _next_flight(self, world: World) -> Flight | None:
-        moving = (flight for flight in self.flights if not flight.held and flight.message.dst not in world.paused)
+        flights = self.flights
+        if world.paused:
+            flights = on_open_links(flights, lambda _, dst: dst not in world.paused)
+        moving = (flight for flight in flights if not flight.held)
         return min(moving, key=_order_of_arrival, default=None)
 
     def _next_timer(self, world: World) -> TimerName | None:
@@ -210,18 +193,19 @@ class _Draft(Draws):
     def __init__(self, schedule: Schedule) -> None:
         super().__init__(schedule.seed, schedule.drawn)
         self.old = schedule
-        self.flights = list(schedule.flights)
+        self.flights = schedule.flights
+        self.sent: list[Flight] = []
         self.timers = dict(schedule.timers)
         self.serials = schedule.serials
         self.latencies = schedule.latencies
 
-    def done(self) -> Schedule:
-        """Return the new schedule. `replace` would take longer, and every step needs this."""
+    def done(self, world: World) -> Schedule:
+        """Return the new schedule of `world`. `replace` would take longer, and every step needs this."""
         return Schedule(
             seed=self.old.seed,
             timing=self.old.timing,
             now_us=self.old.now_us,
-            flights=tuple(self.flights),
+            flights=with_sent(self.flights, self.sent, len(world.servers)),
             timers=FrozenMap(self.timers),
             drawn=FrozenMap(self.drawn),
             serials=self.serials,
@@ -233,8 +217,7 @@ class _Draft(Draws):
         now_us = self.old.now_us
         match action:
             case act.Deliver(message) | act.Drop(message):
-                gone = self.old.first_flight(message)
-                self.flights = [flight for flight in self.flights if flight is not gone]
+                self.flights = with_replaced(self.flights, self.old.first_flight(message), None)
             case act.Duplicate(message):
                 self._change(self.old.first_flight(message), twin=False)
                 self.send([message], may_fail=False)  # the new copy is neither lost nor duplicated again
@@ -253,7 +236,7 @@ class _Draft(Draws):
                 self.latencies = FrozenMap(latencies)
 
     def _change(self, flight: Flight, **changes: Any) -> None:
-        self.flights[self.flights.index(flight)] = replace(flight, **changes)
+        self.flights = with_replaced(self.flights, flight, replace(flight, **changes))
 
     def _first_held(self, message: Message) -> Flight:
         """Return the held copy of a message that is due first, or any first copy if none is held."""
@@ -269,7 +252,7 @@ class _Draft(Draws):
             lost = may_fail and self.happens(f"loss {link}", timing.loss)
             twin = may_fail and self.happens(f"duplication {link}", timing.duplication)
             self.serials += 1
-            self.flights.append(Flight(self.serials, message, now_us, due_us, lost=lost, twin=twin))
+            self.sent.append(Flight(self.serials, message, now_us, due_us, lost=lost, twin=twin))
 
     def _travel_time_us(self, message: Message, link: str) -> int:
         if fixed_us := self.old.latency_us(message.src, message.dst):

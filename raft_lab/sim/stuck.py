@@ -10,7 +10,7 @@ from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.words import names
 from raft_lab.raft import Candidate, Configuration, Leader, State, messages as rpc
 from raft_lab.sim.behaviour import Behaviour
-from raft_lab.sim.schedule import Flight
+from raft_lab.sim.flights import Flight
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World

@@ -90,12 +90,16 @@ class World(ShownValue):
 
     def blocked(self, message: Message) -> str | None:
         """Return why `message` cannot arrive now, or None."""
-        if message.dst not in self.servers:
-            return f"there is no server {message.dst!r}, so the message cannot arrive"
-        if reason := self.standstill(message.dst):
+        return self._why_closed(message.src, message.dst)
+
+    def _why_closed(self, src: str, dst: str) -> str | None:
+        """Return why no message from `src` can arrive at `dst` now, or None."""
+        if dst not in self.servers:
+            return f"there is no server {dst!r}, so the message cannot arrive"
+        if reason := self.standstill(dst):
             return reason
-        if (message.src, message.dst) in self.cuts:
-            return f"the link from {message.src} to {message.dst} is cut; mend it first: cluster.heal()"
+        if (src, dst) in self.cuts:
+            return f"the link from {src} to {dst} is cut; mend it first: cluster.heal()"
         return None
 
     def waiting_reads(self) -> set[str]:
@@ -116,20 +120,16 @@ class World(ShownValue):
 
     def plus(self, messages: Iterable[Message]) -> World:
         """Return the world with one more copy of each of `messages` in flight."""
-        network = dict(self.network)
+        network = self.network
         for message in messages:
-            network[message] = network.get(message, 0) + 1
-        return self._with(self.servers, self.ghosts, FrozenMap(network))
+            network = network.with_item(message, network.get(message, 0) + 1)
+        return self._with(self.servers, self.ghosts, network)
 
     def minus(self, message: Message) -> World:
         """Return the world with one copy fewer of `message` in flight."""
-        network = dict(self.network)
-        copies = network[message] - 1
-        if copies:
-            network[message] = copies
-        else:
-            del network[message]
-        return self._with(self.servers, self.ghosts, FrozenMap(network))
+        copies = self.network[message] - 1
+        network = self.network.with_item(message, copies) if copies else self.network.without(message)
+        return self._with(self.servers, self.ghosts, network)
 
     def let(self, name: str, event: Event, now: int = 0) -> Transition:
         """Let the server `name` handle `event` when its clock shows `now` microseconds."""

@@ -10,7 +10,7 @@ from raft_lab.histories.history import History, Operation
 from raft_lab.raft import Accepted, Log, State
 from raft_lab.sim import Cluster, Step
 from raft_lab.sim.actions import Drop, Propose
-from raft_lab.sim.schedule import Flight
+from raft_lab.sim.flights import Flight
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.wording import message_text
 from raft_lab.view.lab.answers import content_by_key

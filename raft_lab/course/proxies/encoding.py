@@ -16,7 +16,7 @@ from types import ModuleType
 from typing import Any
 
 from raft_lab import HandlerError, Log, State, TraceError
-from raft_lab.base.values import FrozenMap, Value
+from raft_lab.base.values import FrozenMap, SharedMap, Value
 from raft_lab.kv import EtcdError
 from raft_lab.kv.clients import clients
 from raft_lab.kv.protocol import requests
@@ -110,8 +110,8 @@ def pack(value: Any) -> Any:
         return {kind.__name__: sorted((pack(item) for item in value), key=dumps)}
     if kind is dict:  # an answer may rely on the order of its keys
         return {"dict": [[pack(key), pack(item)] for key, item in value.items()]}
-    if kind is FrozenMap:
-        return {kind.__name__: sorted(([pack(key), pack(item)] for key, item in value.items()), key=dumps)}
+    if kind in (FrozenMap, SharedMap):
+        return {"FrozenMap": sorted(([pack(key), pack(item)] for key, item in value.items()), key=dumps)}
     if _KNOWN.get(kind.__name__) is kind or kind in values._PLAIN:
         return {"ours": values.encode(value), "kind": kind.__name__}
     for container in _STAND_INS:

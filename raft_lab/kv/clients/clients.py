@@ -12,6 +12,7 @@ from raft_lab.kv.protocol.requests import WatchCreate
 from raft_lab.raft import Command
 from raft_lab.sim import ActionRefused, Cluster, Step
 from raft_lab.sim.actions import Action, Arguments, Instruct, Wait
+from raft_lab.sim.cluster.long_runs import with_progress
 from raft_lab.sim.invariants.promised import may_change_terms
 from raft_lab.sim.saved.class_table import load_class
 
@@ -358,7 +359,7 @@ class Clients(Processes):
             ActionRefused: if the condition does not come true within `max_steps` steps.
         """
         with self.cluster.as_one_change():
-            for _ in range(max_steps):
+            for _ in with_progress(range(max_steps)):
                 if condition():
                     return
                 self.cluster.step()

@@ -1,13 +1,15 @@
 """Time: timers that run out by hand, and a clock that lets everything happen when it is due."""
 
 import contextlib
+import itertools
 from collections.abc import Callable
 from typing import Self
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.sim import actions
-from raft_lab.sim.arguments import microseconds, step_count
+from raft_lab.sim.arguments import microseconds, plain_number, shown, step_count
 from raft_lab.sim.cluster.goals import goal_of
+from raft_lab.sim.cluster.long_runs import MAX_STEPS, expected_steps, why_too_long, with_progress
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.schedule import Due
@@ -19,6 +21,40 @@ _NO_KNOWN_REASON = "Look for the reason in cluster.lab(). If it only needs more 
 
 class Clock(Simulation):
     """The methods of `Cluster` that let a timer run out at once, and those that move the clock forward."""
+
+    _step_limit: float = MAX_STEPS
+
+    @property
+    def step_limit(self) -> float:
+        """How many steps this cluster may keep before its clock refuses to go on. Assign a number to change it.
+
+        Steps that were deleted do not count, and a cluster has no limit while it is served.
+
+        Example:
+            >>> from raft_lab import Cluster
+            >>> cluster = Cluster(3)
+            >>> cluster.step_limit
+            500000
+            >>> cluster.step_limit = 2_000_000
+        """
+        return self._step_limit
+
+    @step_limit.setter
+    def step_limit(self, limit: float) -> None:
+        limit = plain_number(limit)
+        is_valid = type(limit) in (int, float) and limit >= 1
+        if not is_valid:
+            raise ValueError(f"step_limit must be a number above 0, such as 2_000_000, not {shown(limit)}")
+        self._step_limit = limit
+
+    def _check_limit(self, expected: int) -> None:
+        """Raise `ActionRefused` if the `expected` number of further steps would exceed `step_limit`."""
+        kept = len(self.tape.steps) - 1  # the beginning is not a step that was taken
+        if kept + expected <= self._step_limit or self.driver is not None:
+            return
+        may_be_on_tape = expected <= self._step_limit and any(step.timed for step in self.tape.children(self.now))
+        if not may_be_on_tape:
+            raise ActionRefused(why_too_long(kept, expected, self._step_limit))
 
     def timeout(self, server: str) -> Step:
         """Let a server's election timer run out now, so that it starts an election. The clock does not move.
@@ -131,7 +167,7 @@ class Clock(Simulation):
             The last of these steps.
 
         Raises:
-            ActionRefused: nothing more will happen by itself. The message says why.
+            ActionRefused: nothing more will happen by itself, or the run would exceed `step_limit`.
 
         Example:
             >>> from raft_lab import Cluster
@@ -140,8 +176,10 @@ class Clock(Simulation):
             step 1: S3's election timer runs out. S3 starts an election for term 1: it votes for itself and asks the
             others for their votes.
         """
+        count = step_count(count)
         with self.as_one_change():
-            for _ in range(step_count(count)):
+            self._check_limit(count)
+            for _ in with_progress(range(count), count):
                 if not self._go_on():
                     raise ActionRefused(self._why_nothing_happens())
             return self.now
@@ -157,6 +195,7 @@ class Clock(Simulation):
         due = self.next_due()
         if due is None or (until_us is not None and due.at_us > until_us):
             return False
+        self._check_limit(1)
         # After a stall or a pause, something can be overdue. It happens now, because the clock never goes back.
         self._do(due.action, timed=True, now_us=max(due.at_us, self.schedule.now_us))
         return True
@@ -203,7 +242,8 @@ class Clock(Simulation):
             The last step.
 
         Raises:
-            ActionRefused: `ms` is not a possible duration.
+            ActionRefused: `ms` is not a possible duration, or the run would exceed `step_limit`. If that shows only on
+                the way, the steps taken stay on the tape.
 
         Example:
             >>> from raft_lab import Cluster
@@ -217,8 +257,11 @@ class Clock(Simulation):
             return self.now
         with self.as_one_change():
             end_us = self.schedule.now_us + duration_us
-            while self._go_on(end_us):
-                pass
+            expected = expected_steps(self.now, duration_us)
+            self._check_limit(expected)
+            for _ in with_progress(itertools.count(), expected):
+                if not self._go_on(end_us):
+                    break
             if self.schedule.now_us < end_us:
                 self.wait((end_us - self.schedule.now_us) / 1000)
             return self.now
@@ -295,7 +338,7 @@ class Clock(Simulation):
         max_steps = step_count(max_steps)
         goal = goal_of(self, condition, leader, committed)
         with self.as_one_change():
-            for steps_taken in range(max_steps):
+            for steps_taken in with_progress(range(max_steps)):
                 if goal.is_reached():
                     return self.now
                 if why := goal.why_hopeless(steps_taken):

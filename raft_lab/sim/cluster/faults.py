@@ -9,6 +9,7 @@ from raft_lab.sim import actions
 from raft_lab.sim.arguments import microseconds, server_set, shown
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused
+from raft_lab.sim.flights import on_link, on_open_links
 from raft_lab.sim.tape import Step
 
 
@@ -170,10 +171,10 @@ class Faults(Simulation):
             )
         with self.as_one_change():
             delivered = 0
-            while ready := [message for message in self.messages if self.world.blocked(message) is None]:
+            while ready := on_open_links(self.schedule.flights, lambda src, dst: not self.world._why_closed(src, dst)):
                 if delivered >= limit:
                     raise ActionRefused(f"{limit} messages were delivered and there are still more; raise the limit?")
-                self.deliver(ready[0])
+                self.deliver(ready[0].message)
                 delivered += 1
             return self.now
 
@@ -402,7 +403,7 @@ class Faults(Simulation):
         """Return the one message in flight from `src` to `dst`, of this kind if one is given. Copies count once."""
         self.world.server(src)  # these raise an error for an unknown name
         self.world.server(dst)
-        on_this_link = [message for message in dict.fromkeys(self.messages) if (message.src, message.dst) == (src, dst)]
+        on_this_link = dict.fromkeys(flight.message for flight in on_link(self.schedule.flights, src, dst))
         matching = [message for message in on_this_link if is_of_kind(message, kind)]
         if len(matching) == 1:
             return matching[0]

@@ -11,6 +11,7 @@ from raft_lab.base.slips import warn, warns_on_instances
 from raft_lab.raft import Server, base
 from raft_lab.sim.cluster.clock import Clock
 from raft_lab.sim.cluster.history import TimeTravel
+from raft_lab.sim.cluster.long_runs import with_progress
 from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.saved import links, share, trace
 from raft_lab.sim.saved.class_table import load_class
@@ -110,7 +111,7 @@ class Saving(Clock, TimeTravel):
         """Add the steps of a file, as far as possible. Return why one could not be repeated, or '' if all could."""
         read = Reader(content.get("values", []))
         try:
-            for step in content["steps"]:
+            for step in with_progress(content["steps"], len(content["steps"])):
                 self._repeat(trace.step_of(step, len(self.tape), known), read)
         except (ActionRefused, HandlerError) as error:
             return f"Step {len(self.tape)} can no longer be repeated: {error}"
@@ -205,6 +206,8 @@ class Saving(Clock, TimeTravel):
             line = links.read(text, limits).line if is_link else text
             start, parts, end = share.read(line, known, limits)
             cluster = cls._prepared(start) if isinstance(start, Situation) else cls(**start)
+            length = sum(move if isinstance(move, int) else 1 for _, move in parts)
+            cluster.step_limit = max(cluster.step_limit, length)  # `limits` has allowed this length
             cluster._do_again(parts, limits)
             cluster.differs = share.difference(cluster.now, end)
         return cluster
@@ -242,7 +245,7 @@ class Saving(Clock, TimeTravel):
             try:
                 if isinstance(move, int):
                     with self.as_one_change():
-                        for _ in range(move):
+                        for _ in with_progress(range(move), move):
                             _check(self.step(), limits)
                 else:
                     _check(self.perform(move(self.now)), limits)

@@ -2,9 +2,10 @@
 
 from collections.abc import Callable, Iterator
 
+from raft_lab.base.values import MAX_COPIED_ITEMS
 from raft_lab.sim.invariants.registry import Change, Invariant, Scope
 from raft_lab.sim.shop import harms
-from raft_lab.sim.shop.customers import Customers
+from raft_lab.sim.shop.customers import Customers, affected_part
 
 
 def _promise(name: str, find: Callable[[Customers], Iterator[harms.Harm]]) -> Invariant:
@@ -13,7 +14,11 @@ def _promise(name: str, find: Callable[[Customers], Iterator[harms.Harm]]) -> In
     def ask(change: Change) -> str | None:
         if not change.answers or change.ghosts.customers is change.customers_before:
             return None
-        found = list(find(change.ghosts.customers))
+        diary = change.ghosts.customers
+        is_large = len(diary.visits) > MAX_COPIED_ITEMS
+        if is_large and not any(find(affected_part(diary, change.customers_before))):
+            return None
+        found = list(find(diary))
         known = set(find(change.customers_before)) if found else set()
         return next((harm.reason for harm in found if harm not in known), None)
 

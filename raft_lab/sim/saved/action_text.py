@@ -16,6 +16,7 @@ from raft_lab.base.files import Unreadable
 from raft_lab.raft import Server
 from raft_lab.raft.messages import Envelope, Message
 from raft_lab.sim.actions import ACTIONS, Action, Instruct, Swap
+from raft_lab.sim.flights import on_link
 from raft_lab.sim.saved.class_table import load_class
 from raft_lab.sim.saved.limits import OF_LINES, Limits
 from raft_lab.sim.saved.server_classes import ServerClasses
@@ -79,8 +80,7 @@ def _write_text(text: str) -> str:
 
 def _write_message(message: Message, before: Step) -> str:
     ends = f"{escape(message.src)}>{escape(message.dst)}"
-    on_this_link = [m for m in before.world.network if (m.src, m.dst) == (message.src, message.dst)]
-    if len(on_this_link) > 1:
+    if any(flight.message != message for flight in on_link(before.schedule.flights, message.src, message.dst)):
         return f"{ends}#{before.schedule.first_flight(message).serial}"
     return ends
 
@@ -136,7 +136,7 @@ def _read_field(text: str, field_type: object, before: Step) -> object:
 def _read_message(text: str, before: Step) -> Message:
     ends, _, serial = text.partition("#")
     src, _, dst = map(unquote_plus, ends.partition(">"))
-    flights = [flight for flight in before.schedule.flights if (flight.message.src, flight.message.dst) == (src, dst)]
+    flights = on_link(before.schedule.flights, src, dst)
     if serial:
         flights = [flight for flight in flights if str(flight.serial) == serial]
     if not flights:

@@ -23,6 +23,7 @@ from raft_lab.raft import Server
 from raft_lab.sim.actions import Instruct
 from raft_lab.sim.behaviour import behaviour_name
 from raft_lab.sim.saved.action_text import FindAction, action_text, read_action
+from raft_lab.sim.saved.final_state import hashed_forms, to_hash
 from raft_lab.sim.saved.limits import OF_LINES, Limits
 from raft_lab.sim.saved.pasted import line_in
 from raft_lab.sim.saved.server_classes import ServerClasses
@@ -81,14 +82,14 @@ def write(now: Step, with_clients: bool = False) -> str:
         )
     parts = [beginning(start), *write_moves(now, with_clients)]
     if not with_clients:
-        return _join([*parts, f"end={_hash(now.world)}"])
+        return _join([*parts, f"end={_hash(to_hash(now.world))}"])
     line = _join([*parts, ending(now)])
     return line + _hash(line)  # the quick hash in `ending` would not notice a changed value in a client's request
 
 
 def write_way(now: Step) -> str:
     """Return the line for the steps up to `now`, without the settings. If it is too long, raise a `TraceError`."""
-    return _join([f"{_WAY}:{VERSION}", *write_moves(now), f"end={_hash(now.world)}"])
+    return _join([f"{_WAY}:{VERSION}", *write_moves(now), f"end={_hash(to_hash(now.world))}"])
 
 
 def part(step: Step) -> str | None:
@@ -251,7 +252,7 @@ def explained(text: str, is_link: bool = False) -> Iterator[None]:
 def difference(now: Step, end: str) -> str:
     """Say that a run leads to another situation than when it was shared with the hash `end`. Return '' if not."""
     # The line can have no hash, the quick one (from the lab, or with clients), or that of the whole world.
-    if end in ("", _quick_hash(now)) or end == _hash(now.world):
+    if end in ("", _quick_hash(now)) or end in map(_hash, hashed_forms(now.world)):
         return ""
     why = f"a character was lost, or the handlers of {behaviour_name(now.world.behaviour)} have changed since"
     return f"This run no longer ends as it did when it was shared: {why}."

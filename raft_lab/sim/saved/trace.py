@@ -23,6 +23,7 @@ from raft_lab.sim.actions import Instruct, Swap
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.fitting import why_unfit
 from raft_lab.sim.saved.action_text import BY_VERB, FindAction, action_text, read_action
+from raft_lab.sim.saved.final_state import hashed_forms, to_hash
 from raft_lab.sim.saved.recorded import Writer, pack
 from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_named
 from raft_lab.sim.saved.values import decode, encode, fingerprint
@@ -92,7 +93,7 @@ def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_
         "names": [[numbers[step.id], tape.names[step.id]] for step in tape.steps if step.id in tape.names],
         "cursor": numbers[cursor.id],
         # After steps were deleted, only some of the remaining ones have lost their old ghosts. So leave those out.
-        "outcome": fingerprint(cursor.world.without_old_ghosts() if tape.first else cursor.world),
+        "outcome": fingerprint(to_hash(cursor.world.without_old_ghosts() if tape.first else cursor.world)),
     }
     text = json.dumps({**content, "checksum": _checksum(content)}, separators=(",", ":"), ensure_ascii=False)
     write_whole(path, text + "\n")
@@ -220,7 +221,7 @@ def _decode_behaviour(data: Any, known: ServerClasses) -> type[Server]:
 
 def difference(world: World, outcome: str) -> str:
     """Say that a loaded run has not led to the world whose fingerprint `outcome` was saved. Return '' if it has."""
-    if outcome in (fingerprint(world), fingerprint(world.without_old_ghosts())):
+    if outcome in map(fingerprint, hashed_forms(world, world.without_old_ghosts())):
         return ""
     name = behaviour_name(world.behaviour)
     return f"This run no longer ends as it did when it was saved, so {name} has changed since."

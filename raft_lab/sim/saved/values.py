@@ -160,7 +160,7 @@ def decode(data: Any, hint: Any) -> Any:
         return decode(data, _choose(data, arguments))
     if hint is Any or origin is dict:
         return _decode_any(data)
-    if origin in (tuple, frozenset, FrozenMap, Mapping, Chain):
+    if origin in (tuple, frozenset, FrozenMap, Mapping, Sequence, Chain):
         return _decode_collection(_as_list(data), origin, arguments)
     if isinstance(hint, type) and issubclass(hint, StrEnum):
         return hint(data)

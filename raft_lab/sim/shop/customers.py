@@ -16,7 +16,7 @@ from dataclasses import field, replace
 from enum import StrEnum
 from typing import Any
 
-from raft_lab.base.values import FrozenMap, Value
+from raft_lab.base.values import FrozenMap, Value, changed_keys, tagged
 from raft_lab.raft import Command, State
 from raft_lab.raft.state import Accepted, Answer, Applied, ClientRequest, Event, ReadDone, ReadRequest, Rejected
 from raft_lab.sim.shop.orders import Order, Ticket, look, owners, question_of, shop_order_of
@@ -106,7 +106,7 @@ class Customers(Value, repr=False):
 
     def expecting(self, customer: str) -> Customers:
         """Return the diary with a `customer` who has come to the shop, but has not asked for anything yet."""
-        return replace(self, visits=FrozenMap({**self.visits, customer: self.visits.get(customer, ())}))
+        return replace(self, visits=self.visits.with_item(customer, self.visits.get(customer, ())))
 
     # What invariants, searches and pictures ask
 
@@ -157,7 +157,7 @@ class Customers(Value, repr=False):
         def renamed(visit: Visit) -> Visit:
             return replace(visit, server=names.get(visit.server, visit.server))
 
-        return self._with_each_visit(renamed)
+        return self._with_each_visit(self.visits, renamed)
 
     # What the world reports
 
@@ -178,7 +178,7 @@ class Customers(Value, repr=False):
 
     def after_crash(self, server: str) -> Customers:
         """Return the diary after a `server` has crashed, and has lost its connections to the customers."""
-        return self._stop_waiting(Status.CUT_OFF, lambda visit: visit.server == server)
+        return self._stop_waiting(self.visits, Status.CUT_OFF, lambda visit: visit.server == server)
 
     def _after_command(self, server: str, request: ClientRequest, reply: Accepted | Rejected | None) -> Customers:
         client, seq = request.client, request.seq
@@ -208,7 +208,7 @@ class Customers(Value, repr=False):
         if question is None:
             return self
         may_be_stale = read.how == "local"
-        after_sale = not may_be_stale and any(ticket.seat == question.seat for ticket in self.tickets())
+        after_sale = not may_be_stale and bool(tagged(self.visits, _seats_with_ticket, question.seat))
         return self._with_new_visit(Visit(question, server, read=read.id, after_sale=after_sale), reply)
 
     def _with_new_visit(self, visit: Visit, reply: Accepted | Rejected | None) -> Customers:
@@ -217,11 +217,7 @@ class Customers(Value, repr=False):
             visit = replace(visit, index=reply.index, term=reply.term)
         elif isinstance(reply, Rejected):
             visit = replace(visit, status=Status.REFUSED, answer=reply.reason)
-
-        def is_elsewhere(earlier: Visit) -> bool:
-            return earlier.customer == visit.customer and earlier.server != visit.server
-
-        diary = self._stop_waiting(Status.LEFT, is_elsewhere)
+        diary = self._stop_waiting([visit.customer], Status.LEFT, lambda earlier: earlier.server != visit.server)
         visits = (*diary.visits.get(visit.customer, ()), visit)
         return replace(diary, visits=diary.visits.with_item(visit.customer, visits))
 
@@ -251,20 +247,41 @@ class Customers(Value, repr=False):
                 return replace(self, visits=self.visits.with_item(order.customer, tuple(visits)))
         return self
 
-    def _stop_waiting(self, status: Status, is_affected: Callable[[Visit], bool]) -> Customers:
-        """End some of the visits that still wait. They will never be answered."""
+    def _stop_waiting(
+        self, customers: Iterable[str], status: Status, is_affected: Callable[[Visit], bool]
+    ) -> Customers:
+        """End some of these customers' visits that still wait. They will never be answered."""
 
         def ended(visit: Visit) -> Visit:
             return replace(visit, status=status) if visit.status is Status.WAITING and is_affected(visit) else visit
 
-        return self._with_each_visit(ended)
+        return self._with_each_visit(customers, ended)
 
-    def _with_each_visit(self, changed: Callable[[Visit], Visit]) -> Customers:
-        visits = FrozenMap({customer: tuple(map(changed, visits)) for customer, visits in self.visits.items()})
-        return self if visits == self.visits else replace(self, visits=visits)
+    def _with_each_visit(self, customers: Iterable[str], changed: Callable[[Visit], Visit]) -> Customers:
+        visits = self.visits
+        for customer in customers:
+            old = visits.get(customer, ())
+            new = tuple(map(changed, old))
+            if new != old:
+                visits = visits.with_item(customer, new)
+        return self if visits is self.visits else replace(self, visits=visits)
 
 
 NO_CUSTOMERS = Customers()
+
+
+def affected_part(diary: Customers, earlier: Customers) -> Customers:
+    """Return the diary of the customers whose visits have changed, and of all who have tickets for their new seats."""
+    visits = {}
+    for customer in changed_keys(earlier.visits, diary.visits):
+        visits[customer] = diary.visits[customer]
+        for seat in _seats_with_ticket(visits[customer]) - _seats_with_ticket(earlier.visits.get(customer, ())):
+            visits.update(tagged(diary.visits, _seats_with_ticket, seat))
+    return replace(diary, visits=FrozenMap(visits))
+
+
+def _seats_with_ticket(visits: tuple[Visit, ...]) -> set[str]:
+    return {visit.ticket.seat for visit in visits if visit.ticket}
 
 
 def new_diary(servers: Iterable[State]) -> Customers:

@@ -6,8 +6,8 @@ from typing import Any, NamedTuple
 from raft_lab.base.values import NEVER
 from raft_lab.raft import Command, Snapshot, messages as rpc
 from raft_lab.sim import World
+from raft_lab.sim.flights import Flight
 from raft_lab.sim.recording import RecordedMessage
-from raft_lab.sim.schedule import Flight
 from raft_lab.view.lab.slips import encode_entry
 from raft_lab.view.lab.story.proposed_again import carried_by
 from raft_lab.view.payload import Json, cut

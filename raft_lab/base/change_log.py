@@ -1,0 +1,114 @@
+"""Many versions of a large dict, stored as the first one and a list of changes.
+
+A run keeps the world of every step. If each write copied all earlier keys, ten times the writes would take a hundred
+times the memory. So the versions of a large `FrozenMap` share one log, as the versions of a `Chain` share one list.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left, insort
+from collections.abc import Callable, Hashable, Iterable
+from typing import Any
+from weakref import WeakKeyDictionary
+
+ABSENT: Any = object()  # the value of a key that was deleted, or never set
+
+TagsOf = Callable[[Any], Iterable[Hashable]]
+"""Returns the tags by which an index finds a value. Each such function gets an index, so it must not be a closure."""
+
+_MAX_CACHED_DICTS = 3  # readers compare a step with its neighbors
+
+
+class ChangeLog:
+    """A dict and its changes. Version `n` is the dict after the first `n` changes, so no version ever changes."""
+
+    def __init__(self, first: dict[Any, Any]) -> None:
+        self._first = first
+        self._changes: list[tuple[Any, Any]] = []
+        self._positions: dict[Any, list[int]] = {}  # of each key's changes, in ascending order
+        self._cached_dicts: list[tuple[int, dict[Any, Any]]] = []  # each with its version
+        self._equal_versions: WeakKeyDictionary[ChangeLog, dict[int, int]] = WeakKeyDictionary()  # ours to theirs
+        self._indexes: dict[TagsOf, tuple[int, dict[Hashable, set[Any]]]] = {}  # each with the version that it covers
+
+    def extend(self, version: int, key: object, value: object) -> bool:
+        """Try to make this the change after `version`. Return False if the caller must begin a new log instead.
+
+        That happens if another branch has made a different change. It also happens if the log is as long as its first
+        dict: then one copy costs little for each change, and a run that deletes its old steps can free the old log.
+        """
+        if version >= len(self._first):
+            return False
+        if len(self._changes) == version:
+            self._changes.append((key, value))
+        logged_key, logged_value = self._changes[version]  # another branch or thread may have been first
+        if not (_is_same(key, logged_key) and _is_same(value, logged_value)):
+            return False
+        positions = self._positions.setdefault(key, [])
+        if not positions or positions[-1] < version:
+            insort(positions, version)
+        return True
+
+    def value(self, version: int, key: object) -> Any:
+        """Return the value of a key in a version, or `ABSENT`."""
+        positions = self._positions.get(key, ())
+        if count := bisect_left(positions, version):
+            _, value = self._changes[positions[count - 1]]
+            return value
+        return self._first.get(key, ABSENT)
+
+    def as_dict(self, version: int) -> dict[Any, Any]:
+        """Return all items of a version, in the order of insertion. The caller must not change them."""
+        start, items = 0, self._first
+        for cached_version, cached_items in self._cached_dicts:
+            if start < cached_version <= version:
+                start, items = cached_version, cached_items
+        if start == version:
+            return items
+        items = items.copy()
+        for key, value in self._changes[start:version]:
+            if value is ABSENT:
+                del items[key]
+            else:
+                items[key] = value
+        self._cached_dicts = [(version, items), *self._cached_dicts][:_MAX_CACHED_DICTS]
+        return items
+
+    def keys_between(self, one: int, other: int) -> list[Any]:
+        """Return the keys that were changed between two versions."""
+        return [key for key, _ in self._changes[min(one, other) : max(one, other)]]
+
+    def equals(self, version: int, other: ChangeLog, other_version: int) -> bool:
+        """Return whether a version of this log has the same items as one of `other`.
+
+        The invariants ask this after every step. So compare only what has changed since two versions were equal.
+        """
+        known = {version: version} if other is self else self._equal_versions.setdefault(other, {})
+        if known:
+            start = version if version in known else next(reversed(known))
+            keys = self.keys_between(start, version) + other.keys_between(known[start], other_version)
+            is_equal = [self.value(version, key) for key in keys] == [other.value(other_version, key) for key in keys]
+        else:
+            is_equal = self.as_dict(version) == other.as_dict(other_version)
+        if is_equal:
+            known[version] = other_version
+        return is_equal
+
+    def keys_ever_tagged(self, version: int, tags_of: TagsOf, tag: Hashable) -> list[Any]:
+        """Return the keys whose values have `tag` in `version`, and some that have it in other versions."""
+        if tags_of in self._indexes:
+            covered, index = self._indexes[tags_of]
+            new_items = self._changes[covered:version]
+        else:
+            covered, index = 0, {}
+            new_items = [*self._first.items(), *self._changes[:version]]
+        for key, value in new_items:
+            if value is not ABSENT:
+                for its_tag in tags_of(value):
+                    index.setdefault(its_tag, set()).add(key)
+        self._indexes[tags_of] = (max(covered, version), index)
+        return list(index.get(tag, ()))
+
+
+def _is_same(one: object, other: object) -> bool:
+    """Return whether one value can replace the other. It is not enough that they are equal, as 1 and True are."""
+    return one is other or (type(one) is type(other) and type(one) in (str, int) and one == other)
