@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from raft_lab.archives.byte_stream import CHUNK_BYTES, ByteStream
-from raft_lab.archives.obstacles import Corrupt, CutShort, Obstacle
+from raft_lab.archives.obstacles import Corrupt, CutShort, Obstacle, TrailingData
 from raft_lab.base.file_kinds import BZIP2, GZIP, XZ, packing_of
 
 _MIB = 2**20
@@ -49,7 +49,7 @@ def decompressed(stream: ByteStream) -> Iterator[bytes]:
     while beginning := stream.peek(_LONGEST_MARK_BYTES):
         packing = packing_of(beginning)
         if packing not in DECOMPRESSORS:
-            raise Obstacle("other data follows its compressed part", "Pass the files without joining them.")
+            raise TrailingData
         try:
             decompressor = DECOMPRESSORS[packing]()
         except ImportError:

@@ -50,6 +50,13 @@ class Corrupt(Obstacle):
         )
 
 
+class TrailingData(Obstacle):
+    """The compressed data is complete, but something else follows it."""
+
+    def __init__(self) -> None:
+        super().__init__("other data follows its compressed part", "Pass the files without joining them.")
+
+
 class ListingTooLong(Obstacle):
     """A header or the list of an archive's files is too long to be loaded."""
 

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from raft_lab.archives.byte_stream import ByteStream, chunks_of
 from raft_lab.archives.compressions import DECOMPRESSORS, decompressed
 from raft_lab.archives.members import Member
-from raft_lab.archives.obstacles import Obstacle
+from raft_lab.archives.obstacles import Obstacle, TrailingData
 from raft_lab.archives.tar_archives import tar_members
 from raft_lab.archives.zip_archives import zip_entries
 from raft_lab.base.file_kinds import TAR, ZIP, packing_of
@@ -93,10 +93,11 @@ def _too_large() -> Obstacle:
 
 def _decompressed(data: bytes) -> bytes:
     content = io.BytesIO()
-    for chunk in decompressed(ByteStream(chunks_of(io.BytesIO(data)))):
-        content.write(chunk)
-        if content.tell() > LARGEST_BYTES:
-            raise _too_large()
+    with suppress(TrailingData):  # the homework before it is complete
+        for chunk in decompressed(ByteStream(chunks_of(io.BytesIO(data)))):
+            content.write(chunk)
+            if content.tell() > LARGEST_BYTES:
+                raise _too_large()
     return content.getvalue()
 
 

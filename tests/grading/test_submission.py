@@ -197,6 +197,8 @@ OLD = {"nbformat": 3, "worksheets": [{"cells": [{"cell_type": "code", "input": [
     ("name", "data"),
     [
         ("renamed.txt", SAVED.encode()),
+        ("old line ends.py", f"# %%\n{CODE}".replace("\n", "\r").encode()),
+        pytest.param("a.tar.xz", tarred({"a.ipynb": SAVED.encode()}, "w:xz") + b"\r\n", id="trailing bytes"),
         ("format 3.ipynb", json.dumps(OLD).encode()),
         ("zip in zip.zip", zipped({"hw/inner.zip": zipped({"homework.ipynb": SAVED})})),
     ],
