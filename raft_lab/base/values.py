@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Hashable, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, ClassVar, Generic, NoReturn, TypeVar, dataclass_transform
 
@@ -279,10 +279,6 @@ class Chain(Generic[T]):
         cut.shared = self.shared
         cut.length = length
         return cut
-
-    def backwards(self) -> Iterator[T]:
-        """Return the items in reverse order."""
-        return reversed(self.shared[: self.length])
 
     def begins_like(self, other: Chain[T], length: int) -> bool:
         """Return whether the first `length` items of both are equal.

@@ -68,9 +68,13 @@ def test_a_copied_or_pickled_frozen_map_is_an_equal_one(make):
 # --- Chain -------------------------------------------------------------------------------------------------
 
 
+def items_of(chain):
+    return chain.shared[: chain.length]
+
+
 def test_a_chain_is_a_sequence_that_grows_at_its_end():
     chain = extend(None, "abc")
-    assert (chain.length, chain.item, "".join(chain.backwards())) == (3, "c", "cba")
+    assert (chain.length, chain.item, items_of(chain)) == (3, "c", [*"abc"])
     assert chain.prefix(2).item == "b"
 
 
@@ -78,7 +82,7 @@ def test_chains_that_continue_each_other_share_one_list():
     chain = extend(None, "abc")
     one, same, other = extend(chain, "d"), extend(chain, "d"), extend(chain, "e")
     assert one.shared is same.shared is chain.shared
-    assert [list(each.backwards()) for each in (chain, one, other)] == [[*"cba"], [*"dcba"], [*"ecba"]]
+    assert [items_of(each) for each in (chain, one, other)] == [[*"abc"], [*"abcd"], [*"abce"]]
 
 
 def test_chains_are_equal_if_their_items_are():
@@ -99,9 +103,9 @@ def test_comparing_any_two_chains_never_changes_what_they_hold():
                 assert (one == other) == (first == second)
                 assert (one.prefix(1) == other.prefix(1)) == (first[0] == second[0])
     for chain, items in zip(chains, lists, strict=True):
-        assert list(chain.backwards())[::-1] == items
+        assert items_of(chain) == items
         assert [chain.prefix(n).item for n in range(1, len(items) + 1)] == items
-        assert list(extend(chain, "c").backwards())[::-1] == [*items, "c"]
+        assert items_of(extend(chain, "c")) == [*items, "c"]
 
 
 class Counted:
